@@ -12,7 +12,7 @@ func (b *body) aggregate(aggs []*Stmt) {
 		b.allowedAfterAgg(aggs[0])
 		return
 	}
-	b.resume(neededBy(aggs, nil))
+	b.reactivate(neededBy(aggs, nil))
 	br := b.joinAll(aggs[0])
 	for _, a := range aggs {
 		for _, v := range a.Binds {
@@ -25,52 +25,52 @@ func (b *body) aggregate(aggs []*Stmt) {
 	for _, a := range aggs {
 		b.needs(a, union(a.Keys, a.Needs))
 	}
-	last := len(br.wait) - 1
-	atOnce := last >= 0 && br.wait[last].hop == b.final
-	keys, own := b.aggregationKeys(aggs, atOnce)
+	last := len(br.pendingHops) - 1
+	atOnce := last >= 0 && br.pendingHops[last].hop == b.final
+	keys, byGroupKeys := b.aggregationKeys(aggs, atOnce)
 	total := b.buffer(&Buffer{Kind: Total, Tables: tables(aggs)})
-	if !own {
+	if !byGroupKeys {
 		total.Final = b.final
 	}
-	there := b.alone || own && br.by != nil && isSubset(br.by, keys)
+	colocated := b.alone || byGroupKeys && br.partitionedBy != nil && isSubset(br.partitionedBy, keys)
 	switch {
-	case !there && allCombine(aggs) && (own || atOnce && !b.final.Local):
+	case !colocated && allCombine(aggs) && (byGroupKeys || atOnce && !b.final.Local):
 		var hop *Stmt
-		if !own {
-			hop, br.wait = b.final, br.wait[:last]
+		if !byGroupKeys {
+			hop, br.pendingHops = b.final, br.pendingHops[:last]
 		}
 		b.dropOverriddenHops(br)
 		b.twoPhase(br, total, hop, keys)
-	case own && !there:
+	case byGroupKeys && !colocated:
 		b.dropOverriddenHops(br)
-		br.end = b.node(&Node{Kind: Go, Vars: keys, From: []*Node{br.end}, has: br.end.has})
+		br.end = b.node(&Node{Kind: Go, Vars: keys, From: []*Node{br.end}, inScope: br.end.inScope})
 		b.collect(br.end, total)
 	default:
-		if own {
+		if byGroupKeys {
 			b.dropOverriddenHops(br)
 		}
 		b.flushHops(br)
 		b.collect(br.end, total)
 	}
 	b.continueFromTotal(br, total, aggs)
-	if own {
-		b.now.by = keys
-		if there {
-			b.now.by = br.by
+	if byGroupKeys {
+		b.current.partitionedBy = keys
+		if colocated {
+			b.current.partitionedBy = br.partitionedBy
 		}
 	}
 }
 
-// dropOverriddenHops prepares a branch whose rows are about to be repartitioned. It drops the pending
-// partitioners, except that broadcasts are added to the graph.
+// dropOverriddenHops drops the pending partitioners of a branch whose rows are about to be repartitioned anyway.
+// Broadcasts are kept and added to the graph, because they multiply the rows.
 func (b *body) dropOverriddenHops(br *branch) {
-	br.wait = slices.DeleteFunc(br.wait, func(w pendingHop) bool { return w.hop.Reach != All })
+	br.pendingHops = slices.DeleteFunc(br.pendingHops, func(w pendingHop) bool { return w.hop.Reach != All })
 	b.flushHops(br)
 }
 
-// aggregationKeys decides on which tasks the rows are aggregated. If the result named own is true, the rows are
-// partitioned by the hash of the GroupBy keys. Otherwise the last partitioner decides.
-func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, own bool) {
+// aggregationKeys decides on which tasks the rows are aggregated. If byGroupKeys is true, the rows are hash-partitioned
+// by the returned GroupBy keys. Otherwise the block's last partitioner chooses the tasks.
+func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, byGroupKeys bool) {
 	if b.alone {
 		return nil, false
 	}
@@ -85,7 +85,7 @@ func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, own bo
 			continue
 		}
 		if many != nil {
-			b.mistake(a, "%s and %s both emit multiple rows, and a Batch allows only one such aggregator: put each aggregator "+
+			b.errorf(a, "%s and %s both emit multiple rows, and a Batch allows only one such aggregator: put each aggregator "+
 				"in its own SubBatch. The outer Batch then joins the two results on the variables that they "+
 				"share", a.Text, many.Text)
 		}
@@ -99,13 +99,13 @@ func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, own bo
 	case other == nil:
 		return group.Keys, true
 	case b.final != nil:
-		b.mistake(group, "%s sends the rows of a group to different tasks, so %s would emit that group more than once: use "+
+		b.errorf(group, "%s sends the rows of a group to different tasks, so %s would emit that group more than once: use "+
 			"HashPartition(%q) before the aggregators", b.final.Text, group.Text, strings.Join(group.Keys, " "))
 	case len(other.Keys) == 1:
-		b.mistake(other, "%s needs a partitioner before it: add HashPartition(%q) to send each row to the task that owns "+
+		b.errorf(other, "%s needs a partitioner before it: add HashPartition(%q) to send each row to the task that owns "+
 			"its key", other.Text, other.Keys[0])
 	default:
-		b.mistake(other, "%s needs a partitioner between the last input and the aggregators: add GlobalPartition() for a "+
+		b.errorf(other, "%s needs a partitioner between the last input and the aggregators: add GlobalPartition() for a "+
 			"single result over all rows, or HashPartition(...) for one result per task", other.Text)
 	}
 	return nil, false
@@ -139,25 +139,26 @@ func tables(aggs []*Stmt) []Table {
 	return ts
 }
 
-// collect puts rows into each table of a buffer.
+// collect adds the Put nodes that write the output rows of the node end to each table of buf.
 func (b *body) collect(end *Node, buf *Buffer) {
 	for i, t := range buf.Tables {
 		b.node(&Node{Kind: Put, Buffer: buf, Side: i, Vars: t.needs(), From: []*Node{end}})
 	}
 }
 
-// twoPhase plans a partial aggregation on each task before the rows are partitioned. Partial results are also grouped
-// by the variables that determine their destination. These variables are the inputs of the partitioner hop or, if hop
-// is nil, the given keys.
+// twoPhase plans a two-phase aggregation: each task aggregates its own rows, and then sends the partial results to the
+// buffer total. The partitioner hop routes the partial results. If hop is nil, they are hash-partitioned by keys.
+//
+// The first phase also groups by the routing variables, so that each partial result has a single destination.
 func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 	for i, t := range total.Tables {
 		if hop != nil {
 			keys = without(hop.Needs, b.outer)
 		}
 		part := b.buffer(&Buffer{Kind: Partial, Tables: []Table{{Keys: union(keys, t.Keys), Aggs: t.Aggs}}})
-		part.rows.has = union(part.Tables[0].Keys, []string{Parts})
+		part.rows.inScope = union(part.Tables[0].Keys, []string{Parts})
 		b.collect(br.end, part)
-		to := &Node{Kind: Go, Vars: keys, From: []*Node{part.rows}, has: part.rows.has}
+		to := &Node{Kind: Go, Vars: keys, From: []*Node{part.rows}, inScope: part.rows.inScope}
 		if hop != nil {
 			to.Kind, to.Stmt, to.Vars = Do, hop, nil
 		}
@@ -172,7 +173,7 @@ func (b *body) continueFromTotal(br *branch, total *Buffer, aggs []*Stmt) {
 	out := &branch{place: place{end: total.rows}}
 	// Remove the old branches first. An aggregator may pass on a nullable variable, and bind would otherwise report
 	// that variable as bound twice.
-	b.branches, b.left = nil, nil
+	b.branches, b.inactive = nil, nil
 	var has []string
 	for _, a := range aggs {
 		if a.Kind == GroupBy {
@@ -180,13 +181,13 @@ func (b *body) continueFromTotal(br *branch, total *Buffer, aggs []*Stmt) {
 		}
 		has = b.bind(a, out, has, a.Binds)
 	}
-	out.open, b.unground = false, nil
-	total.rows.has = has
-	for _, v := range without(br.end.has, has) {
+	out.optional, b.unground = false, nil
+	total.rows.inScope = has
+	for _, v := range without(br.end.inScope, has) {
 		b.lost[v] = "after " + b.agg.Text + ", only aggregator results and GroupBy keys are in scope"
 	}
-	if br.by != nil && isSubset(br.by, has) {
-		out.by = br.by
+	if br.partitionedBy != nil && isSubset(br.partitionedBy, has) {
+		out.partitionedBy = br.partitionedBy
 	}
-	b.branches, b.now, b.start, b.places = []*branch{out}, out, total.rows, map[string]place{}
+	b.branches, b.current, b.start, b.places = []*branch{out}, out, total.rows, map[string]place{}
 }

@@ -22,13 +22,13 @@ type body struct {
 	*planner
 	start             *Node
 	branches          []*branch
-	left              []*branch // branches set aside by a Hook or a Unify
-	now               *branch   // the branch of the previous statement
+	inactive          []*branch // branches set aside by a Hook or a Unify
+	current           *branch   // the branch of the previous statement
 	places            map[string]place
 	final             *Stmt // the last partitioner before the aggregators or the end
 	agg               *Stmt // the first aggregator, once it has been planned
 	lost              map[string]string
-	unground          []string // the delayed variables that have become nullable
+	unground          []string // the *___ variables that have become nullable; see isDelayed
 	reportedNoJoinKey bool     // a missing join key has already been reported
 	hops              int
 }
@@ -36,11 +36,12 @@ type body struct {
 // branch is a flow of rows to which further statements can be attached.
 type branch struct {
 	place
-	wait []pendingHop
+	pendingHops []pendingHop
 }
 
-// pendingHop is a partitioner that is not in the graph yet. The next statement may need a join, which repartitions the
-// rows. The partitioner is therefore inserted after any such join, directly before that statement.
+// pendingHop is a partitioner whose insertion into the graph is deferred. The next statement may need a join, which
+// would repartition the rows and undo the partitioner's effect. The partitioner is therefore inserted after the join,
+// directly before that statement.
 type pendingHop struct {
 	hop *Stmt
 	n   int // position in program order
@@ -49,14 +50,13 @@ type pendingHop struct {
 // place is a point in the graph from which a branch can continue.
 type place struct {
 	end *Node
-	// open is true for the optional side of an outer join, which binds a ** variable.
-	open bool
-	// The by field lists the variables by which the rows are hash-partitioned. It is nil if the partitioning is
-	// unknown.
-	by []string
+	// optional is true for the optional side of an outer join. A branch becomes optional by binding a ** variable.
+	optional bool
+	// partitionedBy lists the variables by which the rows are hash-partitioned, or is nil if they are unknown.
+	partitionedBy []string
 }
 
-func (p *planner) mistake(s *Stmt, format string, args ...any) {
+func (p *planner) errorf(s *Stmt, format string, args ...any) {
 	p.mistakes = append(p.mistakes, Mistake{At: s.At, Text: fmt.Sprintf(format, args...)})
 }
 
@@ -68,11 +68,11 @@ func (p *planner) newBody(start *Node) *body {
 
 // branch starts a new branch, or reuses the current one if it is still empty.
 func (b *body) branch() *branch {
-	if b.now == nil || b.now.end != b.start || len(b.now.wait) > 0 {
-		b.now = &branch{place: place{end: b.start}}
-		b.branches = append(b.branches, b.now)
+	if b.current == nil || b.current.end != b.start || len(b.current.pendingHops) > 0 {
+		b.current = &branch{place: place{end: b.start}}
+		b.branches = append(b.branches, b.current)
 	}
-	return b.now
+	return b.current
 }
 
 // planStmts plans the statements of a block. outs are the output variables of a SubBatch.
@@ -87,8 +87,9 @@ func (b *body) planStmts(ss []*Stmt, outs ...string) {
 			i--
 			continue
 		}
-		if ss[i] == b.final { // this is the last opportunity for a join
-			b.resume(neededBy(ss[i:], outs))
+		// All branches are joined at the final partitioner, so reactivate the branches that later statements need.
+		if ss[i] == b.final {
+			b.reactivate(neededBy(ss[i:], outs))
 		}
 		b.stmt(ss[i])
 	}
@@ -96,17 +97,18 @@ func (b *body) planStmts(ss []*Stmt, outs ...string) {
 
 func (s *Stmt) aggregates() bool { return s.Kind == Agg || s.Kind == GroupBy }
 
-// opens reports whether a statement makes another branch the current one.
-func (s *Stmt) opens() bool {
+// switchesBranch reports whether a statement changes the current branch.
+func (s *Stmt) switchesBranch() bool {
 	return s.Kind == Gen || s.Kind == Source || s.Kind == Hook || s.Kind == Unify
 }
 
-// finalHop returns the last partitioner before the first aggregator, or before the end of the block, provided that all
-// branches can be joined at that point. It returns nil if a branch starts later, or if the partitioner begins a new
-// source and so applies only to that source.
+// finalHop returns the block's final partitioner, at which all branches are joined. This is the last partitioner before
+// the first aggregator, ss[first], or before the end of the block if first is negative. finalHop returns nil if a
+// branch starts after the partitioner. It also returns nil if the partitioner directly follows a Gen, because the
+// partitioner then applies only to the new branch.
 //
-// The result is also nil if a statement after the partitioner suspends, because that statement may bind a join key.
-// This last rule does not apply if the block has an aggregator that requires a partitioner.
+// In a block without an Agg, which would require a partitioner, the result is also nil if a statement after the
+// partitioner suspends. Such a statement may bind a join key, so the join has to come later.
 func finalHop(ss []*Stmt, first int) *Stmt {
 	required := slices.ContainsFunc(ss, func(s *Stmt) bool { return s.Kind == Agg })
 	if first >= 0 {
@@ -121,7 +123,7 @@ func finalHop(ss []*Stmt, first int) *Stmt {
 				return nil
 			}
 			return s
-		case s.opens() || s.Moves || s.Suspends && !required:
+		case s.switchesBranch() || s.Moves || s.Suspends && !required:
 			return nil
 		}
 	}
@@ -143,12 +145,12 @@ func (b *body) stmt(s *Stmt) {
 		}
 		br := b.branchFor(s)
 		b.hops++
-		br.wait = append(br.wait, pendingHop{s, b.hops})
-		b.now = br
+		br.pendingHops = append(br.pendingHops, pendingHop{s, b.hops})
+		b.current = br
 	case Anchor:
-		b.flushHops(b.now)
-		b.now.end.named = true
-		b.name(s.Places[0], b.now.place)
+		b.flushHops(b.current)
+		b.current.end.named = true
+		b.name(s.Places[0], b.current.place)
 	case Hook:
 		b.hook(s)
 	case Branch:
@@ -173,20 +175,20 @@ func (b *body) allowedAfterAgg(s *Stmt) bool {
 	default:
 		return true
 	}
-	b.mistake(s, "%s cannot %s after %s has aggregated the rows of the Batch: move the preceding statements into "+
+	b.errorf(s, "%s cannot %s after %s has aggregated the rows of the Batch: move the preceding statements into "+
 		"SubBatch(Vars(...), ...) and continue with its output", s.Text, why, b.agg.Text)
 	return false
 }
 
 // source starts a branch with the rows of a Source statement.
 func (b *body) source(s *Stmt) {
-	if b.now.open || len(b.now.end.has) > 0 {
+	if b.current.optional || len(b.current.end.inScope) > 0 {
 		b.branch()
 	}
 	for _, v := range without(s.Needs, b.outer) {
-		b.unbound(s, v, "an input can use only variables that were bound before the Batch")
+		b.reportUnbound(s, v, "an input can use only variables that were bound before the Batch")
 	}
-	br := b.now
+	br := b.current
 	if s.Body == nil {
 		b.add(br, s)
 		return
@@ -196,16 +198,16 @@ func (b *body) source(s *Stmt) {
 	in.planStmts(s.Body, s.Outs...)
 	out := in.result(s)
 	n := b.node(&Node{Kind: Return, Stmt: s, From: []*Node{out.end}})
-	n.has = b.bind(s, br, nil, s.Binds)
-	br.end, br.by = n, nil
-	if by := renamed(out.by, s.Outs, s.Binds); len(by) > 0 {
-		br.by = by
+	n.inScope = b.bind(s, br, nil, s.Binds)
+	br.end, br.partitionedBy = n, nil
+	if by := outerNames(out.partitionedBy, s.Outs, s.Binds); len(by) > 0 {
+		br.partitionedBy = by
 	}
 }
 
-// renamed maps a SubBatch's variables to their names in the enclosing block. It returns nil if any
+// outerNames maps a SubBatch's variables to their names in the enclosing block. It returns nil if any
 // of them is not an output.
-func renamed(vars, outs, binds []string) []string {
+func outerNames(vars, outs, binds []string) []string {
 	var names []string
 	for _, v := range vars {
 		i := slices.Index(outs, v)
@@ -219,10 +221,10 @@ func renamed(vars, outs, binds []string) []string {
 
 // result joins the branches of a SubBatch and returns its output branch.
 func (b *body) result(s *Stmt) *branch {
-	b.resume(s.Outs)
+	b.reactivate(s.Outs)
 	br := b.joinAll(s)
-	for _, v := range without(s.Outs, union(br.end.has, b.outer)) {
-		b.unbound(s, v, b.lost[v])
+	for _, v := range without(s.Outs, union(br.end.inScope, b.outer)) {
+		b.reportUnbound(s, v, b.lost[v])
 	}
 	b.flushHops(br)
 	return br
@@ -235,88 +237,91 @@ func (b *body) add(br *branch, s *Stmt) {
 	}
 	before := br.end
 	n := b.node(&Node{Kind: Do, Stmt: s, From: []*Node{before}})
-	n.has = b.bind(s, br, before.has, s.Binds)
+	n.inScope = b.bind(s, br, before.inScope, s.Binds)
 	for i, st := range s.Streams {
 		out := b.node(&Node{Kind: Out, Stmt: s, Stream: i, From: []*Node{n}, named: true})
-		out.has = b.bind(s, br, before.has, st.Binds)
-		b.name(st.Place, place{end: out, open: br.open})
+		out.inScope = b.bind(s, br, before.inScope, st.Binds)
+		b.name(st.Place, place{end: out, optional: br.optional})
 	}
-	br.end, b.now = n, br
+	br.end, b.current = n, br
 	if s.Suspends || s.Kind == Source {
-		br.by = nil
+		br.partitionedBy = nil
 	}
 }
 
 // flushHops adds a branch's pending partitioners to the graph. It omits a partitioner if the next one
 // overrides it, or if the rows are already partitioned that way.
 func (b *body) flushHops(br *branch) {
-	for i, w := range br.wait {
+	for i, w := range br.pendingHops {
 		h := w.hop
-		if i+1 < len(br.wait) && h.Reach != All && !br.wait[i+1].hop.Local {
+		if i+1 < len(br.pendingHops) && h.Reach != All && !br.pendingHops[i+1].hop.Local {
 			continue
 		}
-		if h.By != "" && slices.Equal(br.by, []string{h.By}) {
+		if h.By != "" && slices.Equal(br.partitionedBy, []string{h.By}) {
 			continue
 		}
-		br.end = b.node(&Node{Kind: Do, Stmt: h, From: []*Node{br.end}, has: br.end.has})
-		br.by = nil
+		br.end = b.node(&Node{Kind: Do, Stmt: h, From: []*Node{br.end}, inScope: br.end.inScope})
+		br.partitionedBy = nil
 		if h.By != "" {
-			br.by = []string{h.By}
+			br.partitionedBy = []string{h.By}
 		}
 	}
-	br.wait = nil
+	br.pendingHops = nil
 }
 
-// bind adds the variables that a statement binds (binds) to the variables in scope (has), and returns the combined
-// list. It records an error for each illegal rebinding.
-func (b *body) bind(s *Stmt, br *branch, has, binds []string) []string {
+// bind returns the variables that are in scope after s: the union of inScope and binds. It records an error for each
+// illegal rebinding.
+func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	for _, v := range binds {
 		switch {
 		case slices.Contains(b.outer, v):
-			b.mistake(s, "%s is already bound outside the Batch and cannot be rebound inside it: use another name, such as %s",
+			b.errorf(s, "%s is already bound outside the Batch and cannot be rebound inside it: use another name, such as %s",
 				v, b.unusedName(v))
-		case slices.Contains(has, v):
-			b.mistake(s, "%s is already bound and cannot be rebound, because a Batch joins its inputs by variable name: use "+
+		case slices.Contains(inScope, v):
+			b.errorf(s, "%s is already bound and cannot be rebound, because a Batch joins its inputs by variable name: use "+
 				"another name, such as %s", v, b.unusedName(v))
 		case nullable(v) && b.bound(v):
-			b.mistake(s, "%s is bound by two inputs, but a ** variable can be nil, so it cannot be a join key. To join on "+
+			b.errorf(s, "%s is bound by two inputs, but a ** variable can be nil, so it cannot be a join key. To join on "+
 				"this variable, rename it to %s. Otherwise, give it a different name in one of the inputs, such as "+
 				"%s", v, v[1:], b.unusedName(v))
 		case slices.Contains(b.unground, v) && b.bound(v):
-			b.sharedDelayed(s, v)
+			b.reportSharedDelayed(s, v)
 		}
-		br.open = br.open || nullable(v)
-		has = union(has, []string{v})
+		br.optional = br.optional || nullable(v)
+		inScope = union(inScope, []string{v})
 	}
-	if br.open {
-		b.undelay(s, br, has)
+	if br.optional {
+		b.markDelayedNullable(s, br, inScope)
 	}
-	return has
+	return inScope
 }
 
-// undelay makes the delayed variables of a branch nullable, when the branch is the optional side of an outer join. See
-// the function delayed.
-func (b *body) undelay(s *Stmt, br *branch, has []string) {
-	for _, v := range without(has, b.unground) {
-		if !delayed(v) {
+// markDelayedNullable marks the delayed variables of br as nullable (see isDelayed). It is called when br is the
+// optional side of an outer join.
+func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
+	for _, v := range without(inScope, b.unground) {
+		if !isDelayed(v) {
 			continue
 		}
 		b.unground = append(b.unground, v)
-		if slices.ContainsFunc(b.everyBranch(), func(o *branch) bool { return o != br && slices.Contains(o.end.has, v) }) {
-			b.sharedDelayed(s, v)
+		if slices.ContainsFunc(b.everyBranch(), func(o *branch) bool {
+			return o != br && slices.Contains(o.end.inScope, v)
+		}) {
+			b.reportSharedDelayed(s, v)
 		}
 	}
 }
 
-// sharedDelayed reports a delayed variable that is nullable in one source and is also bound by another.
-func (b *body) sharedDelayed(s *Stmt, v string) {
-	b.mistake(s, "%s is bound by two inputs, but it cannot be a join key because it can be nil in an outer join: give "+
+// reportSharedDelayed records the error that two inputs bind the delayed variable v, which cannot be a join key because
+// it is nullable.
+func (b *body) reportSharedDelayed(s *Stmt, v string) {
+	b.errorf(s, "%s is bound by two inputs, but it cannot be a join key because it can be nil in an outer join: give "+
 		"it a different name in one of the inputs, such as %s", v, b.unusedName(v))
 }
 
 // bound reports whether any branch binds v.
 func (b *body) bound(v string) bool {
-	return slices.ContainsFunc(b.everyBranch(), func(br *branch) bool { return slices.Contains(br.end.has, v) })
+	return slices.ContainsFunc(b.everyBranch(), func(br *branch) bool { return slices.Contains(br.end.inScope, v) })
 }
 
 // unusedName returns an unused variable name that is similar to v.
@@ -329,11 +334,11 @@ func (b *body) unusedName(v string) string {
 	}
 }
 
-// unbound records an error for the unbound variable v. The why argument explains why v is out of scope.
-func (b *body) unbound(s *Stmt, v, why string) {
+// reportUnbound records an error for the unbound variable v. The why argument explains why v is out of scope.
+func (b *body) reportUnbound(s *Stmt, v, why string) {
 	names := slices.Clone(b.outer)
 	for _, br := range b.everyBranch() {
-		names = union(names, br.end.has)
+		names = union(names, br.end.inScope)
 	}
 	slices.Sort(names)
 	b.mistakes = append(b.mistakes, Mistake{At: s.At, Var: v, Nearest: near.Name(v, names), Text: why})
@@ -344,7 +349,7 @@ func (b *body) needs(s *Stmt, vars []string) []string {
 	vars = without(vars, b.outer)
 	known := slices.DeleteFunc(slices.Clone(vars), func(v string) bool { return !b.bound(v) })
 	for _, v := range without(vars, known) {
-		b.unbound(s, v, b.lost[v])
+		b.reportUnbound(s, v, b.lost[v])
 	}
 	return known
 }
@@ -355,29 +360,30 @@ func (b *body) name(name string, p place) {
 	}
 }
 
-// hook continues from an anchor, and sets aside the other branches of the same input.
+// hook plans a Hook, which continues from an anchor. It deactivates the other branches of the same input (see
+// siblings.go).
 func (b *body) hook(s *Stmt) {
 	p, ok := b.places[s.Places[0]]
 	if !ok {
 		return // the dataflow compiler reports the unknown anchor
 	}
 	b.leaveStep(p)
-	endsHere := func(br *branch) bool { return br.end == p.end && len(br.wait) == 0 }
+	endsHere := func(br *branch) bool { return br.end == p.end && len(br.pendingHops) == 0 }
 	if i := slices.IndexFunc(b.branches, endsHere); i >= 0 {
-		b.now = b.branches[i]
+		b.current = b.branches[i]
 	} else {
-		b.now = &branch{place: p}
+		b.current = &branch{place: p}
 	}
 	b.drop(endsHere)
-	b.leaveSiblings(p.end)
-	b.branches = append(b.branches, b.now)
+	b.deactivateSiblings(p.end)
+	b.branches = append(b.branches, b.current)
 }
 
-// leaveStep is called when rows continue from p. If p is an anchor inside a step and nothing follows that step, the
-// step's own output is dropped, so the variables that the step binds after the anchor are out of scope.
+// leaveStep is called when rows continue from p. If p is an anchor nested in a Step, leaveStep drops the branch that
+// ends at the Step's main output. Variables that the Step binds after the anchor thereby go out of scope.
 func (b *body) leaveStep(p place) {
 	if n := p.end; n.Kind == Out && n.Stmt.Streams[n.Stream].Nested {
-		b.drop(func(br *branch) bool { return br.end == n.From[0] && len(br.wait) == 0 })
+		b.drop(func(br *branch) bool { return br.end == n.From[0] && len(br.pendingHops) == 0 })
 	}
 }
 
@@ -388,12 +394,12 @@ func (b *body) sideBranch(s *Stmt) {
 	if !ok {
 		return
 	}
-	branches, left, now := b.branches, b.left, b.now
-	b.now = &branch{place: p}
-	b.branches, b.left = []*branch{b.now}, nil
+	branches, left, now := b.branches, b.inactive, b.current
+	b.current = &branch{place: p}
+	b.branches, b.inactive = []*branch{b.current}, nil
 	for _, in := range s.Body {
 		if in.aggregates() || in.Kind == Gen || in.Kind == Source {
-			b.mistake(in, "%s is not allowed inside a Branch: move it to the top level of the Batch", in.Text)
+			b.errorf(in, "%s is not allowed inside a Branch: move it to the top level of the Batch", in.Text)
 			continue
 		}
 		b.stmt(in)
@@ -401,11 +407,10 @@ func (b *body) sideBranch(s *Stmt) {
 	for _, br := range b.branches {
 		b.flushHops(br)
 	}
-	b.branches, b.left, b.now = branches, left, now
+	b.branches, b.inactive, b.current = branches, left, now
 }
 
-// unify merges the rows of several anchors. Only variables that are bound at all of them stay in
-// scope.
+// unify merges the rows of several anchors. A variable stays in scope only if it is bound at every anchor.
 func (b *body) unify(s *Stmt) {
 	n := &Node{Kind: Merge, Stmt: s}
 	br := &branch{}
@@ -415,25 +420,25 @@ func (b *body) unify(s *Stmt) {
 			return
 		}
 		if i == 0 {
-			n.has, br.by = p.end.has, p.by
+			n.inScope, br.partitionedBy = p.end.inScope, p.partitionedBy
 		}
-		n.has = intersect(n.has, p.end.has)
-		if !slices.Equal(br.by, p.by) {
-			br.by = nil
+		n.inScope = intersect(n.inScope, p.end.inScope)
+		if !slices.Equal(br.partitionedBy, p.partitionedBy) {
+			br.partitionedBy = nil
 		}
 		n.From = append(n.From, p.end)
 		b.leaveStep(p)
 	}
 	for _, f := range n.From {
-		for _, v := range without(f.has, n.has) {
+		for _, v := range without(f.inScope, n.inScope) {
 			b.lost[v] = "not every branch that leads to the Unify binds it"
 		}
 		b.drop(func(br *branch) bool { return br.end == f })
 	}
-	br.open = slices.ContainsFunc(n.has, nullable) && slices.ContainsFunc(s.Places, func(name string) bool {
-		return b.places[name].open
+	br.optional = slices.ContainsFunc(n.inScope, nullable) && slices.ContainsFunc(s.Places, func(name string) bool {
+		return b.places[name].optional
 	})
 	br.end = b.node(n)
-	b.leaveSiblings(n)
-	b.branches, b.now = append(b.branches, br), br
+	b.deactivateSiblings(n)
+	b.branches, b.current = append(b.branches, br), br
 }

@@ -9,15 +9,14 @@ type Plan struct {
 	Buffers []*Buffer
 }
 
-// Piece is a part of the graph that runs without waiting for other rows. It begins with a Start
-// node, or with the Rows of a buffer on each task. Its rows end in a buffer or after their last
-// statement.
+// Piece is a part of the graph through which rows flow without being buffered. It begins with a Start node or a Rows
+// node. Each row leaves the piece by being put into a buffer, or by passing the last statement.
 type Piece struct {
 	Round int
 	Nodes []*Node // in topological order
 }
 
-// New plans a block. The mistakes are in the order in which they were found.
+// New returns the plan of a block, or the block's errors in the order in which they were found.
 func New(block Block) (*Plan, []Mistake) {
 	p := &planner{outer: block.Outer, alone: block.Alone}
 	start := p.node(&Node{Kind: Start})
@@ -50,7 +49,7 @@ func (p *planner) cut() *Plan {
 	for _, n := range p.nodes {
 		if n.Kind == Put && n.Buffer.Kind == Join {
 			side := &n.Buffer.Sides[n.Side]
-			side.Vars = intersect(side.Vars, n.Buffer.rows.live())
+			side.Vars = intersect(side.Vars, n.Buffer.rows.liveOut())
 			n.Vars = union(n.Buffer.Keys, side.Vars)
 		}
 	}
@@ -141,8 +140,8 @@ func pieceStarts(n *Node) []*Node {
 	return out
 }
 
-// live returns the variables that are live after a node.
-func (n *Node) live() []string {
+// liveOut returns the variables that are live after n, meaning that a later node reads them.
+func (n *Node) liveOut() []string {
 	if n.needed == nil {
 		n.needed = []string{}
 		for _, t := range n.to {
@@ -156,18 +155,18 @@ func (n *Node) live() []string {
 func (n *Node) liveIn() []string {
 	switch n.Kind {
 	case Do:
-		return union(without(n.live(), n.Stmt.Binds), n.Stmt.Needs)
+		return union(without(n.liveOut(), n.Stmt.Binds), n.Stmt.Needs)
 	case Out:
-		return without(n.live(), n.Stmt.Streams[n.Stream].Binds)
+		return without(n.liveOut(), n.Stmt.Streams[n.Stream].Binds)
 	case Return:
 		return n.Stmt.Outs
 	case Go:
-		return union(n.live(), n.Vars)
+		return union(n.liveOut(), n.Vars)
 	case Put:
 		if n.Buffer.Kind == Join {
-			return union(n.Buffer.Keys, intersect(n.Buffer.Sides[n.Side].Vars, n.Buffer.rows.live()))
+			return union(n.Buffer.Keys, intersect(n.Buffer.Sides[n.Side].Vars, n.Buffer.rows.liveOut()))
 		}
 		return n.Vars
 	}
-	return n.live()
+	return n.liveOut()
 }

@@ -37,9 +37,9 @@ type Node struct {
 	Buffer *Buffer // set for Rows and Put
 	Side   int     // for Put: the index of the join side or table
 
-	to    []*Node
-	has   []string // variables in scope after the node
-	named bool     // an Anchor refers to the node's output
+	to      []*Node
+	inScope []string // variables in scope after the node
+	named   bool     // an Anchor refers to the node's output
 	// needed caches the variables that later nodes read. It is nil until computed.
 	needed []string
 }
@@ -57,7 +57,7 @@ const (
 	Total
 )
 
-// Buffer keeps rows until a round is over. Each task has its own.
+// Buffer holds rows until the end of a round. At run time, each task has its own instance of the buffer.
 type Buffer struct {
 	N    int
 	Kind BufferKind
@@ -77,7 +77,7 @@ type Buffer struct {
 
 // Side is an input of a join. If an Optional side has no matching row, its variables are nil.
 type Side struct {
-	Vars     []string // without the keys
+	Vars     []string // the side's variables, excluding the join keys
 	Optional bool
 }
 
@@ -115,7 +115,7 @@ func (p *planner) buffer(b *Buffer) *Buffer {
 	return b
 }
 
-// Sets of variables are short lists, in the order in which they were bound.
+// The following functions operate on sets of variables. A set is a short slice, in the order of binding.
 
 func union(a, b []string) []string {
 	a = a[:len(a):len(a)]

@@ -12,8 +12,8 @@ import (
 
 // index assigns consecutive numbers to lists of keys, in order of first appearance.
 type index struct {
-	// Both maps lead from a list of keys to its number. A list that consists of one string is stored in plain under
-	// that string, which avoids encoding and copying it. Every other list is stored in encoded.
+	// plain and encoded map a list of keys to its number. If the list is a single string, plain is used, which avoids
+	// encoding and copying the string. All other lists are encoded and stored in the second map.
 	plain, encoded map[string]int
 	buf            []byte
 }
@@ -41,8 +41,8 @@ func keyOf(b []byte, keys []any) []byte {
 	return b
 }
 
-// The of method returns the number assigned to keys, and whether it was newly assigned.
-func (x *index) of(keys []any) (n int, fresh bool) {
+// lookupOrAdd returns the number assigned to keys, and whether it was newly assigned.
+func (x *index) lookupOrAdd(keys []any) (n int, fresh bool) {
 	if len(keys) == 1 {
 		if s, isString := keys[0].(string); isString {
 			n, ok := x.plain[s]
@@ -87,10 +87,10 @@ type Groups struct {
 	// cells holds all groups in the order of their numbers in the index. Each group takes one cell per key, followed by
 	// one accumulator per call.
 	cells []any
-	// The field named next is the position at which Next resumes in memory.
-	next int
-	// The from field is the key at which Next resumes on disk.
-	from []byte
+	// nextIndex is the index of the group at which Next resumes if the groups are in memory.
+	nextIndex int
+	// nextKey is the key at which Next resumes if the groups are on disk.
+	nextKey []byte
 	// readBack is true if the group that was last added to memory was loaded from disk.
 	readBack bool
 	expected int // see Expect
@@ -103,8 +103,9 @@ func (g *Groups) Expect(n int) { g.expected = n }
 // Len returns the number of groups in memory.
 func (g *Groups) Len() int { return g.index.len() }
 
-// at returns the keys and the accumulators of a group. Writes to accs are lost once another group has been added.
-func (g *Groups) at(i int) (keys, accs []any) {
+// groupAt returns the keys and the accumulators of group i. The slices point into g.cells, so they are valid only until
+// another group is added.
+func (g *Groups) groupAt(i int) (keys, accs []any) {
 	from := i * (g.keys + len(g.calls))
 	mid := from + g.keys
 	to := mid + len(g.calls)
@@ -126,7 +127,7 @@ func (g *Groups) Put(e *path.Env, row []any) error {
 			return err
 		}
 		accs[i], err = c.Agg.Step(e, accs[i], row[:c.Args])
-		full = c.Grows && g.add(row[:c.Args], math.MaxInt) || full
+		full = c.Grows && g.charge(row[:c.Args], math.MaxInt) || full
 		row = row[c.Args:]
 	}
 	return g.spillIf(full, err)
@@ -146,16 +147,16 @@ func (g *Groups) Combine(e *path.Env, keys []any, parts []any) error {
 		} else if accs[i], err = c.Agg.Combine(e, accs[i], parts[i]); err != nil {
 			return err
 		}
-		full = c.Grows && g.add(parts[i:i+1], math.MaxInt) || full
+		full = c.Grows && g.charge(parts[i:i+1], math.MaxInt) || full
 	}
 	return g.spillIf(full, nil)
 }
 
 // group returns the accumulators for keys, and reports whether the table must now spill to disk.
 func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err error) {
-	i, fresh := g.index.of(keys)
+	i, fresh := g.index.lookupOrAdd(keys)
 	if !fresh {
-		_, accs = g.at(i)
+		_, accs = g.groupAt(i)
 		return accs, false, nil
 	}
 	g.readBack = false
@@ -180,7 +181,7 @@ func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err erro
 			copy(all, stored)
 		}
 	}
-	_, accs = g.at(i)
+	_, accs = g.groupAt(i)
 	for i, c := range g.calls {
 		if g.readBack {
 			break
@@ -189,9 +190,9 @@ func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err erro
 			return nil, false, err
 		}
 	}
-	// Cap the size charged for the group. Otherwise, a large group that is loaded from disk would
-	// spill again after every row.
-	return accs, g.add(all, g.room.Most/64), nil
+	// Charge the group at most 1/64 of the memory budget. Otherwise, loading one large group from disk could exceed the
+	// budget, and the table would spill after every row.
+	return accs, g.charge(all, g.room.Most/64), nil
 }
 
 func (g *Groups) spillIf(full bool, err error) error {
@@ -203,9 +204,9 @@ func (g *Groups) spillIf(full bool, err error) error {
 
 // spill writes the groups to the disk.
 func (g *Groups) spill() error {
-	d := g.onDisk()
+	d := g.beginSpill()
 	for i := range g.Len() {
-		keys, accs := g.at(i)
+		keys, accs := g.groupAt(i)
 		row, err := encodeRow(keys, accs)
 		if err == nil {
 			err = d.Set(keyOf(nil, keys), row)
@@ -219,37 +220,37 @@ func (g *Groups) spill() error {
 }
 
 // Some returns the number of groups in memory and a sample of them, with their accumulators.
-func (g *Groups) Some(most int) (n int, groups []any) {
-	for i := range min(g.Len(), most) {
-		groups = append(groups, value.NewList(slices.Concat(g.at(i))...))
+func (g *Groups) Some(limit int) (n int, groups []any) {
+	for i := range min(g.Len(), limit) {
+		groups = append(groups, value.NewList(slices.Concat(g.groupAt(i))...))
 	}
 	return g.Len(), groups
 }
 
-// Next emits the accumulators of the next groups, for Combine or Finish, and reports whether more remain. The parameter
-// named most limits the number of groups per call.
-func (g *Groups) Next(most int, emit func(keys, accs []any) error) (more bool, err error) {
+// Next emits the keys and accumulators of up to limit further groups, and reports whether more remain. The accumulators
+// can be passed to Combine or Finish.
+func (g *Groups) Next(limit int, emit func(keys, accs []any) error) (more bool, err error) {
 	if g.disk != nil {
-		return g.nextOnDisk(most, emit)
+		return g.nextOnDisk(limit, emit)
 	}
-	for ; g.next < g.Len(); g.next++ {
-		if most--; most < 0 {
+	for ; g.nextIndex < g.Len(); g.nextIndex++ {
+		if limit--; limit < 0 {
 			return true, nil
 		}
-		if err := emit(g.at(g.next)); err != nil {
+		if err := emit(g.groupAt(g.nextIndex)); err != nil {
 			return false, err
 		}
 	}
 	return false, nil
 }
 
-func (g *Groups) nextOnDisk(most int, emit func(keys, accs []any) error) (more bool, err error) {
+func (g *Groups) nextOnDisk(limit int, emit func(keys, accs []any) error) (more bool, err error) {
 	if err := g.spill(); err != nil {
 		return false, err
 	}
-	err = g.disk.Each(g.from, func(key, val []byte) (bool, error) {
-		if most--; most < 0 {
-			g.from, more = bytes.Clone(key), true
+	err = g.disk.Each(g.nextKey, func(key, val []byte) (bool, error) {
+		if limit--; limit < 0 {
+			g.nextKey, more = bytes.Clone(key), true
 			return false, nil
 		}
 		all, err := decodeRow(val)
@@ -262,7 +263,7 @@ func (g *Groups) nextOnDisk(most int, emit func(keys, accs []any) error) (more b
 }
 
 // Rewind makes Next restart from the first group.
-func (g *Groups) Rewind() { g.next, g.from = 0, nil }
+func (g *Groups) Rewind() { g.nextIndex, g.nextKey = 0, nil }
 
 // One returns the results of a table without keys. Such a table has results even if it received no
 // rows.

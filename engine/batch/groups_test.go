@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Groups keep their order and their counts for any expected size, with string keys, other keys, or both.
+// TestGroupsWithExpectedSize checks that the size passed to Expect affects neither the order of the groups nor their
+// results.
 func TestGroupsWithExpectedSize(t *testing.T) {
 	const groups, rows = 100, 3
 	for name, key := range map[string]func(i int) any{

@@ -5,29 +5,28 @@ import (
 	"strings"
 )
 
-// branchFor returns the branch to attach a statement to: the current branch if it binds all of the
-// statement's inputs, and otherwise the first branch that does. If none does, it joins branches
-// until one does. As a result, a filter on one input runs before that input is joined.
+// branchFor returns the branch to attach s to, which must bind all inputs of s. It prefers the current branch. Branches
+// are joined only if no single branch binds all inputs, so a filter on one input runs before the join.
 func (b *body) branchFor(s *Stmt) *branch {
 	needs := b.needs(s, s.Needs)
-	b.resume(needs)
+	b.reactivate(needs)
 	for {
 		if br := b.branchWith(needs); br != nil {
 			return br
 		}
 		if !b.joinFor(s, needs) {
-			return b.now
+			return b.current
 		}
 	}
 }
 
 // branchWith returns a branch that binds all of vars and is not optional, or nil.
 func (b *body) branchWith(vars []string) *branch {
-	if !b.now.open && isSubset(vars, b.now.end.has) {
-		return b.now
+	if !b.current.optional && isSubset(vars, b.current.end.inScope) {
+		return b.current
 	}
 	for _, br := range b.branches {
-		if !br.open && isSubset(vars, br.end.has) {
+		if !br.optional && isSubset(vars, br.end.inScope) {
 			return br
 		}
 	}
@@ -35,22 +34,22 @@ func (b *body) branchWith(vars []string) *branch {
 }
 
 func (b *body) requiredBranches() []*branch {
-	return slices.DeleteFunc(slices.Clone(b.branches), func(br *branch) bool { return br.open })
+	return slices.DeleteFunc(slices.Clone(b.branches), func(br *branch) bool { return br.optional })
 }
 
 // joinFor performs one of the joins that are needed to get all of vars into a single branch. It reports whether a join
 // was possible.
 func (b *body) joinFor(s *Stmt, vars []string) bool {
-	closed := b.requiredBranches()
-	if len(closed) == 0 {
-		return b.joinOpen(s)
+	required := b.requiredBranches()
+	if len(required) == 0 {
+		return b.fullOuterJoin(s)
 	}
 	var have []string
-	for _, br := range closed {
-		have = union(have, br.end.has)
+	for _, br := range required {
+		have = union(have, br.end.inScope)
 	}
 	for _, br := range b.branches {
-		if !br.open || isSubset(intersect(vars, br.end.has), have) {
+		if !br.optional || isSubset(intersect(vars, br.end.inScope), have) {
 			continue
 		}
 		keys := br.keys()
@@ -64,35 +63,35 @@ func (b *body) joinFor(s *Stmt, vars []string) bool {
 		vars = union(vars, keys)
 	}
 	vars = intersect(vars, have)
-	from := b.now
-	if from.open || len(intersect(vars, from.end.has)) == 0 {
-		i := slices.IndexFunc(closed, func(br *branch) bool { return len(intersect(vars, br.end.has)) > 0 })
-		from = closed[i]
+	from := b.current
+	if from.optional || len(intersect(vars, from.end.inScope)) == 0 {
+		i := slices.IndexFunc(required, func(br *branch) bool { return len(intersect(vars, br.end.inScope)) > 0 })
+		from = required[i]
 	}
-	to := b.next(closed, from, without(vars, from.end.has))
+	to := b.nextToJoin(required, from, without(vars, from.end.inScope))
 	if to == nil {
-		b.reportNoJoinKey(s, from.end.has, without(vars, from.end.has))
+		b.reportNoJoinKey(s, from.end.inScope, without(vars, from.end.inScope))
 		return false
 	}
-	b.join(intersect(from.end.has, to.end.has), from, to)
+	b.join(intersect(from.end.inScope, to.end.inScope), from, to)
 	return true
 }
 
-// next returns the branch to join next. It finds the shortest chain of joins from the given branch to one that binds
-// any of vars, and returns the first branch of that chain.
-func (b *body) next(closed []*branch, from *branch, vars []string) *branch {
+// nextToJoin returns the branch that should be joined with from next. It finds the shortest chain of joins that leads
+// to a branch with any of vars, and returns the first branch of that chain, or nil.
+func (b *body) nextToJoin(required []*branch, from *branch, vars []string) *branch {
 	first := map[*branch]*branch{from: nil}
 	for queue := []*branch{from}; len(queue) > 0; queue = queue[1:] {
 		at := queue[0]
-		for _, br := range closed {
-			if _, seen := first[br]; seen || len(intersect(at.end.has, br.end.has)) == 0 {
+		for _, br := range required {
+			if _, seen := first[br]; seen || len(intersect(at.end.inScope, br.end.inScope)) == 0 {
 				continue
 			}
 			first[br] = first[at]
 			if at == from {
 				first[br] = br
 			}
-			if len(intersect(vars, br.end.has)) > 0 {
+			if len(intersect(vars, br.end.inScope)) > 0 {
 				return first[br]
 			}
 			queue = append(queue, br)
@@ -107,47 +106,48 @@ func (b *body) reportNoJoinKey(s *Stmt, some, others []string) {
 		return
 	}
 	b.reportedNoJoinKey = true
-	b.mistake(s, "%s needs to join two inputs, but they have no variable in common. One input binds %s, and the other "+
+	b.errorf(s, "%s needs to join two inputs, but they have no variable in common. One input binds %s, and the other "+
 		"binds %s. Use the same variable name for the join key in both inputs",
 		s.Text, strings.Join(some, " "), strings.Join(others, " "))
 }
 
 // keys returns the join keys of an optional branch.
 func (br *branch) keys() []string {
-	return slices.DeleteFunc(slices.Clone(br.end.has), func(v string) bool { return nullable(v) || delayed(v) })
+	return slices.DeleteFunc(slices.Clone(br.end.inScope), func(v string) bool { return nullable(v) || isDelayed(v) })
 }
 
-// checkOuterKeys reports whether the optional branch br has join keys and the list named have contains all of them. If
-// not, it records an error.
-func (b *body) checkOuterKeys(s *Stmt, br *branch, have []string) bool {
+// checkOuterKeys reports whether the optional branch br has join keys, all of which are in otherVars. If not, it
+// records an error.
+func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 	keys := br.keys()
 	if len(keys) == 0 {
-		b.mistake(s, "%s needs %s from an input that has no join key. To create a join key, bind the same variable in that "+
-			"input and in another input. The variable's name must start with a single *", s.Text, strings.Join(br.end.has, " "))
+		b.errorf(s, "%s needs %s from an input that has no join key. To create a join key, bind the same variable in that "+
+			"input and in another input. The variable's name must start with a single *",
+			s.Text, strings.Join(br.end.inScope, " "))
 		return false
 	}
-	if only := without(keys, have); len(only) > 0 {
+	if only := without(keys, otherVars); len(only) > 0 {
 		v := only[0]
 		name := "*" + v
-		if from := br.end.From; len(from) == 1 && slices.Contains(from[0].has, v) {
-			// Suggest a delayed variable. After a statement that binds a ** variable, no further statement could run on
-			// this source.
+		if from := br.end.From; len(from) == 1 && slices.Contains(from[0].inScope, v) {
+			// Suggest a *___ name, because an earlier statement of the branch binds v. A ** name would make the branch
+			// optional at that statement, and no further statement can be attached to an optional branch.
 			name = delayedPrefix + v[1:]
 		}
-		b.mistake(s, "%s is bound only by the input that binds %s, so it can be nil when the outer join finds no match: "+
-			"rename %[1]s to %[3]s", v, strings.Join(without(br.end.has, keys), " "), name)
+		b.errorf(s, "%s is bound only by the input that binds %s, so it can be nil when the outer join finds no match: "+
+			"rename %[1]s to %[3]s", v, strings.Join(without(br.end.inScope, keys), " "), name)
 		return false
 	}
 	return true
 }
 
-// joinOpen performs a full outer join. All branches must be optional.
-func (b *body) joinOpen(s *Stmt) bool {
+// fullOuterJoin performs a full outer join. All branches must be optional.
+func (b *body) fullOuterJoin(s *Stmt) bool {
 	first := b.branches[0]
 	if len(b.branches) == 1 {
-		b.mistake(s, "%s starts with **, which marks an outer join, but there is no other input to join before %s: rename "+
+		b.errorf(s, "%s starts with **, which marks an outer join, but there is no other input to join before %s: rename "+
 			"the variable to %s, or use Gen() to add another input first", openVar(first), s.Text, openVar(first)[1:])
-		first.open = false
+		first.optional = false
 		return false
 	}
 	for _, br := range b.branches {
@@ -159,48 +159,48 @@ func (b *body) joinOpen(s *Stmt) bool {
 	return true
 }
 
-func openVar(br *branch) string { return br.end.has[slices.IndexFunc(br.end.has, nullable)] }
+func openVar(br *branch) string { return br.end.inScope[slices.IndexFunc(br.end.inScope, nullable)] }
 
 // join joins branches on keys. Consecutive joins on the same keys share one buffer.
 func (b *body) join(keys []string, sides ...*branch) {
 	keys = slices.Sorted(slices.Values(keys))
 	at := slices.Index(b.branches, sides[0])
-	if !sides[0].extends(keys) && len(sides) == 2 && !sides[1].open && sides[1].extends(keys) {
+	if !sides[0].canExtendJoin(keys) && len(sides) == 2 && !sides[1].optional && sides[1].canExtendJoin(keys) {
 		sides[0], sides[1] = sides[1], sides[0]
 	}
 	out := &branch{}
 	var buf *Buffer
 	rest := sides
-	if sides[0].extends(keys) {
+	if sides[0].canExtendJoin(keys) {
 		buf, rest = sides[0].end.Buffer, sides[1:]
-		out.wait = sides[0].wait
+		out.pendingHops = sides[0].pendingHops
 	} else {
 		buf = b.buffer(&Buffer{Kind: Join, Keys: keys})
-		buf.rows.has = keys
+		buf.rows.inScope = keys
 	}
 	for _, br := range rest {
 		end := br.end
-		if !b.alone && !slices.Equal(br.by, keys) {
-			end = b.node(&Node{Kind: Go, Vars: keys, From: []*Node{end}, has: end.has})
+		if !b.alone && !slices.Equal(br.partitionedBy, keys) {
+			end = b.node(&Node{Kind: Go, Vars: keys, From: []*Node{end}, inScope: end.inScope})
 		}
 		b.node(&Node{Kind: Put, Buffer: buf, Side: len(buf.Sides), From: []*Node{end}})
-		vars := without(end.has, keys)
-		buf.Sides = append(buf.Sides, Side{Vars: vars, Optional: br.open})
-		buf.rows.has = union(buf.rows.has, vars)
-		out.wait = append(out.wait, br.wait...)
+		vars := without(end.inScope, keys)
+		buf.Sides = append(buf.Sides, Side{Vars: vars, Optional: br.optional})
+		buf.rows.inScope = union(buf.rows.inScope, vars)
+		out.pendingHops = append(out.pendingHops, br.pendingHops...)
 	}
-	slices.SortFunc(out.wait, func(x, y pendingHop) int { return x.n - y.n })
-	out.place = place{end: buf.rows, by: keys}
-	if slices.Contains(sides, b.now) {
-		b.now = out
+	slices.SortFunc(out.pendingHops, func(x, y pendingHop) int { return x.n - y.n })
+	out.place = place{end: buf.rows, partitionedBy: keys}
+	if slices.Contains(sides, b.current) {
+		b.current = out
 	}
 	b.branches[at] = out
 	b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return slices.Contains(sides, br) })
 }
 
-// extends reports whether a branch ends in a join on these keys whose output is still unused, so
-// that another side can be added.
-func (br *branch) extends(keys []string) bool {
+// canExtendJoin reports whether br ends in a join on keys to which another side can be added. The join's output must
+// still be unused.
+func (br *branch) canExtendJoin(keys []string) bool {
 	buf := br.end.Buffer
 	return br.end.Kind == Rows && buf.Kind == Join && !br.end.named && len(br.end.to) == 0 &&
 		slices.Equal(buf.Keys, keys) && slices.ContainsFunc(buf.Sides, func(s Side) bool { return !s.Optional })
@@ -212,43 +212,43 @@ func (b *body) joinAll(s *Stmt) *branch {
 	if slices.ContainsFunc(b.branches, (*branch).hasVars) {
 		b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return !br.hasVars() })
 	} else {
-		b.branches = []*branch{b.now}
+		b.branches = []*branch{b.current}
 	}
-	for len(b.branches) > 1 || b.branches[0].open {
+	for len(b.branches) > 1 || b.branches[0].optional {
 		if !b.joinAny(s) {
-			b.branches[0].open = false
+			b.branches[0].optional = false
 			b.branches = b.branches[:1]
 		}
 	}
-	b.now = b.branches[0]
-	return b.now
+	b.current = b.branches[0]
+	return b.current
 }
 
-func (br *branch) hasVars() bool { return len(br.end.has) > 0 }
+func (br *branch) hasVars() bool { return len(br.end.inScope) > 0 }
 
 // joinAny joins any two branches that share a variable, and reports whether it could.
 func (b *body) joinAny(s *Stmt) bool {
-	closed := b.requiredBranches()
-	if len(closed) == 0 {
-		return b.joinOpen(s)
+	required := b.requiredBranches()
+	if len(required) == 0 {
+		return b.fullOuterJoin(s)
 	}
-	for i, x := range closed {
-		for _, y := range closed[i+1:] {
-			if keys := intersect(x.end.has, y.end.has); len(keys) > 0 {
+	for i, x := range required {
+		for _, y := range required[i+1:] {
+			if keys := intersect(x.end.inScope, y.end.inScope); len(keys) > 0 {
 				b.join(keys, x, y)
 				return true
 			}
 		}
 	}
-	if len(closed) > 1 {
-		b.reportNoJoinKey(s, closed[0].end.has, closed[1].end.has)
+	if len(required) > 1 {
+		b.reportNoJoinKey(s, required[0].end.inScope, required[1].end.inScope)
 		return false
 	}
-	i := slices.IndexFunc(b.branches, func(br *branch) bool { return br.open })
+	i := slices.IndexFunc(b.branches, func(br *branch) bool { return br.optional })
 	br := b.branches[i]
-	if !b.checkOuterKeys(s, br, closed[0].end.has) {
+	if !b.checkOuterKeys(s, br, required[0].end.inScope) {
 		return false
 	}
-	b.join(br.keys(), closed[0], br)
+	b.join(br.keys(), required[0], br)
 	return true
 }

@@ -12,10 +12,10 @@ type Joined struct {
 	buf    *Buffer
 	index  index
 	groups []joinGroup
-	// The field named next is the position at which Next resumes in memory.
-	next int
-	// The from field is the key at which Next resumes on disk.
-	from []byte
+	// nextIndex is the index of the group at which Next resumes if the rows are in memory.
+	nextIndex int
+	// nextKey is the key at which Next resumes if the rows are on disk.
+	nextKey []byte
 	// n counts the spilled rows.
 	n uint64
 }
@@ -38,23 +38,23 @@ func (j *Joined) newGroup(keys []any) joinGroup {
 // Put adds a row to one side of the join. The row holds the keys, followed by the other variables.
 func (j *Joined) Put(side int, row []any) error {
 	keys := row[:len(j.buf.Keys):len(j.buf.Keys)]
-	i, fresh := j.index.of(keys)
+	i, fresh := j.index.lookupOrAdd(keys)
 	if fresh {
 		j.groups = append(j.groups, j.newGroup(keys))
 	}
 	sides := j.groups[i].sides
 	sides[side] = append(sides[side], row[len(keys):])
-	if j.add(row, math.MaxInt) {
+	if j.charge(row, math.MaxInt) {
 		return j.spill()
 	}
 	return nil
 }
 
 // Some returns the number of keys in memory and a sample of their rows.
-func (j *Joined) Some(most int) (n int, rows []any) {
-	for _, f := range j.groups[:min(len(j.groups), most)] {
+func (j *Joined) Some(limit int) (n int, rows []any) {
+	for _, f := range j.groups[:min(len(j.groups), limit)] {
 		for _, side := range f.sides {
-			for _, row := range side[:min(len(side), most)] {
+			for _, row := range side[:min(len(side), limit)] {
 				rows = append(rows, listOf(f.keys, row))
 			}
 		}
@@ -62,13 +62,13 @@ func (j *Joined) Some(most int) (n int, rows []any) {
 	return len(j.groups), rows
 }
 
-// keySuffixLen is the length of the suffix after the join keys in a spilled row's key: the side and a
-// sequence number.
+// keySuffixLen is the length of the side (1 byte) and the sequence number (8 bytes) that follow the join keys in the
+// key of a spilled row.
 const keySuffixLen = 1 + 8
 
 // spill writes the rows to the disk.
 func (j *Joined) spill() error {
-	d := j.onDisk()
+	d := j.beginSpill()
 	for _, f := range j.groups {
 		key := keyOf(nil, f.keys)
 		n := len(key)
@@ -90,19 +90,18 @@ func (j *Joined) spill() error {
 	return nil
 }
 
-// Next emits the joined rows for the next keys, and reports whether more remain. The parameter named most limits the
-// number of keys per call. A row holds the keys followed by the variables of each side, and is valid only until emit
-// returns.
-func (j *Joined) Next(most int, emit func(row []any) error) (more bool, err error) {
+// Next emits the joined rows of up to limit further keys, and reports whether more remain. A row holds the keys
+// followed by the variables of each side, and is valid only until emit returns.
+func (j *Joined) Next(limit int, emit func(row []any) error) (more bool, err error) {
 	if j.disk != nil {
-		return j.nextOnDisk(most, emit)
+		return j.nextOnDisk(limit, emit)
 	}
-	for ; j.next < len(j.groups); j.next++ {
-		if most--; most < 0 {
+	for ; j.nextIndex < len(j.groups); j.nextIndex++ {
+		if limit--; limit < 0 {
 			return true, nil
 		}
-		f := j.groups[j.next]
-		j.groups[j.next] = joinGroup{}
+		f := j.groups[j.nextIndex]
+		j.groups[j.nextIndex] = joinGroup{}
 		if err := j.cross(f.sides, f.keys, emit); err != nil {
 			return false, err
 		}
@@ -110,21 +109,21 @@ func (j *Joined) Next(most int, emit func(row []any) error) (more bool, err erro
 	return false, nil
 }
 
-func (j *Joined) nextOnDisk(most int, emit func(row []any) error) (more bool, err error) {
+func (j *Joined) nextOnDisk(limit int, emit func(row []any) error) (more bool, err error) {
 	if err := j.spill(); err != nil {
 		return false, err
 	}
 	var f joinGroup
 	var of []byte
-	err = j.disk.Each(j.from, func(key, val []byte) (bool, error) {
+	err = j.disk.Each(j.nextKey, func(key, val []byte) (bool, error) {
 		keys := key[:len(key)-keySuffixLen]
 		if of != nil && !bytes.Equal(of, keys) {
 			if err := j.cross(f.sides, f.keys, emit); err != nil {
 				return false, err
 			}
 			of = nil
-			if most--; most <= 0 {
-				j.from, more = bytes.Clone(key), true
+			if limit--; limit <= 0 {
+				j.nextKey, more = bytes.Clone(key), true
 				return false, nil
 			}
 		}
@@ -145,7 +144,7 @@ func (j *Joined) nextOnDisk(most int, emit func(row []any) error) (more bool, er
 	return more, err
 }
 
-// cross emits row extended by each element of the cross product of sides.
+// cross emits the cross product of the rows in sides. Each emitted row starts with the values in row.
 func (j *Joined) cross(sides [][][]any, row []any, emit func(row []any) error) error {
 	if len(sides) == 0 {
 		return emit(row)

@@ -22,8 +22,8 @@ import (
 //
 // Numbers are Longs, and all other literals are strings.
 
-// ops holds the test operations, each of which emits rows of values. at is the current task, and n
-// is the number of tasks.
+// ops holds the test operations, each of which returns the rows to emit. An operation receives its arguments, the
+// current task and the number of tasks.
 var ops = map[string]func(args []any, at, n int) [][]any{
 	"inc":  func(a []any, _, _ int) [][]any { return [][]any{{a[0].(int64) + 1}} },
 	"plus": func(a []any, _, _ int) [][]any { return [][]any{{a[0].(int64) + a[1].(int64)}} },
@@ -250,8 +250,8 @@ func (r row) with(vars []string, vals []any) row {
 	return out
 }
 
-// seen formats the values that were passed to a see statement.
-func seen(vals []any) string {
+// formatValues formats the arguments of a see() statement.
+func formatValues(vals []any) string {
 	var out []string
 	for _, v := range vals {
 		out = append(out, value.String(v))

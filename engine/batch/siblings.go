@@ -2,17 +2,17 @@ package batch
 
 import "slices"
 
-// Anchors and output streams split one input into several branches. A Hook or a Unify chooses the branch that
-// continues, and sets the others aside in body.left. A branch that was set aside is not joined and does not reach the
-// aggregators, unless a later statement needs a variable that only such a branch binds.
+// Anchors and output streams split one input into several sibling branches. A Hook or a Unify chooses the branch that
+// continues, and moves its siblings to body.inactive. An inactive branch is not joined and does not reach the
+// aggregators. It is reactivated if a later statement needs one of its variables that no active branch binds.
 
-// leaveSiblings sets aside the branches that share an input with the node from which rows continue.
-func (b *body) leaveSiblings(from *Node) {
+// deactivateSiblings deactivates every branch that shares an input with the given node.
+func (b *body) deactivateSiblings(from *Node) {
 	origins := b.origins(from)
 	b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool {
 		for n := range b.origins(br.end) {
 			if origins[n] {
-				b.left = append(b.left, br)
+				b.inactive = append(b.inactive, br)
 				return true
 			}
 		}
@@ -30,7 +30,7 @@ func (p *planner) origins(end *Node) map[*Node]bool {
 			continue
 		}
 		seen[n] = true
-		if len(n.has) > 0 || n.Kind == Do && len(n.Stmt.Streams) > 0 {
+		if len(n.inScope) > 0 || n.Kind == Do && len(n.Stmt.Streams) > 0 {
 			origins[n] = true
 		}
 		queue = append(queue, n.From...)
@@ -45,37 +45,37 @@ func (p *planner) origins(end *Node) map[*Node]bool {
 	return origins
 }
 
-// resume reactivates branches that were set aside, if they bind variables in vars that no active branch has. It prefers
-// the branch that binds the most of these variables, and then the one that was set aside last.
-func (b *body) resume(vars []string) {
-	for len(b.left) > 0 {
+// reactivate reactivates inactive branches to provide the variables in vars that no active branch binds. It prefers the
+// branch that binds the most missing variables. In a tie, the most recently deactivated branch wins.
+func (b *body) reactivate(vars []string) {
+	for len(b.inactive) > 0 {
 		for _, br := range b.branches {
-			vars = without(vars, br.end.has)
+			vars = without(vars, br.end.inScope)
 		}
 		best, most := 0, 0
-		for i, br := range b.left {
-			if n := len(intersect(vars, br.end.has)); n >= most {
+		for i, br := range b.inactive {
+			if n := len(intersect(vars, br.end.inScope)); n >= most {
 				best, most = i, n
 			}
 		}
 		if most == 0 {
 			return
 		}
-		b.branches = append(b.branches, b.left[best])
-		b.left = slices.Delete(b.left, best, best+1)
+		b.branches = append(b.branches, b.inactive[best])
+		b.inactive = slices.Delete(b.inactive, best, best+1)
 	}
 }
 
-// everyBranch returns all branches, including those that were set aside.
-func (b *body) everyBranch() []*branch { return slices.Concat(b.branches, b.left) }
+// everyBranch returns the active and the inactive branches.
+func (b *body) everyBranch() []*branch { return slices.Concat(b.branches, b.inactive) }
 
-// drop removes the branches that match, including those that were set aside.
+// drop removes the matching branches, both active and inactive.
 func (b *body) drop(match func(*branch) bool) {
-	b.branches, b.left = slices.DeleteFunc(b.branches, match), slices.DeleteFunc(b.left, match)
+	b.branches, b.inactive = slices.DeleteFunc(b.branches, match), slices.DeleteFunc(b.inactive, match)
 }
 
-// neededBy returns the variables that must be bound before ss, given that the variables in outs are needed after ss.
-// Statements after the aggregators do not count, because they see only the aggregators' results.
+// neededBy returns the variables that must already be bound for ss to run and to provide the outputs in outs. It
+// ignores the statements after the aggregators, because they see only the aggregators' results.
 func neededBy(ss []*Stmt, outs []string) []string {
 	var needs, binds []string
 	aggregated := false

@@ -32,9 +32,9 @@ type spillState struct {
 	unspillable bool // the buffer cannot be spilled
 }
 
-// add charges the estimated size of vs to the budget. The parameter named most caps the charge. The result reports
-// whether the buffer must spill.
-func (k *spillState) add(vs []any, most int) bool {
+// charge charges the estimated size of vs, but at most limit bytes, to the budget. It reports whether the buffer must
+// spill.
+func (k *spillState) charge(vs []any, limit int) bool {
 	if k.room.Disk == nil || k.unspillable {
 		return false
 	}
@@ -53,14 +53,14 @@ func (k *spillState) add(vs []any, most int) bool {
 			n += 64 + 2*len(value.Encode(nil, v))
 		}
 	}
-	n = min(n, most)
+	n = min(n, limit)
 	k.bytes += n
 	k.room.used += n
 	return k.room.used > k.room.Most && k.bytes > k.room.Most/16
 }
 
-// onDisk releases the buffer's share of the budget and returns the store to spill to.
-func (k *spillState) onDisk() Disk {
+// beginSpill releases the buffer's share of the budget and returns the store to spill to.
+func (k *spillState) beginSpill() Disk {
 	k.room.used -= k.bytes
 	k.bytes = 0
 	if k.disk == nil {

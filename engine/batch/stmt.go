@@ -57,8 +57,8 @@ type Stmt struct {
 	// Suspends is true if later statements may run in another event. This applies to a statement
 	// that Moves, and to one that yields or waits for a reply and then resumes on the same task.
 	Suspends bool
-	// Pure is true if the statement behaves the same on every task. It may then be moved ahead of a
-	// preceding partitioner, so that the partitioner directly precedes the aggregators.
+	// Pure is true if the statement behaves the same on every task. The planner may swap such a statement with the
+	// partitioner before it, to bring the partitioner next to the aggregators for two-phase aggregation.
 	Pure bool
 
 	// Reach and By describe a Hop. If the Hop hashes a single variable, By is that variable.
@@ -86,7 +86,7 @@ type Stmt struct {
 type Stream struct {
 	Place string
 	Binds []string
-	// Nested means that the stream is an anchor in a branch of the Step.
+	// Nested is true if the stream is an anchor inside one of the Step's own branches, such as a branch of an If.
 	Nested bool
 }
 
@@ -110,8 +110,8 @@ type Mistake struct {
 // nullable reports whether an outer join may set a variable to nil.
 func nullable(name string) bool { return strings.HasPrefix(name, "**") }
 
-// delayed reports whether a name starts with *___, which marks what Rama calls a delayed unground variable. Such a
+// isDelayed reports whether a name starts with *___, which marks what Rama calls a delayed unground variable. Such a
 // variable is ordinary until its branch binds a ** variable. From then on, an outer join may set it to nil too.
-func delayed(name string) bool { return strings.HasPrefix(name, delayedPrefix) }
+func isDelayed(name string) bool { return strings.HasPrefix(name, delayedPrefix) }
 
 const delayedPrefix = "*___"

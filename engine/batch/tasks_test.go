@@ -22,7 +22,7 @@ type tasks struct {
 	seen     []string
 }
 
-// message is a row that has passed a node of the plan and is in flight to a task.
+// message is a row on its way to a task, together with the node that emitted it.
 type message struct {
 	piece *Piece
 	node  *Node
@@ -30,7 +30,7 @@ type message struct {
 	row   row
 }
 
-// run executes a plan on n tasks. The result holds the sorted output of the see statements.
+// run executes a plan on n tasks. The result holds the sorted output of the see() statements.
 func run(p program, plan *Plan, n int, seed uint64) (*tasks, error) {
 	ts := &tasks{program: p, n: n, rng: rand.New(rand.NewPCG(seed, 1))}
 	for range n {
@@ -80,7 +80,7 @@ func (ts *tasks) begin(pc *Piece, task int) error {
 		for _, s := range buf.Sides {
 			vars = append(vars, s.Vars...)
 		}
-		return every(j.Next, func(vals []any) error { return ts.follow(at(row{}.with(vars, vals))) })
+		return emitAll(j.Next, func(vals []any) error { return ts.follow(at(row{}.with(vars, vals))) })
 	case buf.Kind == Partial:
 		return ts.table(buf, task)[0].every(func(keys, parts []any) error {
 			return ts.follow(at(row{Parts: parts}.with(buf.Tables[0].Keys, keys)))
@@ -99,7 +99,8 @@ func (ts *tasks) total(buf *Buffer, task int, at func(row) message) error {
 	for i, g := range ts.table(buf, task) {
 		t := buf.Tables[i]
 		var next []row
-		if len(t.Keys) == 0 { // a table without keys has a group even without rows
+		// Create the single group of a table without keys, which has a result even if it received no rows.
+		if len(t.Keys) == 0 {
 			if _, err := g.One(nil); err != nil {
 				return err
 			}
@@ -198,7 +199,7 @@ func (ts *tasks) take(n *Node, m message) error {
 		}
 		return nil
 	case ref.op == "see":
-		ts.seen = append(ts.seen, seen(r.vals(s.Needs)))
+		ts.seen = append(ts.seen, formatValues(r.vals(s.Needs)))
 	}
 	for _, out := range ops[ref.op](r.vals(s.Needs), m.task, ts.n) {
 		m.row = r.with(s.Binds, out)
@@ -209,7 +210,7 @@ func (ts *tasks) take(n *Node, m message) error {
 	return nil
 }
 
-// reads are the variables that a node reads itself.
+// reads returns the variables that n itself reads, without those of its successors.
 func (n *Node) reads() []string {
 	switch n.Kind {
 	case Do:
@@ -271,8 +272,8 @@ func (ts *tasks) put(n *Node, m message) error {
 	return g.Put(nil, vals)
 }
 
-// The every helper calls the given Next function with a small limit until all rows have been emitted.
-func every(next func(int, func([]any) error) (bool, error), emit func([]any) error) error {
+// emitAll calls the given Next function with a small limit until all rows have been emitted.
+func emitAll(next func(int, func([]any) error) (bool, error), emit func([]any) error) error {
 	for more := true; more; {
 		var err error
 		if more, err = next(2, emit); err != nil {

@@ -79,24 +79,24 @@ func (t Table) String() string {
 }
 
 // printNode prints n and its successors. A node that has already been printed is not expanded again.
-func (p *Piece) printNode(b *strings.Builder, n *Node, indent string, told map[*Node]bool) {
+func (p *Piece) printNode(b *strings.Builder, n *Node, indent string, printed map[*Node]bool) {
 	for {
-		told[n] = true
+		printed[n] = true
 		if text := n.String(); text != "" {
 			fmt.Fprintf(b, "%s%s\n", indent, text)
 		}
 		next := slices.DeleteFunc(slices.Clone(n.to), func(t *Node) bool { return !slices.Contains(p.Nodes, t) })
-		if len(next) == 1 && !told[next[0]] {
+		if len(next) == 1 && !printed[next[0]] {
 			n = next[0]
 			continue
 		}
 		for i, t := range next {
 			fmt.Fprintf(b, "%sbranch %d\n", indent, i+1)
-			if told[t] {
+			if printed[t] {
 				fmt.Fprintf(b, "%s  %s, as above\n", indent, t)
 				continue
 			}
-			p.printNode(b, t, indent+"  ", told)
+			p.printNode(b, t, indent+"  ", printed)
 		}
 		return
 	}

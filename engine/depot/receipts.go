@@ -14,7 +14,7 @@ import (
 // written in the same batch as their records, as one row for each client and turn. A row is deleted when the client can
 // no longer retry any of the row's appends (see AppendID.Floor), or when the client has been idle for receiptLife.
 
-// AppendID identifies an append across retries. The zero value identifies nothing.
+// AppendID identifies an append across retries. The zero value means that the append has no ID.
 type AppendID struct {
 	// Client is a random number that identifies the client. Seq numbers that client's appends.
 	Client, Seq uint64
@@ -37,7 +37,7 @@ type receipts struct {
 
 type clientReceipts struct {
 	id, floor uint64
-	offsets   map[uint64]int64 // by Seq
+	offsets   map[uint64]int64 // maps an append's Seq to the offset of its record
 	// rows lists the sequence numbers in each stored row.
 	rows [][]uint64
 	// unsaved lists the sequence numbers that were added in the current turn.

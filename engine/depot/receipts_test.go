@@ -54,7 +54,7 @@ func TestReceipts(t *testing.T) {
 	expectRows(3)
 	expect(7, 3, 2, nil)
 	expect(8, 1, 1, nil)
-	expect(7, 2, -1, nil) // a higher Seq does not imply that this one is stored
+	expect(7, 2, -1, nil) // Seq 2 is not stored, although a higher Seq is
 	expect(9, 1, -1, nil)
 
 	turn(3, AppendID{7, 5, 5})
@@ -63,7 +63,8 @@ func TestReceipts(t *testing.T) {
 	expect(7, 3, -1, ErrExpired)
 	expect(7, 5, 4, nil)
 
-	// Idle time counts from the first append after a restart.
+	// Check that the receipts of idle client 8 expire. After a restart, the idle time is measured from the partition's
+	// first append.
 	turn(2*receiptLife, AppendID{7, 6, 6})
 	expect(8, 1, 1, nil)
 	turn(3*receiptLife+1, AppendID{7, 7, 7})

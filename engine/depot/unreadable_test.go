@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A read returns the records before an unreadable one, together with an error. A migration does not
-// count unreadable records as migrated.
+// TestUnreadable checks that a read of a damaged depot returns the records before the damage, together with an error.
+// It also checks that a migration does not count unreadable records as migrated.
 func TestUnreadable(t *testing.T) {
 	dir := t.TempDir()
 	open := func() (*storage.DB, *depot.Partition) {

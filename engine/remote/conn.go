@@ -15,28 +15,28 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Conn exchanges a module's messages with one peer process. Both sides must have the same program
-// or its catalog.
+// Conn exchanges a module's messages with one peer process. Both sides must use the same task.Program, either the
+// original or a copy built from its catalog.
 type Conn struct {
-	prog *task.Program
-	send func(b []byte) error
-	to   func(m task.Message)
+	prog    *task.Program
+	send    func(b []byte) error
+	deliver func(m task.Message)
 
 	mu    sync.Mutex
 	last  uint64
 	calls map[uint64]call
 	// peerWatches maps the IDs of the peer's watches to their tasks.
 	peerWatches map[uint64]int
-	gone        error
+	closeErr    error
 	quiet       bool
 
-	// The sending mutex is read-locked during a send. It is write-locked to change the fields held and gone, and to
-	// fail the pending calls.
-	sending sync.RWMutex
-	held    bool
-	// The silent channel is closed when the peer has stopped sending.
-	silent  chan struct{}
-	silence func()
+	// sendMu is read-locked during a send. It is write-locked to change c.held or c.closeErr, and to fail the pending
+	// calls.
+	sendMu sync.RWMutex
+	held   bool
+	// peerStopped is closed when the peer has stopped sending.
+	peerStopped     chan struct{}
+	markPeerStopped func()
 }
 
 // call is a request that is awaiting a reply.
@@ -59,18 +59,19 @@ const (
 // ErrMalformed is returned by Receive for an invalid frame.
 var ErrMalformed = errors.New("malformed data from another process")
 
-// NewConn returns a Conn for a module. The first callback (send) transmits a frame to the peer. If it returns an error,
-// the frame must never arrive. The second callback (to) receives the peer's messages. Neither callback may block.
-func NewConn(p *task.Program, send func(b []byte) error, to func(m task.Message)) *Conn {
+// NewConn returns a Conn for a module. The Conn calls send to transmit a frame to the peer, and deliver for each
+// message from the peer. If send returns an error, the frame must never arrive. Neither callback may block.
+func NewConn(p *task.Program, send func(b []byte) error, deliver func(m task.Message)) *Conn {
 	c := &Conn{
-		prog: p, send: send, to: to, calls: map[uint64]call{}, peerWatches: map[uint64]int{}, silent: make(chan struct{}),
+		prog: p, send: send, deliver: deliver, calls: map[uint64]call{}, peerWatches: map[uint64]int{},
+		peerStopped: make(chan struct{}),
 	}
-	c.silence = sync.OnceFunc(func() { close(c.silent) })
+	c.markPeerStopped = sync.OnceFunc(func() { close(c.peerStopped) })
 	return c
 }
 
-// NumberCallsFrom sets the number of the first call. A worker must not reuse the numbers of its predecessor, because a
-// late answer to one of that worker's calls would match the wrong call.
+// NumberCallsFrom makes the call IDs start after n. A restarted worker must not reuse the IDs of its previous process,
+// because a late answer to an old call would then match a new call.
 func (c *Conn) NumberCallsFrom(n uint64) { c.last = n }
 
 // nameOf returns the wire name of a function in a path. Only built-in functions can be sent.
@@ -89,8 +90,9 @@ func named(name string) (*path.Func, error) {
 	return nil, fmt.Errorf("%w: unknown function %q", ErrMalformed, name)
 }
 
-// Send sends a message. Its Reply receives the peer's answer, the error passed to Gone, or
-// task.ErrMoved if the message was not sent because the peer no longer accepts messages.
+// Send sends a message, whose Reply receives the peer's answer. If the Conn is closed before the answer arrives, the
+// Reply receives the error passed to Gone. If the peer no longer accepts messages, nothing is sent and the Reply
+// receives task.ErrMoved.
 func (c *Conn) Send(m task.Message) {
 	reply := task.ReplyOf(m)
 	err := c.trySend(m, reply)
@@ -100,15 +102,15 @@ func (c *Conn) Send(m task.Message) {
 	if reply != nil {
 		reply.Answer(nil, err)
 	} else if failed := task.NotSent(m, err); failed != nil {
-		c.to(failed)
+		c.deliver(failed)
 	}
 }
 
 // trySend sends a message. If it returns an error, no reply will arrive.
 func (c *Conn) trySend(m task.Message, reply task.Reply) error {
-	c.sending.RLock()
-	defer c.sending.RUnlock()
-	if c.held || c.gone != nil {
+	c.sendMu.RLock()
+	defer c.sendMu.RUnlock()
+	if c.held || c.closeErr != nil {
 		return task.ErrMoved
 	}
 	b := append(make([]byte, 0, 96), frameMessage) // enough for a small append with its ID
@@ -170,13 +172,13 @@ func (c *Conn) deliverReply(id uint64, v any, err error, last bool) {
 }
 
 // Quiet notifies the peer that this process's tasks are idle and will start no new work.
-func (c *Conn) Quiet() { _ = c.send([]byte{frameQuiet}) } // on failure, the peer times out
+func (c *Conn) Quiet() { _ = c.send([]byte{frameQuiet}) } // if the send fails, the peer's wait times out
 
 // IsQuiet reports whether the peer has called Quiet or has disconnected.
 func (c *Conn) IsQuiet() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.quiet || c.gone != nil
+	return c.quiet || c.closeErr != nil
 }
 
 // Hold asks the peer, a client, to stop sending. The Held channel is closed when the client
@@ -184,7 +186,7 @@ func (c *Conn) IsQuiet() bool {
 func (c *Conn) Hold() { _ = c.send([]byte{frameHold}) } // a disconnected peer sends nothing anyway
 
 // Held returns a channel that is closed when the peer has stopped sending.
-func (c *Conn) Held() <-chan struct{} { return c.silent }
+func (c *Conn) Held() <-chan struct{} { return c.peerStopped }
 
 // handleControl handles a frame that has no payload.
 func (c *Conn) handleControl(kind byte) error {
@@ -194,12 +196,12 @@ func (c *Conn) handleControl(kind byte) error {
 		c.quiet = true
 		c.mu.Unlock()
 	case frameHold:
-		c.sending.Lock()
+		c.sendMu.Lock()
 		c.held = true
-		c.sending.Unlock()
+		c.sendMu.Unlock()
 		return c.send([]byte{frameLast})
 	case frameLast:
-		c.silence()
+		c.markPeerStopped()
 	default:
 		return ErrMalformed
 	}
@@ -251,7 +253,7 @@ func (c *Conn) Receive(b []byte) error {
 			return fmt.Errorf("%w: %w", ErrMalformed, err)
 		}
 		if c.trackWatch(m) {
-			c.to(m)
+			c.deliver(m)
 		}
 		return nil
 	}
@@ -263,7 +265,7 @@ func (c *Conn) Receive(b []byte) error {
 func (c *Conn) trackWatch(m task.Message) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.gone != nil {
+	if c.closeErr != nil {
 		return false
 	}
 	switch m := m.(type) {
@@ -279,29 +281,29 @@ func (c *Conn) trackWatch(m task.Message) bool {
 
 // Gone is like Lost, but closes the Conn permanently.
 func (c *Conn) Gone(why error) {
-	c.sending.Lock()
+	c.sendMu.Lock()
 	c.mu.Lock()
-	c.gone = why
+	c.closeErr = why
 	c.mu.Unlock()
-	c.sending.Unlock()
-	c.silence()
+	c.sendMu.Unlock()
+	c.markPeerStopped()
 	c.Lost(why)
 }
 
 // Lost handles the exit of a peer that may be replaced by a new process. Pending calls fail with the given error, and
 // the peer's watches are canceled.
 func (c *Conn) Lost(why error) {
-	c.sending.Lock()
+	c.sendMu.Lock()
 	c.mu.Lock()
 	calls, feeds := c.calls, c.peerWatches
 	c.calls, c.peerWatches = map[uint64]call{}, map[uint64]int{}
 	c.mu.Unlock()
-	c.sending.Unlock()
+	c.sendMu.Unlock()
 	for _, id := range sorted(calls) {
 		calls[id].to.Answer(nil, why)
 	}
 	for _, id := range sorted(feeds) {
-		c.to(&task.Unwatch{Task: feeds[id], ID: id})
+		c.deliver(&task.Unwatch{Task: feeds[id], ID: id})
 	}
 }
 

@@ -26,13 +26,13 @@ func pair(t *testing.T) (client, worker *Conn, got *[]task.Message) {
 	return client, worker, got
 }
 
-// fed is a Reply that records its answers.
-type fed struct {
+// recordingReply is a Reply that records its answers.
+type recordingReply struct {
 	vs  []any
 	err error
 }
 
-func (f *fed) Answer(v any, err error) {
+func (f *recordingReply) Answer(v any, err error) {
 	if err != nil {
 		f.err = err
 		return
@@ -55,7 +55,7 @@ func whole(t *testing.T, fn *path.Func) *path.Compiled {
 
 func TestAnswersComeBack(t *testing.T) {
 	client, _, got := pair(t)
-	a, b := &fed{}, &fed{}
+	a, b := &recordingReply{}, &recordingReply{}
 	client.Send(&task.Info{Task: 1, Reply: a})
 	client.Send(&task.Info{Task: 2, Reply: b})
 	task.ReplyOf((*got)[1]).Answer(nil, task.ErrClosed)
@@ -65,11 +65,10 @@ func TestAnswersComeBack(t *testing.T) {
 	}
 }
 
-// A watch receives many replies. The worker cancels it when the client disconnects, and the client
-// drops it on Unwatch.
+// TestWatchesEndWithTheirClient checks that a watch receives replies until its client disconnects or sends Unwatch.
 func TestWatchesEndWithTheirClient(t *testing.T) {
 	client, worker, got := pair(t)
-	f := &fed{}
+	f := &recordingReply{}
 	client.Send(&task.Watch{Task: 3, Path: whole(t, nil), ID: 7, Feed: f})
 	feed := task.ReplyOf((*got)[0])
 	for n := range int64(3) {
@@ -90,7 +89,7 @@ func TestWatchesEndWithTheirClient(t *testing.T) {
 
 func TestGoneAnswersWhoWaits(t *testing.T) {
 	client, _, _ := pair(t)
-	before, after := &fed{}, &fed{}
+	before, after := &recordingReply{}, &recordingReply{}
 	client.Send(&task.Info{Task: 1, Reply: before})
 	client.Gone(task.ErrLost)
 	client.Send(&task.Info{Task: 1, Reply: after})
@@ -101,7 +100,7 @@ func TestGoneAnswersWhoWaits(t *testing.T) {
 
 func TestGoFunctionsStayHere(t *testing.T) {
 	client, _, got := pair(t)
-	f := &fed{}
+	f := &recordingReply{}
 	client.Send(&task.Select{Path: whole(t, &path.Func{Name: "mine"}), Reply: f})
 	if f.err == nil || !strings.Contains(f.err.Error(), "mine, which exists only in this program") || len(*got) != 0 || len(client.calls) != 0 {
 		t.Errorf("got %v, and the worker %v", f.err, *got)

@@ -5,8 +5,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Threads is one worker's transport to the task threads of a module's other workers. Conns is
-// indexed by worker, and is nil at index Self.
+// Threads is one worker's transport to the task threads of a module's other workers. Conns[i] is the connection to
+// worker i, and Conns[Self] is nil.
 type Threads struct {
 	Self  int
 	Conns []*Conn

@@ -4,8 +4,8 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// With Config.Coalesce, a replica omits two kinds of message whose content a later message repeats. To Raft, that is
-// the same as a loss of those messages.
+// With Config.Coalesce, a replica omits empty appends and some heartbeat responses, because later messages carry the
+// same information. This is safe because Raft tolerates lost messages.
 
 // answerEvery is how often an idle follower answers heartbeats, in milliseconds. It must be well below the interval in
 // which a leader checks its quorum.
@@ -15,22 +15,22 @@ type coalescing struct {
 	// The probing flag is set while the leader handles a heartbeat response or a rejection. Raft may answer these with
 	// an empty append to detect lost entries, and such an append must not be omitted.
 	probing bool
-	// The repetitive flag is set while a follower handles a heartbeat that it need not answer.
-	repetitive bool
+	// redundantHeartbeat is set while a follower handles a heartbeat that it need not answer.
+	redundantHeartbeat bool
 	// answerAt is the time from which the follower must answer a heartbeat again.
 	answerAt int64
 }
 
-// classify sets the flags probing and repetitive for a message that Raft is about to handle. It is called with nil to
-// clear them when Raft's answers have been sent.
+// classify sets n.probing and n.redundantHeartbeat for a message that Raft is about to handle. After Raft's responses
+// have been sent, classify(nil) clears both flags.
 func (n *Node) classify(m *pb.Message) {
 	n.probing = m.GetType() == pb.MsgHeartbeatResp || m.GetReject()
-	n.repetitive = m.GetType() == pb.MsgHeartbeat && len(m.GetContext()) == 0 && n.now < n.answerAt &&
+	n.redundantHeartbeat = m.GetType() == pb.MsgHeartbeat && len(m.GetContext()) == 0 && n.now < n.answerAt &&
 		m.GetTerm() == n.hard.term && m.GetFrom() == n.leader && m.GetCommit() == n.last
 }
 
-// omits reports whether an outgoing message is left out.
-func (n *Node) omits(m *pb.Message) bool {
+// shouldOmit reports whether an outgoing message is redundant and should not be sent.
+func (n *Node) shouldOmit(m *pb.Message) bool {
 	if !n.cfg.Coalesce {
 		return false
 	}
@@ -40,7 +40,7 @@ func (n *Node) omits(m *pb.Message) bool {
 		// also carries that index.
 		return len(m.GetEntries()) == 0 && len(n.proposals) > 0 && !n.probing
 	case pb.MsgHeartbeatResp:
-		if n.repetitive && len(m.GetContext()) == 0 {
+		if n.redundantHeartbeat && len(m.GetContext()) == 0 {
 			return true
 		}
 		n.answerAt = n.now + answerEvery

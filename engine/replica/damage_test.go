@@ -14,15 +14,15 @@ func (g *group) roles() (leader, a, b uint64) {
 	return leader, leader%3 + 1, (leader+1)%3 + 1
 }
 
-// startInDoubt starts a replica as if its store were torn.
+// startInDoubt starts a replica as if its store had a torn (partially written) last write. See doubt.go.
 func (g *group) startInDoubt(id uint64) {
 	g.start(id)
-	g.nodes[id].doubt = doubt{true, map[uint64]claim{}}
+	g.nodes[id].doubt = doubt{true, map[uint64]voteRequest{}}
 }
 
-// forget makes a follower lose acknowledged writes. It commits writes that reach only the leader and the first follower
-// (a). It then stops all replicas, and rolls back that follower's disk.
-func (g *group) forget() (leader, a, b uint64) {
+// loseAckedWrites makes follower a lose acknowledged writes. It commits writes while follower b is down, stops all
+// replicas, and rolls back the disk of follower a.
+func (g *group) loseAckedWrites() (leader, a, b uint64) {
 	leader, a, b = g.roles()
 	g.commit(10)
 	g.settle()
@@ -40,7 +40,7 @@ func (g *group) forget() (leader, a, b uint64) {
 func TestReplicaInDoubtWaitsForTheOtherCopy(t *testing.T) {
 	for seed := range uint64(6) {
 		g := newGroup(t, seed, 3)
-		leader, a, b := g.forget()
+		leader, a, b := g.loseAckedWrites()
 		g.startInDoubt(a)
 		g.start(b)
 		if g.pass(5000); g.leader() != nil {
@@ -51,7 +51,7 @@ func TestReplicaInDoubtWaitsForTheOtherCopy(t *testing.T) {
 			t.Errorf("seed %d: replica %d leads, but only %d had all writes", seed, g.leader().id, leader)
 		}
 
-		g.pass(500) // a heartbeat ends the doubt
+		g.pass(500) // wait for a heartbeat, which confirms that the replica's log is complete
 		g.stop(leader)
 		g.commit(10)
 	}
@@ -60,33 +60,33 @@ func TestReplicaInDoubtWaitsForTheOtherCopy(t *testing.T) {
 func TestAllReplicasInDoubtElectLeader(t *testing.T) {
 	for seed := range uint64(6) {
 		g := newGroup(t, seed, 3)
-		g.forget()
+		g.loseAckedWrites()
 		for _, id := range g.ids() {
 			g.startInDoubt(id)
 		}
-		if took := g.until("a leader is elected", func() bool { return g.leader() != nil }); took > 3000 {
+		if took := g.runUntil("a leader is elected", func() bool { return g.leader() != nil }); took > 3000 {
 			t.Errorf("seed %d: the election took %d ms", seed, took)
 		}
 		g.verify()
 	}
 }
 
-// The rollback of a whole disk cannot be detected directly. However, the replica that still has the lost writes notices
-// that the new leader's log contradicts its own, and stops.
+// TestDivergedReplicaStops rolls back a follower's whole disk, which the follower cannot detect. It checks that the
+// replica with the only copy of the lost writes stops when the new leader's log contradicts its own.
 func TestDivergedReplicaStops(t *testing.T) {
 	for _, later := range []int{0, 3, 10} {
 		g := newGroup(t, 1, 3)
-		leader, a, b := g.forget()
+		leader, a, b := g.loseAckedWrites()
 		g.start(a)
 		g.start(b)
-		g.until("a leader is elected", func() bool { return g.leader() != nil })
+		g.runUntil("a leader is elected", func() bool { return g.leader() != nil })
 		for range later {
 			g.commit(10)
 		}
 		m := g.nodes[leader]
 		m.mayFail = true
 		g.start(leader)
-		g.until("the old leader stops", func() bool { return m.Err() != nil })
+		g.runUntil("the old leader stops", func() bool { return m.Err() != nil })
 		if !errors.Is(m.Err(), ErrDiverged) || !g.has(m, lastKey(6)) {
 			t.Errorf("after %d later writes: %v", later, m.Err())
 		}
@@ -119,11 +119,11 @@ func TestConfirmationSurvivesShrinking(t *testing.T) {
 		l := g.settle()
 		g.want(l.id)
 		asked, confirmed := 0, 0
-		g.until("the group shrinks", func() bool {
+		g.runUntil("the group shrinks", func() bool {
 			asked++
 			l.Confirm(g.now, l.Leading(), func() { confirmed++ })
 			return l.Status().Settled == g.members.Generation
 		})
-		g.until("all reads are confirmed", func() bool { return confirmed == asked })
+		g.runUntil("all reads are confirmed", func() bool { return confirmed == asked })
 	}
 }

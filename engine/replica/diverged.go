@@ -35,8 +35,8 @@ func (n *Node) checkEntry(index, term uint64) {
 	}
 	// If the entry has been truncated from the log, use the term of the last truncated entry. Terms never decrease
 	// along a log, so that term is an upper bound.
-	ours, _ := n.log.Term(max(index, n.log.before.index)) // the index is in range
-	if term > ours || term < ours && index >= n.log.before.index {
+	ours, _ := n.log.Term(max(index, n.log.base.index)) // cannot fail: the index is in range
+	if term > ours || term < ours && index >= n.log.base.index {
 		check(fmt.Errorf("%w: the leader has a different entry at position %d of the log, which this replica had "+
 			"already applied. The other replicas may have lost acknowledged writes", ErrDiverged, index))
 	}

@@ -2,9 +2,9 @@
 // (go.etcd.io/raft/v3), whose log entries are storage batches.
 //
 // A [Node] has no goroutine, lock, clock or network. Its driver passes it messages ([Node.Step]) and the time
-// ([Node.Tick]), sends what [Node.Outbox] returns, and runs its disk [Job]s. Jobs are in two lanes that may run
-// concurrently with each other and with the Node: one appends to the log, and the other applies committed entries. A
-// leader therefore writes its log in parallel with its followers.
+// ([Node.Tick]), sends the messages from [Node.Outbox], and runs its disk [Job]s. There are two queues of jobs, called
+// lanes: one appends to the log, and the other applies committed entries. The lanes may run concurrently with each
+// other and with the Node, so a leader writes its log in parallel with its followers.
 //
 // The log and the data share one store. The log is synced. Data is applied without a sync, together with the applied
 // index, and is recovered from the log after a crash. A replica that is behind the start of the leader's log receives a

@@ -7,23 +7,24 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// A replica whose store is torn (storage.DB.Torn) cannot tell an interrupted write from damage to a write that it has
-// acknowledged. It is in doubt until a leader has confirmed that its log is complete, and its vote must not help a
-// candidate that lacks a committed entry.
+// A store is torn if its last write is incomplete (storage.DB.Torn). Either a crash interrupted the write, or the write
+// was acknowledged and damaged later. The replica cannot distinguish these cases, so it is "in doubt" until a leader
+// confirms that its log is complete. Until then, the replica cannot rely on its own log to reject a candidate that
+// lacks a committed entry.
 //
-// The replica cannot simply abstain: a power loss can tear the stores of all replicas, and no leader could then be
-// elected. Every committed entry is also in the log of another voter, however. A replica in doubt therefore votes once
-// it has heard from all other voters, and only for a candidate whose log is at least as up to date as each of theirs.
+// The replica cannot simply abstain, because a power loss can tear all stores, and no leader could then be elected. It
+// relies on the other voters instead, since every committed entry is in at least one of their logs. The replica waits
+// for a vote request from each of them, and votes only for a candidate whose log is at least as up to date as all of
+// their logs.
 
 type doubt struct {
 	inDoubt bool
-	// claims holds the last request for a vote from each replica.
-	claims map[uint64]claim
+	// voteRequests holds the latest vote request from each replica.
+	voteRequests map[uint64]voteRequest
 }
 
-// claim is what a candidate states in a request for a vote: the last position of its log, and the term that it wants to
-// lead.
-type claim struct {
+// voteRequest holds the last position of a candidate's log, and the term in which the candidate wants to lead.
+type voteRequest struct {
 	last position
 	term uint64
 }
@@ -39,26 +40,26 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 	}
 	switch m.GetType() {
 	case pb.MsgPreVote, pb.MsgVote:
-		c := claim{position{m.GetIndex(), m.GetLogTerm()}, m.GetTerm()}
-		n.claims[m.GetFrom()] = c
+		c := voteRequest{position{m.GetIndex(), m.GetLogTerm()}, m.GetTerm()}
+		n.voteRequests[m.GetFrom()] = c
 		// Let a request with an outdated term through. Raft rejects it, and the rejection gives the candidate the
 		// current term.
-		return c.term >= n.hard.term && !n.surpassesAll(c)
+		return c.term >= n.hard.term && !n.isMostUpToDate(c)
 	// A successful pre-vote makes this replica vote for itself, so its own log must pass the same check.
 	case pb.MsgPreVoteResp:
 		last := n.log.last()
-		term, _ := n.log.Term(last) // the index is in range
-		return !m.GetReject() && !n.surpassesAll(claim{position{last, term}, m.GetTerm()})
+		term, _ := n.log.Term(last) // cannot fail: the index is in range
+		return !m.GetReject() && !n.isMostUpToDate(voteRequest{position{last, term}, m.GetTerm()})
 	}
 	return m.GetType() == pb.MsgTimeoutNow
 }
 
-// surpassesAll reports whether every other voter has made a claim, and none has a later log or term than c. The terms
-// matter because the replica may have forgotten a vote.
-func (n *Node) surpassesAll(c claim) bool {
+// isMostUpToDate reports whether all other voters have requested a vote, and c is at least as recent as each request in
+// both log position and term. Terms are compared because this replica may have forgotten a vote.
+func (n *Node) isMostUpToDate(c voteRequest) bool {
 	conf := n.members.conf
 	for _, id := range slices.Concat(conf.GetVoters(), conf.GetVotersOutgoing()) {
-		other, heard := n.claims[id]
+		other, heard := n.voteRequests[id]
 		if id != n.id && (!heard || c.last.compare(other.last) < 0 || c.term < other.term) {
 			return false
 		}
@@ -69,11 +70,11 @@ func (n *Node) surpassesAll(c claim) bool {
 // resolveDoubt ends the replica's doubt once its log is known to be complete. It is called after Raft has handled a
 // message.
 //
-// If the replica has applied an entry of the current term, it has all committed entries of earlier terms. A heartbeat
-// proves the same for the current term: it carries the highest committed index that this replica has acknowledged, and
-// Raft stops the replica if its log is shorter.
+// The proof has two parts. A replica that has applied an entry of the current term has all committed entries of earlier
+// terms. A heartbeat covers the current term: it carries the highest committed index that this replica has
+// acknowledged, and Raft would have stopped the replica if that entry were missing.
 func (n *Node) resolveDoubt(m *pb.Message) {
-	confirmed := m.GetType() == pb.MsgHeartbeat && m.GetTerm() == n.hard.term || n.leading != 0
+	confirmed := m.GetType() == pb.MsgHeartbeat && m.GetTerm() == n.hard.term || n.leadingTerm != 0
 	if n.inDoubt && confirmed && n.applied.term == n.hard.term {
 		n.doubt = doubt{}
 		n.clearTorn = true

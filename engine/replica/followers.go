@@ -28,7 +28,8 @@ func (n *Node) followers() []Follower {
 	return out
 }
 
-// slowestFollower returns the lowest index after which an active follower still needs the log.
+// slowestFollower returns the log index that the slowest active follower has reached, counting any snapshot that it was
+// sent. Later entries are still needed.
 func (n *Node) slowestFollower() uint64 {
 	index := uint64(math.MaxUint64)
 	for _, f := range n.followers() {

@@ -28,7 +28,7 @@ type group struct {
 
 	proposed int
 	acked    []int
-	leaders  map[uint64]uint64 // by term
+	leaders  map[uint64]uint64 // the ID of the leader of each term
 	// chunks counts the chunks of snapshots that were sent.
 	chunks int
 	// sent counts all messages.
@@ -36,16 +36,16 @@ type group struct {
 }
 
 type member struct {
-	*Node // nil while it is down
+	*Node // nil while the replica is down
 	disk  *storage.MemoryDisk
 	db    *storage.DB
 	// jobs holds the running job of each lane.
 	jobs [2]*Job
-	// The ends array holds the times at which those jobs end.
-	ends     [2]int64
-	isolated bool
-	hung     bool  // its log writes do not end
-	latency  int64 // added to each log write
+	// jobEndsAt holds the time at which each lane's job finishes.
+	jobEndsAt [2]int64
+	isolated  bool
+	hung      bool  // if set, log writes never finish
+	latency   int64 // extra milliseconds for each log write
 	// mayFail allows the replica to stop with an error.
 	mayFail bool
 }
@@ -120,7 +120,7 @@ func (g *group) stop(id uint64) {
 	}
 }
 
-// crash stops a replica, and keeps the given percentage of what it has not synced.
+// crash crashes a replica. The given percentage of its unsynced data survives.
 func (g *group) crash(id uint64, keep int) {
 	m := g.nodes[id]
 	if m.Node == nil {
@@ -169,12 +169,12 @@ func (g *group) run(id uint64, m *member) {
 	for lane, j := range m.jobs {
 		if j == nil {
 			if m.jobs[lane] = m.Take(g.now, Lane(lane)); m.jobs[lane] != nil {
-				m.ends[lane] = g.now + g.rng.Int64N(4)
+				m.jobEndsAt[lane] = g.now + g.rng.Int64N(4)
 				if Lane(lane) == LogLane {
-					m.ends[lane] += m.latency
+					m.jobEndsAt[lane] += m.latency
 				}
 			}
-		} else if m.ends[lane] <= g.now && (!m.hung || Lane(lane) != LogLane) {
+		} else if m.jobEndsAt[lane] <= g.now && (!m.hung || Lane(lane) != LogLane) {
 			j.Run()
 			m.jobs[lane] = nil
 			m.Finish(g.now, j)
@@ -208,8 +208,8 @@ func (g *group) pass(millis int) {
 	}
 }
 
-// The until method runs the simulation until a condition holds, and returns how long that took.
-func (g *group) until(what string, holds func() bool) int64 {
+// runUntil runs the simulation until a condition holds, and returns the elapsed simulated time.
+func (g *group) runUntil(what string, holds func() bool) int64 {
 	g.t.Helper()
 	began := g.now
 	for !holds() {
@@ -238,7 +238,7 @@ func (g *group) leader() (best *member) {
 // settle waits until the group has the wanted members, all of which have applied the whole log.
 func (g *group) settle() *member {
 	g.t.Helper()
-	g.until("the group settles", func() bool {
+	g.runUntil("the group settles", func() bool {
 		l := g.leader()
 		return l != nil && l.Status().Settled == g.members.Generation &&
 			!slices.ContainsFunc(g.members.IDs, func(id uint64) bool { return g.nodes[id].applied.index != l.last })
@@ -249,7 +249,7 @@ func (g *group) settle() *member {
 func firstKey(n int) []byte { return storage.MetaKey(fmt.Sprint("first ", n)) }
 func lastKey(n int) []byte  { return storage.MetaKey(fmt.Sprint("last ", n)) }
 
-// write proposes a batch with two keys, between which there are size bytes.
+// write proposes a batch that contains two marker keys with size bytes of padding between them.
 func (g *group) write(m *member, size int) {
 	g.proposed++
 	n := g.proposed
@@ -269,7 +269,7 @@ func (g *group) write(m *member, size int) {
 func (g *group) commit(size int) {
 	g.t.Helper()
 	acked, term := len(g.acked), uint64(0)
-	g.until("a write is acknowledged", func() bool {
+	g.runUntil("a write is acknowledged", func() bool {
 		if l := g.leader(); l != nil && l.Leading() > term {
 			term = l.Leading()
 			g.write(l, size)

@@ -34,30 +34,31 @@ func (j *Job) Run() { j.err = j.run() }
 // lanes is the queued and running disk work.
 type lanes struct {
 	appends []logWrite
-	commits []committed
-	// The applies slice holds the messages to pass to Raft once the entries in commits have been applied.
-	applies []*pb.Message
-	running [2]bool
-	// unappliedChanges counts the membership changes that Raft uses already but that are not in the store yet.
+	commits []committedEntry
+	// applyResponses holds the messages to pass to Raft once the entries in commits have been applied.
+	applyResponses []*pb.Message
+	running        [2]bool
+	// unappliedChanges counts the membership changes that have been passed to Raft but not yet written to the store.
 	unappliedChanges int
-	// The truncated flag is set if old entries have been removed from the log's in-memory index, but not yet from the
+	// truncatePending is set if old entries have been removed from the log's in-memory index, but not yet from the
 	// store.
-	truncated bool
+	truncatePending bool
 	// clearTorn is set if the replica is no longer in doubt, but its store is still marked as torn.
 	clearTorn bool
-	// parts is the beginning of a batch whose last entry has not been applied, and partsTerm is the term of its entries.
+	// A batch can span several entries. parts accumulates their data until the batch's last entry is applied, and
+	// partsTerm is their term.
 	parts     []byte
 	partsTerm uint64
 }
 
-// logWrite is a request from Raft, with the hard state at the time of the request.
+// logWrite is Raft's request to write to the log, with the hard state at the time of the request.
 type logWrite struct {
 	*pb.Message
 	hard hardState
 }
 
-// committed is an entry to apply. members is set if the entry changes the membership.
-type committed struct {
+// committedEntry is an entry to apply. members is set if the entry changes the membership.
+type committedEntry struct {
 	*pb.Entry
 	members *membership
 }
@@ -80,18 +81,19 @@ func (n *Node) queueAppend(m *pb.Message) {
 // passed them later, a change could overwrite the membership of a snapshot that has arrived in the meantime.
 func (n *Node) queueApply(m *pb.Message) {
 	for _, e := range m.GetEntries() {
-		c := committed{Entry: e}
+		c := committedEntry{Entry: e}
 		if e.GetType() == pb.EntryConfChangeV2 {
 			change := &pb.ConfChangeV2{}
-			check(undecodable(proto.Unmarshal(e.GetData(), change)))
+			check(wrapDamaged(proto.Unmarshal(e.GetData(), change)))
 			n.members.conf = n.raw.ApplyConfChange(change)
-			readNumbers(change.GetContext(), &n.members.generation) // empty when Raft leaves a joint configuration
+			// The context is empty when Raft leaves a joint configuration. The generation then stays unchanged.
+			readNumbers(change.GetContext(), &n.members.generation)
 			c.members = new(n.members)
 			n.unappliedChanges++
 		}
 		n.commits = append(n.commits, c)
 	}
-	n.applies = append(n.applies, m.GetResponses()...)
+	n.applyResponses = append(n.applyResponses, m.GetResponses()...)
 }
 
 // HasJob reports whether Take would return a job.
@@ -124,7 +126,7 @@ func (n *Node) Take(now int64, lane Lane) *Job {
 // Finish reports to the Node that a job has run.
 func (n *Node) Finish(now int64, j *Job) {
 	n.running[j.lane] = false
-	n.do(now, func() {
+	n.runAndDrain(now, func() {
 		check(j.err)
 		j.done()
 	})
@@ -139,9 +141,9 @@ func (n *Node) logJob() *Job {
 	writes := n.appends[:count]
 	n.appends = slices.Clone(n.appends[count:])
 
-	db, stored, hard := n.cfg.DB, n.stored, writes[count-1].hard
-	before, last, truncated := n.log.before, n.log.last(), n.truncated
-	var snapshot *incoming
+	db, stored, hard := n.cfg.DB, n.storedHard, writes[count-1].hard
+	before, last, truncated := n.log.base, n.log.last(), n.truncatePending
+	var snapshot *incomingSnapshot
 	if !raft.IsEmptySnap(writes[0].GetSnapshot()) {
 		snapshot, last, truncated = n.installing, n.installing.state.index, false
 	}
@@ -154,7 +156,7 @@ func (n *Node) logJob() *Job {
 	// Skip the write if only the commit index has changed. If a crash loses that index, the leader sends it again.
 	needed := size > 0 || hard.term != stored.term || hard.vote != stored.vote
 	if needed || snapshot != nil {
-		n.stored, n.truncated = hard, false
+		n.storedHard, n.truncatePending = hard, false
 	}
 	n.writeBegins(size)
 
@@ -193,12 +195,12 @@ func (n *Node) logJob() *Job {
 	}
 	return &Job{lane: LogLane, run: run, done: func() {
 		if snapshot != nil {
-			*n.log = logStore{db: db, before: snapshot.state.position}
-			n.applied, n.parts, n.installing, n.truncated = snapshot.state, nil, nil, false
+			*n.log = logStore{db: db, base: snapshot.state.position}
+			n.applied, n.parts, n.installing, n.truncatePending = snapshot.state, nil, nil, false
 		}
 		for _, w := range writes {
 			if es := w.GetEntries(); len(es) > 0 {
-				n.log.appended(es)
+				n.log.recordAppend(es)
 			}
 		}
 		for _, w := range writes {
@@ -212,11 +214,11 @@ func (n *Node) logJob() *Job {
 // applyJob applies the committed entries in one unsynced batch. The applied index advances only to the end of a whole
 // proposal, so that a restart or a snapshot never begins in the middle of one.
 func (n *Node) applyJob() *Job {
-	db, entries, responses := n.cfg.DB, n.commits, n.applies
+	db, entries, responses := n.cfg.DB, n.commits, n.applyResponses
 	state, parts, partsTerm := n.applied, n.parts, n.partsTerm
 	clearTorn, observe := n.clearTorn, n.cfg.Observe
-	n.commits, n.applies, n.clearTorn = nil, nil, false
-	var terms []uint64 // of the proposals that are complete
+	n.commits, n.applyResponses, n.clearTorn = nil, nil, false
+	var terms []uint64 // the term of each proposal that this job completes
 	changes := 0
 
 	run := func() error {
@@ -236,7 +238,9 @@ func (n *Node) applyJob() *Job {
 			return db.ApplyUnsynced(b)
 		}
 		for _, e := range entries {
-			if e.GetTerm() != partsTerm { // the rest of an unfinished proposal was lost with its leader
+			// A new term begins. Discard any incomplete proposal, because the old leader's remaining parts will never
+			// arrive.
+			if e.GetTerm() != partsTerm {
 				parts, partsTerm = nil, e.GetTerm()
 			}
 			data, observed := e.GetData(), false
@@ -244,11 +248,11 @@ func (n *Node) applyJob() *Job {
 			case e.members != nil:
 				state.membership = *e.members
 				changes++
-			case len(data) == 0: // the first entry of a term
+			case len(data) == 0: // the empty entry that starts a term
 			case data[0] != format:
 				return errFormat(data[0])
 			case len(data) < partHeader:
-				return undecodable(errors.New("an entry of its log is truncated"))
+				return wrapDamaged(errors.New("an entry of its log is truncated"))
 			case data[1] == morePart:
 				parts = append(parts, data[partHeader:]...)
 				continue
@@ -258,7 +262,7 @@ func (n *Node) applyJob() *Job {
 					data, parts = append(parts, data...), nil
 				}
 				if err := b.Add(data); err != nil {
-					return undecodable(err)
+					return wrapDamaged(err)
 				}
 				terms = append(terms, e.GetTerm())
 			}

@@ -10,13 +10,13 @@ import (
 
 // leadership is the state of a replica that leads.
 type leadership struct {
-	// The leading field is the term in which this replica may serve as the leader, or 0 if it may not. The led field is
-	// the last term in which it could serve.
-	leading, led uint64
+	// leadingTerm is the term in which this replica may serve as the leader, or 0 if it may not serve. lastLedTerm is
+	// the latest such term, and is kept after the leadership ends.
+	leadingTerm, lastLedTerm uint64
 	// proposals are the callbacks of the proposals that have not been applied, in log order.
 	proposals []func()
-	// Both slices hold callbacks of Confirm. Those in confirming wait for the current ReadIndex request, which the
-	// round field numbers. Those in unconfirmed wait for the next request.
+	// n.confirming holds the Confirm callbacks that wait for the current ReadIndex request, whose ID is n.round.
+	// n.unconfirmed holds the callbacks that wait for the next request.
 	confirming, unconfirmed []func()
 	round                   uint64
 	roundBegan              int64
@@ -27,14 +27,14 @@ type leadership struct {
 }
 
 // Leading returns the term in which this replica may serve as the leader, or 0.
-func (n *Node) Leading() uint64 { return n.leading }
+func (n *Node) Leading() uint64 { return n.leadingTerm }
 
 func (n *Node) updateLeading() {
 	leads := n.role == raft.StateLeader
 	switch {
-	case leads && n.applied.term == n.hard.term && n.led < n.hard.term:
-		n.leading, n.led = n.hard.term, n.hard.term
-	case n.leading != 0 && (!leads || n.hard.term != n.leading):
+	case leads && n.applied.term == n.hard.term && n.lastLedTerm < n.hard.term:
+		n.leadingTerm, n.lastLedTerm = n.hard.term, n.hard.term
+	case n.leadingTerm != 0 && (!leads || n.hard.term != n.leadingTerm):
 		n.stopLeading()
 	}
 	if !leads {
@@ -44,7 +44,7 @@ func (n *Node) updateLeading() {
 }
 
 func (n *Node) stopLeading() {
-	n.leading, n.proposals, n.confirming, n.unconfirmed, n.changedAt = 0, nil, nil, nil, 0
+	n.leadingTerm, n.proposals, n.confirming, n.unconfirmed, n.changedAt = 0, nil, nil, nil, 0
 }
 
 // The data of a log entry consists of the format byte, one of the following marker bytes, and a part of an encoded
@@ -82,13 +82,13 @@ func (p Proposal) Observed() Proposal {
 // Propose appends a batch to the log. It calls done when the batch is committed and applied to the local store. If
 // Leading stops returning term before that, done is never called, and the batch may or may not be committed.
 func (n *Node) Propose(now int64, term uint64, p Proposal, done func()) {
-	n.do(now, func() {
-		if term != n.leading || term == 0 {
+	n.runAndDrain(now, func() {
+		if term != n.leadingTerm || term == 0 {
 			return
 		}
 		if n.raw.Step(&pb.Message{Type: pb.MsgProp.Enum(), From: new(n.id), Entries: p.entries}) != nil {
-			// Raft has dropped the proposal. The caller cannot repeat the turn that produced the batch, so the term
-			// must end.
+			// Raft has dropped the proposal, so step down. The caller cannot repeat the turn that produced the batch,
+			// and must not continue without the batch.
 			n.resign()
 			return
 		}
@@ -96,20 +96,22 @@ func (n *Node) Propose(now int64, term uint64, p Proposal, done func()) {
 	})
 }
 
-// proposalApplied is called for each applied batch. The batches of the current term are this replica's proposals.
+// proposalApplied is called for each applied batch, with the batch's term. If this replica leads in that term, the
+// batch is its oldest pending proposal, whose callback is called.
 func (n *Node) proposalApplied(term uint64) {
-	if term == n.leading {
+	if term == n.leadingTerm {
 		done := n.proposals[0]
 		n.proposals[0], n.proposals = nil, n.proposals[1:]
 		done()
 	}
 }
 
-// Confirm calls done when a quorum has confirmed, after this call, that the replica still leads in the given term. As
-// with Propose, done is never called if the term ends first. Concurrent calls share one round of messages.
+// Confirm asks a quorum to confirm that the replica still leads in the given term, and then calls done. Only requests
+// sent after this call count, but several waiting calls can share one request. If the term ends first, done is never
+// called.
 func (n *Node) Confirm(now int64, term uint64, done func()) {
-	n.do(now, func() {
-		if term == n.leading && term != 0 {
+	n.runAndDrain(now, func() {
+		if term == n.leadingTerm && term != 0 {
 			n.unconfirmed = append(n.unconfirmed, done)
 			n.nextRound()
 		}
@@ -128,9 +130,8 @@ func (n *Node) beginRound() {
 	n.raw.ReadIndex(numbers(nil, n.round))
 }
 
-// retryRound repeats an unanswered ReadIndex request. Raft can drop such a request, for example when the group shrinks
-// to one voter. The retry does no harm if the quorum is merely slow, because a leader steps down anyway after so long a
-// wait.
+// retryRound repeats an unanswered ReadIndex request, because Raft can drop one, for example when the group shrinks to
+// one voter. The timeout cannot cut off a slow quorum: a leader whose quorum is that slow steps down anyway.
 func (n *Node) retryRound() {
 	if len(n.confirming) > 0 && n.now-n.roundBegan > 2*quorumCheck {
 		n.beginRound()
@@ -151,7 +152,7 @@ func (n *Node) confirmed(round []byte) {
 // HandOver ends the replica's leadership and asks the voter with the given ID to take over. If the ID is 0, it asks the
 // most up-to-date voter that stays in the group. If the handover fails, the group holds an election.
 func (n *Node) HandOver(now int64, to uint64) {
-	n.do(now, func() {
+	n.runAndDrain(now, func() {
 		if n.role != raft.StateLeader {
 			return
 		}
@@ -163,7 +164,7 @@ func (n *Node) HandOver(now int64, to uint64) {
 			return
 		}
 		n.stopLeading()
-		n.led, n.resignAt = n.hard.term, now+electionTimeout
+		n.lastLedTerm, n.resignAt = n.hard.term, now+electionTimeout
 		n.raw.TransferLeader(to)
 	})
 }
@@ -178,8 +179,8 @@ func (n *Node) successor() uint64 {
 	return best.ID
 }
 
-// resign makes a leader step down. RawNode has no method for that, but any message with a higher term has the effect,
-// and a replica may always increase its own term.
+// resign makes a leader step down. RawNode has no method for that, so resign passes it a fabricated message with a
+// higher term. This is safe because Raft allows a replica to increase its term at any time.
 func (n *Node) resign() {
 	// The error can be ignored: Step rejects only a sender that is not a member, and a leader is always a member.
 	_ = n.raw.Step(&pb.Message{

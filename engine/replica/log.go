@@ -12,11 +12,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// logStore is Raft's view of the stored log. It only reads: jobs write the log, and then update this index.
+// logStore is an in-memory index of the stored log, through which Raft reads the log. It never writes to the store.
+// Jobs do the writing and then update the index.
 type logStore struct {
 	db *storage.DB
-	// The before field is the position that precedes the first stored entry.
-	before position
+	// base is the position just before the first stored entry.
+	base position
 	// entries describes every stored entry, and size is their total size.
 	entries []entryInfo
 	size    int64
@@ -48,10 +49,10 @@ func encodeEntry(b []byte, e *pb.Entry) []byte {
 // openLog indexes the stored log.
 func openLog(db *storage.DB) (*logStore, error) {
 	l := &logStore{db: db}
-	if err := loadNumbers(db, storage.LogPrefix(), &l.before.index, &l.before.term); err != nil {
+	if err := loadNumbers(db, storage.LogPrefix(), &l.base.index, &l.base.term); err != nil {
 		return nil, err
 	}
-	return l, l.scan(l.before.index+1, storage.After(storage.LogPrefix()), func(e *pb.Entry) bool {
+	return l, l.scan(l.base.index+1, storage.After(storage.LogPrefix()), func(e *pb.Entry) bool {
 		l.add(e)
 		return true
 	})
@@ -61,7 +62,7 @@ func openLog(db *storage.DB) (*logStore, error) {
 func (l *logStore) scan(index uint64, end []byte, visit func(e *pb.Entry) bool) error {
 	it, err := l.db.Iter(entryKey(index), end)
 	if err != nil {
-		return unreadable(err)
+		return wrapReadError(err)
 	}
 	for ok := it.First(); ok; ok, index = it.Next(), index+1 {
 		var term, kind uint64
@@ -73,23 +74,24 @@ func (l *logStore) scan(index uint64, end []byte, visit func(e *pb.Entry) bool) 
 			break
 		}
 	}
-	return unreadable(it.Close())
+	return wrapReadError(it.Close())
 }
 
 func errMissing(index uint64) error {
 	return fmt.Errorf("%w: entry %d of its log is missing", ErrDamaged, index)
 }
 
-func (l *logStore) last() uint64 { return l.before.index + uint64(len(l.entries)) }
+func (l *logStore) last() uint64 { return l.base.index + uint64(len(l.entries)) }
 
 func (l *logStore) add(e *pb.Entry) {
 	l.entries = append(l.entries, entryInfo{e.GetTerm(), int32(entrySize(e))})
 	l.size += int64(entrySize(e))
 }
 
-// The appended method records that entries have been written. They replace all entries from their first index on.
-func (l *logStore) appended(es []*pb.Entry) {
-	if keep := es[0].GetIndex() - l.before.index - 1; keep < uint64(len(l.entries)) {
+// recordAppend adds newly written entries to the index. They replace any existing entries at or after the index of
+// es[0].
+func (l *logStore) recordAppend(es []*pb.Entry) {
+	if keep := es[0].GetIndex() - l.base.index - 1; keep < uint64(len(l.entries)) {
 		for _, e := range l.entries[keep:] {
 			l.size -= int64(e.size)
 		}
@@ -114,8 +116,8 @@ func (l *logStore) trimCache(applied uint64) {
 // truncate removes the oldest entries from the in-memory index until the log has at most size bytes. It keeps every
 // entry whose index is greater than limit.
 func (l *logStore) truncate(size int64, limit uint64) {
-	for l.size > size && l.before.index < limit {
-		l.before = position{l.before.index + 1, l.entries[0].term}
+	for l.size > size && l.base.index < limit {
+		l.base = position{l.base.index + 1, l.entries[0].term}
 		l.size -= int64(l.entries[0].size)
 		l.entries = l.entries[1:]
 	}
@@ -123,7 +125,7 @@ func (l *logStore) truncate(size int64, limit uint64) {
 
 // Entries implements raft.Storage.
 func (l *logStore) Entries(lo, hi, maxSize uint64) ([]*pb.Entry, error) {
-	if lo <= l.before.index {
+	if lo <= l.base.index {
 		return nil, raft.ErrCompacted
 	}
 	if hi > l.last()+1 {
@@ -131,7 +133,7 @@ func (l *logStore) Entries(lo, hi, maxSize uint64) ([]*pb.Entry, error) {
 	}
 	size := uint64(0)
 	for i := lo; i < hi; i++ {
-		if size += uint64(l.entries[i-l.before.index-1].size); size > maxSize && i > lo {
+		if size += uint64(l.entries[i-l.base.index-1].size); size > maxSize && i > lo {
 			hi = i
 		}
 	}
@@ -162,21 +164,21 @@ func (l *logStore) Entries(lo, hi, maxSize uint64) ([]*pb.Entry, error) {
 // Term implements raft.Storage.
 func (l *logStore) Term(i uint64) (uint64, error) {
 	switch {
-	case i < l.before.index:
+	case i < l.base.index:
 		return 0, raft.ErrCompacted
-	case i == l.before.index:
-		return l.before.term, nil
+	case i == l.base.index:
+		return l.base.term, nil
 	case i > l.last():
 		return 0, raft.ErrUnavailable
 	}
-	return l.entries[i-l.before.index-1].term, nil
+	return l.entries[i-l.base.index-1].term, nil
 }
 
 // LastIndex implements raft.Storage.
 func (l *logStore) LastIndex() (uint64, error) { return l.last(), nil }
 
 // FirstIndex implements raft.Storage.
-func (l *logStore) FirstIndex() (uint64, error) { return l.before.index + 1, nil }
+func (l *logStore) FirstIndex() (uint64, error) { return l.base.index + 1, nil }
 
 // raftStorage adds the methods of raft.Storage that need the rest of the Node.
 type raftStorage struct {
@@ -190,22 +192,23 @@ func (s raftStorage) InitialState() (*pb.HardState, *pb.ConfState, error) {
 	return &pb.HardState{Term: &h.term, Vote: &h.vote, Commit: &h.commit}, s.n.applied.conf, nil
 }
 
-// Snapshot implements raft.Storage. The result only triggers a transfer, and the transfer determines the log position
-// of the snapshot that it sends.
+// Snapshot implements raft.Storage. The result has no data, and only causes Raft to start a transfer. The transfer
+// makes its own export of the store, which may be at a later log position.
 func (s raftStorage) Snapshot() (*pb.Snapshot, error) {
-	if s.n.unappliedChanges > 0 { // the store would not list a new member yet
+	// Wait for pending membership changes, because the snapshot would not yet list a new member.
+	if s.n.unappliedChanges > 0 {
 		return nil, raft.ErrSnapshotTemporarilyUnavailable
 	}
 	return s.n.applied.snapshot(), nil
 }
 
-func (a applied) snapshot() *pb.Snapshot {
+func (a appliedState) snapshot() *pb.Snapshot {
 	return &pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: &a.index, Term: &a.term, ConfState: a.conf}}
 }
 
-// truncateLog shortens the log when it is a quarter longer than Config.KeepLog. The next log write deletes the entries.
-// That write follows the applied data in the store's write-ahead log, so a crash cannot keep the deletion and lose the
-// data.
+// truncateLog truncates the log once it exceeds Config.KeepLog by 25%. The next log write deletes the entries from the
+// store. This is crash-safe although data is applied without a sync: the store's write-ahead log has the applied data
+// before the deletion, so the data survives whenever the deletion does.
 func (n *Node) truncateLog() {
 	n.log.trimCache(n.applied.index)
 	keep := n.cfg.KeepLog
@@ -218,7 +221,7 @@ func (n *Node) truncateLog() {
 	if n.log.size < 8*keep {
 		limit = min(limit, n.slowestFollower())
 	}
-	before := n.log.before
+	before := n.log.base
 	n.log.truncate(keep, limit)
-	n.truncated = n.truncated || n.log.before != before
+	n.truncatePending = n.truncatePending || n.log.base != before
 }

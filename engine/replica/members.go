@@ -9,7 +9,8 @@ import (
 
 // Members is the set of replicas that a group should have.
 type Members struct {
-	// Generation increases with every change of the set. A leader ignores a set that is older than its group's.
+	// Generation increases with every change of the set. A leader ignores Members whose Generation is lower than the
+	// group's current generation.
 	Generation uint64
 	IDs        []uint64
 }
@@ -18,20 +19,21 @@ type Members struct {
 // learners. When they have caught up, it promotes them and removes the unwanted voters in one joint change. A leader
 // does not remove itself: see Status.Unwanted.
 func (n *Node) SetMembers(now int64, m Members) {
-	n.do(now, func() {
+	n.runAndDrain(now, func() {
 		n.wanted = m
 		n.changeMembers()
 	})
 }
 
-// stable reports whether this replica leads, no change is in progress, and the wanted members are current.
-func (n *Node) stable() bool {
-	return n.leading != 0 && len(n.wanted.IDs) > 0 && n.wanted.Generation >= n.members.generation &&
+// canChangeMembers reports whether this replica leads, no membership change is in progress, and n.wanted is not
+// outdated.
+func (n *Node) canChangeMembers() bool {
+	return n.leadingTerm != 0 && len(n.wanted.IDs) > 0 && n.wanted.Generation >= n.members.generation &&
 		len(n.members.conf.GetVotersOutgoing()) == 0 && n.unappliedChanges == 0 && n.applied.index >= n.changedAt
 }
 
 func (n *Node) changeMembers() {
-	if !n.stable() {
+	if !n.canChangeMembers() {
 		return
 	}
 	changes := n.nextChanges()
@@ -81,7 +83,7 @@ const (
 	RoleLeader    Role = "leader"
 	RoleCandidate Role = "candidate"
 	RoleFollower  Role = "follower"
-	RoleLearner   Role = "learner" // it receives the log, or waits to be added, but does not vote
+	RoleLearner   Role = "learner" // a non-voting member, or a replica that has not been added yet
 )
 
 // Status describes a replica.
@@ -93,16 +95,17 @@ type Status struct {
 	Term, Vote, Leader uint64
 	// Last, Commit and Applied are log indexes.
 	Last, Commit, Applied uint64
-	// Tail holds the terms of the entries up to Last.
+	// Tail holds the terms of the last few log entries, starting with the entry at index Last.
 	Tail Tail
 
-	// The other fields are set only on a leader.
+	// Followers and the fields below are set only on a leader.
 
 	Followers []Follower
-	// Settled is the Generation of the wanted Members if the group consists of exactly those voters, and otherwise 0.
+	// Settled is the Generation passed to SetMembers, once the group consists of exactly the requested voters. Until
+	// then it is 0.
 	Settled uint64
-	// Unwanted is set if all wanted members are voters and the leader is not among them. The leader should then call
-	// HandOver.
+	// Unwanted is set if SetMembers excluded the leader, and all requested members have become voters. The driver
+	// should then call HandOver.
 	Unwanted bool
 }
 
@@ -137,7 +140,7 @@ func (n *Node) Status() Status {
 		s.Role = RoleFollower
 	}
 	missing := func(id uint64) bool { return !slices.Contains(conf.GetVoters(), id) }
-	if n.stable() && !slices.ContainsFunc(n.wanted.IDs, missing) {
+	if n.canChangeMembers() && !slices.ContainsFunc(n.wanted.IDs, missing) {
 		s.Unwanted = !slices.Contains(n.wanted.IDs, n.id)
 		if len(conf.GetVoters()) == len(n.wanted.IDs) && len(conf.GetLearners()) == 0 {
 			s.Settled = n.wanted.Generation

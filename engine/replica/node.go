@@ -30,8 +30,8 @@ type Config struct {
 	// Coalesce roughly halves the number of messages. Heartbeats are then less frequent, and followers learn of a commit
 	// up to one heartbeat later. The simulator leaves it off, so that the stepper shows each commit at once.
 	Coalesce bool
-	// Observe, if set, is called by the apply job when the store has exactly the data up to a Proposal that was marked
-	// with Observed. It is not called for a proposal that reaches the replica in a snapshot.
+	// Observe, if set, is called after a proposal marked with Proposal.Observed has been applied, and before any later
+	// proposal is applied. It runs in the apply job. It is not called for a proposal that arrives in a snapshot.
 	Observe func()
 }
 
@@ -48,14 +48,14 @@ type Node struct {
 	role    raft.StateType
 	leader  uint64
 	hard    hardState
-	last    uint64 // includes entries that are not stored yet
-	tail    Tail   // ends at last
+	last    uint64 // the last log index, including entries that are not stored yet
+	tail    Tail   // the terms of the last few log entries
 	members membership
 
-	// The stored field is the hard state on disk.
-	stored hardState
-	// The applied field describes the data on disk.
-	applied applied
+	// storedHard is the hard state on disk.
+	storedHard hardState
+	// The log position and the membership of the data on disk.
+	applied appliedState
 
 	lanes
 	timers
@@ -74,14 +74,14 @@ type Message struct {
 	Data []byte
 }
 
-// The second byte of a message.
+// Message types. The type is the second byte of a message, after the format byte.
 const (
 	raftMessage = iota
 	chunkMessage
 	chunkAck
 )
 
-// ErrMalformed is returned by Step for bytes that no Node has sent.
+// ErrMalformed is returned by Step for data that is not a valid message for this replica.
 var ErrMalformed = errors.New("malformed message between replicas")
 
 // Open loads a replica from its store. The replica starts as a follower.
@@ -92,9 +92,9 @@ func Open(cfg Config, now int64) (*Node, error) {
 		return nil, err
 	}
 	if cfg.DB.Torn() {
-		n.doubt = doubt{true, map[uint64]claim{}}
+		n.doubt = doubt{true, map[uint64]voteRequest{}}
 	}
-	n.do(now, func() {
+	n.runAndDrain(now, func() {
 		raw, err := raft.NewRawNode(&raft.Config{
 			ID: n.id, Storage: raftStorage{n.log, n}, Applied: n.applied.index,
 			Logger:       logger{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}},
@@ -117,12 +117,12 @@ func (n *Node) load() (err error) {
 	} else if n.id == 0 {
 		return fmt.Errorf("%w: the store has no replica ID", ErrDamaged)
 	}
-	if err := loadNumbers(db, voteKey, &n.stored.term, &n.stored.vote, &n.stored.commit); err != nil {
+	if err := loadNumbers(db, voteKey, &n.storedHard.term, &n.storedHard.vote, &n.storedHard.commit); err != nil {
 		return err
 	}
 	b, _, err := db.Get(nil, appliedKey)
 	if err != nil {
-		return unreadable(err)
+		return wrapReadError(err)
 	}
 	if n.applied, err = decodeApplied(b); err != nil {
 		return err
@@ -130,7 +130,7 @@ func (n *Node) load() (err error) {
 	if n.log, err = openLog(db); err != nil {
 		return err
 	}
-	n.hard, n.last, n.members = n.stored, n.log.last(), n.applied.membership
+	n.hard, n.last, n.members = n.storedHard, n.log.last(), n.applied.membership
 	n.tail = n.tailAfter(n.last, nil)
 	// The stored commit index can lag behind the applied index, because it is written only along with other changes.
 	n.hard.commit = max(n.hard.commit, n.applied.index)
@@ -163,16 +163,16 @@ func (n *Node) Step(now int64, data []byte) error {
 		if proto.Unmarshal(body, m) != nil || m.GetTo() != n.id || m.GetType() == pb.MsgSnap {
 			return ErrMalformed
 		}
-		n.do(now, func() { n.step(m) })
+		n.runAndDrain(now, func() { n.step(m) })
 	case chunkMessage, chunkAck:
 		c, ok := decodeChunk(body)
 		if !ok {
 			return ErrMalformed
 		}
 		if kind == chunkAck {
-			n.do(now, func() { n.chunkAcked(c) })
+			n.runAndDrain(now, func() { n.chunkAcked(c) })
 		} else {
-			n.do(now, func() { n.receiveChunk(c) })
+			n.runAndDrain(now, func() { n.receiveChunk(c) })
 		}
 	default:
 		return ErrMalformed
@@ -201,10 +201,13 @@ func (n *Node) Outbox() []Message {
 }
 
 // Unreachable reports that a bulk message to a replica was dropped.
-func (n *Node) Unreachable(now int64, id uint64) { n.do(now, func() { n.raw.ReportUnreachable(id) }) }
+func (n *Node) Unreachable(now int64, id uint64) {
+	n.runAndDrain(now, func() { n.raw.ReportUnreachable(id) })
+}
 
-// The do method calls f, and then collects the messages and disk work that Raft has produced.
-func (n *Node) do(now int64, f func()) {
+// runAndDrain calls f, and then collects the messages and disk work that Raft has produced. A panic of type fatal stops
+// the replica.
+func (n *Node) runAndDrain(now int64, f func()) {
 	if n.err != nil {
 		return
 	}
@@ -212,7 +215,7 @@ func (n *Node) do(now int64, f func()) {
 		switch r := recover().(type) {
 		case nil:
 		case fatal:
-			n.err, n.outbox, n.leading = r.error, nil, 0
+			n.err, n.outbox, n.leadingTerm = r.error, nil, 0
 		default:
 			panic(r)
 		}
@@ -257,10 +260,10 @@ func (n *Node) handle(rd raft.Ready) {
 // send sends a Raft message, which may be addressed to this replica.
 func (n *Node) send(m *pb.Message) {
 	if m.GetTo() == n.id {
-		_ = n.raw.Step(m) // as in step
+		_ = n.raw.Step(m) // fails only if this replica is no longer a member
 		return
 	}
-	if n.omits(m) {
+	if n.shouldOmit(m) {
 		return
 	}
 	data := marshalAppend([]byte{format, raftMessage}, m)
@@ -276,7 +279,8 @@ func check(err error) {
 	}
 }
 
-// logger discards Raft's log. Raft panics if the stored log contradicts what the replica has acknowledged.
+// logger discards Raft's log output, and converts Raft's panics to ErrDamaged. Raft panics if the stored log lacks
+// entries that the replica has acknowledged.
 type logger struct{ *raft.DefaultLogger }
 
 func (l logger) Panic(v ...any) { l.Panicf("%s", fmt.Sprint(v...)) }

@@ -103,7 +103,7 @@ func TestIsolatedLeaderNeitherCommitsNorConfirms(t *testing.T) {
 	old.isolated = true
 	g.write(old, 2000)
 	old.Confirm(g.now, old.Leading(), func() { t.Error("an isolated leader confirmed a read") })
-	g.until("the leader steps down", func() bool { return old.Leading() == 0 })
+	g.runUntil("the leader steps down", func() bool { return old.Leading() == 0 })
 	if len(g.acked) > 0 {
 		t.Fatal("an isolated leader acknowledged a write")
 	}
@@ -186,11 +186,13 @@ func TestCoalesceSavesMessages(t *testing.T) {
 func TestHandOver(t *testing.T) {
 	g := newGroup(t, 1, 3)
 	g.settle().HandOver(g.now, 3)
-	if took := g.until("replica 3 leads", func() bool { return g.nodes[3].Leading() != 0 }); took > electionTimeout/2 {
+	if took := g.runUntil("replica 3 leads", func() bool {
+		return g.nodes[3].Leading() != 0
+	}); took > electionTimeout/2 {
 		t.Errorf("the handover took %d simulated ms", took)
 	}
 
-	// If the successor is down, the group elects a leader for a new term.
+	// Check that a handover to a stopped replica leads to an election in a new term.
 	g.settle()
 	term := g.leader().Leading()
 	g.stop(2)
@@ -288,9 +290,9 @@ func TestReset(t *testing.T) {
 	g.stop(2)
 	g.stop(3)
 	g.want(1, 2, 3, g.add()) // leaves a membership change in the log that is not committed
-	g.until("the leader steps down", func() bool { return survivor.Leading() == 0 })
+	g.runUntil("the leader steps down", func() bool { return survivor.Leading() == 0 })
 	g.want(1, g.add(), g.add())
-	for range 2 { // the second time must not remove the new members
+	for range 2 { // check that repeating Reset does not remove the new members
 		g.stop(1)
 		db, err := storage.Open(storage.Options{Dir: "/data", Disk: survivor.disk})
 		g.must(err)
@@ -303,8 +305,8 @@ func TestReset(t *testing.T) {
 	g.verify()
 }
 
-// Later releases must be able to read existing stores. Changing these bytes requires a new format number and a
-// migration.
+// TestStoredFormat pins the stored bytes, because later releases must be able to read existing stores. A change
+// requires a new format number and a migration.
 func TestStoredFormat(t *testing.T) {
 	g := newGroup(t, 1, 1)
 	m := g.settle()

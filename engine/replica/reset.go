@@ -24,7 +24,7 @@ func Reset(db *storage.DB, generation, term uint64) error {
 	b := db.NewBatch()
 	defer b.Close()
 	err := n.log.scan(n.applied.index+1, entryKey(n.last+1), func(e *pb.Entry) bool {
-		// A membership change must not take effect, because it would bring the lost members back.
+		// Replace unapplied membership changes with empty entries, because they would bring the lost members back.
 		if e.GetType() != pb.EntryNormal {
 			b.Set(entryKey(e.GetIndex()), encodeEntry(nil, &pb.Entry{Term: e.Term}))
 		}

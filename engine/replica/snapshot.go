@@ -22,13 +22,12 @@ const (
 )
 
 type snapshots struct {
-	transfers  map[uint64]*transfer // by follower
+	transfers  map[uint64]*transfer // running transfers, keyed by follower ID
 	snapshotAt map[uint64]uint64    // the index of the last snapshot for each follower
 	// transferID numbers the transfers. A term and a transferID identify a transfer.
 	transferID uint64
-	// The incoming field is the snapshot that is being received. The installing field is a complete snapshot that Raft
-	// has accepted.
-	incoming, installing *incoming
+	// n.incoming is the snapshot that is being received. n.installing is a complete snapshot that Raft has accepted.
+	incoming, installing *incomingSnapshot
 }
 
 // chunk is a part of a snapshot. An acknowledgement is a chunk without data.
@@ -54,14 +53,14 @@ type transfer struct {
 	export           *storage.Export
 	chunk            chunk // the chunk that awaits acknowledgement
 	sentAt, progress int64
-	failed           bool // the export has met corrupt data
+	failed           bool // the export failed because the store is corrupt
 }
 
 func (n *Node) startTransfer(m *pb.Message) {
 	to := m.GetTo()
 	n.endTransfer(to)
 	export, err := n.cfg.DB.Export()
-	check(unreadable(err))
+	check(wrapReadError(err))
 	if n.transfers == nil {
 		n.transfers, n.snapshotAt = map[uint64]*transfer{}, map[uint64]uint64{}
 	}
@@ -79,7 +78,8 @@ func (n *Node) nextChunk(to uint64) {
 		b.Set(key, val)
 		return b.Size() < n.cfg.PartSize
 	})
-	// A corrupt table does not stop the replica, whose vote may be needed. The transfer times out, and is retried.
+	// Keep the replica running despite a corrupt table, because the group may need its vote. The transfer will time out
+	// and be retried.
 	if t.failed = errors.Is(err, storage.ErrCorrupt); t.failed {
 		return
 	}
@@ -142,11 +142,11 @@ func (n *Node) endTransfers() {
 	}
 }
 
-// incoming is a snapshot that a follower is receiving.
-type incoming struct {
+// incomingSnapshot is a snapshot that a follower is receiving.
+type incomingSnapshot struct {
 	term, transfer, seq uint64
 	tables              *storage.Import
-	state               applied
+	state               appliedState
 }
 
 func (n *Node) receiveChunk(c chunk) {
@@ -170,7 +170,7 @@ func (n *Node) acceptChunk(c chunk) bool {
 		n.discardIncoming()
 		tables, err := n.cfg.DB.Import()
 		check(err)
-		in = &incoming{term: c.term, transfer: c.transfer, tables: tables}
+		in = &incomingSnapshot{term: c.term, transfer: c.transfer, tables: tables}
 		n.incoming = in
 	default:
 		return false
@@ -194,7 +194,8 @@ func (n *Node) acceptChunk(c chunk) bool {
 		n.step(&pb.Message{
 			Type: pb.MsgSnap.Enum(), From: &c.from, To: new(n.id), Term: &c.term, Snapshot: in.state.snapshot(),
 		})
-		// Discard the snapshot if Raft has rejected it. An accepted snapshot is no longer in n.incoming.
+		// Discard the snapshot if Raft has rejected it. If Raft has accepted it, this call does nothing, because
+		// queueAppend has moved the snapshot to n.installing.
 		n.discardIncoming()
 	}
 	return true

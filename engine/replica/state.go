@@ -34,19 +34,20 @@ type membership struct {
 	generation uint64
 }
 
-// applied is the state of the group as of the last applied entry. It is stored in the same batch as that entry's data.
-type applied struct {
+// appliedState is the state of the group as of the last applied entry. It is stored in the same batch as that
+// entry's data.
+type appliedState struct {
 	position
 	membership
 }
 
-func (a applied) encode() []byte {
+func (a appliedState) encode() []byte {
 	return append(numbers([]byte{format}, a.index, a.term, a.generation), marshal(a.conf)...)
 }
 
 // decodeApplied decodes the stored state. An empty value is the state of a replica that has no snapshot yet.
-func decodeApplied(b []byte) (applied, error) {
-	a := applied{membership: membership{conf: &pb.ConfState{}}}
+func decodeApplied(b []byte) (appliedState, error) {
+	a := appliedState{membership: membership{conf: &pb.ConfState{}}}
 	if len(b) == 0 {
 		return a, nil
 	}
@@ -70,18 +71,20 @@ type hardState struct{ term, vote, commit uint64 }
 
 func (h hardState) encode() []byte { return numbers(nil, h.term, h.vote, h.commit) }
 
-// bootstrapAt precedes the first entry of a new group's log. With a log that began at 1, new members would get no
-// snapshot, and would miss whatever the store contained before the group existed.
+// bootstrapAt is the position just before the first entry of a new group's log. Its index is above 0 so that the log
+// looks truncated, which forces Raft to send new members a snapshot. Only a snapshot includes the data that the store
+// had before the group was created.
 var bootstrapAt = position{index: 10, term: 1}
 
-// Init assigns a store to the replica with the given ID, which must not be 0. With voters, the replica starts a new
-// group of those replicas, whose stores must all have the same data. Otherwise it waits until a leader adds it.
+// Init assigns a store to the replica with the given ID, which must not be 0. If voters is not empty, the replica
+// bootstraps a group of those voters, whose stores must all have the same data. Otherwise the replica waits until a
+// leader adds it to a group.
 func Init(db *storage.DB, id uint64, voters []uint64) error {
 	b := db.NewBatch()
 	defer b.Close()
 	b.Set(idKey, numbers(nil, id))
 	if len(voters) > 0 {
-		b.Set(appliedKey, applied{bootstrapAt, membership{conf: &pb.ConfState{Voters: voters}}}.encode())
+		b.Set(appliedKey, appliedState{bootstrapAt, membership{conf: &pb.ConfState{Voters: voters}}}.encode())
 		b.Set(storage.LogPrefix(), numbers(nil, bootstrapAt.index, bootstrapAt.term))
 		b.Set(voteKey, hardState{term: bootstrapAt.term, commit: bootstrapAt.index}.encode())
 	}
@@ -101,11 +104,12 @@ func StoredID(db *storage.DB) (id uint64, err error) {
 	return id, err
 }
 
-// loadNumbers reads a value that consists of numbers. It leaves them unchanged if the key does not exist.
+// loadNumbers decodes the uvarints stored under key into the given variables. It leaves the variables unchanged if the
+// key does not exist.
 func loadNumbers(db *storage.DB, key []byte, to ...*uint64) error {
 	b, found, err := db.Get(nil, key)
 	if err != nil || !found {
-		return unreadable(err)
+		return wrapReadError(err)
 	}
 	if _, ok := readNumbers(b, to...); !ok {
 		return fmt.Errorf("%w: cannot decode the key %q", ErrDamaged, key)
@@ -113,17 +117,17 @@ func loadNumbers(db *storage.DB, key []byte, to ...*uint64) error {
 	return nil
 }
 
-// unreadable makes a read error match ErrDamaged if the cause is corruption. Other causes, such as a lack of file
-// descriptors, are not damage.
-func unreadable(err error) error {
+// wrapReadError wraps a read error in ErrDamaged if the cause is corruption. It returns other errors, such as a lack of
+// file descriptors, unchanged.
+func wrapReadError(err error) error {
 	if errors.Is(err, storage.ErrCorrupt) {
-		return undecodable(err)
+		return wrapDamaged(err)
 	}
 	return err
 }
 
-// undecodable makes an error match ErrDamaged.
-func undecodable(err error) error {
+// wrapDamaged wraps a non-nil error in ErrDamaged.
+func wrapDamaged(err error) error {
 	if err == nil {
 		return nil
 	}

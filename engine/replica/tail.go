@@ -15,7 +15,7 @@ func (n *Node) tailAfter(last uint64, es []*pb.Entry) (tail Tail) {
 		case len(es) > 0 && n.last-index < uint64(len(tail)):
 			tail[back] = n.tail[n.last-index]
 		default:
-			tail[back], _ = n.log.Term(index) // 0 if it has been compacted
+			tail[back], _ = n.log.Term(index) // 0 if the entry has been compacted
 		}
 	}
 	return tail

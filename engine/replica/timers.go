@@ -10,7 +10,7 @@ import (
 // etcd/raft draws its election timeouts from crypto/rand, which a simulation cannot reproduce. Therefore only a leader
 // calls RawNode.Tick, and the other replicas use the timers in this file. All durations are in milliseconds.
 const (
-	// heartbeat is the interval between a leader's ticks, and slowHeartbeat replaces it with Config.Coalesce.
+	// heartbeat is the interval between a leader's ticks. slowHeartbeat is used instead if Config.Coalesce is set.
 	heartbeat, slowHeartbeat = 60, 100
 	// quorumCheck is the interval at which a leader checks that it has heard from a quorum.
 	quorumCheck = 900
@@ -30,11 +30,11 @@ const (
 	// If a timer fires more than lateTimer milliseconds late, the process is assumed to have been paused or starved of
 	// CPU time.
 	lateTimer = 100
-	// A leader resigns if a log write takes longer than slowWrite, plus a second for every slowBytes.
+	// A leader resigns if a log write takes longer than slowWrite milliseconds, plus one second per slowBytes bytes
+	// written.
 	slowWrite, slowBytes = 2000, 4 << 20
-	// A leader also hands over its leadership if its disk is slower than those of its followers. It adds up the time
-	// that it spends writing entries that the followers have already stored. This total decays at other times, and
-	// slowDisk is its limit.
+	// slowDisk is the value of timers.diskDelay at which a leader hands over its leadership, because its disk is slower
+	// than the disks of its followers.
 	slowDisk = 3000
 
 	never = math.MaxInt64
@@ -50,16 +50,19 @@ type timers struct {
 	// writeLast is the last index of the running log write. tickLast is the last index that the log had at the previous
 	// tick.
 	writeLast, tickLast uint64
-	// The overtaken flag is set if writeLast was already committed at the previous tick.
+	// overtaken is set if the followers had overtaken the leader at the previous tick: the entries that it was still
+	// writing were already committed.
 	overtaken bool
-	// diskDelay is the total time that the leader has waited for its own disk; see slowDisk.
+	// diskDelay grows while the leader writes entries that its followers have already stored, and decays at other
+	// times. See slowDisk.
 	diskDelay int64
 	// lostElections counts the elections since the replica last heard from a leader.
 	lostElections int
-	// The postponed flag is set if a late timer was ignored since the last message from a leader.
-	postponed bool
-	retired   bool
-	patient   bool
+	// electionPostponed is set if the election timer fired late and was restarted (see lateTimer). A message from a
+	// leader clears it.
+	electionPostponed bool
+	retired           bool
+	patient           bool
 
 	// contact is the time of each member's last message.
 	contact map[uint64]int64
@@ -93,7 +96,8 @@ func (n *Node) resetElectionTimer() {
 	case n.patient:
 		n.campaignAt = n.now + patientTimeout + n.cfg.Rand.Int64N(electionTimeout)
 	default:
-		// Back off in case the voters' disks need longer than one timeout to store a vote.
+		// Back off exponentially after lost elections, because the voters may need more than one timeout to write their
+		// votes to disk.
 		n.campaignAt = n.now + (electionTimeout+n.cfg.Rand.Int64N(electionTimeout))<<min(n.lostElections/2, 3)
 	}
 }
@@ -120,12 +124,13 @@ func (n *Node) noteContact(m *pb.Message) {
 	switch t := m.GetType(); {
 	case t == pb.MsgApp || t == pb.MsgHeartbeat || t == pb.MsgSnap:
 		if m.GetTerm() >= n.hard.term {
-			n.eagerUntil, n.lostElections, n.postponed = 0, 0, false
+			n.eagerUntil, n.lostElections, n.electionPostponed = 0, 0, false
 			n.resetElectionTimer()
 		}
 	case t == pb.MsgVote && m.GetTerm() > n.hard.term, t == pb.MsgTimeoutNow,
 		t == pb.MsgPreVoteResp && !m.GetReject() && n.role == raft.StatePreCandidate:
-		// An election is starting. Stop campaigning early, so that the election has time to finish.
+		// An election is starting. Give it time to finish: restart the timer, and end the frequent campaigns of a
+		// preferred replica.
 		n.eagerUntil = 0
 		n.resetElectionTimer()
 	}
@@ -135,8 +140,8 @@ func (n *Node) writeBegins(size int) {
 	n.writeLimit, n.writeLast, n.overtaken = n.now+slowWrite+int64(size)*1000/slowBytes, n.last, false
 }
 
-// slowerThanFollowers is called at each tick of a leader, and reports whether its disk has been delaying its commits. A
-// disk that is slow for all replicas does not count.
+// slowerThanFollowers updates diskDelay at each tick of a leader, and reports whether it has reached slowDisk. The
+// delay does not grow while the followers' disks are slow too.
 func (n *Node) slowerThanFollowers() bool {
 	overtaken := n.running[LogLane] && n.hard.commit >= n.writeLast
 	switch {
@@ -154,11 +159,11 @@ func (n *Node) slowerThanFollowers() bool {
 // Retire stops the replica from campaigning. It still votes and stores entries.
 func (n *Node) Retire() { n.retired = true }
 
-// SetPatient turns a much longer election timeout on or off. It is for a group that is not serving
-// yet, and whose leader is doing work that an election would discard.
+// SetPatient turns a much longer election timeout on or off. Use it before a group starts serving, when an election
+// would discard the leader's work in progress.
 func (n *Node) SetPatient(now int64, on bool) {
 	if on != n.patient {
-		n.do(now, func() {
+		n.runAndDrain(now, func() {
 			n.patient = on
 			n.resetElectionTimer()
 		})
@@ -179,7 +184,7 @@ func (n *Node) NextTimer() int64 {
 // Tick runs the timers that are due.
 func (n *Node) Tick(now int64) {
 	if due := n.NextTimer(); due <= now {
-		n.do(now, func() {
+		n.runAndDrain(now, func() {
 			if n.ticking {
 				n.tickLeader()
 			} else {
@@ -211,8 +216,9 @@ func (n *Node) tickLeader() {
 }
 
 func (n *Node) tickFollower(due int64) {
-	if n.now-due > lateTimer && !n.postponed && n.leader != 0 {
-		n.postponed = true // the leader's messages may be waiting to be read
+	if n.now-due > lateTimer && !n.electionPostponed && n.leader != 0 {
+		// This process was paused, so messages from the leader may still be unread. Postpone the election once.
+		n.electionPostponed = true
 		n.resetElectionTimer()
 		return
 	}
@@ -223,7 +229,8 @@ func (n *Node) tickFollower(due int64) {
 	if n.now < n.campaignAt {
 		return
 	}
-	// Campaign only if no log write is pending. A pending write may be this replica's vote in its previous campaign.
+	// Campaign only if no log write is pending, because the previous campaign may still be waiting to store this
+	// replica's own vote.
 	if !n.retired && !n.running[LogLane] && len(n.appends) == 0 {
 		if n.role == raft.StateCandidate {
 			n.lostElections++

@@ -117,9 +117,9 @@ func FaultSummary(faults []Fault) string {
 	return fmt.Sprintf("%s and %d more", FaultWords(faults[:maxListedFaults]), len(faults)-maxListedFaults)
 }
 
-// ReproducingFaults chooses the faults for a command that reproduces a run. It normally returns the needed faults. If
-// they are too many to list, it returns the requested faults, which give the same run with the same seed. A truncated
-// list would not reproduce the run.
+// ReproducingFaults returns the faults to print in a command that reproduces a run. It normally returns the first list,
+// the exact faults that the run needs. If that list is too long to print in full, it returns the faults that the user
+// requested, which give the same run with the same seed.
 func ReproducingFaults(needed, requested []Fault) []Fault {
 	if len(needed) > max(maxListedFaults, len(requested)) {
 		return requested

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// The error for an invalid fault suggests a correction.
+// TestWhatIsNoFault checks that the error for an invalid fault suggests a correction.
 func TestWhatIsNoFault(t *testing.T) {
 	for text, want := range map[string]string{
 		"lose, double":                       `separate faults with semicolons, as in "lose; double"`,

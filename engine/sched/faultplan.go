@@ -19,7 +19,7 @@ type Fault struct {
 	Kind FaultKind
 	// Task is the task whose write triggers the fault, or AnyTask.
 	Task int
-	// N is the number of the task's write, or of the hop, counted from 1.
+	// N is the fault's position: the Nth write of the task or the Nth hop, depending on Kind. It starts at 1.
 	N int
 	// Records is the number of records that a Rerun processes again. If it is 0, the seed or a search chooses the
 	// number.
@@ -39,8 +39,9 @@ const (
 	Lose   FaultKind = "lose"
 	Double FaultKind = "double"
 	Delay  FaultKind = "delay"
-	// Rerun makes the stream sources of a task process their last records again, in order, after they have finished
-	// them. Rama can do this after a change of leader. This engine does it only as a simulated fault.
+	// Rerun makes the stream sources of a task reprocess their most recent records in order, although these records
+	// were processed successfully. Rama can do this after a change of leader. This engine does it only as a simulated
+	// fault.
 	Rerun FaultKind = "rerun"
 	// CrashLeader, PartitionLeader and PartitionFollower affect one replica of a task's worker, after a write of the task
 	// has been committed. They apply only to replicated modules, in which Stop is the same as CrashLeader.
@@ -81,9 +82,9 @@ func (c Chance) Allows(kind FaultKind) bool {
 		(c.Records > 0 || kind != Rerun)
 }
 
-// Plan holds the faults to inject into a simulation and records those that were injected. It has
-// its own random source, so removing a fault does not change the run before that fault. The
-// clusters of a program can share a Plan, and then share its numbering of hops and writes.
+// Plan holds the faults to inject into a simulation, and records the injected ones. It has its own random source, so
+// removing a fault does not change the part of the run before that fault. If several clusters share a Plan, their hops
+// and writes are numbered together.
 type Plan struct {
 	// Told, if not nil, is called for each Chance.
 	Told func(c Chance)
@@ -92,16 +93,16 @@ type Plan struct {
 	faults   []Fault
 	happened []Fault
 	once     []Fault // injected duplicates that the receiver discarded
-	heard    int     // number of faults already returned by news
+	heard    int     // number of faults that the news method has already returned
 	rng      *rand.Rand
 	stops    int         // number of random draws for crashes and partitions
-	writes   map[int]int // by task
+	writes   map[int]int // number of writes of each task
 	hops     int
 	tasks    int  // task count of the largest module
 	replicas bool // a replicated module has been launched
 
 	log      siteLog
-	appends  int // the turns that wrote to a depot
+	appends  int // number of turns that wrote to a depot
 	overtime Overtime
 	turns    atomic.Int64
 	maxTurns int64 // 0 for no limit
@@ -197,14 +198,14 @@ func (p *Plan) Missed(faults []Fault) error {
 				"%d)", f, p.tasks-1))
 			continue
 		}
-		if f.Kind == Rerun && p.written(f.Task) >= f.N {
+		if f.Kind == Rerun && p.writeCount(f.Task) >= f.N {
 			errs = append(errs, fmt.Errorf("fault %q was not injected: by that write, the task had started no record that "+
 				"a stream topology can process again", f))
 			continue
 		}
 		n, what, were := p.hops, "hop", "was"
 		if f.Kind.AfterWrite() {
-			n, what = p.written(f.Task), "write"
+			n, what = p.writeCount(f.Task), "write"
 		}
 		if n != 1 {
 			what, were = what+"s", "were"
@@ -226,8 +227,8 @@ func (p *Plan) missed(faults []Fault) []Fault {
 	})
 }
 
-// written returns a task's number of writes. For AnyTask, it returns the maximum over all tasks.
-func (p *Plan) written(task int) int {
+// writeCount returns a task's number of writes. For AnyTask, it returns the maximum over all tasks.
+func (p *Plan) writeCount(task int) int {
 	if task != AnyTask {
 		return p.writes[task]
 	}
@@ -238,18 +239,19 @@ func (p *Plan) written(task int) int {
 	return most
 }
 
-// The wrote method counts the writes of one turn of th, and returns the faults to inject after that turn. The tasks
-// argument is the module's number of tasks. c describes the turn; its Task, N and Records are ignored.
-func (p *Plan) wrote(th *task.Thread, b *storage.Batch, tasks int, c Chance) (faults []Fault) {
+// The wrote method counts the writes of one turn of th, and returns the faults to inject after that turn. taskCount is
+// the module's number of tasks. c is a template for the Chance of each write; its Task, N and Records are filled in
+// here.
+func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, c Chance) (faults []Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.tasks = max(p.tasks, tasks)
+	p.tasks = max(p.tasks, taskCount)
 	var wrote []int
 	appended := false
 	b.Each(func(key, _ []byte, _ bool) {
 		_, t, space, ok := storage.TaskOf(key)
 		appended = appended || ok && space == storage.SpaceDepot
-		if ok && !slices.Contains(wrote, t) && slices.Contains(stored, space) {
+		if ok && !slices.Contains(wrote, t) && slices.Contains(dataSpaces, space) {
 			wrote = append(wrote, t)
 		}
 	})
@@ -265,25 +267,25 @@ func (p *Plan) wrote(th *task.Thread, b *storage.Batch, tasks int, c Chance) (fa
 		}
 		chances = append(chances, c)
 		for _, kind := range [...]FaultKind{Rerun, Stop, CrashLeader, PartitionLeader, PartitionFollower} {
-			if c.Allows(kind) && p.is(kind, t, c.N) {
+			if c.Allows(kind) && p.tryInject(kind, t, c.N) {
 				faults = append(faults, p.happened[len(p.happened)-1])
 			}
 		}
 	}
-	p.passed(AnyTask, chances...)
+	p.addSites(AnyTask, chances...)
 	return faults
 }
 
-// stored lists the key spaces that hold records and rows.
-var stored = []storage.Space{storage.SpaceDepot, storage.SpaceRows, storage.SpaceStaged}
+// dataSpaces lists the key spaces that hold records and rows.
+var dataSpaces = []storage.Space{storage.SpaceDepot, storage.SpaceRows, storage.SpaceStaged}
 
-// This method reports whether to inject a fault at the given position. If so, it records the fault.
-func (p *Plan) is(kind FaultKind, task, n int) bool {
+// tryInject reports whether to inject a fault at the given position. If so, it records the fault.
+func (p *Plan) tryInject(kind FaultKind, task, n int) bool {
 	for _, f := range p.faults {
 		if f.Kind != kind || f.Task != AnyTask && f.Task != task {
 			continue
 		}
-		if f.N == n || f.N == 0 && p.rng.Float64() < p.likely(kind) {
+		if f.N == n || f.N == 0 && p.rng.Float64() < p.probability(kind) {
 			if kind == Rerun && f.Records == 0 {
 				f.Records = 1 + p.rng.IntN(chosenRecords)
 			}
@@ -294,9 +296,9 @@ func (p *Plan) is(kind FaultKind, task, n int) bool {
 	return false
 }
 
-// The likely method returns the probability of a random fault. Crashes and partitions become rarer over time, so that a
-// long program still makes progress.
-func (p *Plan) likely(kind FaultKind) float64 {
+// probability returns the probability of a random fault. Crashes and partitions become rarer over time, so that a long
+// program still makes progress.
+func (p *Plan) probability(kind FaultKind) float64 {
 	switch kind {
 	case Stop, CrashLeader, PartitionLeader, PartitionFollower:
 		p.stops++
@@ -320,16 +322,16 @@ func (p *Plan) hop(entry int64, to int) (times int, late int64) {
 		p.Told(c)
 	}
 	times = 1
-	if p.is(Delay, AnyTask, p.hops) {
+	if p.tryInject(Delay, AnyTask, p.hops) {
 		late = 1 + p.rng.Int64N(2000)
 	}
-	if p.is(Double, AnyTask, p.hops) {
+	if p.tryInject(Double, AnyTask, p.hops) {
 		times = 2
 	}
-	if p.is(Lose, AnyTask, p.hops) {
+	if p.tryInject(Lose, AnyTask, p.hops) {
 		times = 0
 	}
-	p.passed(to, c)
+	p.addSites(to, c)
 	return times, late
 }
 

@@ -13,9 +13,9 @@ import (
 
 // Search runs a program once for every placement of up to Depth faults, fewest faults first.
 //
-// A site is a hop or a write at which a fault can be injected, and a placement assigns at most one fault to each site.
-// A placement is extended only with the sites that follow its last fault in its own run. The search therefore covers
-// the retries that a fault causes, and runs no placement twice.
+// A site is a hop or a write at which a fault can be injected. A placement is a set of faults at distinct sites. After
+// running a placement, the search derives new placements by adding one fault at each site that came after the last
+// fault in that run. The search therefore covers the retries that a fault causes, and runs no placement twice.
 type Search struct {
 	// Seed is the seed of every Plan.
 	Seed uint64
@@ -36,7 +36,7 @@ const spareTurns, turnFactor = 50_000, 20
 
 // Trial is one run of a Search.
 type Trial struct {
-	// Faults is what the run injects.
+	// Faults lists the faults to inject into the run.
 	Faults []Fault
 	// Repeat is set when a failed run is repeated. The caller can use the repetition to record a journal or show the
 	// output.
@@ -49,7 +49,8 @@ type Trial struct {
 	plan     *Plan
 }
 
-// NewPlan returns the plan that all simulations of the run must share. A second call starts the run again.
+// NewPlan returns the plan that all simulations of the run must share. Calling it again discards the previous plan, so
+// that the caller can restart the run.
 func (t *Trial) NewPlan() *Plan {
 	t.plan = NewPlan(t.search.Seed, t.Faults)
 	t.plan.RecordSites(t.search.Faults)
@@ -104,7 +105,8 @@ const (
 	Incomplete Verdict = iota
 	// Covered: the program passed with every placement.
 	Covered
-	// Counterexample: the program failed, and passed with every placement of fewer faults.
+	// Counterexample: the program failed with a placement. The placement is minimal, because all placements of fewer
+	// faults passed.
 	Counterexample
 	// NotDeterministic: two runs differed although their faults were the same, so the coverage is meaningless.
 	NotDeterministic
@@ -114,7 +116,7 @@ const (
 type SearchResult struct {
 	Verdict Verdict
 	Coverage
-	// Faults reproduces the last run, unless the verdict is Covered.
+	// Faults lists the faults that reproduce the last run. It is nil if the verdict is Covered.
 	Faults []Fault
 	// Err is the program's error for a Counterexample, and otherwise the reason for the verdict. It is nil for Covered.
 	Err error
@@ -142,16 +144,17 @@ func (s Search) Validate() error {
 	return nil
 }
 
-// family is a placement that passed, and the sites with which it is still to be extended.
-type family struct {
+// pendingPlacements describes placements that have not run yet. Each consists of the faults of a run that passed, plus
+// the fault of one of the sites.
+type pendingPlacements struct {
 	faults []Fault
 	sites  []site
 }
 
-// Run performs the search, until it finds a counterexample or ctx ends. The function run runs the program with
-// Trial.NewPlan, and returns its error.
+// Run performs the search. It stops early if it finds a counterexample or ctx is done. The callback must run the
+// program once with the plan from Trial.NewPlan, and return the program's error.
 func (s Search) Run(ctx context.Context, run func(t *Trial) error) SearchResult {
-	r := searcher{Search: s, ctx: ctx, run: run, room: cmp.Or(s.MaxRuns, DefaultMaxRuns) - 1}
+	r := searcher{Search: s, ctx: ctx, run: run, runsLeft: cmp.Or(s.MaxRuns, DefaultMaxRuns) - 1}
 	r.Passed, r.Placements = []int{0}, []int{1}
 	if r.Err = s.Validate(); r.Err != nil {
 		return r.SearchResult
@@ -191,9 +194,9 @@ type searcher struct {
 	ctx      context.Context
 	run      func(t *Trial) error
 	maxTurns int64
-	next     []family // the placements of the next depth, as far as MaxRuns permits
-	found    int      // the number of placements of the next depth
-	room     int      // the number of runs that can still be queued
+	next     []pendingPlacements // the queued placements of the next depth, limited by MaxRuns
+	found    int                 // the number of placements of the next depth
+	runsLeft int                 // the number of runs that can still be queued
 }
 
 // try runs the program with one placement of faults. The second argument is the site of the placement's final fault, or
@@ -219,9 +222,9 @@ func (r *searcher) try(faults []Fault, last *site) *Plan {
 	r.Passed[depth]++
 	if depth < r.Depth {
 		r.found += len(later)
-		if later = later[:min(len(later), r.room)]; len(later) > 0 {
-			r.next = append(r.next, family{faults, slices.Clone(later)})
-			r.room -= len(later)
+		if later = later[:min(len(later), r.runsLeft)]; len(later) > 0 {
+			r.next = append(r.next, pendingPlacements{faults, slices.Clone(later)})
+			r.runsLeft -= len(later)
 		}
 	}
 	return plan

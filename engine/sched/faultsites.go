@@ -2,16 +2,16 @@ package sched
 
 import "slices"
 
-// site is a fault, with its position, that could have been injected into a run.
+// site is a candidate fault: a fault with an exact position that could have been injected into a run.
 type site struct {
 	Fault
-	// trace is a digest of the hops and writes of the run, up to and including the site's.
+	// trace is a digest of the run's hops and writes, up to and including this site.
 	trace uint64
 }
 
 // siteLog is the part of a Plan that records sites.
 type siteLog struct {
-	// kinds lists the faults, without positions, whose sites are recorded. It is empty if recording is off.
+	// kinds lists the kinds of fault for which sites are recorded. It is empty if recording is off.
 	kinds  []Fault
 	sites  []site
 	trace  uint64
@@ -25,7 +25,8 @@ type injection struct {
 	sites int
 }
 
-// RecordSites makes the plan record where the faults that have no position could be injected.
+// RecordSites makes the plan record every site at which one of the given faults could be injected. It ignores faults
+// that already have a position.
 func (p *Plan) RecordSites(faults []Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -54,10 +55,10 @@ func (p *Plan) RandomSite() (Fault, bool) {
 	return p.log.sites[p.rng.IntN(len(p.log.sites))].Fault, true
 }
 
-// The passed method records the sites of a hop or of a turn's writes. For a hop, the arguments are the destination task
-// and one Chance. For a turn, there is one Chance for each task that wrote. The plan must already have decided which
-// faults to inject at these sites.
-func (p *Plan) passed(to int, at ...Chance) {
+// addSites records the sites of a hop or of a turn's writes. For a hop, the arguments are the destination task and one
+// Chance. For a turn, there is one Chance for each task that wrote. The plan must already have decided which faults to
+// inject at these sites.
+func (p *Plan) addSites(to int, at ...Chance) {
 	l := &p.log
 	if len(l.kinds) == 0 {
 		return
@@ -91,9 +92,9 @@ func (p *Plan) passed(to int, at ...Chance) {
 	}
 }
 
-// addReruns records the sites of f after the writes of a turn. The parameter named first is the index of that turn's
-// first site. Unless f specifies the number of records, each number is a site: processing the last two records again
-// can give another result than processing the last one or the last three.
+// addReruns records the sites of the Rerun fault f for one turn, whose sites start at l.sites[first]. Unless f
+// specifies a number of records, each possible number gets its own site, because reprocessing one, two or three records
+// can give different results.
 func (l *siteLog) addReruns(f Fault, at []Chance, first int) {
 	for _, c := range at {
 		if !c.Allows(Rerun) || f.Task != AnyTask && f.Task != c.Task {
@@ -134,7 +135,7 @@ func (p *Plan) sitesAfter(last *site) (sites []site, same bool) {
 // Abandoned reports whether a Search has ended the plan's simulations because they took too many turns.
 func (p *Plan) Abandoned() bool { return p.maxTurns > 0 && p.turns.Load() > p.maxTurns }
 
-// spend counts a turn, and reports whether it may run.
+// spend counts a turn against the plan's turn limit, and reports whether the turn may run.
 func (p *Plan) spend() bool {
 	p.turns.Add(1)
 	return !p.Abandoned()

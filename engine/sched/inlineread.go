@@ -2,8 +2,8 @@ package sched
 
 import "github.com/ramaworkshop/ramaworkshop/engine/task"
 
-// borrow runs a turn for a client's read on the caller's goroutine, if the thread is asleep and the read is brief. It
-// reports whether it did. Waking the thread would take longer than the read.
+// borrow tries to run a client's read on the caller's goroutine, and reports whether it did. It does so if the thread
+// is asleep and the read is brief, because waking the thread would take longer than the read itself.
 func (w *threadLoop) borrow(m task.Message) bool {
 	read, ok := m.(*task.Select)
 	// A read on a replica cannot run inline, because it has to wait for a quorum.
@@ -13,8 +13,8 @@ func (w *threadLoop) borrow(m task.Message) bool {
 	defer w.awake.Unlock()
 	now := w.g.now()
 	w.mu.Lock()
-	// The read cannot overtake an earlier message from the same client, because a waiting thread has no such message in
-	// its inbox.
+	// Require a waiting thread. Its inbox holds no earlier message from this client, so the read cannot overtake such a
+	// message.
 	ok = w.waiting && !w.held && w.th.IsBrief(read, now)
 	w.lent = ok
 	w.mu.Unlock()
@@ -27,5 +27,5 @@ func (w *threadLoop) borrow(m task.Message) bool {
 	return ok
 }
 
-// resting reports whether the thread has nothing to do. w.mu is held.
+// resting reports whether the thread has nothing to do. The caller must hold w.mu.
 func (w *threadLoop) resting() bool { return w.waiting && !w.lent && len(w.in) == 0 && w.th.Idle() }

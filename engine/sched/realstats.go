@@ -83,7 +83,7 @@ var expired = func() chan struct{} {
 
 // addRunningTurn adds the unfinished turn to the last Stats of a thread that has not answered.
 func (w *threadLoop) addRunningTurn(t *task.Stats) {
-	if t.Storing, t.For = w.stores(), w.th.TurnDuration(); t.Storing {
+	if t.Storing, t.For = w.isCommitting(), w.th.TurnDuration(); t.Storing {
 		t.Stored.Sum += t.For
 		return
 	}

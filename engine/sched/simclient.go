@@ -16,16 +16,17 @@ import (
 type simClient struct {
 	g    *simPool
 	ids  depot.AppendID // the client's ID, and the last Seq
-	open []*simCall     // in the order in which they were made
+	open []*simCall     // unanswered requests, oldest first
 }
 
 // simCall is a request that has no answer yet.
 type simCall struct {
 	client *simClient
 	m      task.Message
-	append *task.Append // m or a part of it; nil for other requests
+	append *task.Append // the Append that m is or wraps; nil for other requests
 	to     task.Reply
-	// attempt is the only attempt whose answer counts. It is nil while the call waits for a leader.
+	// attempt is the current attempt; answers to earlier attempts are ignored. It is nil while the call waits for a
+	// leader.
 	attempt  *simAttempt
 	attempts int
 }
@@ -36,7 +37,8 @@ type simAttempt struct{ call *simCall }
 // maxAttempts limits how often a request is sent, so that a simulation in which every attempt fails still ends.
 const maxAttempts = 100
 
-// newClientIDs returns IDs that no earlier simulation has used on a store, whatever its seed was.
+// newClientIDs returns the initial AppendID of a new client. The client number comes from a counter in db, so it
+// differs from those of earlier simulations on that store, even with the same seed.
 func newClientIDs(db *storage.DB) (depot.AppendID, error) {
 	key := storage.MetaKey("simulated clients")
 	n, err := loadNumber(db, key)
@@ -49,18 +51,18 @@ func newClientIDs(db *storage.DB) (depot.AppendID, error) {
 	return depot.AppendID{Client: n + 1}, db.Apply(b)
 }
 
-// send sends a new request, or one that was open when the module was updated.
+// send sends a request. The request is either new, or was left unanswered by the previous version of the module.
 func (c *simClient) send(m task.Message) {
 	reply := task.ReplyOf(m)
 	for lost, ok := reply.(lostAnswer); ok; lost, ok = reply.(lostAnswer) {
 		reply = lost.to
 	}
-	// Drop an attempt from before the update. handOver has abandoned it, and forwards the original request instead.
+	// Drop a message left over from before a module update. handOver has already forwarded the same request.
 	if _, abandoned := reply.(*simAttempt); abandoned {
 		return
 	}
-	// Watches and messages without a reply are not retried here. After a failover, moveTo registers the watches with
-	// the new leader.
+	// Send watches and messages without a reply only once. After a failover, moveTo registers the watches with the new
+	// leader.
 	if _, watch := reply.(*simWatch); watch || reply == nil {
 		if t := c.g.workerOf(m.Dest()).current; t != nil {
 			c.g.post(t, task.FromClient, m)
@@ -92,7 +94,8 @@ func (c *simCall) send() {
 		oldest := slices.IndexFunc(c.client.open, func(o *simCall) bool { return o.append != nil })
 		c.append.ID.Floor = c.client.open[oldest].append.ID.Seq
 	} else if c.attempts == 0 && !g.sim.Ordered && !task.Stores(c.m) {
-		for _, r := range w.replicas { // a reader may not have heard of the new leader yet
+		// Sometimes read from a deposed leader, to simulate a client that has not learned of the failover.
+		for _, r := range w.replicas {
 			if r.term != nil && r.term != w.current && g.sim.rng.IntN(2) == 0 {
 				to = r.term
 			}
@@ -108,16 +111,16 @@ func (c *simCall) send() {
 func (a *simAttempt) Answer(v any, err error) {
 	switch c := a.call; {
 	case c.attempt != a:
-	case interrupted(err) && c.retriable():
+	case isInterrupted(err) && c.retriable():
 		c.send()
 	default:
 		c.finish(v, err)
 	}
 }
 
-// interrupted reports whether a request failed only because a worker died, a connection was lost, or an earlier attempt
-// of the same request arrived late and replaced the current attempt.
-func interrupted(err error) bool {
+// isInterrupted reports whether err is a transient failure: a worker died, a connection was lost, or the attempt was
+// displaced by a delayed earlier attempt of the same request.
+func isInterrupted(err error) bool {
 	if f := (*task.Failure)(nil); errors.As(err, &f) {
 		return f.Cause == task.CauseDied
 	}
@@ -155,7 +158,8 @@ func (c *simClient) moveTo(t *simTerm) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if old := g.watches[id]; old != nil && g.workerOf(old.watch.Task) == w {
 			old.replaced = true
-			// Send a copy, because a module update changes the object indexes in the message that the thread holds.
+			// Give the thread a copy, because a module update rewrites the PState index in the thread's message in
+			// place.
 			watch := *g.trackWatch(&old.watch).(*task.Watch)
 			t.threads[g.env.Program.ThreadOf(watch.Task)].th.Inspect(&watch)
 		}

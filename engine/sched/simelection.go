@@ -5,8 +5,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
 )
 
-// The journal has an entry for each step of an election. Heartbeats and routine commits have none: the log positions
-// that they change are attached to whichever entry comes next.
+// This file records each step of an election in the journal. Heartbeats and routine commits get no entries of their
+// own. Instead, the updated log positions are attached to the next journal entry.
 
 func (r *simReplica) state() journal.ReplicaState {
 	s := &r.status
@@ -33,7 +33,7 @@ func (w *simWorker) states() (out []journal.ReplicaState) {
 	return out
 }
 
-// journal records a step of the replica.
+// journal adds e to the journal, together with the current state of all replicas in the group.
 func (r *simReplica) journal(e journal.Entry) {
 	g := r.w.g
 	if g.env.Journal == nil {
@@ -42,7 +42,7 @@ func (r *simReplica) journal(e journal.Entry) {
 	e.Kind, e.Module, e.Millis = journal.Replica, g.env.Program.Name, g.sim.now+g.sim.ahead
 	e.Partition, e.To, e.Replicas = r.w.id, int(r.id), r.w.states()
 	if g.repl.starting {
-		g.repl.early = append(g.repl.early, e)
+		g.repl.startupEntries = append(g.repl.startupEntries, e)
 	} else {
 		g.env.Journal.Add(e)
 	}
@@ -69,8 +69,8 @@ func (r *simReplica) journalChange(was replica.Status) {
 		step(journal.ReplicaTimesOut)
 	case is.Vote != 0 && (is.Vote != was.Vote || is.Term > was.Term):
 		step(journal.ReplicaVotes)
-	case is.Role == replica.RoleFollower && is.Leader != 0 && (is.Term != r.followed || was.Role != is.Role):
-		r.followed = is.Term
+	case is.Role == replica.RoleFollower && is.Leader != 0 && (is.Term != r.followedTerm || was.Role != is.Role):
+		r.followedTerm = is.Term
 		step(journal.ReplicaFollows, int64(is.Leader))
 	case is.Term > was.Term && was.Role != replica.RoleLeader:
 		step(journal.ReplicaSeesTerm)

@@ -21,8 +21,8 @@ const lastTurns = 100_000
 // if the cluster outlived the program.
 const lastMillis = 180_000
 
-// The owes method reports whether a stream topology still has records to process.
-func (g *simPool) owes() bool {
+// hasUnprocessed reports whether a stream topology still has records to process.
+func (g *simPool) hasUnprocessed() bool {
 	for _, t := range g.threads {
 		if t.th.HasUnprocessed() {
 			return true
@@ -38,39 +38,39 @@ func (g *simPool) Stop(why error) error {
 	return g.end(why, func(m task.Message) { task.Refuse(m, why) }, func(th *task.Thread) { th.Abort(why) })
 }
 
-// end processes the in-flight messages. It then passes each remaining message to the rest callback, and each thread to
-// the last callback. The caller holds the lock.
-func (g *simPool) end(why error, rest func(m task.Message), last func(th *task.Thread)) error {
+// end shuts the pool down after processing the in-flight messages. It calls onUnhandled for each message that remains,
+// and beforeClose for each thread. The caller must hold the simulation's lock.
+func (g *simPool) end(why error, onUnhandled func(m task.Message), beforeClose func(th *task.Thread)) error {
 	s, until := g.sim, g.sim.now+lastMillis
 	if g.repl != nil {
-		g.repl.calm = true
+		g.repl.suspendFaults = true
 	}
 	for n := 0; n < lastTurns && !s.ended; n++ {
 		if s.turn() || g.recovering() && s.now < until && s.awaitReplicas() {
 			continue
 		}
-		if !s.Ordered || !s.goesOn() || s.hold || s.gaveUp || s.now >= until || !g.owes() || !s.advance() {
+		if !s.Ordered || !s.goesOn() || s.hold || s.gaveUp || s.now >= until || !g.hasUnprocessed() || !s.advance() {
 			break
 		}
 	}
 	g.settleReplicas()
 	if g.over, g.stopped = true, why; g.repl != nil {
 		defer g.stopReplicas()
-		g.repl.client.handOver(rest)
+		g.repl.client.handOver(onUnhandled)
 	}
 	g.sim.asyncs = slices.DeleteFunc(g.sim.asyncs, func(a simAsync) bool { return a.g == g })
 	g.sim.groups = slices.DeleteFunc(g.sim.groups, func(o *simPool) bool { return o == g })
 	for _, t := range g.threads {
 		for _, l := range t.lanes {
 			for _, m := range t.queues[l] {
-				rest(m.m)
+				onUnhandled(m.m)
 			}
 		}
 	}
-	g.sim.late.drop(func(k lateKey) bool { return k.g == g }, rest)
+	g.sim.late.drop(func(k lateKey) bool { return k.g == g }, onUnhandled)
 	var first error
 	for _, t := range g.threads {
-		last(t.th)
+		beforeClose(t.th)
 		if err := closeThread(t.env(), t.th); err != nil && first == nil {
 			first = err
 		}

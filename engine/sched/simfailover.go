@@ -6,7 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// The faults of a replicated module. Every fault ends by itself, so a group always regains its quorum.
+// This file injects faults into replicated modules. Every fault is temporary, so a group always regains its quorum.
 
 // Fault durations in milliseconds: orderedOutage in an ordered simulation, and otherwise from
 // minOutage to maxOutage. The shortest faults end before any replica starts an election.
@@ -30,8 +30,8 @@ func (r *simReplica) crash() {
 	r.journal(journal.Entry{Why: journal.ReplicaCrashes})
 }
 
-// partition cuts a replica off from the other replicas and workers, but not from clients. It keeps running. The
-// messages that it has sent and that have not been handled yet arrive after the partition has healed.
+// partition disconnects a running replica from the other replicas and workers, but not from clients. Its in-flight
+// messages to other workers are delayed until the partition heals.
 func (r *simReplica) partition() {
 	g := r.w.g
 	g.sim.had.Partitions++
@@ -87,10 +87,10 @@ func (g *simPool) mayFailOver() bool {
 	case s.Faults.DieAt == s.turns && s.Faults.DieThread > 0:
 		s.had.Restarts++
 		victims = append(victims, workers[g.repl.layout.WorkerOf(s.Faults.DieThread-1)])
-	case s.Faults.DieAt == s.turns, !g.repl.calm && s.happens(s.Faults.Crash):
+	case s.Faults.DieAt == s.turns, !g.repl.suspendFaults && s.happens(s.Faults.Crash):
 		s.had.Crashes++
 		victims = workers
-	case g.repl.calm:
+	case g.repl.suspendFaults:
 		return false
 	case s.happens(s.Faults.Restart):
 		s.had.Restarts++

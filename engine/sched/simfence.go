@@ -12,11 +12,12 @@ import (
 // protects against such messages. Before worker A accepts a message from a new term of worker B, A commits B's term
 // number to its own log. The current and all later leaders of A then drop messages from B's earlier terms.
 
-// fence is what a leader knows about the terms of another worker.
+// fence holds the highest term of another worker that a leader has committed to its own log, and the highest that it
+// has proposed.
 type fence struct {
 	committed, proposed uint64
-	// The dropped field is the latest term for which the journal has recorded dropped messages.
-	dropped uint64
+	// journaledTerm is the latest term whose dropped messages have been reported in the journal.
+	journaledTerm uint64
 }
 
 type blockedMessage struct {
@@ -43,13 +44,13 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	w, from := g.workerOf(m.Dest()), l.term
 	to := w.current
 	switch {
-	// The message travels within one worker process, or on a client's connection to that process.
+	// No fence or partition applies, because the message comes from the same worker process or from one of its clients.
 	case from != nil && from.replica.w == w:
 		if to = from; to.over {
 			crashed(m)
 			return nil
 		}
-	case to == nil, from != nil && (from.replica.partitioned() || to.replica.partitioned() || !to.knows(from)):
+	case to == nil, from != nil && (from.replica.partitioned() || to.replica.partitioned() || !to.ensureFence(from)):
 		g.repl.blocked = append(g.repl.blocked, blockedMessage{l, m})
 		return nil
 	case from != nil && to.fencesOut(from):
@@ -59,16 +60,16 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	return to.threads[g.env.Program.ThreadOf(m.Dest())]
 }
 
-// The knows method reports whether t has committed a fence for the sender's term, or for a later term of the same
-// worker. If not, it proposes that fence.
-func (t *simTerm) knows(from *simTerm) bool {
+// ensureFence reports whether t has committed a fence for the sender's term, or for a later term of the same worker. If
+// not, it proposes that fence.
+func (t *simTerm) ensureFence(from *simTerm) bool {
 	sender := from.replica.w
 	f := &t.fences[sender.id]
 	if from.n > f.proposed {
 		f.proposed = from.n
 		b := storage.NewDetachedBatch()
 		storeNumber(b, fenceKey(sender.id), from.n)
-		t.propose(proposal{}, b.Bytes(), t.later(func() {
+		t.propose(proposal{}, b.Bytes(), t.deferCall(func() {
 			f.committed = from.n
 			sender.g.unblock()
 		}))
@@ -83,8 +84,8 @@ func (t *simTerm) fencesOut(from *simTerm) bool {
 	if from.n >= f.committed || sender.g.sim.Disabled.Fence {
 		return false
 	}
-	if sender.g.sim.had.Fenced++; f.dropped != from.n {
-		f.dropped = from.n
+	if sender.g.sim.had.Fenced++; f.journaledTerm != from.n {
+		f.journaledTerm = from.n
 		t.replica.journal(journal.Entry{Why: journal.ReplicaFences, Vals: []any{int64(sender.id), int64(from.n)}})
 	}
 	return true

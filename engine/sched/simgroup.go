@@ -12,17 +12,17 @@ import (
 
 // simWorker is the Raft group of one worker, with the network between its replicas and their disks.
 //
-// The group has its own clock, which follows the simulation's clock but stands still while the group is quiet. A quiet
-// group therefore sends no heartbeats: it costs nothing while time passes, and it does not keep the simulation busy.
+// The group has its own clock, which advances with the simulation's clock but stops while the group is idle. An idle
+// group therefore sends no heartbeats, which would waste CPU time and keep the simulation from ever becoming idle.
 type simWorker struct {
 	g        *simPool
 	id       int
 	now      int64
 	replicas []*simReplica
 	events   []replicaEvent
-	// The after slice holds functions that the react method will run. Raft's callbacks defer their work in this way,
-	// because they must not call a Node.
-	after []func()
+	// deferred holds functions for runDeferred. Raft's callbacks queue their work here, because they must not call a
+	// Node.
+	deferred []func()
 
 	// current is the term that clients and other workers use. It is nil during a failover.
 	current *simTerm
@@ -30,8 +30,8 @@ type simWorker struct {
 	lastTerm uint64
 	// unsettled holds the proposals of lastTerm that are not known to be committed.
 	unsettled []proposal
-	// The proposed counter gives each proposal its number.
-	proposed uint64
+	// lastProposal is the number of the most recent proposal.
+	lastProposal uint64
 }
 
 // simReplica is one replica. Its db and node are nil while it is down.
@@ -42,13 +42,13 @@ type simReplica struct {
 	db     *storage.DB
 	node   *replica.Node
 	status replica.Status
-	term   *simTerm // nil unless it runs the worker's threads
+	term   *simTerm // nil unless this replica runs the worker's threads
 	// restartAt is the time at which a crashed replica restarts. healAt is the time at which its partition heals. Each
 	// is 0 if the replica does not have that fault.
 	restartAt, healAt int64
 
-	// The followed field is the last term for which the journal has recorded that this replica follows a leader.
-	followed uint64
+	// followedTerm is the term of this replica's latest ReplicaFollows journal entry.
+	followedTerm uint64
 	// The lagging flag is set from the end of a fault until the replica has caught up. preVoting is set while a
 	// candidate has not yet increased its term.
 	lagging, preVoting bool
@@ -95,13 +95,13 @@ func (r *simReplica) start(preferred bool) (err error) {
 	}
 	r.node, err = replica.Open(replica.Config{DB: r.db, Rand: r.electionRand(), Preferred: preferred}, r.w.now)
 	if err == nil {
-		r.status, r.restartAt, r.followed = r.node.Status(), 0, 0
+		r.status, r.restartAt, r.followedTerm = r.node.Status(), 0, 0
 	}
 	return err
 }
 
-// stop stops the replica as a power failure would. Its disk keeps only synced data. Keeping unsynced data would be
-// nondeterministic, because the amount depends on Pebble's goroutines, which a seed cannot reproduce.
+// stop stops the replica as a power failure would. All unsynced data is dropped to keep the run deterministic: how much
+// of it has been written depends on the timing of Pebble's goroutines.
 func (r *simReplica) stop() {
 	if r.node != nil {
 		r.node.Close()
@@ -109,7 +109,8 @@ func (r *simReplica) stop() {
 	if r.db != nil {
 		r.disk = r.disk.Crash(0, nil)
 		r.db.Stop(errors.New("the replica has stopped")) // so that Close does not flush
-		_ = r.db.Close()                                 // its disk has been replaced
+		// An error does not matter, because the store's disk has been replaced.
+		_ = r.db.Close()
 	}
 	r.db, r.node = nil, nil
 	r.w.events = slices.DeleteFunc(r.w.events, func(e replicaEvent) bool { return e.to == r })
@@ -150,7 +151,7 @@ func (r *simReplica) collect() {
 	r.journalChange(before)
 }
 
-func (w *simWorker) happens(p float64) bool { return !w.g.repl.calm && w.g.sim.happens(p) }
+func (w *simWorker) happens(p float64) bool { return !w.g.repl.suspendFaults && w.g.sim.happens(p) }
 
 // maxReplicaDelay limits Faults.MaxDelay for the messages and disk jobs of replicas, in milliseconds. With delays near
 // the election timeout, no leader would last.
@@ -164,11 +165,11 @@ func (w *simWorker) schedule(e replicaEvent) {
 	w.events = append(w.events, e)
 }
 
-// quiet reports whether the group is idle: it has a leader, every replica has applied the leader's whole log, and no
-// other work is pending.
+// quiet reports whether the group is idle: it has a leader, every replica has applied the leader's whole log, and
+// no other work is pending.
 func (w *simWorker) quiet() bool {
 	t := w.current
-	if t == nil || t.waiting > 0 || len(w.events) > 0 || len(w.after) > 0 {
+	if t == nil || t.waiting > 0 || len(w.events) > 0 || len(w.deferred) > 0 {
 		return false
 	}
 	last := t.replica.status.Last
@@ -179,11 +180,11 @@ func (w *simWorker) quiet() bool {
 	})
 }
 
-// nextWait returns the time until the group's next step. ok is false if the group is quiet.
+// nextWait returns the time until the group's next step. ok is false if the group is idle.
 func (w *simWorker) nextWait() (wait int64, ok bool) {
 	if w.quiet() {
 		return 0, false
-	} else if len(w.after) > 0 {
+	} else if len(w.deferred) > 0 {
 		return 0, true
 	}
 	at := int64(math.MaxInt64)
@@ -228,7 +229,7 @@ func (w *simWorker) step() bool {
 		case r.partitioned() && r.healAt <= w.now:
 			r.healAt, r.lagging = 0, true
 			r.journal(journal.Entry{Why: journal.ReplicaReconnects})
-			w.after = append(w.after, w.g.unblock)
+			w.deferred = append(w.deferred, w.g.unblock)
 		case r.node == nil:
 			mustRestart(r.start(false))
 			r.lagging = true
@@ -242,7 +243,8 @@ func (w *simWorker) step() bool {
 	return false
 }
 
-// takeEvent removes an event that is due. Messages on one connection overtake each other only if they are delayed.
+// takeEvent removes and returns an event that is due. Among the due messages between two replicas, it picks the oldest,
+// so only a delay can reorder them.
 func (w *simWorker) takeEvent() (e replicaEvent, ok bool) {
 	start := 0
 	if s := w.g.sim; !s.Ordered && len(w.events) > 1 {
@@ -261,7 +263,8 @@ func (w *simWorker) takeEvent() (e replicaEvent, ok bool) {
 	return e, false
 }
 
-// forceStep takes the next step. If none is due, it moves only this group's clock forward.
+// forceStep takes a step if one is due. Otherwise it advances the group's clock to the next step, without changing the
+// simulation's clock.
 func (w *simWorker) forceStep() {
 	if !w.step() {
 		wait, _ := w.nextWait()
@@ -269,12 +272,13 @@ func (w *simWorker) forceStep() {
 	}
 }
 
-// react finishes the turns that were committed or confirmed, and ends and begins terms.
-func (w *simWorker) react() error {
+// runDeferred runs the deferred callbacks, which finish committed or confirmed turns. It then stops the threads of
+// deposed leaders, and starts threads on a newly elected leader.
+func (w *simWorker) runDeferred() error {
 	for {
-		for len(w.after) > 0 {
-			f := w.after[0]
-			w.after = w.after[1:]
+		for len(w.deferred) > 0 {
+			f := w.deferred[0]
+			w.deferred = w.deferred[1:]
 			f()
 		}
 		for _, r := range w.replicas {
@@ -292,11 +296,11 @@ func (w *simWorker) react() error {
 	}
 }
 
-// settle runs the group until it is quiet.
+// settle runs the group until it is idle.
 func (w *simWorker) settle() error {
 	for !w.quiet() {
 		w.forceStep()
-		if err := w.react(); err != nil {
+		if err := w.runDeferred(); err != nil {
 			return err
 		}
 	}

@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// A program can hold the clock of a simulation and move it with Advance. Ticks, stream retries and timeouts follow that
-// clock. The runner of a microbatch topology does not: on a real cluster it continues by itself, whatever time the
-// program reads. When no thread has work, the simulation therefore skips the waits of its runners.
+// A program can hold (freeze) the clock of a simulation and move it with Advance. Ticks, stream retries and timeouts
+// then wait for Advance. Microbatch topologies must keep running, however, as they do on a real cluster. When no thread
+// has work, the simulation therefore skips the waits of the microbatch runners.
 
 // HoldAt sets the time of a simulation that has not started. From then on, only Advance moves the time.
 func (s *Sim) HoldAt(millis int64) {
@@ -19,8 +19,7 @@ func (s *Sim) HoldAt(millis int64) {
 	s.pass(millis)
 }
 
-// Release ends HoldAt. Timers fire again when nothing else is left to do, and the time of day is read from the given
-// function.
+// Release undoes HoldAt. Timers again fire whenever the simulation is idle, and the time of day is read from wall.
 func (s *Sim) Release(wall func() int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -28,7 +27,7 @@ func (s *Sim) Release(wall func() int64) {
 	s.readWall()
 }
 
-// readWall updates the time of day of a released simulation.
+// readWall sets the time of day from the clock that was passed to Release, if any.
 func (s *Sim) readWall() {
 	if s.wall != nil {
 		s.ahead = s.wall() - s.now
@@ -44,16 +43,15 @@ type stallLimit struct {
 }
 
 const (
-	// waitStalls is the number of skips without a commit that are allowed while a call waits for its answer.
+	// waitStalls is the stallLimit of a call that waits for its answer.
 	waitStalls = 200
-	// catchUpStalls is the number of skips without a commit that one call of catchUp allows. The next call continues
-	// the work.
+	// catchUpStalls is the stallLimit of one call of catchUp. It can be low, because the next call continues the work.
 	catchUpStalls = 5
 )
 
-// catchUp lets the microbatch topologies of a held or released simulation process their backlog, so that a program that
-// polls a PState or a proxy sees the result. The recovering flag is passed to skipWaits. catchUp returns false if it
-// gave up because the work did not end.
+// catchUp lets the microbatch topologies process their backlog, so that a program that polls a PState or a proxy sees
+// the result. It has an effect only after HoldAt or Release. The recovering flag is passed to skipWaits. catchUp
+// returns false if work remains after lastTurns turns.
 func (s *Sim) catchUp(ctx context.Context, recovering bool) bool {
 	// Do not catch up in a call that an Async function makes to the cluster (inCall > 0). The outer call, which started
 	// that function, catches up later.
@@ -100,7 +98,8 @@ func (s *Sim) skipWaits(stalls *stallLimit, recovering bool) bool {
 	return skipped
 }
 
-// mayHaveLostMessage reports whether a fault can explain an attempt that is still running although no thread has work.
+// mayHaveLostMessage is called when no thread has work. It reports whether an unfinished microbatch attempt may be
+// waiting for a message that a fault has destroyed.
 func (s *Sim) mayHaveLostMessage() bool {
 	if s.inCall > 0 || s.handing > 0 || len(s.strays) > 0 {
 		return false
@@ -112,7 +111,7 @@ func (s *Sim) hasMicrobatches() bool {
 	return slices.ContainsFunc(s.groups, func(g *simPool) bool { return len(g.env.Program.Microbatches) > 0 })
 }
 
-// threads yields the threads of all modules that are between two turns.
+// threads yields the threads of all modules, except those that are waiting for a quorum.
 func (s *Sim) threads(yield func(*task.Thread) bool) {
 	for _, g := range s.groups {
 		for _, t := range g.threads {

@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// In a replicated module, each worker is a Raft group (simgroup.go). Its leader runs the worker's threads for one term
-// (simterm.go), and they read only that replica's store. The cluster's own store, Env.DB, receives a copy of every
-// committed batch. That copy is what an update is checked against, and what a cluster on disk keeps.
+// In a replicated module, each worker is a Raft group (simgroup.go). The group's leader runs the worker's threads for
+// one term (simterm.go), and the threads read only the leader's store. Every committed batch is also copied to the
+// cluster's own store, Env.DB. Module updates are validated against this copy, and an on-disk cluster persists it.
 
 // Replication describes how the workers of a module are replicated.
 type Replication struct {
@@ -40,12 +40,12 @@ type simReplication struct {
 	client  simClient
 	// blocked holds the messages that wait for a leader, for the end of a partition, or for a fence to be committed.
 	blocked []blockedMessage
-	// The calm flag suspends the random faults while the pool starts and ends.
-	calm bool
+	// suspendFaults turns off random faults while the pool starts or stops.
+	suspendFaults bool
 	// The starting flag is set until the journal has recorded the module's launch.
 	starting bool
-	// The early slice buffers the entries from that period, which must follow the launch in the journal.
-	early []journal.Entry
+	// startupEntries buffers journal entries while the pool starts, because they must follow the launch in the journal.
+	startupEntries []journal.Entry
 }
 
 // StartReplicated is like Start, but runs each worker as a group of replicas.
@@ -53,7 +53,7 @@ func (s *Sim) StartReplicated(env *task.Env, r Replication) (Pool, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	g := s.newPool(env)
-	g.repl = &simReplication{layout: env.Program.Layout(r.Workers), calm: true, starting: true}
+	g.repl = &simReplication{layout: env.Program.Layout(r.Workers), suspendFaults: true, starting: true}
 	g.repl.client.g = g
 	if err := g.startReplicas(r); err != nil {
 		for _, t := range g.threads {
@@ -92,10 +92,10 @@ func (g *simPool) startReplicas(r Replication) error {
 			return err
 		}
 	}
-	for _, e := range repl.early {
+	for _, e := range repl.startupEntries {
 		env.Journal.Add(e)
 	}
-	repl.starting, repl.early = false, nil
+	repl.starting, repl.startupEntries = false, nil
 	for _, w := range repl.workers {
 		if w.current.env.Estate = nil; r.Changes != nil {
 			if err := w.current.Commit(r.Changes); err != nil {
@@ -105,7 +105,7 @@ func (g *simPool) startReplicas(r Replication) error {
 	}
 	g.settleReplicas()
 	env.Estate.Settle()
-	env.Estate, repl.calm = nil, false
+	env.Estate, repl.suspendFaults = nil, false
 	if p := g.sim.Plan; p != nil {
 		p.sawReplicas()
 	}
@@ -156,12 +156,12 @@ func (g *simPool) workerOf(task int) *simWorker {
 	return g.repl.workers[g.repl.layout.WorkerOfTask(task)]
 }
 
-// recovering reports whether the replicas of a worker have anything left to do.
+// recovering reports whether the Raft group of any worker still has work to do.
 func (g *simPool) recovering() bool {
 	return slices.ContainsFunc(g.workers(), func(w *simWorker) bool { return !w.quiet() })
 }
 
-// settleReplicas runs the replicas, but no threads, until every group is quiet.
+// settleReplicas runs the replicas, but no threads, until every group is idle.
 func (g *simPool) settleReplicas() {
 	for g.recovering() {
 		for _, w := range g.repl.workers {
@@ -173,7 +173,7 @@ func (g *simPool) settleReplicas() {
 // stopReplicas closes the stores of the replicas. Their disks remain for the pool's successor.
 func (g *simPool) stopReplicas() {
 	for _, w := range g.workers() {
-		w.current, w.events, w.after = nil, nil, nil
+		w.current, w.events, w.deferred = nil, nil, nil
 		for _, r := range w.replicas {
 			r.term = nil
 			r.stop()
@@ -208,7 +208,7 @@ func (s *Sim) stepReplicas(all bool) (stepped bool) {
 			w = due[s.rng.IntN(len(due))]
 		}
 		w.step()
-		mustRestart(w.react())
+		mustRestart(w.runDeferred())
 		stepped = true
 	}
 	return stepped
@@ -227,8 +227,7 @@ func (s *Sim) skipReplicaWaits() (skipped bool) {
 	return skipped
 }
 
-// awaitReplicas advances the time for a group that is recovering and waiting for its next step. It reports whether
-// there is such a group.
+// awaitReplicas advances the time if a Raft group is waiting for a timer, and reports whether it did.
 func (s *Sim) awaitReplicas() bool {
 	if s.hold {
 		return s.skipReplicaWaits()

@@ -21,8 +21,8 @@ func (t *simThread) rerun(faults []Fault) {
 	}
 }
 
-// finishRerun runs the events that are ready after a rerun, before a call returns to the program. The program's next
-// read then shows the effect of the rerun, even if the rerun followed its last append.
+// finishRerun runs the events that a Rerun fault has started. It is called before a call returns to the program, so
+// that the program's next read sees their effects even if no further append follows.
 func (s *Sim) finishRerun() {
 	if !s.reran || s.inCall > 0 {
 		return

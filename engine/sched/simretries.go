@@ -6,7 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Overtime describes how the simulations of a Plan continued after the program had finished with them.
+// Overtime describes the extra time for which Sim.Finish ran a Plan's simulations after the program ended.
 type Overtime struct {
 	// Millis is the simulated time that passed.
 	Millis int64
@@ -21,9 +21,9 @@ func (p *Plan) Overtime() Overtime {
 	return p.overtime
 }
 
-// Finish runs the messages in flight, as Stop does before it ends a module. After a fault of the Plan, it also lets
-// time pass until the pending retries are done, as in a cluster that outlives the program. It does so even if the
-// program holds the clock.
+// Finish processes the in-flight messages, like Stop, but leaves the modules running. If the Plan has injected a fault,
+// Finish also advances the time until the pending retries are done, as if the cluster outlived the program. The time
+// advances even after HoldAt.
 func (s *Sim) Finish() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -34,7 +34,8 @@ func (s *Sim) Finish() {
 		return
 	}
 	plan, began := s.Plan, s.now
-	if !s.Ordered { // random faults would delay the retries indefinitely
+	// Suspend the plan, because further random faults could delay the retries indefinitely.
+	if !s.Ordered {
 		s.Plan = nil
 		defer func() { s.Plan = plan }()
 	}
@@ -44,8 +45,8 @@ func (s *Sim) Finish() {
 	plan.overtime = Overtime{max(plan.overtime.Millis, s.now-began), plan.overtime.Pending || s.gaveUp}
 }
 
-// AwaitRetries lets time pass until every record has been processed, and reports whether that happened. It gives up
-// three minutes after the last fault. A held clock does not move.
+// AwaitRetries advances the time until every record has been processed, and reports whether it succeeded. It gives up
+// three simulated minutes after the last fault. After HoldAt, it skips waits instead of advancing the time.
 func (s *Sim) AwaitRetries() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -105,7 +106,7 @@ func (s *Sim) idleThreads() []*task.Thread {
 	return slices.Collect(s.threads)
 }
 
-// Busy reports whether the simulation is running a turn or an Async function, which may be the caller itself.
+// Busy reports whether the simulation is running a turn or an Async function. It may be called from within either.
 func (s *Sim) Busy() bool {
 	if !s.mu.TryLock() {
 		return true

@@ -12,14 +12,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// simTerm is a worker's threads as one leader runs them in one term. A term continues until its own replica notices
-// that it no longer leads, so it can overlap with the next term. It is the Committer and the Transport of its Env.
+// simTerm holds the threads that the leader of a worker runs during one Raft term. Two simTerms can overlap, because a
+// deposed leader keeps running until it notices that it has been replaced. simTerm implements storage.Committer and
+// task.Transport for its threads.
 type simTerm struct {
 	replica *simReplica
 	n       uint64
 	env     *task.Env
 	threads map[int]*simThread
-	fences  []fence // by worker
+	fences  []fence // indexed by the ID of the sending worker
 	waiting int     // the number of threads that wait for a quorum
 	over    bool
 }
@@ -27,11 +28,11 @@ type simTerm struct {
 // proposal is a batch that a leader has appended to its log.
 type proposal struct {
 	n uint64
-	// batch is what the cluster's store receives after the commit. It is nil for a fence.
+	// batch is the encoded batch to copy to the cluster's store after the commit. It is nil if the proposal is a fence.
 	batch []byte
 	// thread is the thread whose turn wrote the batch.
 	thread int
-	// firstEntry is that turn's first journal entry, or 0 if it has none.
+	// firstEntry is the first journal entry of the turn that wrote the batch, or 0 if the turn has no entries.
 	firstEntry int64
 }
 
@@ -83,7 +84,8 @@ func (r *simReplica) takeOver() error {
 	return nil
 }
 
-// resolveProposals determines which proposals of the previous leader were committed: those in the new leader's store.
+// resolveProposals determines the outcome of the previous leader's pending proposals. A proposal was committed if it is
+// in the store of r, the new leader.
 func (r *simReplica) resolveProposals() error {
 	w := r.w
 	last, err := loadNumber(r.db, proposalKey)
@@ -96,7 +98,7 @@ func (r *simReplica) resolveProposals() error {
 			r.journal(e)
 		}
 	}
-	w.committed(last)
+	w.copyCommitted(last)
 	w.unsettled = nil
 	return err
 }
@@ -161,25 +163,25 @@ func (t *simTerm) end() {
 	}
 }
 
-// propose appends a batch to the log. The done callback runs when the batch is committed. It must not call a Node.
+// propose appends a batch to the log, and calls done when the batch is committed. The callback must not call a Node.
 func (t *simTerm) propose(p proposal, batch []byte, done func()) {
 	w, node := t.replica.w, t.replica.node
-	w.proposed++
-	if p.n = w.proposed; t.n == w.lastTerm {
+	w.lastProposal++
+	if p.n = w.lastProposal; t.n == w.lastTerm {
 		w.unsettled = append(w.unsettled, p)
 	}
 	b := storage.NewDetachedBatch()
 	mustRestart(b.Add(batch))
 	storeNumber(b, proposalKey, p.n)
 	node.Propose(w.now, t.n, node.Split(b.Bytes()), func() {
-		w.committed(p.n)
+		w.copyCommitted(p.n)
 		done()
 	})
 	t.replica.collect()
 }
 
-// The committed method copies the proposals up to number n to the cluster's store.
-func (w *simWorker) committed(n uint64) {
+// copyCommitted copies the proposals up to number n to the cluster's store.
+func (w *simWorker) copyCommitted(n uint64) {
 	for ; len(w.unsettled) > 0 && w.unsettled[0].n <= n; w.unsettled = w.unsettled[1:] {
 		if b := w.unsettled[0].batch; b != nil {
 			_ = applyEncoded(w.g.env.DB, b) // an error stops the store, and every later turn reports it
@@ -187,12 +189,12 @@ func (w *simWorker) committed(n uint64) {
 	}
 }
 
-// The later method wraps f in a callback for Raft. The callback defers f until the Node has returned, and f is skipped
-// if the term has ended by then.
-func (t *simTerm) later(f func()) func() {
+// deferCall wraps f in a callback for Raft. The callback queues f to run after the Node has returned. If the term has
+// ended by then, f is skipped.
+func (t *simTerm) deferCall(f func()) func() {
 	w := t.replica.w
 	return func() {
-		w.after = append(w.after, func() {
+		w.deferred = append(w.deferred, func() {
 			if !t.over {
 				f()
 			}
@@ -214,7 +216,8 @@ func (t *simTerm) confirm(done func()) {
 	t.replica.collect()
 }
 
-// await runs only this group until a request is done or the term ends.
+// await starts a request, and runs the term's Raft group until the request is done or the term ends. The rest of the
+// simulation is paused meanwhile.
 func (t *simTerm) await(request func(done func())) error {
 	done := false
 	t.waiting++
@@ -236,10 +239,10 @@ func (t *simTerm) IsLocal(thread int) bool {
 // Send implements task.Transport.
 func (t *simTerm) Send(_ int, ms []task.Message) { t.replica.w.g.dispatch(t, ms) }
 
-// Quiet implements task.Transport. A simulation drains all workers together.
+// Quiet implements task.Transport. It always returns true, because a simulation drains all workers together.
 func (t *simTerm) Quiet() bool { return true }
 
-// turnResults is what a finished turn sends.
+// turnResults holds the answers and messages of a finished turn.
 type turnResults struct {
 	answers []heldAnswer
 	sends   []task.Message
@@ -280,7 +283,7 @@ func (t *simThread) commit(b *storage.Batch, first, last int64) {
 		leaves := len(t.results.answers) > 0 ||
 			slices.ContainsFunc(t.results.sends, func(m task.Message) bool { return leavesProcess(term.env, m) })
 		if leaves && !g.sim.Disabled.Confirmation {
-			term.confirm(term.later(t.release))
+			term.confirm(term.deferCall(t.release))
 		} else {
 			t.release()
 		}
@@ -291,7 +294,7 @@ func (t *simThread) commit(b *storage.Batch, first, last int64) {
 		p.firstEntry = first
 	}
 	t.committing = true
-	term.propose(p, p.batch, term.later(func() {
+	term.propose(p, p.batch, term.deferCall(func() {
 		var reruns, faults []Fault
 		if plan := g.sim.Plan; plan != nil {
 			turn := Chance{From: first, To: last, Replicated: true}

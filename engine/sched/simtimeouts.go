@@ -6,8 +6,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 )
 
-// electionRand returns the source of a replica's election timeouts. They depend only on the seed, the replica and its
-// term, and not on the schedule, so that a seeded run and the stepper's order favor the same candidate.
+// electionRand returns the random source for a replica's election timeouts. The timeouts depend only on the seed, the
+// replica and its term. The same candidate is therefore favored whether turns run in random order or in the stepper's
+// fixed order.
 func (r *simReplica) electionRand() *rand.Rand { return rand.New(electionSource{r}) }
 
 type electionSource struct{ r *simReplica }

@@ -12,7 +12,7 @@ import (
 // registers the watch again when the thread has restarted.
 type simWatch struct {
 	g     *simPool
-	watch task.Watch // its Feed is the simWatch
+	watch task.Watch // watch.Feed points to this simWatch
 	to    task.Reply
 	lost  bool // the watch was lost in a crash
 	// replaced is set when the watch has been registered with a new leader.
@@ -39,7 +39,7 @@ func (g *simPool) trackWatch(m task.Message) task.Message {
 	switch m := m.(type) {
 	case *task.Watch:
 		w := &simWatch{g: g, watch: *m, to: m.Feed}
-		if old, ok := m.Feed.(*simWatch); ok { // from before a module update
+		if old, ok := m.Feed.(*simWatch); ok { // unwrap a watch that was tracked before a module update
 			w.to = old.to
 		}
 		w.watch.Feed = w
@@ -53,13 +53,14 @@ func (g *simPool) trackWatch(m task.Message) task.Message {
 	return m
 }
 
-// rewatch registers the watches that a restarted thread lost. It does so at once, because a program that only reads
-// its proxy gives the simulation no further turns.
+// rewatch re-registers the watches that a thread lost in a crash. It bypasses the inbox, because the simulation runs no
+// further turns if the program only reads its proxy.
 func (g *simPool) rewatch(th *task.Thread) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if w := g.watches[id]; w.lost && g.env.Program.ThreadOf(w.watch.Task) == th.ID {
 			w.lost = false
-			// Send a copy, because a module update changes the object indexes in the message that the thread holds.
+			// Give the thread a copy, because a module update rewrites the PState index in the thread's message in
+			// place.
 			watch := w.watch
 			th.Inspect(&watch)
 		}

@@ -24,7 +24,7 @@ func (g *realPool) lookForStuck() {
 	for _, w := range g.here {
 		w.mu.Lock()
 		alive = alive || !w.stopped
-		tell := !w.waiting && !w.stopped && !w.stores() && w.seen == w.turns && w.told < w.turns
+		tell := !w.waiting && !w.stopped && !w.isCommitting() && w.seen == w.turns && w.told < w.turns
 		if w.seen = w.turns; tell {
 			w.told = w.turns
 		}
@@ -54,7 +54,7 @@ func (g *realPool) Busy(within time.Duration) []task.Busy {
 		}
 	}
 	end := time.Now().Add(within)
-	young := func() bool { // some turn has not yet run for the full duration
+	young := func() bool { // reports whether any turn is still within the time limit
 		for w := range held {
 			if w.th.TurnDuration() <= within {
 				return true
@@ -68,15 +68,15 @@ func (g *realPool) Busy(within time.Duration) []task.Busy {
 	}
 	var out []task.Busy
 	for _, w := range g.here {
-		if held[w] > 0 && !w.stores() {
+		if held[w] > 0 && !w.isCommitting() {
 			out = append(out, w.th.Busy())
 		}
 	}
 	return out
 }
 
-// The stores method reports whether the turn has finished its dataflow and is waiting for storage.
-func (w *threadLoop) stores() bool { return w.fate.Load() == counts }
+// isCommitting reports whether the turn has finished its dataflow and is waiting for storage.
+func (w *threadLoop) isCommitting() bool { return w.fate.Load() == counts }
 
 // turn returns the number of the running turn, or 0.
 func (w *threadLoop) turn() int {

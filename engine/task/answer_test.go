@@ -85,7 +85,7 @@ func TestErrorsTravel(t *testing.T) {
 	}
 }
 
-// Decoding arbitrary bytes returns either an error or an answer that can be encoded.
+// FuzzAnswer checks that decoding arbitrary bytes returns either an error or an answer that can be encoded.
 func FuzzAnswer(f *testing.F) {
 	for _, v := range []any{nil, Acks{{"t", "v"}}, []any{int64(1)}, Offsets{1, 2}} {
 		b, err := EncodeAnswer(nil, v, nil)
@@ -107,8 +107,8 @@ func FuzzAnswer(f *testing.F) {
 	})
 }
 
-// An append's error shows whether the record was stored, even if the error comes from another
-// process.
+// TestAppendOutcome checks that an append's error shows whether the record was stored, even if the error comes from
+// another process.
 func TestAppendOutcome(t *testing.T) {
 	yes, no, open := [2]bool{true, true}, [2]bool{false, true}, [2]bool{}
 	for _, c := range []struct {

@@ -57,8 +57,8 @@ func (t *Task) append(m *Append) {
 	}
 }
 
-// isRetry reports whether an earlier attempt of the append m has, or may have, stored the record. If so, isRetry takes
-// care of the answer, and the caller must not store the record again.
+// handleRetry answers m and returns true if an earlier attempt of the same append may have stored the record. The
+// caller must then not store the record again.
 func (t *Task) isRetry(d *depot.Partition, m *Append) bool {
 	offset, stored, err := d.Receipt(m.ID)
 	switch {
@@ -68,7 +68,7 @@ func (t *Task) isRetry(d *depot.Partition, m *Append) bool {
 		return false
 	case m.Level != FullAck:
 		t.th.answer(m.Reply, Acks{}, nil)
-	// A NoRetry source marks a record as processed as soon as it starts the record, so the real outcome is unknown.
+	// Report the outcome as unknown, because a NoRetry source marks a record as processed before processing it.
 	case t.runsAtMostOnce(m.Depot):
 		t.th.answer(m.Reply, nil, fmt.Errorf("%w, but it may not have been processed: the first response was lost, and a "+
 			"source of the depot uses NoRetry", ErrStored))

@@ -19,8 +19,8 @@ func (s *stream) behind(src *source) {
 	s.backlog.queue = append(s.backlog.queue, src.index)
 }
 
-// catchUpNext wakes sources of the backlog in round-robin order, one for each record that the
-// topology has capacity for.
+// catchUpNext wakes the backlog's sources in round-robin order. If the topology has capacity for n more records, it
+// wakes at most n sources.
 func (s *stream) catchUpNext() {
 	b := &s.backlog
 	if len(b.queue) == 0 {

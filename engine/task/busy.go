@@ -38,9 +38,9 @@ func (b Busy) String() string {
 // The doing type publishes a thread's current event, so that other goroutines can identify an event that blocks the
 // thread.
 type doing struct {
-	// The where field packs four numbers, from the high bits: the task (12 bits), the root's task (12), the topology
-	// index plus one (16) and the source (24).
-	where  atomic.Uint64
+	// packed holds four numbers, from the high bits down: the task (12 bits), the task of the event's root (12 bits),
+	// the topology index plus one (16 bits) and the source index (24 bits).
+	packed atomic.Uint64
 	offset atomic.Int64
 }
 
@@ -49,13 +49,13 @@ func (d *doing) begin(task int, p *topologyBase, r Root) {
 	if p != nil {
 		w |= uint64(r.Task)<<40 | uint64(uint16(p.index+1))<<24 | uint64(r.Key.Source)&(1<<24-1)
 	}
-	d.where.Store(w)
+	d.packed.Store(w)
 	d.offset.Store(r.Key.Offset)
 }
 
 // busy unpacks the event and resolves its names.
 func (d *doing) busy(p *Program) Busy {
-	w := d.where.Load()
+	w := d.packed.Load()
 	b := Busy{Task: int(w >> 52)}
 	i := int(w>>24&(1<<16-1)) - 1
 	if i < 0 || i >= p.topologies() {

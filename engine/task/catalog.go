@@ -13,9 +13,9 @@ import (
 // objects in index order, with the information needed to route messages. It contains none of the
 // module's code.
 
-// CatalogVersion is the latest catalog version that EncodeCatalog writes and DecodeCatalog reads. Version 1 has no
-// schemas, and versions before 3 have no Source.Types. Version 4 has the same fields as 3, and sets
-// Program.Deduplicates. Version 5 has the same fields again, and sets Program.Exports.
+// CatalogVersion is the latest catalog version that EncodeCatalog writes and DecodeCatalog reads. Version 2 added
+// schemas, and version 3 added Source.Types. Versions 4 and 5 added no fields. They only announce that the worker
+// supports Program.Deduplicates (4) and Program.Exports (5).
 const CatalogVersion = 5
 
 // StoredCatalogVersion is the version in which a worker stores catalogs. It is below CatalogVersion, because replicas
@@ -32,9 +32,11 @@ func EncodeCatalog(b []byte, p *Program, version int) []byte {
 	return w.b
 }
 
-// Sum returns a fingerprint that is equal in two processes if they understand each other's task
-// messages. The same module can compile differently, for example if its definition ranges over a Go
-// map. Messages do not depend on schemas, so the sum omits them, and it is stable across releases.
+// Sum returns a fingerprint of the program. Two processes with the same fingerprint understand each other's task
+// messages. Comparing source code would not suffice, because a module can compile differently, for example if its
+// definition ranges over a Go map.
+//
+// The fingerprint is stable across releases. It omits schemas, because messages do not depend on them.
 func (p *Program) Sum() uint64 {
 	h := xxhash.New()
 	h.Write(EncodeCatalog(nil, p, 1))
@@ -130,14 +132,16 @@ func (w *wire) catalog(p *Program, version int) {
 	})
 }
 
-func (w *wire) mirror(m **Mirror) { // nil for an object of the module itself
+// mirror encodes or decodes a Mirror. *m is nil if the object is not a mirror.
+func (w *wire) mirror(m **Mirror) {
 	optional(w, m, func(in *wire, m *Mirror) {
 		in.text(&m.Module)
 		in.text(&m.Object)
 	})
 }
 
-func (w *wire) schema(s **pstate.Schema) { // nil for a mirror of a module that was not running
+// schema encodes or decodes a schema. *s is nil for a mirror whose module was not running.
+func (w *wire) schema(s **pstate.Schema) {
 	var v any
 	if !w.reads {
 		v = (*s).Value()

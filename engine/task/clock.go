@@ -1,8 +1,8 @@
 package task
 
-// A thread has two clocks. The monotonic clock, now, drives timers and timeouts. The wall clock
-// provides the times that are stored, displayed and returned to dataflow, and it can jump in either
-// direction. The two are equal when a thread starts.
+// A thread has two clocks. The monotonic clock (Thread.now) drives timers and timeouts. The wall clock (Thread.day)
+// provides the times that are stored, displayed and returned to dataflow, and it can jump in either direction. The two
+// are equal when a thread starts.
 
 // SetClock sets the thread's wall clock. The arguments are the same instant on the monotonic clock (now) and on the
 // wall clock (day), in milliseconds.

@@ -163,7 +163,8 @@ func TestEveryKindOfMessage(t *testing.T) {
 	}
 }
 
-// Workers of earlier releases treat the trace flag as part of Start, and return it unchanged.
+// TestTracedThroughEarlierReleases checks that the trace flag survives a round trip through a worker of an earlier
+// release, which treats the flag as part of Root.Start.
 func TestTracedThroughEarlierReleases(t *testing.T) {
 	p := hashing(t)
 	b := func(r Root) []byte {
@@ -185,7 +186,7 @@ func TestTracedThroughEarlierReleases(t *testing.T) {
 	}
 }
 
-// The link to the appending event is encoded only if that event is in another module.
+// TestAppenderTravels checks that an Append's trace link is encoded only if the appending event is in another module.
 func TestAppenderTravels(t *testing.T) {
 	p := hashing(t)
 	of := trace.Record{Depot: "*theirs", Partition: 3, Offset: 8}
@@ -208,7 +209,7 @@ func TestAppenderTravels(t *testing.T) {
 	}
 }
 
-// Decoding arbitrary bytes returns either an error or a message that round-trips.
+// FuzzMessage checks that decoding arbitrary bytes returns either an error or a message that round-trips.
 func FuzzMessage(f *testing.F) {
 	p := hashing(f)
 	name := func(*path.Func) (string, error) { return "Inc", nil }

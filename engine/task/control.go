@@ -55,14 +55,16 @@ func (m *Resume) run(t *Task) {
 // Inspect handles a read-only message between two turns, and delivers its answers immediately.
 func (th *Thread) Inspect(m Message) {
 	m.run(th.tasks[m.Dest()])
-	for _, o := range th.answers { // between turns, these are all answers to m
+	// The queue is empty between turns, so every answer in it belongs to m.
+	for _, o := range th.answers {
 		o.to.Answer(CopyAnswer(o.v, o.err))
 	}
 	clear(th.answers)
 	th.answers = th.answers[:0]
 }
 
-// SetDraining sets whether the thread only finishes the work that has started. Send it Resume after draining ends.
+// SetDraining turns draining on or off. A draining thread finishes its work in progress, but starts no new work. After
+// turning draining off, send the thread a Resume message.
 func (th *Thread) SetDraining(on bool) { th.retiring = on }
 
 // HasUnprocessed reports whether a stream topology has records that it will still process.
@@ -77,7 +79,8 @@ func (th *Thread) HasDeadline() bool { return len(th.timers.h) > 0 }
 
 // Crash discards the thread's memory, as a crash of its process would. Every waiting caller receives ErrCrashed.
 func (th *Thread) Crash() {
-	for _, a := range th.answers { // left by a turn that was stored but not finished
+	// Fail the answers of a turn that crashed between storing its batch and calling Finish.
+	for _, a := range th.answers {
 		a.to.Answer(nil, ErrCrashed)
 	}
 	for _, m := range th.sends {

@@ -29,8 +29,8 @@ type coordinator struct {
 	result func(v any)
 }
 
-// tree tracks the events of a round. Each event reports the XOR of its own ID and its children's IDs, so every ID is
-// reported twice. The XOR of all reports, in the sum field, is therefore 0 when all events have finished.
+// tree detects the end of a round. Every event ID is XORed into tree.sum twice: once for the event's creation, and once
+// for its completion. The sum is therefore 0 when all events have finished.
 type tree struct {
 	sum  uint64
 	over func()
@@ -58,8 +58,8 @@ func (l *coordinator) round(block int, over func()) (Root, *tree) {
 	return root, t
 }
 
-// This method allocates an ID for an initial event of a tree.
-func (l *coordinator) first(t *tree) uint64 {
+// newRootEvent returns the ID for a new event that has no parent, and adds that ID to the tree.
+func (l *coordinator) newRootEvent(t *tree) uint64 {
 	id := l.t.th.newID()
 	t.sum ^= id
 	return id
@@ -93,11 +93,11 @@ type runningBatch struct {
 // batch starts a Batch. The callback runs when the Batch has finished.
 func (l *coordinator) batch(b *dataflow.Block, outer []any, then func()) {
 	l.blocks++
-	l.next(&runningBatch{n: l.blocks, block: b, outer: outer, then: then})
+	l.startNextRound(&runningBatch{n: l.blocks, block: b, outer: outer, then: then})
 }
 
-// next starts the next round of a Batch on the tasks that take part in it.
-func (l *coordinator) next(r *runningBatch) {
+// startNextRound starts the next round of a Batch, or calls the Batch's callback after the last round.
+func (l *coordinator) startNextRound(r *runningBatch) {
 	if r.round == r.block.Rounds() {
 		r.then()
 		return
@@ -105,10 +105,13 @@ func (l *coordinator) next(r *runningBatch) {
 	round := r.round
 	root, tree := l.round(r.n, func() {
 		r.round++
-		l.next(r)
+		l.startNextRound(r)
 	})
 	for _, t := range l.participants(r.block, round) {
-		m := &Round{Task: t, From: root.Task, Root: root, ID: l.first(tree), Block: r.block, Round: round, Outer: r.outer}
+		m := &Round{
+			Task: t, From: root.Task, Root: root, ID: l.newRootEvent(tree),
+			Block: r.block, Round: round, Outer: r.outer,
+		}
 		if l.t.th.env.Journal != nil {
 			why := fmt.Sprintf("round %d of the Batch", round+1)
 			if over := r.block.Over(round); over != "" {
@@ -130,8 +133,8 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 			tasks = append(tasks, l.root.Task)
 		case p == dataflow.AtZero:
 			tasks = append(tasks, 0)
-		// Use only the origin and the tasks that have sent a report. A task has buffered rows only if it ran an event,
-		// and all events of earlier rounds have been reported.
+		// Include only the tasks that can have buffered rows: the origin, and the tasks that have reported an event. No
+		// report is outstanding, because all earlier rounds are complete.
 		case needsRows && isQuery:
 			tasks = slices.AppendSeq(append(tasks, l.root.Task), maps.Keys(l.last))
 		default:
@@ -144,7 +147,7 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 	return slices.Compact(tasks)
 }
 
-// runsOnTask reports whether a piece with the Place p runs on the given task.
+// runsOnTask reports whether a piece of a Batch's plan (batch.Piece) with the placement p runs on the given task.
 func runsOnTask(p dataflow.Place, task int, root Root) bool {
 	switch p {
 	case dataflow.AtCall:
@@ -192,7 +195,7 @@ func (f *flow) sendPackets(t *Task, topology string, send func(p *Packet)) {
 		p.ID = t.th.newID()
 		if t.th.env.Journal != nil {
 			p.Cause = t.journal(journal.Entry{
-				Kind: journal.Hop, Topology: topology, At: string(p.Block.At()), Why: p.why(), To: p.Task,
+				Kind: journal.Hop, Topology: topology, At: string(p.Block.At()), Why: p.describe(), To: p.Task,
 			})
 		}
 		send(p)
@@ -200,8 +203,8 @@ func (f *flow) sendPackets(t *Task, topology string, send func(p *Packet)) {
 	f.packets, f.packed = nil, 0
 }
 
-// The why method describes the packet's rows and target buffers for the journal.
-func (m *Packet) why() string {
+// describe describes the packet's rows and target buffers for the journal.
+func (m *Packet) describe() string {
 	var names []string
 	for _, put := range m.Puts {
 		if name := m.Block.Waits(put); !slices.Contains(names, name) {
@@ -226,8 +229,8 @@ func (h *host) journalRows() {
 
 // flow is the temporary state of a microbatch attempt or a query on one task.
 type flow struct {
-	rows    map[int]*dataflow.Rows // by Batch
-	packets []*Packet              // outgoing in this turn
+	rows    map[int]*dataflow.Rows // buffered rows, keyed by the number of their Batch
+	packets []*Packet              // packets to send at the end of this turn
 	packed  int                    // total number of rows in packets
 	temps   map[uint64]*dataflow.TempState
 }
@@ -290,7 +293,7 @@ type Round struct {
 	Block      *dataflow.Block
 	Round      int
 	Outer      []any
-	Cause      int64 // the entry in the journal
+	Cause      int64 // the journal entry that caused this message
 }
 
 // Packet is the message that carries rows of a Batch to a task.
@@ -301,7 +304,7 @@ type Packet struct {
 	Block      *dataflow.Block
 	Puts       []int
 	Rows       [][]any
-	Cause      int64 // the entry in the journal
+	Cause      int64 // the journal entry that caused this message
 }
 
 // roundTopology is a topology that runs its dataflow in rounds: a microbatch or query topology.

@@ -8,19 +8,22 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// This file reports a thread's events to Env.Cost. Its functions are called only if that is set.
+// This file reports a thread's events to the cost meter, Env.Cost. The meter charges each event to an operation, such
+// as the processing of one record or one query. Callers must check that Env.Cost is not nil.
 
-// The IDs of operations in the meter. They are values, because an operation's events run on several threads.
+// These types are the keys under which the meter stores operations. They are plain values, so that every thread that
+// runs an event of an operation can compute the same key.
 type (
-	// recordID identifies the operation of a depot record, which all stream topologies share. The source field is set
-	// only for a mirror, because one task can read several partitions of a mirror.
+	// recordID identifies the processing of a depot record. It counts as one operation, however many stream topologies
+	// read the record. The source field is set only for a mirror, to distinguish the mirror partitions that one task
+	// reads.
 	recordID struct {
 		module              string
 		depot, task, source int
 		offset              int64
 	}
-	// treeID identifies the operation of one attempt of a record, or of one query. A microbatch topology runs one
-	// source at a time, so it uses a single treeID.
+	// treeID is the key by which the events of an event tree find their operation. Each attempt of a record and each
+	// query has its own treeID. A microbatch topology needs only one, because it runs one source at a time.
 	treeID struct {
 		module string
 		root   Root
@@ -43,7 +46,8 @@ func (p *topologyBase) treeID(root Root) treeID {
 	return treeID{p.t.th.env.Program.Name, root}
 }
 
-// startRecord begins the operation of a record, unless another topology or an earlier attempt has already begun it.
+// startRecord charges the event tree root to the operation of record r. It creates the operation unless another
+// topology or an earlier attempt has done so.
 func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env := s.t.th.env
 	id := recordID{module: env.Program.Name, depot: src.Depot, task: s.t.ID, offset: r.Offset}
@@ -62,7 +66,8 @@ func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env.Cost.Name(s.treeID(root), op)
 }
 
-// startSource begins the operation of a source in a microbatch. Its records are counted as they are read.
+// startSource creates the cost operation for one source of a microbatch. The record count starts at 0, and grows as
+// records are read.
 func (m *microbatch) startSource(root Root, src *Source) {
 	env := m.t.th.env
 	env.Cost.Name(m.treeID(root), env.Cost.Start(env.Program.Name, env.Program.Depots[src.Depot].Name+" microbatch", 0))
@@ -78,7 +83,7 @@ func (q *query) startQuery(root Root, m *Ask) {
 	env.Cost.Name(q.treeID(root), op)
 }
 
-// meter starts to count an event of an operation.
+// meter starts measuring the cost of an event, which is charged to op.
 func (t *Task) meter(op *cost.Instance, at dataflow.Pos, entry int64) {
 	env := t.th.env
 	t.th.cost = env.Cost.Begin(op, cost.Place{
@@ -86,16 +91,17 @@ func (t *Task) meter(op *cost.Instance, at dataflow.Pos, entry int64) {
 	})
 }
 
-// meter starts to count the host's event.
+// meter starts measuring the cost of the host's current event.
 func (h *host) meter(at dataflow.Pos) { h.t.meter(h.th.env.Cost.Find(h.p.treeID(h.root)), at, h.entry) }
 
-// endCost ends the event that is being counted.
+// endCost stops measuring the cost of the current event.
 func (th *Thread) endCost() {
 	th.cost.End()
 	th.cost = nil
 }
 
-// arrive counts what an event of a microbatch or a query has received. It may be called without a meter.
+// arrive records that an event of a microbatch or a query has received n rows. It does nothing if costs are not being
+// measured.
 func (h *host) arrive(n int) {
 	if c := h.th.cost; c != nil {
 		c.Arrive(n)
@@ -108,7 +114,7 @@ func (h *host) countCall(at dataflow.Pos, args ...any) {
 	h.th.cost.Hop(string(at))
 }
 
-// rowMeter passes the rows of a PState's partition to the event that its thread is counting.
+// rowMeter charges the rows that a PState partition reads and writes to the thread's current event.
 type rowMeter struct {
 	th     *Thread
 	pstate string
@@ -116,7 +122,8 @@ type rowMeter struct {
 
 var _ pstate.Meter = rowMeter{}
 
-// rowSize is the size of a row's key, without the two bytes that locate its structure, and of its value.
+// rowSize returns the size of a row's key and value. It excludes the two bytes of the key that identify the structure
+// containing the row.
 func rowSize(key string, v any, exists bool) int {
 	if !exists {
 		return len(key) - 2

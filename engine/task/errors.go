@@ -27,9 +27,11 @@ var (
 // unknown.
 func AppendOutcome(err error) (kept, known bool) {
 	switch {
-	case errors.Is(err, ErrNotStored): // may also wrap a Failure of the depot's migration
+	// Test ErrNotStored first, because such an error can also wrap a Failure from the depot's migration.
+	case errors.Is(err, ErrNotStored):
 		return false, true
-	case errors.As(err, new(*Failure)), errors.Is(err, ErrStored): // topologies see only stored records
+	// A topology's Failure implies that the record was stored, because topologies process only stored records.
+	case errors.As(err, new(*Failure)), errors.Is(err, ErrStored):
 		return true, true
 	}
 	return false, false

@@ -7,14 +7,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// The size of a page of an export. One event reads a page, so the limits also bound how long it blocks the task.
+// Limits on the size of one page of an export. A page is read in a single event, so they also limit how long an export
+// blocks the task.
 const (
 	exportItems = 2000
 	exportBytes = 512 << 10
 )
 
-// ExportDepot asks for the first page of the records with From ≤ offset < To. The answer is a Followed. Only workers
-// that set Program.Exports understand this message.
+// ExportDepot requests the first page of the records with From ≤ offset < To. The answer has type Followed. Send it
+// only if Program.Exports is set, because older workers do not support it.
 type ExportDepot struct {
 	Task, Depot int
 	From, To    int64
@@ -55,8 +56,8 @@ func (m *ExportDepot) fields(w *wire) {
 	w.long(&m.To)
 }
 
-// ExportPState asks for the page of a partition that follows the entry with the path After. The answer is a []any,
-// which EntryPageOf decodes. Only workers that set Program.Exports understand this message.
+// ExportPState requests a page of a PState partition, starting after the entry whose path is After. The answer is a
+// []any, which EntryPageOf decodes. Send it only if Program.Exports is set, because older workers do not support it.
 type ExportPState struct {
 	Task, PState int
 	After        []any

@@ -1,7 +1,7 @@
 package task
 
-// Held returns how many records a thread keeps in memory: first those that are being processed, and then those that
-// were fetched from mirrors.
+// Held returns two counts of records in the thread's memory: the records in progress, and the records fetched from
+// mirrors.
 func (th *Thread) Held() (open, kept int) {
 	for _, t := range th.tasks {
 		if t == nil {

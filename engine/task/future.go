@@ -17,7 +17,7 @@ type Future struct {
 	gaveUp atomic.Bool
 }
 
-// closedChannel is the channel of every Future that was answered before it was awaited.
+// closedChannel is shared by all answered Futures, so that they need not allocate a channel.
 var closedChannel = func() chan struct{} {
 	c := make(chan struct{})
 	close(c)

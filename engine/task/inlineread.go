@@ -1,7 +1,7 @@
 package task
 
-// IsBrief reports whether a turn with only this message would be short and have no effect but its answer: no timer is
-// due, the path visits few places, and neither the path nor a migration calls a function.
+// IsBrief reports whether m can run as a short turn without side effects. This requires that no timer is due, that the
+// PState is not migrating, and that the path is a simple lookup that calls no function.
 func (th *Thread) IsBrief(m *Select, now int64) bool {
 	if at, timed := th.timers.next(); timed && at <= now {
 		return false

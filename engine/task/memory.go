@@ -11,15 +11,16 @@ import (
 type Memory struct {
 	// Rows is the size of the row caches of all of the thread's PState partitions.
 	Rows int
-	// Encoded, if not nil, receives the rows that those caches evict. It is shared with other threads.
+	// Encoded, if not nil, is a second-level cache for rows evicted from the row caches. It is shared with other
+	// threads.
 	Encoded *pstate.EncodedCache
-	// Input is the size of the records that one microbatch takes from all depot partitions of the thread's tasks.
+	// Input limits the total size of the records that one microbatch reads on this thread.
 	Input int
 }
 
-// rowBudget returns the budget that the thread's PState partitions share. Up to a quarter of it is reserved, in equal
-// parts for each partition. A partition can evict only its own rows, so without a reserve the others could leave it no
-// space.
+// rowBudget returns the cache budget of the thread's PState partitions. Up to a quarter is divided into equal reserves,
+// one per partition, and the rest is shared. A partition needs its reserve because it cannot evict the rows of other
+// partitions, which might fill the whole shared budget.
 func (e *Env) rowBudget() pstate.Budget {
 	if e.Memory.Rows == 0 {
 		return pstate.NewBudget(pstate.SharedBytes, pstate.OwnBytes, e.Memory.Encoded)

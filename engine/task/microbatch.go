@@ -21,16 +21,16 @@ type Microbatch struct {
 	Options MicrobatchOptions
 }
 
-// step is the phase of a microbatch attempt.
-type step uint8
+// attemptPhase is the phase of a microbatch attempt.
+type attemptPhase uint8
 
 const (
-	resting   step = iota // no attempt is running
-	priming               // tasks discard the previous attempt and select their records
-	working               // the dataflow runs
-	preparing             // tasks stage their writes on disk
-	deciding              // the runner stores the commit decision
-	applying              // tasks make their writes visible and apply the staged rows
+	resting   attemptPhase = iota // no attempt is running
+	priming                       // tasks discard the previous attempt and select their records
+	working                       // the dataflow runs
+	preparing                     // tasks stage their writes on disk
+	deciding                      // the runner stores the commit decision
+	applying                      // tasks make their writes visible and apply the staged rows
 )
 
 // microbatch is a microbatch topology on one task.
@@ -38,23 +38,23 @@ type microbatch struct {
 	topologyBase
 	prog   *Microbatch
 	opt    MicrobatchOptions
-	shares []share
-	runner *runner // on task 0
+	shares []sourceCursor
+	runner *runner // nil except on task 0
 
 	// root identifies the task's current attempt.
 	root Root
 	// step is the phase of that attempt on this task.
-	step step
+	step attemptPhase
 	// tries counts the failed attempts that preceded the current one.
 	tries int
 	over  int64 // the last microbatch that the task knows to be committed
-	// The primed field is the task's reply to the priming phase, kept for repeated requests.
-	primed Ready
+	// primeReply is the task's reply to the priming phase. It is resent if the runner repeats its request.
+	primeReply Ready
 	// staged tracks the writes that are stored but not yet applied.
 	staged staged
-	// The placed flag is true if this turn applies the last staged row. The unseen flag is true if the rows were staged
-	// before the thread restarted.
-	placed, unseen bool
+	// allApplied is true if this turn applies the last staged row. needsRefresh is true if the rows were staged before
+	// the thread restarted, so that the PStates' in-memory state does not reflect them.
+	allApplied, needsRefresh bool
 	// deferredPrime is a priming request that is waiting for records from a mirror.
 	deferredPrime *Phase
 	// The notified flag is true if the task has notified the runner of records that arrived since the attempt started.
@@ -87,7 +87,7 @@ func openMicrobatch(t *Task, index int) (*microbatch, error) {
 	done, err := loadDecision(t.th.env.DB, p.ID, m.Object)
 	if err == nil {
 		m.over = done.ID
-		err = m.openShares()
+		err = m.openCursors()
 	}
 	if err == nil {
 		err = m.staged.load(t.th.env.DB)
@@ -118,8 +118,8 @@ func (m *microbatch) touch() {
 	}
 }
 
-// The came method is called when a source depot receives a record. The source's start offset is stored in the same
-// turn.
+// The came method is called when a source depot receives a record. It notifies the runner, and makes this turn store
+// the source's start offset if that offset is still unsaved.
 func (m *microbatch) came() {
 	m.touch()
 	if !m.notified {
@@ -166,8 +166,8 @@ func (m *microbatch) hasBacklog() bool {
 	return false
 }
 
-// repeated reports whether an event is a duplicate of the sender's previous one.
-func (m *microbatch) repeated(from int, id uint64) bool {
+// isDuplicate reports whether id repeats the previous event from the same task. It also records id for the next call.
+func (m *microbatch) isDuplicate(from int, id uint64) bool {
 	if m.last[from] == id {
 		return true
 	}
@@ -197,17 +197,17 @@ func (m *microbatch) done(d *Done) {
 func (m *microbatch) event(
 	from int, root Root, id uint64, cause int64, at dataflow.Pos, f func(x *dataflow.Exec, h *host) error,
 ) {
-	if !m.repeated(from, id) {
+	if !m.isDuplicate(from, id) {
 		m.run(root, id, cause, at, f)
 	}
 }
 
-// The each method emits the task's records of a source, a limited number per event.
-func (m *microbatch) each(e *Each) {
+// emitRecords emits the next chunk of a source's records on this task, and schedules another event if more remain.
+func (m *microbatch) emitRecords(e *Each) {
 	m.event(e.From, e.Root, e.ID, e.Cause, e.Frames.At(), func(x *dataflow.Exec, h *host) error {
 		s := &m.shares[e.Source]
 		if e.Part > 0 {
-			s = &m.shares[s.more[e.Part-1]]
+			s = &m.shares[s.siblings[e.Part-1]]
 		}
 		rs, next, err := s.read(e.Root.Key.Offset, e.At)
 		if err != nil {
@@ -232,7 +232,7 @@ func (m *microbatch) each(e *Each) {
 			next = rs[n].Offset
 		}
 		part := e.Part
-		if next == 0 && part < len(m.shares[e.Source].more) {
+		if next == 0 && part < len(m.shares[e.Source].siblings) {
 			part++
 		}
 		if next > 0 || part > e.Part {
@@ -358,8 +358,8 @@ func (m *microbatch) settle(storageErr error) {
 	if storageErr != nil { // storage has stopped, so no progress is possible
 		return
 	}
-	if m.placed {
-		m.settlePlaced()
+	if m.allApplied {
+		m.finishApply()
 	}
 	th := m.t.th
 	th.sends = append(th.sends, m.hops...)

@@ -7,17 +7,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// A microbatch that fails repeatedly usually has one bad record, but the failing event may derive
-// from many records. The runner finds the record by bisection: it runs attempts with smaller and
-// smaller subsets of the records. These attempts are never committed.
+// A microbatch that fails repeatedly usually contains one bad record. The error does not identify that record, because
+// an event may process data from many records. The runner therefore bisects: it runs attempts with smaller and smaller
+// subsets of the records. These attempts are never committed.
 
-// bisection is the state of the runner's search for the failing record. Records are counted across all tasks.
+// bisection is the state of the runner's search for the failing record. For the search, the microbatch's records are
+// numbered consecutively across all tasks, starting with task 0.
 type bisection struct {
 	on   bool
 	over bool // the search has finished for this microbatch
 	// The failing record's index is in [from, to). The current attempt covers [from, upto).
 	from, to, upto int64
-	only           string // describes the attempt's record if it has exactly one
+	only           string // a description of the record, if the attempt covers exactly one
 	found          string
 }
 
@@ -44,7 +45,7 @@ func (h *bisection) recordOutcome(failed bool) {
 	case failed:
 		h.to = h.upto
 		h.next()
-	case h.upto == h.to: // no record fails alone
+	case h.upto == h.to: // every subset passed, so the records fail only in combination
 		*h = bisection{over: true}
 	default:
 		h.from = h.upto
@@ -52,20 +53,20 @@ func (h *bisection) recordOutcome(failed bool) {
 	}
 }
 
-// part stores in p the range of the task's records that the attempt covers. The slice holds the record count of each
-// task.
-func (h *bisection) part(p *Phase, has []int64) {
+// setTaskRange restricts p to those records of p.Task that the current attempt covers. counts holds the record count of
+// each task.
+func (h *bisection) setTaskRange(p *Phase, counts []int64) {
 	base := int64(0)
-	for _, n := range has[:p.Task] {
+	for _, n := range counts[:p.Task] {
 		base += n
 	}
 	p.Part = true
-	p.From = min(max(h.from-base, 0), has[p.Task])
-	p.To = min(max(h.upto-base, p.From), has[p.Task])
+	p.From = min(max(h.from-base, 0), counts[p.Task])
+	p.To = min(max(h.upto-base, p.From), counts[p.Task])
 }
 
-// maybeBisect starts a bisection after repeated event failures. A run with a journal needs none,
-// because the journal shows the record.
+// maybeBisect starts a bisection after repeated event failures. It does nothing if a journal is being recorded, because
+// the journal already shows the failing record.
 func (r *runner) maybeBisect() {
 	if r.eventFailures >= failuresBeforeReport && r.records > 0 && !r.bisection.on && !r.bisection.over &&
 		r.m.t.th.env.Journal == nil {
@@ -75,8 +76,8 @@ func (r *runner) maybeBisect() {
 	}
 }
 
-// The bisected method ends an attempt of the bisection.
-func (r *runner) bisected(failed bool) {
+// endBisectionAttempt records the outcome of a bisection attempt, and schedules the next attempt.
+func (r *runner) endBisectionAttempt(failed bool) {
 	r.bisection.recordOutcome(failed)
 	r.step, r.runIfEmpty, r.due = resting, true, 0
 	r.schedule(0)
@@ -84,7 +85,8 @@ func (r *runner) bisected(failed bool) {
 
 // withCulprit adds the record that the bisection found to a failure's message.
 func (r *runner) withCulprit(why *Failure) *Failure {
-	if strings.Contains(why.Text, r.bisection.found) { // also true if no record was found
+	// The message already names the record, or the bisection found none and the string is empty.
+	if strings.Contains(why.Text, r.bisection.found) {
 		return why
 	}
 	out := *why
@@ -98,11 +100,11 @@ func (m *microbatch) narrow(p *Phase) (only string) {
 	base, some := int64(0), int64(0)
 	for i := range m.shares {
 		s := &m.shares[i]
-		if s.part = p.Part; !p.Part {
+		if s.bisecting = p.Part; !p.Part {
 			continue
 		}
 		s.first, s.end = 0, 0
-		if s.depot == nil { // a tick
+		if s.depot == nil { // a tick depot has no records
 			continue
 		}
 		from, to := s.records(p.Root.Key.Offset)
@@ -121,7 +123,7 @@ func (m *microbatch) narrow(p *Phase) (only string) {
 }
 
 // describe formats a record's position and the start of its value for a message.
-func (m *microbatch) describe(s *share, offset int64) string {
+func (m *microbatch) describe(s *sourceCursor, offset int64) string {
 	text := fmt.Sprintf("the record at offset %d in partition %d of %s", offset, s.partition(m.t),
 		m.t.th.env.Program.Depots[s.Depot].Name)
 	if rs, err := s.depot.Records(offset, offset+1); err == nil && len(rs) == 1 && rs[0].Err == nil {

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// Bisection finds a single failing record in a logarithmic number of attempts. It finds none if
-// records fail only in combination.
+// TestBisection checks that bisection finds a single failing record in a logarithmic number of attempts, and blames no
+// record if records fail only in combination.
 func TestBisection(t *testing.T) {
 	for n := int64(1); n <= 70; n++ {
 		for bad := int64(-1); bad < n; bad++ {
@@ -28,7 +28,7 @@ func TestBisection(t *testing.T) {
 	}
 }
 
-// The tasks' ranges together cover each record of an attempt exactly once.
+// TestBisectionParts checks that the tasks' ranges together cover each record of an attempt exactly once.
 func TestBisectionParts(t *testing.T) {
 	has := []int64{3, 0, 5, 1}
 	for from := range int64(9) {
@@ -36,7 +36,7 @@ func TestBisectionParts(t *testing.T) {
 			h, sum := bisection{from: from, upto: upto}, int64(0)
 			for task := range has {
 				p := &Phase{Task: task}
-				h.part(p, has)
+				h.setTaskRange(p, has)
 				if !p.Part || p.From < 0 || p.To < p.From || p.To > has[task] {
 					t.Fatalf("task %d has %+v", task, p)
 				}

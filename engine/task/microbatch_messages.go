@@ -5,13 +5,13 @@ import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 // This file defines the messages that a microbatch runner exchanges with its tasks and with
 // clients.
 
-// Phase asks a task to run a phase of an attempt. If Step is resting, it instead acknowledges the
-// task's notification that has the same Root.
+// Phase is the runner's request that a task run a phase of an attempt. A Phase with Step == resting has another
+// meaning: it acknowledges the task's notification (see Ready) with the same Root.
 type Phase struct {
 	Task  int
 	Root  Root
-	Step  step
-	Tries int // earlier attempts of this microbatch
+	Step  attemptPhase
+	Tries int // the number of earlier attempts of this microbatch
 	// Again is true if the microbatch may have been attempted before. The task must then use
 	// exactly the same records.
 	Again bool
@@ -20,11 +20,11 @@ type Phase struct {
 	From, To int64
 }
 
-// Ready reports that a task has completed a phase. If Step is resting, it instead notifies the
-// runner that the task has started or has new records.
+// Ready is a task's report that it has completed a phase. A Ready with Step == resting has another meaning: it notifies
+// the runner that the task has started or has new records.
 type Ready struct {
 	Root Root
-	Step step
+	Step attemptPhase
 	From int
 	// Start identifies the current run of the task's thread. It changes when the thread restarts.
 	Start uint64
@@ -35,20 +35,21 @@ type Ready struct {
 	// More is true if further records are waiting.
 	More  bool
 	Wrote bool
-	// Only is a string that describes the task's record if a bisection attempt covers exactly one record on this task.
+	// The Only field describes the record if a bisection attempt covers exactly one record on this task. Otherwise it
+	// is empty.
 	Only string
 	Fail *Failure
 }
 
-// Body is the first event of a source's statements.
+// Body is the message that starts the dataflow of one source in a microbatch attempt.
 type Body struct {
 	Root   Root
 	ID     uint64
 	Source int
-	Cause  int64 // the entry in the journal
+	Cause  int64 // the journal entry that caused this message
 }
 
-// Each is an event that emits a task's records of a source, starting at the offset At.
+// An Each message makes a task emit its records for one source, starting at the offset At.
 type Each struct {
 	Task, From int
 	Root       Root
@@ -58,11 +59,11 @@ type Each struct {
 	Part   int
 	Frames *dataflow.Message
 	At     int64
-	Cause  int64 // the entry in the journal
+	Cause  int64 // the journal entry that caused this message
 }
 
-// Processed waits until a microbatch topology has processed a total of N records. The answer is the
-// actual total.
+// Processed is a request that is answered once a microbatch topology has processed at least N records in total. The
+// answer is the actual total.
 type Processed struct {
 	Topology int
 	N        int64
@@ -77,10 +78,11 @@ type Pause struct {
 	Reply    Reply
 }
 
-// Progress requests a microbatch topology's progress on a task. The answer is a Progressed.
+// Progress requests a microbatch topology's progress on a task. The answer has type Progressed.
 type Progress struct {
 	Task, Topology int
-	// Over is the last microbatch known to be committed. The task may not have been notified of it.
+	// Over is the ID of the last microbatch that the sender knows to be committed. It is sent because the task may not
+	// have learned of that commit.
 	Over  int64
 	Reply Reply
 }
@@ -127,7 +129,7 @@ func (m *Phase) fields(w *wire) {
 // Dest implements Message.
 func (m *Ready) Dest() int { return m.Root.Task }
 
-func (m *Ready) run(t *Task)                   { t.microbatch(m.Root.Topology).runner.ready(m) }
+func (m *Ready) run(t *Task)                   { t.microbatch(m.Root.Topology).runner.handleReady(m) }
 func (m *Ready) from() int                     { return m.From }
 func (m *Ready) breaks(outside, far bool) bool { return outside || far }
 
@@ -161,7 +163,7 @@ func (m *Body) fields(w *wire) {
 // Dest implements Message.
 func (m *Each) Dest() int { return m.Task }
 
-func (m *Each) run(t *Task)                   { t.microbatch(m.Root.Topology).each(m) }
+func (m *Each) run(t *Task)                   { t.microbatch(m.Root.Topology).emitRecords(m) }
 func (m *Each) from() int                     { return m.From }
 func (m *Each) root() Root                    { return m.Root }
 func (m *Each) breaks(outside, far bool) bool { return outside || far }
@@ -181,7 +183,7 @@ func (m *Each) fields(w *wire) {
 // Dest implements Message.
 func (m *Processed) Dest() int { return 0 }
 
-func (m *Processed) run(t *Task)         { t.microbatch(m.Topology).runner.processed(m) }
+func (m *Processed) run(t *Task)         { t.microbatch(m.Topology).runner.handleProcessed(m) }
 func (m *Processed) reply() *Reply       { return &m.Reply }
 func (m *Processed) rename(h Heir) error { return h.microbatch(&m.Topology) }
 
@@ -241,7 +243,7 @@ func (m *microbatch) progress(over int64) Progressed {
 	return p
 }
 
-// Records implements dataflow.Host. It sends an Each to every task that may have records.
+// Records implements dataflow.Host. It sends an Each message to every task that may have records.
 func (h *host) Records(at dataflow.Pos, of dataflow.Handle, m *dataflow.Message) error {
 	if err := m.CheckPortable(); err != nil {
 		return err

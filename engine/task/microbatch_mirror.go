@@ -15,11 +15,11 @@ type mirrorReader struct {
 	next      int64 // the offset to ask for
 	kept      []depot.Record
 	asking    bool
-	// hole is the read error if the record at the next offset is unreadable, and otherwise nil.
-	hole *Failure
+	// readErr is set if the record at the next offset is unreadable.
+	readErr *Failure
 }
 
-// Start implements records.
+// Start implements recordSource.
 func (f *mirrorReader) Start() int64 {
 	if len(f.kept) > 0 {
 		return f.kept[0].Offset
@@ -27,18 +27,18 @@ func (f *mirrorReader) Start() int64 {
 	return f.next
 }
 
-// End implements records.
+// End implements recordSource.
 func (f *mirrorReader) End() int64 {
-	if f.hole != nil {
+	if f.readErr != nil {
 		return f.next + 1
 	}
 	return f.next
 }
 
-// Next implements records.
+// Next implements recordSource.
 func (f *mirrorReader) Next() int64 { return f.End() }
 
-// Records implements records.
+// Records implements recordSource.
 func (f *mirrorReader) Records(from, to int64) ([]depot.Record, error) {
 	var out []depot.Record
 	for _, r := range f.kept {
@@ -46,13 +46,13 @@ func (f *mirrorReader) Records(from, to int64) ([]depot.Record, error) {
 			out = append(out, r)
 		}
 	}
-	if to > f.next && f.hole != nil {
-		return nil, f.hole
+	if to > f.next && f.readErr != nil {
+		return nil, f.readErr
 	}
 	return out, nil
 }
 
-// Upto implements records.
+// Upto implements recordSource.
 func (f *mirrorReader) Upto(_, to int64, _ int) (int64, error) { return to, nil }
 
 // forget drops the records before an offset.
@@ -65,15 +65,15 @@ func (f *mirrorReader) forget(before int64) {
 	f.kept = f.kept[n:]
 }
 
-// openMirror creates a share for each mirror partition that the task reads. The first takes the
-// source's index in m.shares, and the others are appended.
+// openMirror creates a cursor for each mirror partition that the task reads for source i. The first cursor is stored in
+// m.shares[i], and the others are appended to m.shares.
 func (m *microbatch) openMirror(i int, src *Source) error {
 	partitions, err := m.t.mirrored(src.Depot)
 	if err != nil {
 		return err
 	}
 	for n, partition := range partitions {
-		s := share{Source: src, key: ProgressKey(m.t.th.env.Program.ID, m.t.ID, m.Object, src.Object)}
+		s := sourceCursor{Source: src, key: ProgressKey(m.t.th.env.Program.ID, m.t.ID, m.Object, src.Object)}
 		s.key = binary.BigEndian.AppendUint16(s.key, uint16(partition))
 		s.mirror = &mirrorReader{partition: partition}
 		s.depot = s.mirror
@@ -89,7 +89,7 @@ func (m *microbatch) openMirror(i int, src *Source) error {
 		if n == 0 {
 			m.shares[i] = s
 		} else {
-			m.shares[i].more = append(m.shares[i].more, len(m.shares))
+			m.shares[i].siblings = append(m.shares[i].siblings, len(m.shares))
 			m.shares = append(m.shares, s)
 		}
 	}
@@ -126,13 +126,13 @@ func (m *microbatch) pulled(p *Pulled) {
 	f.asking = false
 	if p.Fail != nil {
 		if p.Fail.Cause == CauseUnread {
-			f.hole = p.Fail
+			f.readErr = p.Fail
 			m.came()
 		}
 		th.timers.add(th.now+pullMillis, &pull{m.t.ID, m.index, p.Slot})
 		return
 	}
-	f.kept, f.next, f.hole = append(f.kept, p.Records...), p.Next, nil
+	f.kept, f.next, f.readErr = append(f.kept, p.Records...), p.Next, nil
 	m.t.traceFrom(m.shares[p.Slot].Depot, f.partition, p.Traced)
 	if len(p.Records) > 0 {
 		m.came()

@@ -8,29 +8,29 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// share is a task's progress in one source partition of a microbatch topology. id is the last
-// microbatch that took records from the partition, and [from, to) is their offset range. The range
-// is the same in every attempt.
-type share struct {
+// sourceCursor is a microbatch topology's progress in one depot partition on a task. The last microbatch that took
+// records from the partition has the number id, and took the offsets [from, to). Every attempt of that microbatch uses
+// the same range.
+type sourceCursor struct {
 	*Source
-	depot records // nil if the depot has no partition on this task
-	// The mirror field is set if the depot is a mirror. A task can read several partitions of a mirror, and the more
-	// field then holds the indexes of the source's other shares.
+	depot recordSource // nil if the depot has no partition on this task
+	// mirror is set if the depot is a mirror. If the task reads several partitions of the mirror, siblings holds the
+	// indexes of the other partitions' cursors in microbatch.shares.
 	mirror   *mirrorReader
-	more     []int
+	siblings []int
 	key      []byte // storage key
 	id       int64
 	from, to int64
 	changed  bool // modified since it was last stored
-	// If the part flag is set, a bisection attempt covers only the offsets [first, end).
-	part       bool
+	// If bisecting is set, the attempt covers only the offsets [first, end).
+	bisecting  bool
 	first, end int64
 	// ticks counts the ticks that no microbatch has consumed.
 	ticks int
 }
 
-// records is a partition of a depot.
-type records interface {
+// recordSource is a partition of a local or mirrored depot, from which a microbatch reads.
+type recordSource interface {
 	Start() int64
 	End() int64  // offset after the last durable record
 	Next() int64 // offset after the last record
@@ -46,21 +46,21 @@ const (
 )
 
 // partition returns the index of the depot partition.
-func (s *share) partition(t *Task) int {
+func (s *sourceCursor) partition(t *Task) int {
 	if s.mirror != nil {
 		return s.mirror.partition
 	}
 	return t.ID
 }
 
-func (m *microbatch) openShares() error {
+func (m *microbatch) openCursors() error {
 	t := m.t
 	p := t.th.env.Program
-	m.shares = make([]share, len(m.prog.Sources))
+	m.shares = make([]sourceCursor, len(m.prog.Sources))
 	for i := range m.prog.Sources {
 		src := &m.prog.Sources[i]
 		s := &m.shares[i]
-		*s = share{Source: src, key: ProgressKey(p.ID, t.ID, m.Object, src.Object)}
+		*s = sourceCursor{Source: src, key: ProgressKey(p.ID, t.ID, m.Object, src.Object)}
 		if d := t.depots[src.Depot]; d != nil {
 			s.depot = d
 			ok, err := s.load(t.th.env.DB)
@@ -81,7 +81,7 @@ func (m *microbatch) openShares() error {
 }
 
 // load reads the stored offset range. ok is false for a new source.
-func (s *share) load(db *storage.DB) (ok bool, err error) {
+func (s *sourceCursor) load(db *storage.DB) (ok bool, err error) {
 	b, ok, err := db.Get(nil, s.key)
 	if err != nil || !ok {
 		return false, err
@@ -94,7 +94,7 @@ func (s *share) load(db *storage.DB) (ok bool, err error) {
 	return true, nil
 }
 
-func (s *share) save(b *storage.Batch) {
+func (s *sourceCursor) save(b *storage.Batch) {
 	if s.changed {
 		row := binary.BigEndian.AppendUint64(nil, uint64(s.id))
 		row = binary.BigEndian.AppendUint64(row, uint64(s.from))
@@ -104,22 +104,23 @@ func (s *share) save(b *storage.Batch) {
 }
 
 // next returns the first unprocessed offset. The argument is the ID of the last committed microbatch.
-func (s *share) next(done int64) int64 {
+func (s *sourceCursor) next(done int64) int64 {
 	if s.id <= done {
 		return s.to
 	}
 	return s.from
 }
 
-// take assigns new records to the microbatch id, up to the given count and size. Pending ticks are
-// merged into one.
-func (s *share) take(id int64, most, bytes int) {
+// take assigns new records to the microbatch with the given ID, up to the given count and size. All pending ticks count
+// as a single tick.
+func (s *sourceCursor) take(id int64, most, bytes int) {
 	switch {
 	case s.id >= id:
 	case s.depot != nil:
 		from := max(s.to, s.depot.Start())
 		to := min(s.depot.End(), from+int64(most))
-		if upto, err := s.depot.Upto(from, to, bytes); err == nil { // on an error, the attempt's read reports it
+		// Ignore an error here, because the attempt reports it when it reads the records.
+		if upto, err := s.depot.Upto(from, to, bytes); err == nil {
 			to = upto
 		}
 		if to > from {
@@ -130,15 +131,16 @@ func (s *share) take(id int64, most, bytes int) {
 	}
 }
 
-// The has method returns the number of records in a microbatch, and whether further records are waiting.
-func (s *share) has(id int64) (records int64, more bool) {
+// countRecords returns the number of records in a microbatch, and whether further records are waiting.
+func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
 	from, to := s.records(id)
 	records = to - from
-	if s.mirror != nil && records > 0 { // some may have been trimmed before they were fetched
+	// Count the fetched records, because trimming of the mirrored depot can leave gaps in the offset range.
+	if s.mirror != nil && records > 0 {
 		rs, _ := s.mirror.Records(from, to)
 		records = int64(len(rs))
-		// If the task has stopped fetching, request another microbatch. Only the start of that microbatch informs the
-		// task that these records are done, so that it resumes fetching.
+		// If fetching has paused, request another microbatch. The task frees these records and resumes fetching when it
+		// learns that they are committed, and it may learn that only when the next microbatch starts.
 		more = !s.mirror.asking
 	}
 	return records, more || s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()
@@ -149,9 +151,9 @@ const eachRecords = 1_000
 
 // read returns the next records of a microbatch, starting at the given offset. The second result is the offset to
 // continue from, or 0 at the end.
-func (s *share) read(id, at int64) (rs []depot.Record, next int64, err error) {
+func (s *sourceCursor) read(id, at int64) (rs []depot.Record, next int64, err error) {
 	from, to := s.records(id)
-	if s.part {
+	if s.bisecting {
 		from, to = max(from, s.first), min(to, s.end)
 	}
 	if from = max(from, at); from >= to {
@@ -177,7 +179,7 @@ func (s *share) read(id, at int64) (rs []depot.Record, next int64, err error) {
 }
 
 // records returns the offset range of a microbatch, excluding trimmed records.
-func (s *share) records(id int64) (from, to int64) {
+func (s *sourceCursor) records(id int64) (from, to int64) {
 	if s.id != id {
 		return s.to, s.to
 	}

@@ -45,7 +45,7 @@ func (m *microbatch) prime(p *Phase) {
 		m.over = p.Root.Key.Offset - 1
 		m.notified, m.notifyAcked = false, false
 	case m.deferredPrime == nil:
-		m.answer(p, m.primed)
+		m.answer(p, m.primeReply)
 		return
 	}
 	if m.deferredPrime = nil; !m.hasMirrorRecords(p.Root.Key.Offset) {
@@ -58,7 +58,7 @@ func (m *microbatch) prime(p *Phase) {
 		if !p.Again {
 			s.take(p.Root.Key.Offset, m.t.options[s.Depot].MaxRecords, m.t.th.env.inputBytes())
 		}
-		n, more := s.has(p.Root.Key.Offset)
+		n, more := s.countRecords(p.Root.Key.Offset)
 		if s.depot == nil {
 			r.Ticks = r.Ticks || n > 0
 			n = 0
@@ -68,7 +68,7 @@ func (m *microbatch) prime(p *Phase) {
 	}
 	r.Only = m.narrow(p)
 	m.moves.now = true
-	m.primed = r
+	m.primeReply = r
 	if m.t.tracing {
 		m.traceBegins(p)
 	}
@@ -109,7 +109,7 @@ func (m *microbatch) wroteNames() []string {
 // prepare stages the attempt's writes on disk.
 func (m *microbatch) prepare(p *Phase) {
 	if p.Root != m.root {
-		m.answer(p, Ready{Fail: m.restarted()})
+		m.answer(p, Ready{Fail: m.restartFailure()})
 		return
 	}
 	if m.step != preparing {
@@ -120,29 +120,33 @@ func (m *microbatch) prepare(p *Phase) {
 		}
 		m.staged.stage(attemptOf(p.Root), b, m.t.th.batch)
 		b.Close()
-		if m.traced != nil && len(m.wrote) == 0 { // a task without writes skips the applying phase
+		// End the traces now, because a task without writes skips the applying phase.
+		if m.traced != nil && len(m.wrote) == 0 {
 			m.traceEnds("")
 		}
 	}
 	m.answer(p, Ready{Wrote: len(m.wrote) > 0})
 }
 
-// restarted returns the failure for an attempt whose state was lost in a thread restart.
-func (m *microbatch) restarted() *Failure {
+// restartFailure returns the failure for an attempt whose state was lost in a thread restart.
+func (m *microbatch) restartFailure() *Failure {
 	return &Failure{Topology: m.Name, Text: fmt.Sprintf("the thread of task %d crashed and restarted", m.t.ID)}
 }
 
-// apply makes a committed attempt's writes visible and applies them, one staged row per turn. A
-// task that has restarted since preparing has only the staged rows.
+// apply makes a committed attempt's writes visible, and starts moving them from the staging area to the PStates. If the
+// task has restarted since it prepared, the writes exist only in the staging area.
 func (m *microbatch) apply(p *Phase) {
-	if p.Root == m.root && m.step == resting { // a repeated request, possibly in the turn that starts the next attempt
+	// The attempt is already applied, so only answer the repeated request. The next attempt may start in this same
+	// turn.
+	if p.Root == m.root && m.step == resting {
 		m.answer(p, Ready{})
 		return
 	}
 	if m.root.Key != p.Root.Key && !(m.staged.any() && m.staged.of == attemptOf(p.Root)) {
-		m.abandon() // the task's state belongs to a later attempt that the runner has lost
+		// Discard the state of a later attempt, which the runner forgot when it restarted.
+		m.abandon()
 	}
-	m.root = p.Root // the runner may have restarted
+	m.root = p.Root // adopt the runner's Root, which changes if the runner restarts
 	if m.step != applying {
 		m.step, m.over = applying, p.Root.Key.Offset
 		if len(m.wrote) > 0 {
@@ -157,7 +161,7 @@ func (m *microbatch) apply(p *Phase) {
 
 // applyStaged applies the next staged row.
 func (m *microbatch) applyStaged(p *Phase) {
-	if p.Root != m.root || m.step != applying || m.placed {
+	if p.Root != m.root || m.step != applying || m.allApplied {
 		return
 	}
 	m.touch()
@@ -167,9 +171,10 @@ func (m *microbatch) applyStaged(p *Phase) {
 			m.answer(p, Ready{Fail: failureOf(m.Name, err)})
 			return
 		}
-		// Normally a turn applies only one row. After a restart, the writes are no longer in memory, so the loop
-		// applies all rows at once. Readers would otherwise see a part of the microbatch.
-		if m.unseen = len(m.wrote) == 0; !m.unseen {
+		// Normally, apply one staged row per turn, while readers see the complete writes in memory. After a restart,
+		// those writes are gone from memory, so apply all rows at once to keep readers from seeing a partial
+		// microbatch.
+		if m.needsRefresh = len(m.wrote) == 0; !m.needsRefresh {
 			break
 		}
 	}
@@ -177,7 +182,7 @@ func (m *microbatch) applyStaged(p *Phase) {
 		th.timers.add(th.now, &applyTimer{p})
 		return
 	}
-	m.placed = true
+	m.allApplied = true
 	m.answer(p, Ready{})
 }
 
@@ -189,14 +194,14 @@ func (m *applyTimer) Dest() int { return m.p.Task }
 
 func (m *applyTimer) run(t *Task) { t.microbatch(m.p.Root.Topology).applyStaged(m.p) }
 
-// settlePlaced finishes the microbatch on this task after all staged rows have been applied.
-func (m *microbatch) settlePlaced() {
-	m.placed, m.step = false, resting
+// finishApply finishes the microbatch on this task after all staged rows have been applied.
+func (m *microbatch) finishApply() {
+	m.allApplied, m.step = false, resting
 	if m.traced != nil {
 		m.traceEnds("")
 	}
-	if m.unseen {
-		m.unseen = false
+	if m.needsRefresh {
+		m.needsRefresh = false
 		for _, p := range m.owned {
 			p.Refresh(m.t.th.pathEnv(m.t))
 		}

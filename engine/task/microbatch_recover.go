@@ -2,9 +2,9 @@ package task
 
 import "github.com/ramaworkshop/ramaworkshop/storage"
 
-// Recover is a thread's first turn, which precedes NewThread. It returns a batch that completes the microbatches that
-// were committed but not fully applied, so that no reader sees only a part of one. The caller applies and closes the
-// batch. The staged rows of an undecided attempt are kept, because that attempt may still commit.
+// Recover returns a batch that finishes applying a thread's committed microbatches, so that no reader sees a partial
+// microbatch. The caller must apply and close the batch before calling NewThread. The staged rows of an undecided
+// attempt are kept, because that attempt may still commit.
 func Recover(env *Env, thread int) (*storage.Batch, error) {
 	p, b := env.Program, env.DB.NewBatch()
 	for t := range p.Layout(1).TasksOf(thread) {
@@ -24,9 +24,9 @@ func recoverMicrobatch(db *storage.DB, b *storage.Batch, module uint32, task, ob
 		return err
 	}
 	s := staged{prefix: storage.ObjectPrefix(module, task, storage.SpaceStaged, object)}
-	// Leave the rows staged unless their attempt is known to be committed. Only the store of task 0 has the commit
-	// decision. In another worker, a missing first row proves the commit: rows are removed one at a time only after a
-	// commit, and an abandoned attempt drops them all at once.
+	// Apply the staged rows only if their attempt is known to be committed. The worker of task 0 knows this from the
+	// stored decision. Other workers know it if staged row 0 is gone while later rows remain, because only the applying
+	// phase removes rows one at a time.
 	if err := s.load(db); err != nil || s.of != done.attempt && s.first == 0 {
 		return err
 	}

@@ -18,40 +18,40 @@ type runner struct {
 	decision
 	stored bool // this turn wrote the decision
 
-	step  step
+	step  attemptPhase
 	tries int      // failed attempts of this microbatch
 	why   *Failure // the latest failure
-	// errors counts the attempts with a failed event since waiting clients were last notified.
-	errors int
-	// eventFailures counts the current microbatch's attempts with a failed event.
+	// unreportedFailures counts the attempts in which an event failed since the last call of failWaiters.
+	unreportedFailures int
+	// eventFailures counts the attempts of the current microbatch in which an event failed.
 	eventFailures int
 	// timeouts counts the attempts that timed out since a client started waiting.
 	timeouts int
-	// The answered slice marks the tasks that have completed the phase.
+	// answered[i] is true if task i has completed the current phase.
 	answered []bool
-	// The missing field counts the tasks that have not.
-	missing int
-	// The starts slice holds each task's Ready.Start from the beginning of the attempt, to detect restarts.
+	// pendingTasks is the number of tasks that have not yet completed the current phase.
+	pendingTasks int
+	// starts[i] is the Ready.Start of task i at the beginning of the attempt. A different value indicates a restart.
 	starts []uint64
-	// The wrote slice marks the tasks that have writes to apply.
+	// wrote[i] is true if task i has writes to apply.
 	wrote []bool
 
-	bisection bisection
-	has       []int64 // record count by task
+	bisection   bisection
+	taskRecords []int64 // the number of records on each task
 
-	records    int64 // total records in this microbatch
-	more       bool  // further records are waiting
-	runIfEmpty bool  // run even without records
-	again      bool  // the microbatch may have been attempted before
-	begun      bool  // all tasks have applied the decision loaded at startup
-	began      int64
-	due        int64 // start time of the next attempt, or 0
-	idleAt     int64 // time of the timer for an empty microbatch, or 0
+	records        int64 // total records in this microbatch
+	more           bool  // further records are waiting
+	runIfEmpty     bool  // run even without records
+	maybeAttempted bool  // the microbatch may have been attempted before
+	recovered      bool  // all tasks have applied the decision loaded at startup
+	began          int64
+	due            int64 // start time of the next attempt, or 0
+	idleAt         int64 // time of the timer for an empty microbatch, or 0
 
-	deadline int64 // the attempt times out without progress by this time
+	deadline int64 // the time at which the attempt times out unless it makes progress
 	timed    bool  // the timeout timer is set
 
-	entry int64 // the last Phase in the journal
+	entry int64 // the latest journal entry of kind Phase
 
 	waiting []*Processed
 	pausing []*Pause
@@ -63,9 +63,9 @@ func newRunner(m *microbatch, done decision) *runner {
 	n := m.t.th.env.Program.Tasks
 	r := &runner{
 		m: m, decision: done, answered: make([]bool, n), starts: make([]uint64, n), wrote: make([]bool, n),
-		has:   make([]int64, n),
-		again: true, begun: done.ID == 0,
-		// Assume that records are waiting, because a task may have notified only the previous runner.
+		taskRecords:    make([]int64, n),
+		maybeAttempted: true, recovered: done.ID == 0,
+		// Assume that records are waiting, because notifications sent before the restart are lost.
 		more: true,
 	}
 	r.coordinator = coordinator{t: m.t, p: &m.topologyBase,
@@ -129,7 +129,7 @@ func (r *runner) rest(wait int64) {
 	th := r.m.t.th
 	r.step = resting
 	if r.Paused {
-		r.paused()
+		r.answerPauses()
 	} else if r.more {
 		r.schedule(wait)
 	}
@@ -159,10 +159,10 @@ func (r *runner) begin() {
 	th := r.m.t.th
 	switch {
 	case th.retiring:
-	case r.step == deciding: // finish the decision that was loaded at startup
+	case r.step == deciding: // resume applying the attempt that was committed before the restart
 		r.startPhase(applying)
 	case r.step == resting && r.Paused:
-		r.paused()
+		r.answerPauses()
 	case r.step == resting:
 		last := max(r.Version, int64(r.root.Key.Attempt))
 		r.coordinator.begin(r.rootOf(attempt{r.ID + 1, last + 1}))
@@ -174,36 +174,37 @@ func (r *runner) begin() {
 }
 
 // startPhase asks the tasks to run a phase. Only tasks with writes take part in applying.
-func (r *runner) startPhase(s step) {
-	if r.m.t.th.retiring && s < deciding { // the updated module retries the microbatch
+func (r *runner) startPhase(s attemptPhase) {
+	// Abandon an uncommitted attempt while draining for an update. The updated module retries the microbatch.
+	if r.m.t.th.retiring && s < deciding {
 		r.step = resting
 		return
 	}
-	r.step, r.missing = s, 0
+	r.step, r.pendingTasks = s, 0
 	clear(r.answered)
 	for t := range r.answered {
 		if s != applying || r.wrote[t] {
-			r.missing++
+			r.pendingTasks++
 			r.ask(t)
 		}
 	}
 	r.resetDeadline()
-	if r.missing == 0 {
+	if r.pendingTasks == 0 {
 		r.finish()
 	}
 }
 
 func (r *runner) ask(t int) {
 	th := r.m.t.th
-	p := &Phase{Task: t, Root: r.root, Step: r.step, Tries: r.tries, Again: r.again}
+	p := &Phase{Task: t, Root: r.root, Step: r.step, Tries: r.tries, Again: r.maybeAttempted}
 	if r.bisection.on && r.step == priming {
-		r.bisection.part(p, r.has)
+		r.bisection.setTaskRange(p, r.taskRecords)
 	}
 	th.sends = append(th.sends, p)
 }
 
-// The ready method handles a task's reply or notification.
-func (r *runner) ready(m *Ready) {
+// handleReady handles a task's reply or notification.
+func (r *runner) handleReady(m *Ready) {
 	r.m.touch()
 	switch {
 	case m.Step == resting:
@@ -212,18 +213,18 @@ func (r *runner) ready(m *Ready) {
 	case m.Root != r.root || m.Step != r.step || r.answered[m.From]:
 		return
 	case m.Fail != nil:
-		r.failed(m.Fail)
+		r.failAttempt(m.Fail)
 		return
 	}
 	r.answered[m.From] = true
-	r.missing--
+	r.pendingTasks--
 	r.resetDeadline()
 	r.more = r.more || m.More
 	switch m.Step {
 	case priming:
 		r.starts[m.From] = m.Start
 		r.records += m.Records
-		r.has[m.From] = m.Records
+		r.taskRecords[m.From] = m.Records
 		if m.Only != "" {
 			r.bisection.only = m.Only
 		}
@@ -231,24 +232,24 @@ func (r *runner) ready(m *Ready) {
 	case preparing:
 		r.wrote[m.From] = m.Wrote
 	}
-	if r.missing > 0 {
+	if r.pendingTasks > 0 {
 		return
 	}
 	switch r.step {
 	case priming:
 		if r.records == 0 && !r.runIfEmpty {
 			wait := r.m.opt.Poll
-			if r.again {
+			if r.maybeAttempted {
 				wait = 0
 			}
-			r.again = false
+			r.maybeAttempted = false
 			r.rest(wait)
 			return
 		}
-		r.again = true
+		r.maybeAttempted = true
 		r.step = working
-		r.phase(journal.Entry{Why: journal.PhaseWorks})
-		r.body(0)
+		r.journalPhase(journal.Entry{Why: journal.PhaseWorks})
+		r.runSources(0)
 	case preparing:
 		r.step = deciding
 		r.attempt = attemptOf(r.root)
@@ -259,8 +260,8 @@ func (r *runner) ready(m *Ready) {
 	}
 }
 
-// handleNotification handles a notification that a task has records or has started. A restarted task has lost its
-// state for the current attempt.
+// handleNotification handles a notification that a task has new records or has started. If the task has restarted
+// during an uncommitted attempt, the attempt fails, because the task has lost its state.
 func (r *runner) handleNotification(m *Ready) {
 	th := r.m.t.th
 	th.sends = append(th.sends, &Phase{Task: m.From, Root: m.Root, Step: resting})
@@ -276,26 +277,26 @@ func (r *runner) handleNotification(m *Ready) {
 	case r.starts[m.From] == 0:
 		r.ask(m.From)
 	case r.starts[m.From] != m.Start:
-		r.failed(r.m.restarted())
+		r.failAttempt(r.m.restartFailure())
 		return
 	}
 	r.more = r.more || m.More
 }
 
-// body runs the sources sequentially, starting with source n.
-func (r *runner) body(n int) {
+// runSources runs the sources sequentially, starting with source n.
+func (r *runner) runSources(n int) {
 	switch {
 	case n < len(r.m.prog.Sources):
 	case r.bisection.on:
-		r.bisected(false)
+		r.endBisectionAttempt(false)
 		return
 	default:
 		r.startPhase(preparing)
 		return
 	}
-	root, tree := r.round(0, func() { r.body(n + 1) })
+	root, tree := r.round(0, func() { r.runSources(n + 1) })
 	th := r.m.t.th
-	th.sends = append(th.sends, &Body{Root: root, ID: r.first(tree), Source: n, Cause: r.entry})
+	th.sends = append(th.sends, &Body{Root: root, ID: r.newRootEvent(tree), Source: n, Cause: r.entry})
 }
 
 // report handles a task's completion report.
@@ -309,17 +310,17 @@ func (r *runner) report(d *Done) {
 	case d.Fail == nil:
 		r.coordinator.report(d)
 	case r.bisection.on:
-		r.bisected(true)
+		r.endBisectionAttempt(true)
 	default:
-		r.failed(r.withCulprit(d.Fail))
+		r.failAttempt(r.withCulprit(d.Fail))
 		r.countEventFailure()
 		r.maybeBisect()
 	}
 }
 
-// The broken method handles the crash of another worker. It fails an undecided attempt, or resends the applying phase
+// handleWorkerCrash handles the crash of another worker. It fails an undecided attempt, or resends the applying phase
 // of a committed one.
-func (r *runner) broken() {
+func (r *runner) handleWorkerCrash() {
 	switch r.step {
 	case resting, deciding:
 	case applying:
@@ -329,12 +330,14 @@ func (r *runner) broken() {
 			}
 		}
 	default:
-		r.failed(&Failure{Topology: r.m.Name, Cause: CauseDied, Text: "a worker of the module crashed during the attempt"})
+		r.failAttempt(&Failure{
+			Topology: r.m.Name, Cause: CauseDied, Text: "a worker of the module crashed during the attempt",
+		})
 	}
 }
 
-// The failed method ends an attempt and schedules a retry with the same records, using exponential backoff.
-func (r *runner) failed(why *Failure) {
+// failAttempt ends an attempt and schedules a retry with the same records, using exponential backoff.
+func (r *runner) failAttempt(why *Failure) {
 	th := r.m.t.th
 	if r.step == applying { // a committed attempt must continue until it is fully applied
 		r.deadline = th.now + firstRetryMillis
@@ -346,28 +349,29 @@ func (r *runner) failed(why *Failure) {
 	r.m.did.Failed++
 	r.step = resting
 	r.runIfEmpty = true
-	r.phase(journal.Entry{Why: journal.PhaseFailed, At: why.At, Text: why.Text, Key: th.dayAt(th.now + wait)})
+	r.journalPhase(journal.Entry{Why: journal.PhaseFailed, At: why.At, Text: why.Text, Key: th.dayAt(th.now + wait)})
 	r.tries++
 	r.due = 0
 	r.schedule(wait)
 }
 
-// phase records the attempt's phase in the journal.
-func (r *runner) phase(e journal.Entry) {
+// journalPhase records the attempt's phase in the journal.
+func (r *runner) journalPhase(e journal.Entry) {
 	e.Kind, e.Topology, e.Offset, e.To, e.Partition = journal.Phase, r.m.Name, r.root.Key.Offset, r.tries+1, int(r.records)
 	r.entry = r.m.t.journal(e)
 }
 
 // finish completes a microbatch that all tasks have applied.
 func (r *runner) finish() {
-	if r.begun {
-		r.phase(journal.Entry{Why: journal.PhaseDone})
+	if r.recovered {
+		r.journalPhase(journal.Entry{Why: journal.PhaseDone})
 		r.m.did.Records += r.records
 		r.m.did.Took.Add(time.Duration(r.m.t.th.now-r.began) * time.Millisecond)
 	}
-	r.tries, r.errors, r.eventFailures, r.why, r.runIfEmpty, r.again = 0, 0, 0, nil, false, !r.begun
+	r.tries, r.unreportedFailures, r.eventFailures, r.why = 0, 0, 0, nil
+	r.runIfEmpty, r.maybeAttempted = false, !r.recovered
 	r.bisection = bisection{}
-	r.begun = true
+	r.recovered = true
 	r.waiting = slices.DeleteFunc(r.waiting, func(w *Processed) bool {
 		if r.Records >= w.N {
 			r.m.t.th.answer(w.Reply, r.Records, nil)
@@ -385,7 +389,7 @@ func (r *runner) settle() {
 	}
 	r.stored = false
 	if r.step == deciding {
-		r.phase(journal.Entry{Why: journal.PhaseCommits})
+		r.journalPhase(journal.Entry{Why: journal.PhaseCommits})
 		r.startPhase(applying)
 	}
 }
@@ -420,11 +424,11 @@ func (r *runner) checkDeadline() {
 		}
 		r.resetDeadline()
 	default:
-		r.failed(&Failure{Topology: r.m.Name, Cause: CauseTimeout, Text: fmt.Sprintf(
+		r.failAttempt(&Failure{Topology: r.m.Name, Cause: CauseTimeout, Text: fmt.Sprintf(
 			"the attempt made no progress for %v: an event is still running, or an event or its acknowledgment was lost",
 			time.Duration(r.m.opt.Timeout)*time.Millisecond)})
-		// Messages are never lost within a process, so repeated timeouts mean that the attempt does
-		// not terminate.
+		// Report repeated timeouts to waiting clients if the module runs in a single process. No message can be lost
+		// there, so the cause must be an attempt that never ends.
 		if r.timeouts++; r.timeouts >= failuresBeforeReport && th.env.InlineQueries && th.env.Transport == nil {
 			r.failWaiters()
 		}

@@ -13,14 +13,14 @@ const failuresBeforeReport = 3
 // repeated failures. The microbatch is still retried.
 func (r *runner) countEventFailure() {
 	r.eventFailures++
-	if r.errors++; r.errors >= failuresBeforeReport {
+	if r.unreportedFailures++; r.unreportedFailures >= failuresBeforeReport {
 		r.failWaiters()
 	}
 }
 
 // failWaiters returns the latest failure to all waiting clients.
 func (r *runner) failWaiters() {
-	r.errors, r.timeouts = 0, 0
+	r.unreportedFailures, r.timeouts = 0, 0
 	why := *r.why
 	why.Text = fmt.Sprintf("microbatch %d has failed %d times and is being retried: %s", r.ID+1, r.tries, why.Text)
 	for _, m := range r.waiting {
@@ -47,16 +47,16 @@ func (r *runner) pause(m *Pause) {
 	}
 }
 
-// The paused method answers the pending Pause requests.
-func (r *runner) paused() {
+// answerPauses answers the pending Pause requests.
+func (r *runner) answerPauses() {
 	for _, p := range r.pausing {
 		r.m.t.th.answer(p.Reply, nil, nil)
 	}
 	r.pausing = nil
 }
 
-// The processed method answers m once m.N records have been processed.
-func (r *runner) processed(m *Processed) {
+// handleProcessed answers m once m.N records have been processed.
+func (r *runner) handleProcessed(m *Processed) {
 	if done := r.Records; r.step < deciding && done >= m.N {
 		r.m.t.th.answer(m.Reply, done, nil)
 		return

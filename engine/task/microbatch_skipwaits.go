@@ -17,13 +17,12 @@ func (r *runner) skipWait(retry, timeOut bool) bool {
 	return true
 }
 
-// fetchNow resumes the fetches from mirrors that are waiting for a timer although they have room for more records. It
-// reports whether there were any.
+// fetchNow immediately resumes the paused mirror readers that have buffer space, and reports whether there were any.
 func (m *microbatch) fetchNow() (resumed bool) {
 	th := m.t.th
 	for i := range m.shares {
 		s := &m.shares[i]
-		if s.mirror == nil || s.mirror.asking || s.mirror.hole != nil {
+		if s.mirror == nil || s.mirror.asking || s.mirror.readErr != nil {
 			continue
 		}
 		if s.mirror.forget(s.next(m.over)); len(s.mirror.kept) < m.t.options[s.Depot].MaxRecords {
@@ -44,8 +43,8 @@ func (th *Thread) CommittedMicrobatches() (n int64) {
 	return n
 }
 
-// SkipMicrobatchWaits makes the timers of the microbatch topologies due now, and reports whether there were any. A
-// simulation whose clock is stopped uses it. For retry and timeOut, see skipWait.
+// SkipMicrobatchWaits makes the timers of the microbatch topologies due now, and reports whether there were any. It
+// lets microbatches run while a simulation's clock is stopped. For retry and timeOut, see skipWait.
 func (th *Thread) SkipMicrobatchWaits(retry, timeOut bool) (skipped bool) {
 	for m := range th.microbatches {
 		if m.fetchNow() {

@@ -140,8 +140,8 @@ func applyStagedWrite(b []byte, to *storage.Batch) (rest []byte, err error) {
 	return b, nil
 }
 
-// drop deletes the staged rows individually, because each range deletion makes storage sort all
-// range tombstones in its memtable again.
+// drop deletes the staged rows. It avoids a range deletion, because each one makes Pebble re-sort all range tombstones
+// in its memtable.
 func (s *staged) drop(b *storage.Batch) {
 	for ; s.first < s.next; s.first++ {
 		b.Delete(s.key(s.first))

@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// MirrorOffset interprets a stored row. If the row is a topology's progress on a partition of a mirrored depot, it
-// returns the mirror, the partition, and the offset after the last record that the topology has taken. Otherwise the
-// mirror is nil.
+// MirrorOffset decodes a stored row that holds a topology's progress in a partition of a mirrored depot. It returns the
+// mirror, the partition, and the offset after the last record that the topology has read. For any other row, it returns
+// a nil mirror.
 func (p *Program) MirrorOffset(key, val []byte) (of *Mirror, partition int, offset int64) {
 	_, task, space, _ := storage.TaskOf(key)
 	if space != storage.SpaceProgress || len(val) < 8 {
@@ -19,7 +19,8 @@ func (p *Program) MirrorOffset(key, val []byte) (of *Mirror, partition int, offs
 		for _, s := range sources {
 			rest, ok := bytes.CutPrefix(key, ProgressKey(p.ID, task, topology, s.Object))
 			if mirror := p.Depots[s.Depot].Mirror; ok && len(rest) == 2 && mirror != nil {
-				// The rows of appendProgress and of share.save both end with their highest offset.
+				// The last 8 bytes hold the highest offset, both for streams (appendProgress) and for microbatches
+				// (sourceCursor.save).
 				of, partition = mirror, int(binary.BigEndian.Uint16(rest))
 				offset = int64(binary.BigEndian.Uint64(val[len(val)-8:]))
 			}

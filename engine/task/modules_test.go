@@ -8,13 +8,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// modules lists the modules that scripts can launch. Each counts the records of *in in $$n.
+// modules lists the modules that scripts can launch. Each reads the depot "*in" and keeps counts in the PState "$$n".
 var modules = map[string]func(*Setup, *Topologies){
 	// Local counts on the record's own task.
 	"Local": counting(),
 	// Hop counts on task 1.
 	"Hop": counting(DirectPartition(1)),
-	// Door fails records until "open" has been counted.
+	// Door fails all records until it receives the record "open".
 	"Door": counting(
 		LocalSelect("$$n", Key("open")).Out("*open"),
 		If(And(ops.NotEq("*k", "open"), ops.IsNil("*open")), Throw("the door is closed"))),

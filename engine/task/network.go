@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// MayBeLost reports whether a network can lose a message from the given sender. Each thread counts as a separate
-// process. A sender of FromClient or less is outside the module.
+// MayBeLost reports whether a simulated network may lose a message from the given sender. Each thread counts as a
+// separate process. The sender is a task ID, or a value <= FromClient for a sender outside the module.
 func MayBeLost(p *Program, sender int, m Message) bool {
 	outside := sender <= FromClient
 	if f, ok := m.(fragile); ok {

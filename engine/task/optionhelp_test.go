@@ -2,7 +2,7 @@ package task
 
 import "testing"
 
-// Every option has a description.
+// TestOptionHelp checks that every option has a description.
 func TestOptionHelp(t *testing.T) {
 	for _, o := range options {
 		if OptionHelp(o.name) == "" {
@@ -14,7 +14,7 @@ func TestOptionHelp(t *testing.T) {
 	}
 }
 
-// Setting an option to its default changes nothing.
+// TestOptionDefault checks that setting an option to the value from OptionDefault changes nothing.
 func TestOptionDefault(t *testing.T) {
 	for _, o := range options {
 		v, err, same := OptionDefault(o.name), error(nil), false

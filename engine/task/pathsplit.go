@@ -11,19 +11,20 @@ import (
 
 // Divide splits a path into a prefix that the module evaluates and a suffix for SelectOnClient. The
 // suffix is nil if the path is not split.
-func (p *Program) Divide(c *path.Compiled) (there, here *path.Compiled, err error) {
+func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err error) {
 	if !p.Elsewhere {
 		return c, nil, nil
 	}
 	a, b := path.Divide(c.Nav(), func(f *path.Func) bool { return dataflow.BuiltinFunc(f.Name) == nil })
-	// The path is sent whole. If it has a client-side function but could not be split, sending it returns an error.
+	// There is no suffix, so send the whole path. If the path still contains a client-side function, the send fails
+	// with an error.
 	if b == nil {
 		return c, nil, nil
 	}
-	if there, err = path.Compile(a); err == nil {
-		here, err = path.Compile(b)
+	if prefix, err = path.Compile(a); err == nil {
+		suffix, err = path.Compile(b)
 	}
-	return there, here, err
+	return prefix, suffix, err
 }
 
 // SelectOnClient evaluates the second part of a path that Divide has split. vs are the values that the task selected

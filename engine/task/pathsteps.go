@@ -10,12 +10,13 @@ import (
 
 // pathSteps is a thread's state for recording the steps of paths in the journal.
 type pathSteps struct {
-	// writes buffers the current transform's writes, because its steps are known only when it ends.
+	// The journal entries of the current transform's writes. They are buffered until the transform ends, so that its
+	// steps can be attached to them.
 	writes *[]journal.Entry
-	// The read field holds the steps of the last select.
-	read []path.Step
-	// The at field is the source position of that select.
-	at string
+	// selectSteps holds the steps of the last select.
+	selectSteps []path.Step
+	// selectPos is the source position of the last select.
+	selectPos string
 }
 
 // follow enables step recording for the next path that runs in e. It returns nil if steps are not
@@ -65,18 +66,18 @@ func (h *host) reading(e *path.Env) (through func()) {
 	}
 	return func() {
 		e.Steps = nil
-		h.th.steps.read, h.th.steps.at = steps.All(), e.At
+		h.th.steps.selectSteps, h.th.steps.selectPos = steps.All(), e.At
 	}
 }
 
-// stepsTo returns and clears the steps of the last select, if it belongs to the statement at the
-// given position.
+// stepsTo returns and clears the steps of the last select, provided that the select is on the same line as the given
+// position.
 func (th *Thread) stepsTo(at dataflow.Pos) []path.Step {
-	if th.steps.read == nil || lineOf(th.steps.at) != lineOf(string(at)) {
+	if th.steps.selectSteps == nil || lineOf(th.steps.selectPos) != lineOf(string(at)) {
 		return nil
 	}
-	steps := th.steps.read
-	th.steps.read = nil
+	steps := th.steps.selectSteps
+	th.steps.selectSteps = nil
 	return steps
 }
 

@@ -5,12 +5,12 @@ import "github.com/ramaworkshop/ramaworkshop/engine/pstate"
 // Preview asks for the first elements of a PState partition, for display. The answer is a pstate.Preview.
 type Preview struct {
 	Task, PState int
-	// Most limits the number of elements, and Room limits the printed size of each in bytes.
+	// Most is the maximum number of elements. Room is the maximum printed size of each element in bytes.
 	Most, Room int
 	Reply      Reply
 }
 
-// Upper limits for the fields of a Preview, which runs as one event.
+// Upper limits for Preview.Most and Preview.Room. They keep a preview short, because it runs as a single event.
 const (
 	maxPreviewElems = 100
 	maxPreviewBytes = 4 << 10

@@ -8,12 +8,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A source's progress is stored as a checkpoint row: the offset before which all records are
-// processed, followed by the processed ranges after it. If there are many ranges, a turn instead
-// writes a delta row with the offsets that it completed. When the deltas hold more offsets than
-// there are ranges, a new checkpoint replaces them.
+// A source's progress is stored in a checkpoint row, which holds the first unprocessed offset and the ranges of
+// processed offsets after it. Rewriting many ranges in every turn would be slow, so a turn may instead write a delta
+// row with only the newly completed offsets. Once the delta rows hold more offsets than there are ranges, a new
+// checkpoint replaces them.
 
-// saved tracks the delta rows that a source has written since its last checkpoint.
+// The saved type tracks the delta rows that a source has written since its last checkpoint.
 type saved struct {
 	rows    uint64
 	offsets int
@@ -93,7 +93,8 @@ func (w *saved) load(db *storage.DB, key []byte, books *topology.Books, source i
 func appendProgress(b []byte, books *topology.Books, source int, mode Retry) []byte {
 	next, done := books.Progress(source)
 	b = binary.BigEndian.AppendUint64(b, uint64(next))
-	if mode == AllAfter { // all records after an unprocessed one are retried with it
+	// Omit the processed ranges, because AllAfter retries every record after the first unprocessed one.
+	if mode == AllAfter {
 		return b
 	}
 	for _, d := range done {

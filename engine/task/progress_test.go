@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A source's stored progress matches its in-memory progress as of the last applied batch, for any
-// order of completion and any restart.
+// TestProgressIsStored completes records in random order, with restarts. It checks that the stored progress always
+// equals the in-memory progress at the time of the last applied batch.
 func TestProgressIsStored(t *testing.T) {
 	db, err := storage.Open(storage.Options{})
 	if err != nil {

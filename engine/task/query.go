@@ -20,8 +20,8 @@ type Query struct {
 	Topology
 	Program *dataflow.Query
 	Options QueryOptions
-	// Inputs is the number of arguments. Routed is true if only the module's tasks can compute the
-	// starting task. Both are set only if Program is nil.
+	// Inputs and Routed describe a query that was decoded from a catalog, whose Program is nil. Inputs is the number of
+	// arguments. Routed is true if choosing the starting task requires the module's code.
 	Inputs int
 	Routed bool
 }
@@ -31,7 +31,7 @@ type query struct {
 	topologyBase
 	prog *Query
 	opt  QueryOptions
-	// The asked map holds the unanswered queries that started on this task, by number.
+	// The unanswered queries that started on this task, keyed by query number.
 	asked map[int64]*originQuery
 	n     int64
 	// flows holds the local state of queries that started on other tasks.
@@ -65,7 +65,7 @@ type originQuery struct {
 	nanos   int64 // start time in nanoseconds, for statistics
 	results int
 	v       any
-	// threads holds the thread incarnation of each participating task, to detect restarts.
+	// threads maps each participating task to the start ID of its thread. A different ID indicates a restart.
 	threads map[int]uint64
 }
 
@@ -93,7 +93,7 @@ func (q *query) ask(m *Ask) {
 	if th.env.Cost != nil {
 		q.startQuery(root, m)
 	}
-	q.event(-1, root, a.first(tree), cause, q.prog.Program.At(), func(x *dataflow.Exec, h *host) error {
+	q.event(-1, root, a.newRootEvent(tree), cause, q.prog.Program.At(), func(x *dataflow.Exec, h *host) error {
 		h.arrive(1)
 		return q.prog.Program.Run(x, h, m.Args)
 	})
@@ -315,13 +315,13 @@ func (q *query) expire() {
 	}
 }
 
-// Ask invokes a query topology. The answer is an Answered.
+// Ask invokes a query topology. The answer has type Answered.
 type Ask struct {
 	Task, Topology int
 	From           int // the calling task, or AskFrom
 	Args           []any
 	Reply          Reply
-	Cause          int64 // the entry in the journal
+	Cause          int64 // the journal entry that caused this message
 }
 
 // Answered is the result of a query.
@@ -364,8 +364,8 @@ func (p *Program) QueryNamed(name string) int {
 // query returns the query that has topology index i.
 func (p *Program) query(i int) *Query { return &p.Queries[i-len(p.Streams)-len(p.Microbatches)] }
 
-// QueryRouted reports whether only the module's tasks can compute the starting task of the query
-// with topology index i.
+// QueryRouted reports whether choosing a query's starting task requires the module's code. i is the query's topology
+// index.
 func (p *Program) QueryRouted(i int) bool { return p.query(i).Routed }
 
 // QueryTask returns the starting task of the query with topology index i. If the query can start

@@ -8,10 +8,10 @@ import (
 // A query's origin thread normally enforces the timeout. A thread that is blocked in a Go function
 // cannot do so, so clients enforce the timeout too.
 
-// Configured updates the query timeouts that clients use after a dynamic option has been set on all
-// tasks.
+// Configured must be called after a dynamic option has been set on all tasks. It updates the query timeouts that
+// clients enforce.
 func (p *Program) Configured(target, name string, v any) {
-	// The option was checked before it was set.
+	// Ignore the error, because the option was validated before it was set.
 	_ = eachOption(p, target, name, func(o option, i int) error {
 		if o.query == nil {
 			return nil

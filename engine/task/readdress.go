@@ -6,7 +6,7 @@ type Heir struct {
 	PState func(pstate int) (int, error)
 	Stream func(stream int) (int, error)
 	Source func(stream, source int) (int, error)
-	// Microbatch and Query use indexes among all topologies.
+	// Microbatch and Query map topology indexes, as used by Program.Topology.
 	Microbatch, Query func(topology int) (int, error)
 }
 

@@ -22,9 +22,9 @@ func unreadOr(err error) error {
 	return &Failure{Text: err.Error(), Cause: CauseUnread}
 }
 
-// The unread method handles an unreadable record. The record is retried, and is listed as failing so that an operator
-// can see and skip it. Until it has been read or skipped, no later record starts, and appends that wait for later
-// records receive an error.
+// The unread method handles a record that cannot be read from disk. It schedules a retry, and lists the record as
+// failing so that an operator can skip it. The partition is blocked until the record is read or skipped, so appends
+// that are waiting for later records receive an error.
 func (s *stream) unread(src *source, offset int64, err error) {
 	why := &Failure{Topology: s.prog.Name, Cause: CauseUnread, Text: fmt.Sprintf("cannot read the record at offset %d; "+
 		"later records in its partition are stored, but they will not be processed until this record becomes readable or "+
@@ -69,7 +69,8 @@ func (s *stream) passHoles() {
 			continue
 		}
 		src.away.next = f.offset + 1
-		if f.givenUp { // otherwise the retry timer fetches more
+		// Resume fetching if retries had stopped. Otherwise the pending retry timer resumes it.
+		if f.givenUp {
 			s.pull(i)
 		}
 	}

@@ -13,7 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// twoWorkers is a scheduler of two threads with a store each, as two workers have. The test runs their turns.
+// twoWorkers is a scheduler that models two workers, each with one thread and its own store. The test runs their turns
+// explicitly.
 type twoWorkers struct {
 	sched.Pool
 	t       *testing.T
@@ -98,10 +99,11 @@ func (w *twoWorkers) until(what string, done func() bool) {
 	}
 }
 
-// A worker that does not run task 0 restarts while applying a large microbatch. Data that a client
-// has already read stays visible.
+// TestReadsSurviveRestartDuringLargeMicrobatch restarts the worker of task 1 while it applies a large microbatch. It
+// checks that data that a client has already read stays visible.
 func TestReadsSurviveRestartDuringLargeMicrobatch(t *testing.T) {
-	const rows = 6000 // 1 kB each: a turn applies 1 MB, and each read takes a turn
+	// Write 6 MB in 1 kB rows. A turn applies 1 MB and each read takes a turn, so applying spans several reads.
+	const rows = 6000
 	w, c := onTwoWorkers(t, func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
 		mb := topologies.Microbatch("mb")

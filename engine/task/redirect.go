@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// When another process replaces a worker, each waiting client receives an error that tells it what
-// to request from the new worker.
+// When a worker is replaced by another process, it answers each pending request with an error. The error tells the
+// client how to continue with the new worker: resend the request (ErrMoved), or wait for the stored record (Stored).
 
 // ErrMoved is returned by a worker that is shutting down. The request had no effect and can be sent
 // to the replacement.
@@ -26,8 +26,8 @@ func (s *Stored) Error() string {
 		s.Depot)
 }
 
-// Succeeded returns the error for a request to a worker whose successor runs in another process. The request was either
-// pending at the shutdown (see Estate), or arrived later.
+// Succeeded returns the error with which a replaced worker answers m. ("Succeeded" means that the worker has a
+// successor in another process.) The request m was either pending at the shutdown (see Estate), or arrived later.
 func Succeeded(m Message) error {
 	if o, ok := m.(*owed); ok {
 		return &Stored{o.depot, o.w.task.ID, o.w.offset}
@@ -45,15 +45,15 @@ func Stores(m Message) bool {
 	return stores
 }
 
-// Redirect replaces a message's Reply, if it has one, with the Reply that the given function returns for it.
+// Redirect replaces a message's Reply r with to(r). It does nothing if the message has no Reply.
 func Redirect(m Message, to func(was Reply) Reply) {
 	if a, ok := m.(asking); ok && *a.reply() != nil {
 		*a.reply() = to(*a.reply())
 	}
 }
 
-// Await waits until a stored record has been processed, and answers as its append would. Ack values
-// that topologies returned earlier are lost.
+// Await is a request that is answered when a stored record has been processed. The answer is the same as for the
+// original append, except that it lacks the ack values of topologies that had already finished.
 type Await struct {
 	Task, Depot int
 	Offset      int64
@@ -94,7 +94,8 @@ func (m *Await) run(t *Task) {
 func (s *stream) await(src *source, offset int64, w *waiting) {
 	for _, tree := range append(s.books.Open(), s.ended...) {
 		if tree.Key.Source == src.index && tree.Key.Offset == offset {
-			if before, _ := tree.Owner.(*waiting); before != nil { // an earlier attempt of the same append
+			// Release an earlier attempt of the same append, because a record can have only one waiter.
+			if before, _ := tree.Owner.(*waiting); before != nil {
 				before.done(s.prog.Name, nil, ErrMoved)
 			}
 			tree.Owner = w
@@ -105,7 +106,8 @@ func (s *stream) await(src *source, offset int64, w *waiting) {
 		w.done(s.prog.Name, nil, f.why)
 		return
 	}
-	if src.owners[offset] != nil { // a duplicate request: the earlier one is told to retry
+	// Replace an earlier request for the same record, and tell its sender to retry.
+	if src.owners[offset] != nil {
 		src.disown(offset).done(s.prog.Name, nil, ErrMoved)
 	}
 	src.own(offset, w)

@@ -2,9 +2,8 @@ package task
 
 import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 
-// withReferences returns a copy of m if m is an event that resumes on its own task and holds a value.Reference. It
-// returns nil for any other message. The simulation copies messages by encoding them, which is impossible for such an
-// event.
+// withReferences returns a shallow copy of m if m holds a value.Reference, and nil otherwise. CopyMessage needs this
+// special case because a Reference cannot be encoded. Only an event that resumes on its own task can hold one.
 func withReferences(m Message) Message {
 	switch m := m.(type) {
 	case *Hop:

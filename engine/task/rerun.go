@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 )
 
-// A rerun is a simulated fault: stream sources process records again that they have already finished. This engine never
-// does that by itself, because it stores a source's progress together with the writes. Rama checkpoints the progress
-// separately, so a new leader can start from an older position.
+// A rerun is a simulated fault in which stream sources reprocess records that they have already finished. This can
+// happen in Rama, which checkpoints progress separately from the writes, so that a new leader may start from an older
+// position. This engine stores both together, so reruns occur only when injected.
 
 // MaxRerun is the largest number of records that a rerun can process again.
 const MaxRerun = 100
@@ -18,7 +18,8 @@ const MaxRerun = 100
 // records of NoRetry sources are not listed, because they run at most once.
 type recentRecords struct {
 	list []recentRecord
-	// rerun is the number of records to process again as soon as the task has finished its records, or 0.
+	// rerun is the number of records to reprocess once the task has no records in progress. It is 0 if no rerun is
+	// pending.
 	rerun int
 }
 
@@ -69,7 +70,7 @@ func (s *stream) recentIndex(src *source, offset int64) int {
 	})
 }
 
-// excludeFromRerun keeps a rerun from bringing back a record that was skipped.
+// excludeFromRerun removes a skipped record from the recent records, so that a rerun does not process it.
 func (s *stream) excludeFromRerun(src *source, offset int64) {
 	if i := s.recentIndex(src, offset); i >= 0 {
 		s.t.recent.list = slices.Delete(s.t.recent.list, i, i+1)
@@ -88,8 +89,7 @@ func (t *Task) scheduleRerun() {
 	}
 }
 
-// rerun processes the task's most recent records again. It moves each source back to the oldest of those records that
-// belongs to the source.
+// rerun reprocesses the task's most recent records. It first rewinds each source to its oldest record among them.
 func (t *Task) rerun() {
 	if !t.rerunDue() {
 		return
@@ -110,13 +110,14 @@ func (t *Task) rerun() {
 	}
 }
 
-// moveBack marks the recent records of a source as unprocessed, from an offset on. If a crash interrupts the rerun,
-// they are therefore retried.
+// moveBack marks a source's recent records as unprocessed, starting at the given offset, so that they are retried if a
+// crash interrupts the rerun.
 func (s *stream) moveBack(src *source, from int64) {
 	end, _ := s.books.Progress(src.index)
 	s.books.Rewind(src.index, from)
 	for offset := from; offset < end; offset++ {
-		if s.recentIndex(src, offset) < 0 { // skipped, or dropped by a migration
+		// Keep a record marked as processed if it was skipped, or dropped by a migration.
+		if s.recentIndex(src, offset) < 0 {
 			s.books.Complete(src.index, offset)
 		}
 	}

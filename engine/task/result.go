@@ -20,9 +20,9 @@ const (
 	resultWaitMillis = 10
 )
 
-// Results limits the memory that a process uses for the results of selects and depot reads that other processes have
-// requested. One result at a time may grow to Largest bytes. The remaining selects pause while their results total more
-// than Others bytes.
+// Results limits the memory that a process uses to answer remote selects and depot reads. One result at a time may grow
+// to the size Largest. All other results share the budget Others, and their selects pause while it is exceeded. Both
+// limits are in bytes.
 type Results struct {
 	Largest, Others int
 	// Raise is advice on how to raise the limit. It is added to the error for a result that exceeds Largest, and may be
@@ -34,25 +34,25 @@ type Results struct {
 	held  int     // total size of all other results
 }
 
-// SendParts sends an encoded answer in parts. Their concatenation equals the output of EncodeAnswer. The function must
-// call the sent callback exactly once, when it no longer holds the parts in memory.
+// SendParts sends an encoded answer in parts, whose concatenation equals the output of EncodeAnswer. It must call
+// sent() exactly once, when it no longer holds the parts in memory.
 type SendParts func(parts [][]byte, sent func())
 
-// Limit applies the memory limits to a message whose answer can be large. It calls sender with the message's Reply to
-// get the function that sends the answer. For any other message, Limit does nothing.
+// Limit applies the memory limits to m if its answer can be large, and otherwise does nothing. A large answer bypasses
+// m's Reply r, and is sent with the function that sender(r) returns.
 func (p *Results) Limit(m Message, sender func(Reply) SendParts) {
 	switch m := m.(type) {
 	case *Route:
 		p.Limit(m.Message, sender)
 	case *Select:
 		if m.Reply != nil && m.Path.Scans() {
-			m.Reply = &result{pool: p, to: m.Reply, sender: sender, of: []any(nil), paging: "select one page at a " +
-				"time, for example with SortedMapRangeFrom(KEY, RangeOptions{Max: 1000})"}
+			m.Reply = &result{pool: p, to: m.Reply, sender: sender, prototype: []any(nil),
+				paging: "select one page at a time, for example with SortedMapRangeFrom(KEY, RangeOptions{Max: 1000})"}
 		}
 	case *Read:
 		if m.Reply != nil {
-			m.Reply = &result{pool: p, to: m.Reply, sender: sender, of: []depot.Record(nil), paging: "read a shorter " +
-				"range of offsets"}
+			m.Reply = &result{pool: p, to: m.Reply, sender: sender, prototype: []depot.Record(nil),
+				paging: "read a shorter range of offsets"}
 		}
 	}
 }
@@ -62,14 +62,14 @@ type result struct {
 	pool   *Results
 	to     Reply
 	sender func(Reply) SendParts
-	// The of field holds a value of the same type as the answer.
-	of     any
-	paging string
+	// prototype is an empty value of the answer's type.
+	prototype any
+	paging    string
 
 	count    int
-	w        wire // holds the bytes that follow parts
+	w        wire // the encoder, which holds the bytes that do not yet fill a part
 	parts    [][]byte
-	gathered int // the encoded size of what the path has gathered but not yet returned
+	gathered int // the encoded size of the rows that the path has buffered but not yet returned
 	counted  int // the size charged to the pool
 }
 
@@ -85,7 +85,7 @@ func (r *result) watch(read *pstate.Paged, p []path.Nav) {
 		read.Selected = func(v any) error {
 			r.count++
 			r.w.value(&v)
-			return r.grown()
+			return r.updateSize()
 		}
 		return
 	}
@@ -97,13 +97,13 @@ func (r *result) watch(read *pstate.Paged, p []path.Nav) {
 			r.w.value(&v)
 		}
 		r.gathered, r.w.b = r.gathered+len(r.w.b), r.w.b[:0]
-		return r.grown()
+		return r.updateSize()
 	}
 }
 
-// gathering reports whether a path gathers rows in memory before it returns any of them, and then returns all of them.
-// The results keys and values report whether the rows' keys and values, respectively, are certain to be in the path's
-// result.
+// gathering reports whether a path buffers its rows in memory and then returns them all, as Subselect and the range
+// navigators do. The second and third results report whether the rows' keys and values, respectively, are certain to be
+// part of the path's result.
 func gathering(p []path.Nav) (gathers, keys, values bool) {
 	for len(p) > 0 && p[0].Name == "Key" {
 		p = p[1:]
@@ -126,7 +126,7 @@ func gathering(p []path.Nav) (gathers, keys, values bool) {
 	return len(p) == 2 && p[1].Name == "MapVals", false, true
 }
 
-// read adds a range of records.
+// read adds the depot records in [from, to) to the result.
 func (r *result) read(d *depot.Partition, from, to int64) error {
 	if from < d.Start() || to > d.End() || from >= to {
 		// The range is empty or invalid. Call Read only for its error, which explains an invalid range.
@@ -135,7 +135,7 @@ func (r *result) read(d *depot.Partition, from, to int64) error {
 	}
 	for from < to {
 		next, err := d.Upto(from, to, resultPart)
-		if err != nil || next <= from { // Read explains what is wrong
+		if err != nil || next <= from { // on a failure, read the whole range, so that Read returns the error
 			next = to
 		}
 		records, err := d.Read(from, next)
@@ -145,16 +145,16 @@ func (r *result) read(d *depot.Partition, from, to int64) error {
 		for i := range records {
 			r.w.record(&records[i])
 		}
-		if r.count, from = r.count+len(records), next; r.grown() != nil {
+		if r.count, from = r.count+len(records), next; r.updateSize() != nil {
 			return r.tooLarge()
 		}
 	}
 	return nil
 }
 
-// The grown method is called when the result has grown. It moves complete parts out of the encoder, and charges the new
-// size to the Results.
-func (r *result) grown() error {
+// updateSize is called when the result has grown. It moves complete parts out of the encoder, and charges the new size
+// to r.pool.
+func (r *result) updateSize() error {
 	if len(r.w.b) >= resultPart {
 		b := r.w.b
 		for ; len(b) >= resultPart; b = b[resultPart:] {
@@ -177,8 +177,8 @@ func (r *result) tooLarge() error {
 		r.paging, r.pool.Raise)
 }
 
-// drain encodes values, and removes each from the slice so that it can be collected. It splits collections down to the
-// given depth.
+// drain encodes the values in vs, and clears each slot so that the value can be garbage-collected. Collections in the
+// top depth levels are encoded and freed element by element.
 func (r *result) drain(vs []any, depth int) error {
 	for i := range vs {
 		var rest []any
@@ -188,7 +188,7 @@ func (r *result) drain(vs []any, depth int) error {
 			r.w.value(&vs[i])
 		}
 		vs[i] = nil
-		if err := r.grown(); err != nil {
+		if err := r.updateSize(); err != nil {
 			return err
 		}
 		if err := r.drain(rest, depth-1); err != nil {
@@ -217,7 +217,7 @@ func (r *result) Answer(v any, err error) {
 		return
 	}
 	var head wire
-	kind := slices.IndexFunc(answerKinds[:], func(k answerKind) bool { return k.is(r.of) })
+	kind := slices.IndexFunc(answerKinds[:], func(k answerKind) bool { return k.is(r.prototype) })
 	integer(&head, &kind)
 	head.count(r.count)
 	r.sender(r.to)(slices.Concat([][]byte{head.b}, parts, [][]byte{last}), r.release)

@@ -2,7 +2,8 @@ package task
 
 import "testing"
 
-// One result grows while the others wait, and each gets its turn.
+// TestResultsTakeTurns checks that only one large result grows at a time, and that a waiting result continues
+// afterwards.
 func TestResultsTakeTurns(t *testing.T) {
 	pool := &Results{Largest: 100 * resultPart, Others: 2 * resultPart}
 	a, b, small := &result{pool: pool}, &result{pool: pool}, &result{pool: pool}

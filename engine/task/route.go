@@ -2,15 +2,16 @@ package task
 
 import "fmt"
 
-// Route asks a task to choose the destination of a client's message, when that choice requires the module's code. Each
-// object always uses the same task for routing, so a client's messages stay in order.
+// Route wraps a client's message whose destination depends on the module's code, such as a custom partitioner. The
+// receiving task computes the destination and forwards the message. All messages for one object are routed through the
+// same task, so that they stay in order.
 type Route struct {
 	Task    int
 	Message Message
 	Key     any // the argument for a PState's key partitioner
 }
 
-// routed is a message whose task the module's code may choose.
+// routed is a message that can be wrapped in a Route.
 type routed interface {
 	asking
 	travelling
@@ -108,8 +109,8 @@ func (m *Locate) fields(w *wire) {
 	w.value(&m.Key)
 }
 
-// PartitionOf returns a record's partition, out of n, and its partitioning key. The depot must have
-// a partitioner.
+// PartitionOf returns the partition and the partitioning key of the record v, for a depot with n partitions. The depot
+// must have a partitioner.
 func (d *Depot) PartitionOf(v any, n int) (to int, key any, err error) {
 	to, key, err = d.Partition(v, n)
 	if err == nil && (to < 0 || to >= n) {

@@ -59,8 +59,8 @@ func TestThreadScripts(t *testing.T) {
 	}
 }
 
-// script is a scheduler that runs turns on a script's commands. It runs one module at a time, plus
-// the modules that it mirrors.
+// script is a scheduler whose turns are driven by the commands of a test script. It runs one module under test, plus
+// any modules that this module mirrors.
 type script struct {
 	t   *testing.T
 	out strings.Builder
@@ -233,13 +233,13 @@ func (g *scripted) turn(i int, crash string) {
 	g.in[i] = nil
 	b := th.Run(g.s.now, in)
 	if crash == "before" {
-		g.again(i, b)
+		g.restart(i, b)
 		return
 	}
 	g.tellBatch(b)
 	err := g.env.DB.Apply(b)
 	if crash == "after" {
-		g.again(i, b)
+		g.restart(i, b)
 		return
 	}
 	for _, m := range th.Finish(err, func(r task.Reply, v any, err error) { r.Answer(v, err) }) {
@@ -247,8 +247,8 @@ func (g *scripted) turn(i int, crash string) {
 	}
 }
 
-// The again method restarts a crashed thread.
-func (g *scripted) again(i int, b *storage.Batch) {
+// restart restarts a crashed thread.
+func (g *scripted) restart(i int, b *storage.Batch) {
 	b.Close()
 	g.env.Began = g.s.now
 	th, err := sched.OpenThread(g.env, i)

@@ -13,8 +13,8 @@ import (
 // defaultBatchMemory is a thread's default memory budget for Batch rows.
 const defaultBatchMemory = 32 << 20
 
-// openSpill sets the memory limit for the rows of batch blocks. It deletes the rows that earlier threads spilled,
-// including those of a launch with more threads.
+// openSpill sets the memory limit for the rows of batch blocks. It also deletes spilled rows left over from before a
+// restart, even if the module had more threads then.
 func (th *Thread) openSpill() error {
 	db, p := th.env.Spill, th.env.Program
 	if th.room.Most = th.env.Room; th.room.Most == 0 {

@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Spilled rows that a killed process left behind are deleted when the module restarts, even with
-// fewer threads.
+// TestScratchIsLeftByNobody checks that a restart deletes the spilled rows of a killed process, even if the module now
+// has fewer threads.
 func TestScratchIsLeftByNobody(t *testing.T) {
 	db, err := storage.Open(storage.Options{})
 	if err != nil {

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// A thread keeps its counters in fields that no other goroutine accesses, and reports them on
-// request. In each turn, it reads the clock once per task that has events, plus three more times.
+// Collecting statistics is cheap. A thread's counters need no locks, because the thread itself reports them on request.
+// A turn reads the clock three times, plus once for each task that has events.
 
 // Stats are a thread's counters since it started.
 type Stats struct {
@@ -21,31 +21,33 @@ type Stats struct {
 	// Late is true if the thread did not respond in time, so the counters are from its previous
 	// report.
 	Late bool `json:"late,omitempty"`
-	// Storing is true if a late thread is waiting for storage, and false if it is running an event.
+	// Storing is meaningful only if Late is set. It is true if the thread is waiting for storage, and false if the
+	// thread is running an event.
 	Storing bool `json:"storing,omitempty"`
-	// For is how long the late thread has been in that state. Ran or Stored includes this time.
+	// If Late is set, For is how long the thread has been running events or waiting for storage. This time is included
+	// in Ran or Stored.
 	For time.Duration `json:"for,omitempty"`
-	// Doing is the event that a late thread is running.
+	// Doing is the running event. It is set only if Late is true and Storing is false.
 	Doing *Busy       `json:"doing,omitempty"`
 	Tasks []TaskStats `json:"tasks"`
 	// Depots and Topologies are indexed as in the Program, and summed over the thread's tasks.
 	Depots     []DepotStats    `json:"depots"`
 	Topologies []TopologyStats `json:"topologies"`
-	// Lags has an entry for each source partition that lags or belongs to a mirror. It is nil in the Stats of an earlier
-	// release.
+	// Lags lists the source partitions that have unprocessed records, and all mirror partitions. Workers of earlier
+	// releases leave it nil.
 	Lags []SourceLag `json:"lags"`
 }
 
 // SourceLag is the progress of one source of a topology in one depot partition.
 type SourceLag struct {
-	// Topology and Depot are indexes into the Stats' lists.
+	// Topology and Depot are indexes into Stats.Topologies and Stats.Depots.
 	Topology  int `json:"topology"`
 	Depot     int `json:"depot"`
 	Partition int `json:"partition"`
 	// Behind is the number of unprocessed records in a partition of the module's own depot.
 	Behind int64 `json:"behind,omitempty"`
-	// Mirror is set if the depot belongs to another module, which alone knows the partition's end offset. The lag is that
-	// offset minus Processed.
+	// Mirror is set if the depot belongs to another module. Only that module knows the partition's end offset, so the
+	// reader must compute the lag as the end offset minus Processed.
 	Mirror    bool  `json:"mirror,omitempty"`
 	Processed int64 `json:"processed,omitempty"`
 }
@@ -154,12 +156,12 @@ func (t *TopologyStats) Plus(o *TopologyStats) {
 type counting struct {
 	turns       int64
 	ran, stored Histogram
-	// The of field is the task whose events are running, or nil.
+	// The task whose events are running, or nil.
 	of *Task
-	// The since field is the time at which those events started.
-	since int64
-	// ranTo is the time at which the turn's events finished, or 0 if none ran.
-	ranTo int64
+	// taskStart is the time at which the current task's events started.
+	taskStart int64
+	// eventsEnd is the time at which the turn's events finished, or 0 if none ran.
+	eventsEnd int64
 	// step is the start time of the turn's current phase (events or writes), or 0 between turns.
 	// Other goroutines read it.
 	step atomic.Int64
@@ -188,9 +190,9 @@ func (th *Thread) turnTo(t *Task) {
 	now := th.turnBegan
 	if c.of != nil {
 		now = th.nanos()
-		c.of.ran += now - c.since
+		c.of.ran += now - c.taskStart
 	}
-	c.of, c.since = t, now
+	c.of, c.taskStart = t, now
 }
 
 // ranAll is called when a turn's events have finished.
@@ -198,18 +200,18 @@ func (th *Thread) ranAll() {
 	c := &th.counting
 	th.turnTo(nil)
 	c.turns++
-	c.ranTo = c.since
-	c.ran.Add(time.Duration(c.ranTo - th.turnBegan))
-	c.step.Store(c.ranTo)
+	c.eventsEnd = c.taskStart
+	c.ran.Add(time.Duration(c.eventsEnd - th.turnBegan))
+	c.step.Store(c.eventsEnd)
 }
 
 // storedAll is called when a turn's writes have been stored.
 func (th *Thread) storedAll() {
 	th.counting.step.Store(0)
-	if c := &th.counting; c.ranTo > 0 {
+	if c := &th.counting; c.eventsEnd > 0 {
 		th.turnStored = th.nanos()
-		c.stored.Add(time.Duration(th.turnStored - c.ranTo))
-		c.ranTo = 0
+		c.stored.Add(time.Duration(th.turnStored - c.eventsEnd))
+		c.eventsEnd = 0
 	}
 }
 
@@ -291,7 +293,8 @@ func (m *microbatch) count(to *TopologyStats, lag func(SourceLag)) {
 		}
 	}
 	over := m.over
-	if m.step == preparing && len(m.wrote) == 0 { // a task without writes is not notified of the commit
+	// Count the records as processed already, because a task without writes is not notified of the commit.
+	if m.step == preparing && len(m.wrote) == 0 {
 		over = m.root.Key.Offset
 	}
 	for i := range m.shares {

@@ -41,8 +41,9 @@ func (th *Thread) stop(err error, out func(r Reply, v any, err error)) {
 	th.timers = timers{}
 }
 
-// outcomeErrors returns a function that builds each caller's error, which states whether the caller's write
-// was stored. v is the answer that the caller would have received.
+// outcomeErrors returns a function that builds the error for one waiting caller. The error states whether the caller's
+// write was stored. The function takes the caller's Reply, and the answer that it would have received without the
+// failure.
 func (th *Thread) outcomeErrors(err error) func(r Reply, v any) error {
 	writes, reads := map[Reply]bool{}, map[Reply]bool{}
 	for _, m := range th.msgs {
@@ -62,7 +63,7 @@ func (th *Thread) outcomeErrors(err error) func(r Reply, v any) error {
 		switch {
 		case writes[r]:
 			return written
-		case appended && !reads[r]: // stored in an earlier turn
+		case appended && !reads[r]: // the record was stored in an earlier turn
 			return begun
 		}
 		return th.stopped

@@ -39,7 +39,7 @@ type topologyRuntime interface {
 	// or has failed.
 	flush(b *storage.Batch)
 	settle(storageErr error)
-	// count adds what the topology has done on the task since the thread began, and calls lag for each source partition.
+	// count adds the topology's counters on this task to the given stats, and calls lag for each source partition.
 	count(to *TopologyStats, lag func(SourceLag))
 }
 
@@ -54,7 +54,7 @@ type topologyBase struct {
 	hops  []Message
 	// The wrote slice lists the PStates that may have changed.
 	wrote []dataflow.Ref
-	// The written slice marks the same PStates, indexed by their position among the topology's PStates.
+	// written holds the same set as a bitmap, indexed by a PState's position among the topology's PStates.
 	written []bool
 	did     TopologyStats // counters only, without the backlog
 }

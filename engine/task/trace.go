@@ -10,18 +10,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
-// Work on a traced record produces spans. The thread buffers them until the end of the turn, and
-// then adds them to the module's ring. Sampling is decided at the root of the event tree and
-// carried in every event's Root, which workers of earlier releases forward unchanged. None of this
-// code runs for untraced records.
+// Processing a traced record produces spans. The thread buffers them until the end of the turn, and then adds them to
+// the module's ring buffer, Env.Traces. The decision to trace a record is made once, and travels in the Root of each of
+// its events. Workers of earlier releases forward it unchanged. None of this code runs for untraced records.
 
 // traced is a span of the current turn, with its child spans.
 type traced struct {
 	of trace.Record
 	trace.Span
 	caused []trace.Span
-	// If the span is an event, the wrote field is the number of transforms that its topology had run before the event.
-	wrote int64
+	// writesBefore is the topology's write count at the start of an event's span. A higher count at the end shows that
+	// the event wrote to a PState.
+	writesBefore int64
 	// p is the event's topology on this task.
 	p *topologyBase
 }
@@ -41,8 +41,8 @@ func (th *Thread) trace(of trace.Record, s trace.Span) *traced {
 	return e
 }
 
-// traceStored ends the turn's spans, at the point where its writes are durable and its messages and
-// answers are sent.
+// traceStored ends the turn's spans and publishes them. It is called when the turn's writes are durable, and its
+// messages and answers are being sent.
 func (th *Thread) traceStored(err error) {
 	if len(th.traced) == 0 {
 		return
@@ -98,7 +98,8 @@ func (t *Task) traceAppend(m *Append, w *waiting) {
 	}
 	t.th.env.Traces.Open(of)
 	t.th.trace(of, s)
-	t.tracing = true // the trace may come from another module even if sampling is off here
+	// Enable tracing even if this module samples nothing, because the trace may have started in another module.
+	t.tracing = true
 	if m.after != nil && m.after.Module == "" {
 		t.th.trace(m.after.Record, trace.Span{
 			ID: trace.HopTo(s.ID), Parent: m.after.Span, Kind: trace.Hop, Task: t.ID, To: t.ID, Why: m.By, Began: s.Began,
@@ -126,7 +127,7 @@ func (s *stream) leavesTrace(src *source, offset int64, w *waiting) bool {
 	if w != nil && w.traced {
 		return true
 	}
-	if src.depot == nil && src.away == nil { // a tick
+	if src.depot == nil && src.away == nil { // ticks are never traced
 		return false
 	}
 	of := s.t.recordAt(src.Depot, s.partition(src), offset)
@@ -184,14 +185,14 @@ func (s *stream) traceEvent(root Root, id uint64, first bool, at dataflow.Pos) *
 	e := th.trace(of, trace.Span{
 		ID: id, Parent: parent, Kind: trace.Event, Task: s.t.ID, Topology: s.Name, At: string(at), Began: th.stamp(),
 	})
-	e.p, e.wrote = &s.topologyBase, s.did.Writes
+	e.p, e.writesBefore = &s.topologyBase, s.did.Writes
 	return e
 }
 
 // The ends method finishes the span of an event.
 func (e *traced) ends(th *Thread) {
 	e.Ended = max(e.Began, th.stamp())
-	if e.p.did.Writes > e.wrote {
+	if e.p.did.Writes > e.writesBefore {
 		e.caused = append(e.caused, trace.Span{ID: trace.StoreOf(e.ID), Parent: e.ID, Kind: trace.Store, Task: e.Task})
 	}
 }
@@ -231,12 +232,13 @@ func (m *microbatch) traceBegins(p *Phase) {
 			continue
 		}
 		from, to := s.records(p.Root.Key.Offset)
-		if s.part {
+		if s.bisecting {
 			from, to = max(from, s.first), min(to, s.end)
 		}
 		of := m.t.recordAt(s.Depot, s.partition(m.t), from)
 		b.of = append(b.of, m.t.th.env.Traces.Within(of.Depot, of.Partition, from, to)...)
-		for ; s.mirror != nil && of.Offset < to; of.Offset++ { // their traces begin here
+		// Sample the records of a mirror here, because no local append has sampled them.
+		for ; s.mirror != nil && of.Offset < to; of.Offset++ {
 			if of.Picked(m.t.options[s.Depot].TraceOneIn) && !m.t.th.env.Traces.Has(of) {
 				b.of = append(b.of, of)
 			}
@@ -257,7 +259,7 @@ func (m *microbatch) traceSpan(of trace.Record) trace.Span {
 	return s
 }
 
-// traceEnds ends the attempt for its traced records.
+// traceEnds ends the attempt span of each traced record. The argument is the error text, or "" after a success.
 func (m *microbatch) traceEnds(failed string) {
 	now := m.t.th.stamp()
 	for _, of := range m.traced.of {

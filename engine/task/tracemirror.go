@@ -9,11 +9,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
-// A trace continues in another module when an event appends to that module's depot, or when that
-// module mirrors the depot of a traced record. For compatibility, the trace context is carried in
-// fields that earlier releases use only for display or to measure delays.
+// A trace can cross from module A to module B in two ways: A appends to a depot of B, or B mirrors a depot of A. To
+// keep the wire format compatible, the trace context is embedded in existing fields (Append.By and a record's Millis).
+// Earlier releases use these fields only for display or to measure delays.
 
-// unknownOffset is the offset of a record that was sent to another module.
+// unknownOffset is the placeholder in a link to a record appended to another module, where the record has no offset
+// yet.
 const unknownOffset = -1
 
 // The leaves method records an append to another module's depot, and returns the link to send with the record.
@@ -41,7 +42,8 @@ func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 		out = append(out, r.Offset)
 	}
 	oneIn := t.options[depot].TraceOneIn
-	for ; oneIn > 0 && of.Offset < to; of.Offset++ { // the ring may have evicted some traces
+	// Also recompute which records were sampled, because the ring buffer may have evicted their traces.
+	for ; oneIn > 0 && of.Offset < to; of.Offset++ {
 		if of.Picked(oneIn) && !slices.Contains(out, of.Offset) {
 			out = append(out, of.Offset)
 		}
@@ -73,7 +75,7 @@ func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	}
 }
 
-// linkSeparator separates the encoded Append.By from the link to the appending event in another module.
+// linkSeparator separates the two parts of an encoded Append.By: the text itself, and an optional trace link in JSON.
 const linkSeparator = "\x00"
 
 func (w *wire) appender(by *string, after **trace.Link) {

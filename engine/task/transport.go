@@ -39,7 +39,7 @@ func (m *Broken) run(t *Task) {
 	}
 	for _, m := range t.batches {
 		if m.runner != nil {
-			m.runner.broken()
+			m.runner.handleWorkerCrash()
 		}
 	}
 	for _, p := range t.parts {

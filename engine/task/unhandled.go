@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Unhandled reports whether every topology that reads a depot ignores a record because it has no branch for the
-// record's type. If so, it returns the names of the types that do have a branch; otherwise it returns nil.
+// Unhandled checks whether any topology that reads a depot has a branch for the record's type. If none has, it returns
+// the names of the types that the topologies do handle. Otherwise it returns nil.
 func (p *Program) Unhandled(depot string, record any) []string {
 	var sources []Source
 	for _, s := range p.Streams {
@@ -27,7 +27,7 @@ func (p *Program) Unhandled(depot string, record any) []string {
 		}
 		for _, t := range s.Types {
 			name := (&value.RecordType{Name: t}).Short()
-			if isRecord && r.TypeName() == name { // only the package differs
+			if isRecord && r.TypeName() == name { // use the full name if the two types differ only in their package
 				name = t
 			}
 			if !slices.Contains(names, name) {

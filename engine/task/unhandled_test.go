@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// A client learns from the catalog which records no topology handles.
+// TestUnhandled checks that a client can determine from the catalog which record types no topology handles.
 func TestUnhandled(t *testing.T) {
 	p := &Program{Tasks: 1, Threads: 1}
 	for _, name := range []string{"*typed", "*mixed", "*unread"} {

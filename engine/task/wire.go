@@ -129,7 +129,7 @@ func (w *wire) list(vs *[]any) {
 func each[T any](w *wire, vs *[]T, fields func(w *wire, v *T)) {
 	n := w.count(len(*vs))
 	if w.reads {
-		*vs = make([]T, 0, min(n, 64)) // do not trust the count
+		*vs = make([]T, 0, min(n, 64)) // limit the allocation, because the count may be corrupt
 	}
 	for i := 0; i < n && w.err == nil; i++ {
 		if w.reads {
@@ -200,8 +200,8 @@ func (w *wire) root(r *Root) {
 	r.Start, r.Traced = start&^tracedBit, start&tracedBit != 0
 }
 
-// tracedBit is set in the encoded Root.Start if the record is traced. Workers of earlier releases
-// return the number unchanged.
+// tracedBit is set in the encoded Root.Start if the record is traced. Workers of earlier releases treat the bit as part
+// of Start, and so preserve it.
 const tracedBit = 1 << 63
 
 func (w *wire) path(c **path.Compiled) {
