@@ -13,9 +13,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// BulkGrader grades many files in one child process, which costs far less than starting a child for each. Its verdicts
-// have no output and no journal, and end at the first failed check. A module that does not launch gets the code
-// "definition". Options.Native and Options.Folder are ignored. A BulkGrader is not safe for concurrent use.
+// BulkGrader grades many files in one child process, which is much faster than starting a child for each file. It is
+// not safe for concurrent use.
+//
+// Grading stops at the first failed check, and verdicts include no output and no journal. A module that fails to launch
+// gets the finding code "definition". Options.Native and Options.Folder are ignored.
 type BulkGrader struct {
 	box    *sandbox.Sandbox
 	child  *sandbox.Run
@@ -24,8 +26,8 @@ type BulkGrader struct {
 
 var _ exercises.Grader = (*BulkGrader)(nil)
 
-// filesPerChild is the number of files after which a child is replaced. It bounds the memory and the goroutines that
-// earlier files leave behind.
+// filesPerChild is the number of files after which a child is replaced. Replacing the child frees any memory and
+// goroutines that earlier files have leaked.
 const filesPerChild = 8
 
 // NewBulkGrader returns a BulkGrader, which the caller must close.
@@ -33,7 +35,8 @@ func NewBulkGrader() *BulkGrader { return &BulkGrader{box: &sandbox.Sandbox{Memo
 
 // Warm implements exercises.Grader: it starts the child.
 func (g *BulkGrader) Warm() (err error) {
-	if g.child == nil { // Grade enforces the deadline of each file
+	// The child gets a very long deadline, because Grade enforces a separate deadline for each file.
+	if g.child == nil {
 		g.child, err = g.box.Start(context.Background(), sandbox.Work{Job: "grade-bulk", Deadline: 24 * time.Hour})
 	}
 	return err

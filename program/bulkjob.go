@@ -18,7 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// bulkJob is the child of a BulkGrader. It answers each gradeRequest that it receives with a grade.Result.
+// bulkJob runs in the child process of a BulkGrader. It responds to each gradeRequest with a grade.Result.
 func bulkJob(ctx context.Context, _ []byte, l *sandbox.Link) error {
 	for f := range l.Recv() {
 		r, err := decode[gradeRequest](f.Data)

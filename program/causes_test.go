@@ -13,7 +13,7 @@ import (
 // variant is a modified solution of an exercise. If the fields "code" and "says" are empty, the variant must pass.
 type variant struct {
 	exercise, name string
-	imports        string   // separated by spaces
+	imports        string   // import paths, separated by spaces
 	setup, decls   string   // setup is added to the module's function, and decls to the file
 	replace        []string // pairs of old and new text
 	code, says     string
@@ -161,7 +161,8 @@ func (v variant) text(t *testing.T) string {
 
 const ramaPath = "github.com/ramaworkshop/ramaworkshop/rama/"
 
-// The verdict names the mistakes that can occur in any exercise. Correct answers that resemble those mistakes pass.
+// TestGeneralCauses checks that the verdict identifies general mistakes, which can occur in any exercise. Correct
+// answers that resemble those mistakes must pass.
 func TestGeneralCauses(t *testing.T) {
 	for _, v := range variants {
 		if !v.quick && !suite.Long() {

@@ -17,7 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// ClojureLine is a line of Clojure, with the position of the Go statement that it shows.
+// ClojureLine is a line of Clojure, with the position of the Go statement that it was translated from.
 type ClojureLine = clojure.Line
 
 // Translation is a program in the syntax of Rama's Clojure API.
@@ -38,7 +38,7 @@ func (t *Translation) String() string {
 	return b.String()
 }
 
-// translateTimeout limits the initialization of a program's package variables, and the calls of its module functions.
+// translateTimeout is the time limit for initializing a program's package variables and calling its module functions.
 const translateTimeout = time.Minute
 
 // Clojure translates the modules, RamaFns and RamaOps of a package. For a package without any, it translates the
@@ -105,8 +105,8 @@ func clojureJob(_ context.Context, req []byte, l *sandbox.Link) error {
 	return sendResult(l, Translation{Lines: clojure.Translate(values, p.SourceOf)})
 }
 
-// pathsAndSchemas returns the package-level variables that hold a path or schema, and the results of the functions that
-// return a path and have no parameters.
+// pathsAndSchemas returns the paths and schemas in a program's package-level variables. It also calls each
+// parameterless function that returns a path, and includes the result.
 func pathsAndSchemas(p *interp.Program) (out []any, err error) {
 	err = guard(p, func() error {
 		for _, name := range p.Declared() {

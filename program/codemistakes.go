@@ -11,14 +11,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
-// CodeMistakes returns the compile errors in an exercise's solution, reported as main.go, and in
-// its grader. If a file has syntax errors, only those are reported.
+// CodeMistakes returns the compile errors in an exercise's solution and in its grader. Positions in the solution use
+// the file name main.go. If a file has syntax errors, only those are reported.
 func CodeMistakes(e *exercises.Exercise) (solution, grader []dataflow.Mistake) {
 	r := gradeRequest{
 		Own: []exercises.File{{Name: ownFile, Text: e.Solution}}, Grader: e.GraderFor(e.Solution),
 	}
 	files, o := r.files()
-	o.Required = nil // report the grader's errors at their own positions
+	// Clear Required, so that errors in the grader are reported at their positions in the grader.
+	o.Required = nil
 	_, problems := interp.Check(files, o)
 	own, syntax := ownFiles(r.Own), isSyntax(problems)
 	for _, p := range problems {

@@ -17,12 +17,12 @@ import (
 type Search struct {
 	Verdict sched.Verdict
 	Covered sched.Coverage
-	// Faults reproduces the run at which the search ended, if HasRun is set.
+	// Faults lists the faults that reproduce the last run of the search. It is valid only if HasRun is set.
 	Faults string
 	HasRun bool
 }
 
-// explore searches for faults under which the program fails. The error is that of the counterexample.
+// explore searches for faults that make the program fail. If it finds any, it returns the error of the failing run.
 func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *Search, note string, err error) {
 	if end, ok := ctx.Deadline(); ok { // leave time for the report
 		var cancel context.CancelFunc
@@ -99,7 +99,7 @@ func (s *Search) timedOut() string {
 	return s.incomplete("it reached the time limit (--timeout) during the run " + run)
 }
 
-// endedBy completes the outcome of a search whose process ended during a run.
+// endedBy fills in out when the child process has exited in the middle of a search.
 func (s *Search) endedBy(end sandbox.Outcome, out *Outcome) {
 	if out.Search = s; end.Kind == sandbox.Deadline {
 		out.Note = s.timedOut()
@@ -108,7 +108,7 @@ func (s *Search) endedBy(end sandbox.Outcome, out *Outcome) {
 	}
 }
 
-// overtime describes what happened after the program had finished, or returns "".
+// overtime returns a note if the simulation continued after the program had finished, and "" otherwise.
 func overtime(o sched.Overtime) string {
 	took := time.Duration(o.Millis) * time.Millisecond
 	switch {

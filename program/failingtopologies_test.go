@@ -15,7 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// pages counts visits in a PState with the key type KEY. The appended keys are strings.
+// pages is a program that counts visits in a PState. KEY is a placeholder for the PState's key type. The appended keys
+// are always strings.
 const pages = `package main
 
 import (
@@ -62,8 +63,8 @@ func Main(ctx context.Context) error {
 }
 `
 
-// ways lists the execution modes. In compiled mode, positions have no column.
-var ways = []struct {
+// runModes lists the execution modes. In compiled mode, positions have no column.
+var runModes = []struct {
 	name    string
 	options RunOptions
 	run     func(ctx context.Context, file string, o RunOptions) (*Outcome, error)
@@ -75,8 +76,8 @@ var ways = []struct {
 	{"compiled", RunOptions{}, RunNative},
 }
 
-// In every mode, a failing topology is reported even if the program never sees the failure or never
-// exits.
+// TestHindered checks that every execution mode reports a failing topology, even if the program never sees the failure
+// or never exits.
 func TestHindered(t *testing.T) {
 	for _, c := range []struct {
 		name, key, depot, end string
@@ -92,9 +93,9 @@ func TestHindered(t *testing.T) {
 		{"well", "String", "*batched", "info.Records == 2", "", "", false},
 		{"waits", "String", "*batched", "info.Records > 2", "", "", true},
 	} {
-		for _, way := range ways {
+		for _, way := range runModes {
 			if way.name == "compiled" && c.name != "late" || c.name == "waits" && way.name != "seed" {
-				continue // these cases are slow
+				continue // skip the slow combinations
 			}
 			t.Run(c.name+"/"+way.name, func(t *testing.T) {
 				if c.late {
@@ -146,7 +147,7 @@ func TestHindered(t *testing.T) {
 	}
 }
 
-// An injected fault causes a retry, and is not reported as a failing topology.
+// TestNotHinderedByFaults checks that an injected fault causes a retry, and is not reported as a failing topology.
 func TestNotHinderedByFaults(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
 	// A crash can also hit the thread that is answering MicrobatchInfo, so the program retries that call.
@@ -167,7 +168,7 @@ func TestNotHinderedByFaults(t *testing.T) {
 	}
 }
 
-// A failure that Main returns is reported only once.
+// TestHinderedAndReturned checks that a failure that Main returns is reported only once.
 func TestHinderedAndReturned(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
 	text := strings.NewReplacer("KEY", "Long", "DEPOT", "*streamed", "END", "info.Records == 0",
@@ -177,9 +178,9 @@ func TestHinderedAndReturned(t *testing.T) {
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	for _, way := range ways {
+	for _, way := range runModes {
 		if way.name == "compiled" && !suite.Long() {
-			continue // TestHindered compiles a program
+			continue // compiling is slow, and TestHindered already covers it
 		}
 		out, err := way.run(t.Context(), file, withOutput(way.options))
 		if errors.Is(err, exercises.ErrNoToolchain) {
@@ -192,7 +193,8 @@ func TestHinderedAndReturned(t *testing.T) {
 	}
 }
 
-// A failing topology is also reported if the program exits without returning from Main.
+// TestHinderedAndExits checks that a failing topology is also reported if the program exits without returning from
+// Main.
 func TestHinderedAndExits(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
 	text := strings.NewReplacer("KEY", "Long", "DEPOT", "*streamed", "END", "info.Failed == 0", "func Main(", "func run(",
@@ -202,9 +204,9 @@ func main() { log.Fatal(run(context.Background())) }
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	for _, way := range ways {
+	for _, way := range runModes {
 		if way.name == "compiled" && !suite.Long() {
-			continue // TestHindered compiles a program
+			continue // compiling is slow, and TestHindered already covers it
 		}
 		out, err := way.run(t.Context(), file, withOutput(way.options))
 		if errors.Is(err, exercises.ErrNoToolchain) {

@@ -9,7 +9,8 @@ import (
 	"testing"
 )
 
-// Reports stay short however many faults a run injects, needs in order to fail, or fails to inject.
+// TestFaultListsAreCapped checks that reports truncate long lists of faults. This applies to injected faults, faults
+// that reproduce a failure, and faults that never occurred.
 func TestFaultListsAreCapped(t *testing.T) {
 	t.Parallel()
 	const text = `package main

@@ -7,7 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// A fault search reports progress at least once, even if it is shorter than the reporting interval.
+// TestGraderReportsProgressOnlyOfSearches checks that a fault search reports progress at least once, even if it is
+// shorter than the reporting interval.
 func TestGraderReportsProgressOnlyOfSearches(t *testing.T) {
 	g := grader(t)
 	for id, searches := range map[string]bool{"create-user": true, "library": true, "arithmetic": false} {

@@ -69,7 +69,8 @@ var _ = strings.Repeat
 	return out, printed.String()
 }
 
-// Each journal entry for a growing list contains the whole list.
+// TestJournalOfAGrowingList checks the journal of a program that keeps appending to a list. Each entry contains the
+// whole list.
 func TestJournalOfAGrowingList(t *testing.T) {
 	out, _ := runMain(t, `LocalTransform("$$p", Key("a"), AfterElem, TermVal("*i"))`,
 		"appends(300, func(i int) any { return i })", time.Minute)
@@ -93,8 +94,8 @@ func TestJournalOfAGrowingList(t *testing.T) {
 	}
 }
 
-// Megabyte-sized records are journaled in full up to the limit and truncated after it. The run
-// still succeeds.
+// TestJournalOfLargeRecords checks that megabyte-sized records are journaled in full up to the limit and truncated
+// after it. The run still succeeds.
 func TestJournalOfLargeRecords(t *testing.T) {
 	out, _ := runMain(t, `LocalTransform("$$p", Key("a"), TermVal("*i"))`,
 		`appends(60, func(i int) any { return fmt.Sprint(i, strings.Repeat("x", 1_000_000)) })`, 5*time.Minute)
@@ -117,7 +118,8 @@ func TestJournalOfLargeRecords(t *testing.T) {
 	}
 }
 
-// A program that is killed at its time limit still has a journal up to that point.
+// TestJournalOfWhatDoesNotEnd checks that a program that is killed at its time limit still has a journal up to that
+// point.
 func TestJournalOfWhatDoesNotEnd(t *testing.T) {
 	suite.WithLimit(t, 500*time.Millisecond, func(limit time.Duration) error {
 		out, printed := runMain(t, `LocalTransform("$$p", Key("a"), TermVal("*i"))`,
@@ -136,7 +138,7 @@ func TestJournalOfWhatDoesNotEnd(t *testing.T) {
 	})
 }
 
-// A long panic message is truncated.
+// TestLongPanic checks that a long panic message is truncated.
 func TestLongPanic(t *testing.T) {
 	out, _ := runMain(t, `LocalTransform("$$p", Key("a"), TermVal("*i"))`,
 		`appends(1, func(i int) any { return i })

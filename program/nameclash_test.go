@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// A learner's declarations may have the same names as the grader's. The test redeclares all of
-// them.
+// TestNamesOfTheGrader checks that a learner's declarations do not clash with the grader's. It redeclares all of the
+// grader's names in the learner's file.
 func TestNamesOfTheGrader(t *testing.T) {
 	g := grader(t)
 	for _, e := range sampled(t) {

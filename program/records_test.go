@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// unmentioned never uses its package-level type Tile, like a program that only reads stored records. The local type
-// produces a record of the same name, and drops a field.
+// unmentioned is a program that never uses its package-level type Tile, like a program that only reads stored records.
+// It creates a Tile record from a local type with the same name, whose unexported field is dropped.
 const unmentioned = `package main
 
 import (

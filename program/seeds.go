@@ -27,7 +27,8 @@ func (s *simulator) histories(ctx context.Context, faults []sched.Fault) (note s
 			if f, ok := plan.RandomSite(); ok { // the seed injected no fault, so repeat the run with a forced fault
 				requested = append(slices.Clip(faults), f)
 				s.Past.Forced = f.String()
-				_ = sendAs(s.link, framePast, s.Past) // a broken link is reported below
+				// If the connection to the parent is broken, a later send reports the error.
+				_ = sendAs(s.link, framePast, s.Past)
 				plan = sched.NewPlan(seed, requested)
 				err = s.simulate(ctx, seed, plan, false)
 			}
@@ -57,8 +58,8 @@ func (s *simulator) reproduce(
 ) (note string, _ error) {
 	needed := sched.ReproducingFaults(s.minimizeFaults(ctx, seed, happened), requested)
 	if len(needed) == len(happened) && s.simulate(ctx, seed, sched.NewPlan(seed, needed), false) == nil {
-		// The explicit faults did not reproduce the failure, because the length of a delay depends on earlier random
-		// choices. Use the faults as they were requested.
+		// Fall back to the requested faults, because the explicit list did not reproduce the failure. That can happen
+		// because the length of a delay depends on earlier random choices.
 		needed = requested
 	}
 	nth := fmt.Sprintf("Simulated run %d of %d", s.Past.Done+1, s.Histories)
@@ -69,7 +70,7 @@ func (s *simulator) reproduce(
 		"run only if a single goroutine uses the cluster.", err
 }
 
-// The function "again" returns the command-line flags that reproduce a simulated run.
+// again returns the command-line flags that reproduce a simulated run.
 func again(seed uint64, faults string, some bool) string {
 	if !some {
 		return fmt.Sprintf("--seed %d", seed)
@@ -164,8 +165,8 @@ func (s *simulator) minimizeFaults(ctx context.Context, seed uint64, faults []sc
 	})
 }
 
-// faultSummary describes faults in a sentence. A long list is truncated, so a command needs
-// sched.FaultWords instead.
+// faultSummary describes faults for use in a sentence. It truncates a long list, so use sched.FaultWords to build a
+// command line.
 func faultSummary(faults []sched.Fault) string {
 	if len(faults) == 0 {
 		return "none"

@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// The time limit applies to each simulated run separately.
+// TestLimitOfHistories checks that the time limit applies to each simulated run separately.
 func TestLimitOfHistories(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")
@@ -38,8 +38,8 @@ func TestLimitOfHistories(t *testing.T) {
 	}
 }
 
-// Polling with sleeps does not slow down a simulated run, because simulated time advances with each
-// response.
+// TestPausesOfHistories checks that polling with sleeps does not slow down a simulated run, because simulated time
+// advances with each response.
 func TestPausesOfHistories(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
 	const text = `package main
@@ -86,8 +86,8 @@ func Main(context.Context) error {
 	}
 }
 
-// A failure that cannot be reproduced is reported with its original error. This program fails only
-// until a certain time.
+// TestHistoryThatDoesNotRepeat checks that a failure that cannot be reproduced is reported with its original error.
+// This program fails only until a certain time.
 func TestHistoryThatDoesNotRepeat(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")

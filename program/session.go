@@ -41,11 +41,11 @@ type Session struct {
 	ctx           context.Context
 	box           *sandbox.Sandbox
 	run           *sandbox.Run
-	kept          map[int]interp.Definition // the definitions that the child has reported
+	definitions   map[int]interp.Definition // the definitions that the child has reported
 	pendingOutput []sandbox.Frame           // output received during a completion request
 	n             int
-	runs          string            // the name of the running input
-	inputs        map[string]string // the inputs, by the file name used in positions
+	inputName     string            // the name of the running input
+	inputs        map[string]string // maps the file name in an input's positions to the input's text
 }
 
 // Answer is the result of running an input.
@@ -59,7 +59,8 @@ type Answer struct {
 	Changed, Removed []string
 }
 
-// sessionLimit is effectively infinite. The sandbox requires a time limit.
+// sessionLimit is the time limit of a session. It is effectively infinite, and exists only because the sandbox requires
+// a limit.
 const sessionLimit = 10 * 365 * 24 * time.Hour
 
 // NewSession starts a session that lasts until ctx is done. If the files have errors, it returns a
@@ -109,7 +110,7 @@ func (s *Session) Run(ctx context.Context, text string) (*Answer, error) {
 	return s.request(ctx, name, frameTyped, sessionInput{name, text})
 }
 
-// Typed returns an earlier input, given the file name used in its positions.
+// Typed returns the text of an earlier input. name is the file name that appears in the input's source positions.
 func (s *Session) Typed(name string) (text string, ok bool) {
 	text, ok = s.inputs[name]
 	return text, ok
@@ -134,8 +135,9 @@ func (s *Session) request(ctx context.Context, name string, kind byte, what any)
 	if err != nil {
 		return nil, err
 	}
-	s.runs = name
-	if err := s.run.Send(kind, b); err != nil { // a goroutine's panic has killed the child since the last input
+	s.inputName = name
+	// If sending fails, a panic in a goroutine has killed the child since the last input. Start a new child.
+	if err := s.run.Send(kind, b); err != nil {
 		return s.restart(s.run.Wait())
 	}
 	return s.answer(ctx)
@@ -183,7 +185,8 @@ func (s *Session) answer(ctx context.Context) (*Answer, error) {
 		select {
 		case <-stop:
 			stop, late = nil, time.After(s.o.Grace)
-			_ = s.run.Send(frameStop, []byte(s.runs)) // a child that does not stop is killed
+			// Ignore the error, because the child is killed anyway if it does not stop in time.
+			_ = s.run.Send(frameStop, []byte(s.inputName))
 		case <-late:
 			late = nil
 			s.run.Kill()
@@ -217,22 +220,22 @@ func (s *Session) answer(ctx context.Context) (*Answer, error) {
 // applyChanges records the changes to the child's definitions.
 func (s *Session) applyChanges(c *sessionChanges) {
 	if c.All {
-		s.kept = map[int]interp.Definition{}
+		s.definitions = map[int]interp.Definition{}
 	}
 	for _, n := range c.Gone {
-		delete(s.kept, n)
+		delete(s.definitions, n)
 	}
 	for _, d := range c.New {
-		s.kept[d.N] = d
+		s.definitions[d.N] = d
 	}
 }
 
-// restorable returns the prompt's definitions that a new child can restore, in order, and the names of the variables
-// that would be lost. The last result reports whether the session's files also declare variables whose values would be
-// lost.
+// restorable determines what survives a restart of the child. It returns the definitions that a new child can restore,
+// in order, and the names of the variables that would be lost. The last result is true if variables in the session's
+// files would also lose their values.
 func (s *Session) restorable() (ds []interp.Definition, variables []string, changeable bool) {
-	for _, n := range slices.Sorted(maps.Keys(s.kept)) {
-		switch d := s.kept[n]; {
+	for _, n := range slices.Sorted(maps.Keys(s.definitions)) {
+		switch d := s.definitions[n]; {
 		case d.Opened:
 			changeable = changeable || d.Value
 		case !d.Value:

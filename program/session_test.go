@@ -93,7 +93,8 @@ func (p *prompt) wants(text, want string) {
 	}
 }
 
-// An endless loop can be interrupted. All variables remain usable, including ctx.
+// TestSessionGoesOnAfterAnEndlessLoop checks that an endless loop can be interrupted. All variables remain usable,
+// including ctx.
 func TestSessionGoesOnAfterAnEndlessLoop(t *testing.T) {
 	p := newPrompt(t, time.Minute)
 	p.wants("x := 1", "")
@@ -112,8 +113,8 @@ func TestSessionGoesOnAfterAnEndlessLoop(t *testing.T) {
 	}
 }
 
-// Code that cannot be interrupted forces a restart, which loses variables but restores the other
-// declarations.
+// TestSessionBeginsAgain checks that code that cannot be interrupted forces a restart, which loses variables but
+// restores the other declarations.
 func TestSessionBeginsAgain(t *testing.T) {
 	p := newPrompt(t, 50*time.Millisecond, exercises.File{Name: "own.go", Text: []byte(
 		"package main\n\nvar start = 5\n\nfunc Twice(n int) int { return 2 * n }\n")})
@@ -141,7 +142,8 @@ func TestSessionBeginsAgain(t *testing.T) {
 	p.wants("T{1}.Next()", "T{n: 2}")
 }
 
-// The last input that did work on tasks can be stepped through, starting from the state before it.
+// TestSessionSteps checks that the stepper can show the last input that ran events on tasks, starting from the state
+// before that input.
 func TestSessionSteps(t *testing.T) {
 	file := exercises.File{Name: "own.go", Text: []byte(`package main
 
@@ -204,7 +206,7 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 	steps(`Run(ops.Plus(1, 2).Out("*v"))`, "typed-5", journal.Run, journal.Bind)
 }
 
-// Reloading a file updates its declarations and keeps the cluster running.
+// TestSessionReopens checks that reloading a file updates its declarations and keeps the cluster running.
 func TestSessionReopens(t *testing.T) {
 	file := func(by string) exercises.File {
 		return exercises.File{Name: "own.go", Text: []byte("package main\n\nfunc By() int { return " + by + " }\n")}

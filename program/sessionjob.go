@@ -27,7 +27,7 @@ type sessionRequest struct {
 // sessionInput is an input to run. Name is the file name for its positions.
 type sessionInput struct{ Name, Text string }
 
-// completionRequest is a completion request: the input and the offset at which the name ends.
+// completionRequest holds an input, and the offset at which the name to be completed ends.
 type completionRequest struct {
 	Text string
 	At   int
@@ -38,7 +38,7 @@ type completed struct {
 	List []interp.Candidate
 }
 
-// Shown is a value of an expression.
+// Shown is the value of an expression, prepared for display.
 type Shown struct {
 	// Value is the encoded value, if it is a Rama value.
 	Value []byte
@@ -73,10 +73,10 @@ type sessionChild struct {
 	out atomic.Pointer[sandbox.Output] // replaced for each input, to reset the output limit
 	did *sessionJournal
 
-	mu     sync.Mutex
-	runs   string          // the name of the running input, or ""
-	ctx    context.Context // the value of ctx at the prompt
-	cancel context.CancelFunc
+	mu        sync.Mutex
+	inputName string          // the name of the running input, or ""
+	ctx       context.Context // the value of ctx at the prompt
+	cancel    context.CancelFunc
 }
 
 // Write implements io.Writer.
@@ -88,7 +88,7 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	if err != nil {
 		return err
 	}
-	s := &sessionChild{l: l, did: newStory()}
+	s := &sessionChild{l: l, did: newSessionJournal()}
 	s.out.Store(sandbox.NewOutput(l.Stdout(), 0))
 	s.Session = interp.NewSession(interp.LoadOptions{
 		Stdout: s, Stderr: l.Stderr(), Mark: l.Mark(),
@@ -104,13 +104,13 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	if err := s.begin(ctx, r); err != nil {
 		return err
 	}
-	work := make(chan func() error) // the parent sends one request at a time
+	work := make(chan func() error) // unbuffered, because the parent sends one request at a time
 	go func() {
 		for f := range l.Recv() {
 			switch f.Kind {
 			case frameTyped:
 				if t, err := decode[sessionInput](f.Data); err == nil {
-					s.running(t.Name)
+					s.setRunning(t.Name)
 					work <- func() error { return s.run(ctx, t) }
 				}
 			case frameComplete:
@@ -124,7 +124,7 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 				work <- func() error { return s.did.send(l) }
 			case frameReopen:
 				if files, err := decode[[]exercises.File](f.Data); err == nil {
-					s.running(filesRun)
+					s.setRunning(filesRun)
 					work <- func() error { return s.reopen(ctx, files) }
 				}
 			case frameStop:
@@ -163,7 +163,8 @@ func (s *sessionChild) begin(ctx context.Context, r sessionRequest) error {
 	s.renew(ctx)
 	var c *rama.Cluster
 	if r.Cluster != "" {
-		if err := os.Setenv(clusterVariable, r.Cluster); err != nil { // for OpenCluster
+		// Set the environment variable from which OpenCluster reads the cluster's address.
+		if err := os.Setenv(clusterVariable, r.Cluster); err != nil {
 			return err
 		}
 		if c, err = rama.OpenCluster(ctx, r.Cluster); err != nil {
@@ -205,18 +206,18 @@ func (s *sessionChild) renew(ctx context.Context) {
 	}
 }
 
-// running records the name of the running input.
-func (s *sessionChild) running(name string) {
+// setRunning records the name of the running input.
+func (s *sessionChild) setRunning(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.runs = name
+	s.inputName = name
 }
 
 // stop interrupts the named input if it is still running.
 func (s *sessionChild) stop(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.runs == name {
+	if s.inputName == name {
 		s.cancel()
 		s.Stop()
 	}
@@ -246,7 +247,7 @@ func (s *sessionChild) run(ctx context.Context, t sessionInput) error {
 			}
 		}
 		for _, v := range worthShowing(r.Values) {
-			lost = s.show(s.shown(v))
+			lost = s.show(s.toShown(v))
 		}
 	})
 	if lost != nil {
@@ -303,7 +304,7 @@ func (s *sessionChild) sendResult(ctx context.Context, out sessionResult, proble
 	}
 	out.Mistakes = shortMistakes(append(out.Mistakes, mistakes(problems)...))
 	out.Warnings = shortMistakes(runenv.Warnings())
-	s.running("")
+	s.setRunning("")
 	s.Continue()
 	s.renew(ctx)
 	out.Changes = s.changes()

@@ -8,29 +8,29 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// sessionJournal is the journal of the last input and the state before it. An input that only reads
-// extends the journal instead of replacing it, so that a user can check the result of an append and
-// still step through the append.
+// sessionJournal holds the journal of the last input, and the state before that input. A read-only input extends the
+// journal instead of replacing it. A user can therefore check the result of an append and still step through the
+// append.
 type sessionJournal struct {
 	rec *journal.Recorder
 
-	mu      sync.Mutex
-	name    string        // the input that the journal belongs to
-	runs    string        // the current or most recent input
-	before  *journal.Fold // the state before the input
-	last    int64         // the ID of the last entry before the input
-	entries []*journal.Entry
-	room    journal.Room
-	// These fields are set if the journal has overflowed: "after" is the final state, and "more" is the number of
-	// omitted entries.
-	after *journal.Fold
-	more  int
+	mu          sync.Mutex
+	name        string        // the input that the journal belongs to
+	latestInput string        // the current or most recent input
+	before      *journal.Fold // the state before the input
+	last        int64         // the ID of the last entry before the input
+	entries     []*journal.Entry
+	room        journal.Room
+	// If the journal has exceeded its size limit, finalState holds the state after all entries, and omitted counts the
+	// entries that were dropped.
+	finalState *journal.Fold
+	omitted    int
 }
 
 // keptRecords is the number of records per depot partition that are retained from earlier inputs.
 const keptRecords = 1000
 
-func newStory() *sessionJournal {
+func newSessionJournal() *sessionJournal {
 	s := &sessionJournal{before: journal.NewFold()}
 	s.rec = journal.NewRecorder(math.MaxInt, s.add)
 	return s
@@ -40,28 +40,28 @@ func newStory() *sessionJournal {
 func (s *sessionJournal) begin(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.runs = name
+	s.latestInput = name
 }
 
 // add records an entry.
 func (s *sessionJournal) add(e *journal.Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.name != s.runs && e.Kind != journal.Select {
+	if s.name != s.latestInput && e.Kind != journal.Select {
 		s.settle()
-		s.name, s.last, s.room = s.runs, e.ID-1, journal.Room{}
+		s.name, s.last, s.room = s.latestInput, e.ID-1, journal.Room{}
 	}
-	if s.after == nil {
+	if s.finalState == nil {
 		if len(s.entries) < journal.DefaultLimit && s.room.Fit(e) == e {
 			s.entries = append(s.entries, e)
 			return
 		}
-		s.after = s.state()
+		s.finalState = s.state()
 	}
-	s.after.Apply(e)
-	s.more++
-	if s.more%journal.DefaultLimit == 0 {
-		trimRecords(s.after)
+	s.finalState.Apply(e)
+	s.omitted++
+	if s.omitted%journal.DefaultLimit == 0 {
+		trimRecords(s.finalState)
 	}
 }
 
@@ -79,11 +79,11 @@ func (s *sessionJournal) settle() {
 	for _, e := range s.entries {
 		s.before.Apply(e)
 	}
-	if s.after != nil {
-		s.before = s.after
+	if s.finalState != nil {
+		s.before = s.finalState
 	}
 	trimRecords(s.before)
-	s.entries, s.after, s.more = nil, nil, 0
+	s.entries, s.finalState, s.omitted = nil, nil, 0
 }
 
 // trimRecords discards old depot records that will not be shown.
@@ -110,7 +110,7 @@ type journalHeader struct {
 // entries become negative.
 func (s *sessionJournal) send(l *sandbox.Link) error {
 	s.mu.Lock()
-	head := journalHeader{Name: s.name, Entries: len(s.entries), More: s.more}
+	head := journalHeader{Name: s.name, Entries: len(s.entries), More: s.omitted}
 	es := s.entries[:len(s.entries):len(s.entries)]
 	last := s.last
 	var before []*journal.Entry
@@ -123,7 +123,8 @@ func (s *sessionJournal) send(l *sandbox.Link) error {
 		return err
 	}
 	shifted := make([]*journal.Entry, 0, len(es)+len(before))
-	for _, e := range append(es, before...) { // the input's own entries come first, so they get the size budget first
+	// Put the input's own entries first, so that they have priority if the size limit is reached.
+	for _, e := range append(es, before...) {
 		other := *e
 		for _, id := range []*int64{&other.ID, &other.Event, &other.Cause} {
 			if *id > last {

@@ -9,10 +9,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// Steps is the journal of the last input that changed state or invoked a query, including the reads
-// since then.
+// Steps is the journal of the last input that changed state or invoked a query. It also covers any read-only inputs
+// that followed.
 type Steps struct {
-	// Text is that input.
+	// Text is the source text of the input.
 	Text string
 	// Before holds the entries that rebuild the state as it was before the input. Entries holds the journal from the
 	// input onward.

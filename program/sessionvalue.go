@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// shown converts a value for sending to the parent.
-func (s *sessionChild) shown(v reflect.Value) Shown {
+// toShown converts a value for sending to the parent.
+func (s *sessionChild) toShown(v reflect.Value) Shown {
 	if v.Kind() == reflect.Interface && !v.IsNil() {
 		v = v.Elem()
 	}
@@ -25,7 +25,7 @@ func (s *sessionChild) shown(v reflect.Value) Shown {
 		return Shown{Text: "a dataflow statement; pass it to Run to execute it"}
 	case *rama.TestPState:
 		if held, err := x.SelectOne(rama.Stay); err == nil {
-			return s.shown(reflect.ValueOf(&held).Elem())
+			return s.toShown(reflect.ValueOf(&held).Elem())
 		}
 	case *rama.Cluster:
 		return Shown{Text: s.modules(x)}
@@ -54,8 +54,8 @@ func (s *sessionChild) modules(c *rama.Cluster) string {
 	return "a cluster running " + strings.Join(names, ", ")
 }
 
-// formatGoValue formats a value that is not a Rama value, using its own formatting method, its
-// fields or its type.
+// formatGoValue formats a value that is not a Rama value. It uses the value's formatting method if there is one, and
+// otherwise shows its fields or its type.
 func formatGoValue(v reflect.Value) string {
 	x := v.Interface()
 	named := strings.NewReplacer("rama.", "", "main.", "", "interface {}", "any")

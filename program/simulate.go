@@ -18,17 +18,18 @@ type simulator struct {
 	env     runenv.Settings
 	stdout  io.Writer
 	fails   *runenv.Hindered // the failing topologies of the last run
-	// The told function receives the fault injection points of the run whose output is shown. It is nil if no journal
-	// is recorded.
+	// told is called at each point at which a fault could be injected, but only in the run whose output is shown. It is
+	// nil if no journal is recorded.
 	told func(sched.Chance)
-	// silent is the program of the last run, if its output was discarded. Restarting it is faster than loading it.
+	// silent caches the program of the last run if that run's output was discarded. Restarting a program is faster than
+	// loading it again.
 	silent *interp.Program
-	// started is set once the program has turned out to have a Main.
+	// started is set once the program is known to have a Main function.
 	started bool
 }
 
 // simulate runs the program once. If visible is false, the output is discarded. The seed determines the order of events
-// only if the request sets Histories. Otherwise, events run in the order of their causes.
+// only if the request sets Histories. Otherwise, events run in the order in which they were created.
 func (s *simulator) simulate(ctx context.Context, seed uint64, plan *sched.Plan, visible bool) error {
 	env, stdout := s.env, s.stdout
 	if env.Seed = seed; visible {
@@ -65,7 +66,8 @@ func (s *simulator) simulate(ctx context.Context, seed uint64, plan *sched.Plan,
 	return err
 }
 
-// single performs one visible run with the requested faults, and returns a note on them.
+// single runs the program once with the requested faults, and shows its output. It returns a note that describes the
+// faults.
 func (s *simulator) single(ctx context.Context, seed uint64, faults []sched.Fault) (note string, err error) {
 	plan := sched.NewPlan(seed, faults)
 	err = s.simulate(ctx, seed, plan, true)

@@ -39,7 +39,7 @@ func Main(ctx context.Context) error {
 }
 `
 
-// A record is skipped as requested even if the program exits as soon as the append returns.
+// TestSkip checks that a record is skipped as requested even if the program exits as soon as the append returns.
 func TestSkip(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
 	if err := os.WriteFile(file, []byte(failingText), 0o644); err != nil {

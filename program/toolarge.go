@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// largeFile is the size from which a file's literals alone, such as a million numbers, can exhaust the memory limit.
+// largeFile is the size in bytes at which a source file counts as large. The literals of such a file, for example a
+// million numbers, can exhaust the memory limit by themselves.
 const largeFile = 1 << 20
 
 // whileLoading explains the outcome of a program that stopped before its package variables were initialized. If no

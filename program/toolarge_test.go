@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// If a program stops before any of its statements has run, the message does not suggest looking for a loop.
+// TestWhileLoading checks that the message does not suggest looking for a loop if a program stops before any of its
+// statements has run.
 func TestWhileLoading(t *testing.T) {
 	const loop = "look for an infinite loop"
 	for _, c := range []struct {

@@ -39,7 +39,7 @@ func gradeHere(t *testing.T, e *exercises.Exercise, file []byte) (grade.Result, 
 	return r, out
 }
 
-// Correct answers produce no warnings, so that learners can trust a warning.
+// TestNoSlipsInSolutions checks that correct answers produce no warnings, so that learners can trust a warning.
 func TestNoSlipsInSolutions(t *testing.T) {
 	for _, e := range exercises.All().Exercises {
 		if e.Commands != "" { // they need a cluster
@@ -54,7 +54,8 @@ func TestNoSlipsInSolutions(t *testing.T) {
 	}
 }
 
-// If a variable's sigil is missing, the finding starts with that warning and its position.
+// TestSlipIsTheFinding omits the * from a variable's name. It checks that the finding starts with the resulting warning
+// and its position.
 func TestSlipIsTheFinding(t *testing.T) {
 	e := exercises.All().Find("mend-the-counts")
 	for _, with := range []string{`HashPartition("k1")`, `HashPartition("k2")`} {

@@ -30,8 +30,8 @@ func unhandled(p *task.Program, depot string, record any) string {
 		depot, strings.Join(types, ", "), (&value.RecordType{Name: types[0]}).Short())
 }
 
-// processed describes how far a record has been processed when its append returns.
-func processed(p *task.Program, depot string) string {
+// processingNote describes how far a record has been processed when its append returns.
+func processingNote(p *task.Program, depot string) string {
 	reads := func(sources []task.Source) bool {
 		return slices.ContainsFunc(sources, func(s task.Source) bool { return p.Depots[s.Depot].Name == depot })
 	}
@@ -56,7 +56,7 @@ func newAppend() *cobra.Command {
 	var sent atomic.Bool
 	var cmd *cobra.Command
 	var bulk importFlags
-	cmd = calling(&cobra.Command{
+	cmd = moduleCommand(&cobra.Command{
 		Use: "append MODULE '*DEPOT' JSON", Short: "Append records to a depot",
 		Long: "Append a record to a depot, wait until the stream topologies have processed it,\nand print the values that " +
 			"the topologies return.\n\nWrite the record as JSON. If the record has a type that the module declares,\nwrite " +
@@ -70,7 +70,7 @@ func newAppend() *cobra.Command {
 			"  ramaworkshop append Users '*users' --file users.jsonl\n" +
 			"  ramaworkshop export Old '*users' | ramaworkshop append New '*users' -",
 	}, 3, 3, func(ctx context.Context, c *client.Opened, args []string) (map[string]any, error) {
-		if err := depotOf(c, args[0], args[1]); err != nil {
+		if err := checkDepotName(c, args[0], args[1]); err != nil {
 			return nil, err
 		}
 		v, err := cliargs.Value(args[2], sourceOf(ctx, c, args[0]))
@@ -94,7 +94,7 @@ func newAppend() *cobra.Command {
 			return nil, err
 		}
 		warning := unhandled(program, args[1], v)
-		came = cmp.Or(warning, processed(program, args[1]))
+		came = cmp.Or(warning, processingNote(program, args[1]))
 		if asJSON, _ := cmd.Flags().GetBool("json"); asJSON && warning != "" {
 			fmt.Fprintln(cmd.ErrOrStderr(), warning)
 		}
@@ -119,7 +119,7 @@ func newAppend() *cobra.Command {
 	run, misfit := cmd.RunE, cmd.FlagErrorFunc()
 	bulk.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if chosen, err := bulk.chosen(cmd, args); err != nil {
+		if chosen, err := bulk.isImport(cmd, args); err != nil {
 			return failedAppend(err, false)
 		} else if chosen {
 			return bulk.run(cmd, args[0], args[1])
@@ -137,14 +137,15 @@ func newAppend() *cobra.Command {
 	return cmd
 }
 
-// failedAppend returns the error for a failed append, whose text and JSON state whether the record
-// was stored. Exit status 1 means stored but not yet processed, and 3 means that the outcome is
+// failedAppend returns the error for a failed append. Both the text and the JSON form of the error state whether the
+// record was stored. The exit status is 1 if the record was stored but not yet processed, and 3 if the outcome is
 // unknown.
 func failedAppend(err error, sent bool, module ...string) error {
 	f := client.FailedAppend(err, sent)
 	text := strings.Replace(f.Error, err.Error(), errorText(err), 1)
 	switch {
-	case !sent: // invalid input or an unreachable cluster; the error already has advice
+	// The input is invalid or the cluster is unreachable. The error already says what to do.
+	case !sent:
 		f.Error = err.Error()
 		return &failure{err, exitUsage, f}
 	case f.Stored == nil:

@@ -51,8 +51,8 @@ func (f *importFlags) add(cmd *cobra.Command) {
 		"limit for the keys and values in one imported record, or 0 for none; the default does not apply to JSON Lines")
 }
 
-// chosen reports whether the command line asks for an import.
-func (f *importFlags) chosen(cmd *cobra.Command, args []string) (bool, error) {
+// isImport reports whether the command line asks for an import.
+func (f *importFlags) isImport(cmd *cobra.Command, args []string) (bool, error) {
 	set := cmd.Flags().Changed
 	switch {
 	case set("file") && len(args) != 2:
@@ -82,7 +82,7 @@ type importJob struct {
 	meter   meter
 }
 
-// prepare checks the arguments, opens the input and connects to the cluster. It can block on either.
+// prepare checks the arguments, opens the input and connects to the cluster. Both opening and connecting can block.
 func (f *importFlags) prepare(cmd *cobra.Command, module, depot string, job *importJob) (err error) {
 	format := transfer.Format(f.format)
 	if !slices.Contains([]transfer.Format{transfer.Auto, transfer.Lines, transfer.Array}, format) {
@@ -110,8 +110,8 @@ func (f *importFlags) prepare(cmd *cobra.Command, module, depot string, job *imp
 	if job.c, err = target.open(cmd.Context()); err != nil {
 		return err
 	}
-	answered := target.sayWhy(cmd, job.c, module)
-	if err = depotOf(job.c, module, depot); err == nil {
+	answered := target.explainDelay(cmd, job.c, module)
+	if err = checkDepotName(job.c, module, depot); err == nil {
 		_, err = job.c.DepotInfo(cmd.Context(), module, depot)
 	}
 	if err == nil {
@@ -121,11 +121,12 @@ func (f *importFlags) prepare(cmd *cobra.Command, module, depot string, job *imp
 		job.reader, err = transfer.NewReader(meteredReader{in, &job.meter}, format, job.skip)
 	}
 	if err != nil {
-		_ = job.c.Close() // the first error is the one to report
+		_ = job.c.Close() // ignore this error in favor of the earlier one
 		return err
 	}
 	job.reader.NoTags, job.reader.MaxValues = f.noTags, f.maxValues
-	// The default limit guards against reading a whole document as one record.
+	// Relax the default --max-values limit for JSON Lines. The limit exists only to prevent a whole JSON document from
+	// being read as one record.
 	if !cmd.Flags().Changed("max-values") {
 		job.reader.TrustLines = true
 		if format == transfer.Lines || linesName.MatchString(f.file) {
@@ -134,7 +135,8 @@ func (f *importFlags) prepare(cmd *cobra.Command, module, depot string, job *imp
 	}
 	if left := transfer.MemoryLeft(); left > 0 {
 		job.reader.MaxMemory = left
-		debug.SetMemoryLimit(min(left, debug.SetMemoryLimit(-1))) // collect garbage before memory runs out
+		// Set Go's memory limit, so that the garbage collector runs before memory is exhausted.
+		debug.SetMemoryLimit(min(left, debug.SetMemoryLimit(-1)))
 	}
 	return nil
 }
@@ -144,8 +146,8 @@ var (
 	linesName = regexp.MustCompile(`(?i)\.(jsonl|ndjson)(\.gz)?$`)
 )
 
-// imported is the JSON output of an import.
-type imported struct {
+// importResult is the JSON output of an import.
+type importResult struct {
 	Error string `json:"error,omitempty"`
 	Unit  string `json:"unit"`
 	transfer.Report
@@ -169,7 +171,7 @@ func (f *importFlags) run(cmd *cobra.Command, module, depot string) error {
 	to := transfer.Depot{Client: job.c, Module: module, Name: depot, Level: ackLevels[f.ack], Grace: importGrace}
 	report, err := transfer.Import(ctx, to, job.program, job.reader, job.meter.records.Store)
 	hide()
-	out := imported{Unit: job.reader.Format.Unit(), Report: report}
+	out := importResult{Unit: job.reader.Format.Unit(), Report: report}
 	if report.Unhandled > 0 {
 		printLine(cmd.ErrOrStderr(), "No topology handles %s of this import. The topologies that read %s handle only "+
 			`these types: %s. Name a record's type with the key "#__record".`,
@@ -231,8 +233,8 @@ func (f *importFlags) resume(
 	return line
 }
 
-// failed returns the error for an import that has stopped. The error has a text form and a JSON form.
-func (f *importFlags) failed(err error, out imported, module string, skipped transfer.Ranges) error {
+// failed returns the error for an import that stopped early. The error has a text form and a JSON form.
+func (f *importFlags) failed(err error, out importResult, module string, skipped transfer.Ranges) error {
 	out.Error = err.Error()
 	text, code := f.report(err, out, module, skipped, transfer.Ranges.String)
 	if short, _ := f.report(err, out, module, skipped, abbreviated); short != text {
@@ -263,9 +265,9 @@ func saveReport(text string) (file string, err error) {
 	return f.Name(), errors.Join(err, f.Close())
 }
 
-// report returns the text and the exit status of an import that has stopped. The resume command is never abbreviated.
+// report returns the text and the exit status of an import that stopped early. The resume command is never abbreviated.
 func (f *importFlags) report(
-	err error, out imported, module string, skipped transfer.Ranges, list func(transfer.Ranges) string,
+	err error, out importResult, module string, skipped transfer.Ranges, list func(transfer.Ranges) string,
 ) (text string, code int) {
 	units, code := out.Unit+"s", exitUsage
 	named := func(rs transfer.Ranges) string {

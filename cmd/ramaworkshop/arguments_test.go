@@ -34,7 +34,8 @@ func commandWords(c *cobra.Command, more ...string) []string {
 	return append(strings.Fields(c.CommandPath())[1:], more...)
 }
 
-// The flags and operands are found by their descriptions, so a new command is covered too.
+// TestEveryPathArgument checks every flag and operand that takes a path. It finds them by their help texts, so new
+// commands are covered automatically.
 func TestEveryPathArgument(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("HOME", home)

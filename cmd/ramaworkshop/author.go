@@ -39,8 +39,8 @@ func newCourse(f *flags) *cobra.Command {
 			}
 			match := workshop.MatchOutline
 			if dir == "" {
-				// The folder is chosen only by the name of SOURCE, so it may belong to another course with the same
-				// name.
+				// Use a stricter match for the default folder. Its name is derived only from the name of SOURCE, so the
+				// folder may belong to a different course with the same name.
 				match = workshop.MatchStarts
 				usual, err := workshop.DefaultDir()
 				if err != nil {
@@ -138,7 +138,7 @@ func newAuthorCheck() *cobra.Command {
 			}
 			for _, id := range args[1:] {
 				if course.Catalog.Find(id) == nil {
-					return notIn(course.Catalog, id)
+					return unknownExerciseError(course.Catalog, id)
 				}
 			}
 			w := cmd.OutOrStdout()
@@ -189,8 +189,8 @@ func newAuthorCheck() *cobra.Command {
 	return cmd
 }
 
-// notIn returns the error for an exercise ID that is not in the course.
-func notIn(c *exercises.Catalog, id string) error {
+// unknownExerciseError returns the error for an exercise ID that is not in the course.
+func unknownExerciseError(c *exercises.Catalog, id string) error {
 	if like := near.Name(id, c.IDs()); like != "" {
 		return fmt.Errorf("the course has no exercise %q; did you mean %q?", id, like)
 	}
@@ -218,7 +218,7 @@ func noCourse(source string, err error) error {
 		}
 		if _, serr := os.Stat(source); serr != nil {
 			return fmt.Errorf("%w\nSpecify the course first: ramaworkshop author check %s EXERCISE",
-				notIn(course.Catalog, id), shellPath(abs))
+				unknownExerciseError(course.Catalog, id), shellPath(abs))
 		}
 		return fmt.Errorf("%s is inside the course directory %s; to check the whole course, run: ramaworkshop author check "+
 			"%s", source, abs, shellPath(abs))

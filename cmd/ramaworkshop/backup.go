@@ -30,7 +30,7 @@ module's previous backup in that directory is transferred.
 
 The command refuses a directory in which the module's backups come from another
 cluster, unless the module was restored from that cluster's backup.`,
-		ValidArgsFunction: completed(r), Example: "  ramaworkshop backup Words --to /srv/backups",
+		ValidArgsFunction: completeModuleArgs(r), Example: "  ramaworkshop backup Words --to /srv/backups",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if dir == "" {
 				return errors.New("--to is required: specify the directory for the backup")
@@ -126,7 +126,7 @@ one is not the obvious choice, you must select a backup with --id.`,
 			}
 			defer opened.Close()
 			defer sayIfNoLeader(cmd, opened.Node())()
-			c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.sayAway(cmd)}
+			c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.downWorkerReporter(cmd)}
 			into, err := c.ID(cmd.Context())
 			if err == nil && id == "" {
 				err = d.CheckLatest(into)

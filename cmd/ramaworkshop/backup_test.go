@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// A copy of a stopped node's data directory restores the node with all its data, even at other
+// TestBackup checks that a copy of a stopped node's data directory restores the node with all its data, even at other
 // addresses.
 func TestBackup(t *testing.T) {
 	t.Parallel()

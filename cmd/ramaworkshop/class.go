@@ -93,7 +93,8 @@ not different attempts.`, workshop.StuckAttempts),
 	return cmd
 }
 
-// classPrinter returns a function that prints the summary of a class, unless the summary is unchanged.
+// classPrinter returns a function that prints the summary of a class. The function prints nothing if the summary has
+// not changed since the previous call.
 func classPrinter(w io.Writer, chapters []*lessons.Chapter, hideNames bool) func(*workshop.Class) error {
 	last := ""
 	return func(class *workshop.Class) error {
@@ -174,7 +175,7 @@ func printClass(w io.Writer, class *workshop.Class, chapters []*lessons.Chapter,
 	}
 }
 
-// clockOrDate formats a time of today as a time of day, and any other time as a date.
+// clockOrDate formats t as a time of day if t is today, and as a date otherwise.
 func clockOrDate(t, now time.Time) string {
 	if t = t.In(now.Location()); t.Format(time.DateOnly) == now.Format(time.DateOnly) {
 		return t.Format("15:04")
@@ -246,15 +247,16 @@ func printClassCSV(w io.Writer, class *workshop.Class) {
 }
 
 var (
-	// convertible matches what a spreadsheet may read as a formula, a number, a date or a truth value.
+	// convertible matches text that a spreadsheet might convert to a formula, a number, a date or a boolean.
 	convertible = regexp.MustCompile(`(?i)^(\PL|(true|false)$|(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|` +
 		`aug(ust)?|sep(t|tember)?|oct(ober)?|nov(ember)?|dec(ember)?)[ ./-]*\d)`)
-	// splitFormula matches a formula that starts a cell if the spreadsheet splits lines at semicolons.
+	// splitFormula matches a semicolon followed by the start of a formula. A spreadsheet that splits lines at
+	// semicolons would evaluate that formula.
 	splitFormula = regexp.MustCompile(`;([ "]*[=+@-])`)
 )
 
-// csvText returns a quoted CSV field that spreadsheets treat as text. Quotes alone do not prevent conversion, so
-// convertible text also gets a leading apostrophe.
+// csvText returns a quoted CSV field that spreadsheets treat as text. Quotes alone do not prevent conversion, so text
+// that looks like a formula, number or date also gets a leading apostrophe.
 func csvText(s string) string {
 	if s = splitFormula.ReplaceAllString(value.Escape(s), ";'$1"); convertible.MatchString(s) {
 		s = "'" + s

@@ -24,7 +24,7 @@ func clojureSamples(t *testing.T) []string {
 	return files
 }
 
-// Each Go file in testdata/clojure has its translation in the .clj file beside it.
+// TestClojure checks that each Go file in testdata/clojure translates to the .clj file with the same name.
 func TestClojure(t *testing.T) {
 	t.Parallel()
 	for _, file := range clojureSamples(t) {
@@ -44,8 +44,9 @@ func TestClojure(t *testing.T) {
 	}
 }
 
-// readerScript reads each file with Clojure's reader, and prints its number of top-level forms. It then prints the
-// code points of the longest string of text.clj, and the symbols of the file "symbols" that Clojure does not define.
+// readerScript reads each file with Clojure's reader, and prints the file's number of top-level forms. It then prints
+// the code points of the longest string in text.clj. Finally, it prints each symbol in the file "symbols" that Clojure
+// does not define.
 const readerScript = `
 (require 'clojure.math 'clojure.set 'clojure.string)
 (defn forms [file]
@@ -59,7 +60,8 @@ const readerScript = `
 (println (vec (remove resolve (forms "symbols"))))
 `
 
-// Clojure's reader accepts the translation of every solution, and finds exactly the forms that were printed.
+// TestClojureReader checks that Clojure's reader accepts the translation of every solution, and finds exactly the forms
+// that were printed.
 func TestClojureReader(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
@@ -101,7 +103,7 @@ func TestClojureReader(t *testing.T) {
 	want += fmt.Sprintln([]rune("quote \" backslash \\ newline \n return \r escape \x1b[2J bidi \u202e byte \xff 😀 \U000e0001"))
 	want += "[]\n"
 
-	// The functions that the reference attributes to Clojure itself exist.
+	// Check that Clojure defines every function that the DSL reference lists as built into Clojure.
 	symbols := ""
 	for _, e := range lessons.Reference() {
 		if !strings.HasPrefix(e.Name, "ops.") {

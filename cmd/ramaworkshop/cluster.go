@@ -37,29 +37,29 @@ func newCluster(f *flags) *cobra.Command {
 	}
 	cmd.AddCommand(
 		newClusterUp(f), newClusterStop(f), newClusterDown(f),
-		f.toNode("kill", "Kill a node and its workers to simulate a crash",
+		f.nodeCommand("kill", "Kill a node and its workers to simulate a crash",
 			`Kill a node and its workers immediately, as if the machine had lost power. The
 node keeps its data. To restart it, use "ramaworkshop cluster start".`,
 			local.Recorded(local.Killed, (*local.Cluster).Kill),
 			"Killed %[1]s. The other nodes will detect the failure in a few seconds.\n"+
 				"To restart it with its data, run \"ramaworkshop cluster start %[1]s\"."),
 		newClusterStart(f),
-		f.toNode("pause", "Freeze a node and its workers",
+		f.nodeCommand("pause", "Freeze a node and its workers",
 			"Freeze the processes of a node and its workers. Their connections stay open, but\nthe processes do not respond. "+
 				"To unfreeze them, use\n\"ramaworkshop cluster resume\".",
 			(*local.Cluster).Pause,
 			"Paused %[1]s. Its connections stay open, but it does not respond.\n"+
 				"To resume it, run \"ramaworkshop cluster resume %[1]s\"."),
-		f.toNode("resume", "Resume a paused node",
+		f.nodeCommand("resume", "Resume a paused node",
 			`Resume a node and its workers after "ramaworkshop cluster pause".`,
 			(*local.Cluster).Resume, "Resumed %[1]s."),
-		f.toNode("partition", "Isolate a node to simulate a network partition",
+		f.nodeCommand("partition", "Isolate a node to simulate a network partition",
 			"Isolate a node and its workers from the other nodes. The isolated node keeps\nrunning, and commands and clients "+
 				"can still reach every node. To reconnect the\nnode, use \"ramaworkshop cluster heal\".",
 			local.Recorded(local.Partitioned, (*local.Cluster).Partition),
 			"Partitioned %[1]s from the other nodes. It keeps running, and commands can still reach every node.\nTo reconnect "+
 				`it, run "ramaworkshop cluster heal %[1]s".`),
-		f.toNode("heal", "Reconnect a partitioned node",
+		f.nodeCommand("heal", "Reconnect a partitioned node",
 			`Reconnect a node that was isolated with "ramaworkshop cluster partition".`,
 			(*local.Cluster).Heal,
 			"Reconnected %[1]s. The other nodes will see it again in a few seconds."),
@@ -74,7 +74,8 @@ func (f *flags) local() (*local.Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := os.Stat(dir); err == nil { // dir may be inside a workshop folder
+	// If dir is inside a workshop folder, use the root of that folder.
+	if _, err := os.Stat(dir); err == nil {
 		dir = cmp.Or(workshop.Around(dir), dir)
 	}
 	c, err := local.At(dir)
@@ -86,10 +87,10 @@ func (f *flags) local() (*local.Cluster, error) {
 	return c, err
 }
 
-// toNode returns a command that calls the do function for the node named in its argument. The said parameter is the
-// format of the success message, and receives the node's name.
-func (f *flags) toNode(name, short, long string, do func(*local.Cluster, context.Context, string) error,
-	said string) *cobra.Command {
+// nodeCommand returns a command that takes a node's name as its argument and calls do with it. On success, the command
+// prints successFormat, formatted with the node's name.
+func (f *flags) nodeCommand(name, short, long string, do func(*local.Cluster, context.Context, string) error,
+	successFormat string) *cobra.Command {
 	return &cobra.Command{
 		Use: name + " NODE", Short: short, Long: long, Args: cobra.ExactArgs(1),
 		Example:           "  ramaworkshop cluster " + name + " node2",
@@ -102,7 +103,7 @@ func (f *flags) toNode(name, short, long string, do func(*local.Cluster, context
 			if err := do(c, cmd.Context(), args[0]); err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), said+"\n", args[0])
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), successFormat+"\n", args[0])
 			return err
 		},
 	}
@@ -110,7 +111,7 @@ func (f *flags) toNode(name, short, long string, do func(*local.Cluster, context
 
 func newClusterStart(f *flags) *cobra.Command {
 	var cmd *cobra.Command
-	cmd = f.toNode("start", "Restart a stopped or killed node",
+	cmd = f.nodeCommand("start", "Restart a stopped or killed node",
 		`Restart a stopped or killed node of the local cluster with its existing data.`,
 		func(c *local.Cluster, ctx context.Context, node string) error {
 			if err := c.Start(ctx, node); err != nil {
@@ -121,8 +122,7 @@ func newClusterStart(f *flags) *cobra.Command {
 	return cmd
 }
 
-// reportSecrets warns about each secret that was set in an earlier start of the cluster, but is missing for the nodes
-// that have just been started.
+// reportSecrets warns if the newly started nodes lack a secret that was set at an earlier start of the cluster.
 func (f *flags) reportSecrets(cmd *cobra.Command, c *local.Cluster, started []string) error {
 	if len(started) == 0 {
 		return nil
@@ -131,7 +131,8 @@ func (f *flags) reportSecrets(cmd *cobra.Command, c *local.Cluster, started []st
 	for _, variable := range missing {
 		printLine(cmd.ErrOrStderr(), "Warning: %s is not set, although this cluster has been started with it before. A "+
 			"module that reads this secret cannot run on %s. To fix that, export the variable, and run \"ramaworkshop "+
-			"cluster stop%[3]s\" and \"ramaworkshop cluster up%[3]s\".", variable, strings.Join(started, ", "), f.again())
+			"cluster stop%[3]s\" and \"ramaworkshop cluster up%[3]s\".",
+			variable, strings.Join(started, ", "), f.dirFlag())
 	}
 	return err
 }
@@ -184,7 +185,8 @@ func newClusterUp(f *flags) *cobra.Command {
 			if cmd.Flags().Changed("nodes") && count < 1 {
 				return fmt.Errorf("invalid value %d for --nodes: expected 1 to %d", count, local.Most)
 			}
-			if _, err := f.open(cmd); err != nil { // this creates the folder on first use
+			// Open the folder so that it is created on first use.
+			if _, err := f.open(cmd); err != nil {
 				return err
 			}
 			c, err := f.local()
@@ -221,7 +223,7 @@ func newClusterUp(f *flags) *cobra.Command {
 			if err := t.Flush(); err != nil {
 				return err
 			}
-			dir := f.again()
+			dir := f.dirFlag()
 			if i := slices.IndexFunc(nodes, func(n *local.Node) bool { return !n.Paused }); i >= 0 {
 				fmt.Fprintf(w, "Web UI: http://%s\n", nodes[i].HTTP)
 			}
@@ -237,8 +239,9 @@ func newClusterUp(f *flags) *cobra.Command {
 	return cmd
 }
 
-// again returns the --dir flag that a suggested command needs to select the same folder, or "".
-func (f *flags) again() string {
+// dirFlag returns the --dir flag to add to a suggested command, so that the command uses the same folder. It returns ""
+// if --dir was not given.
+func (f *flags) dirFlag() string {
 	if f.dir == "" {
 		return ""
 	}
@@ -265,7 +268,7 @@ in-flight events first. To start the nodes again, run "ramaworkshop cluster up".
 				text = "The cluster in %s is already stopped. Its data was kept."
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), text+" To start it again, run: "+
-				"ramaworkshop cluster up%s\n", c.Folder(), f.again())
+				"ramaworkshop cluster up%s\n", c.Folder(), f.dirFlag())
 			return err
 		},
 	}

@@ -26,7 +26,7 @@ type learner struct {
 	*testing.T
 	dir   string
 	ports net.Listener // holds the ports that learner.up has reserved
-	env   []string     // additional environment variables of its commands
+	env   []string     // additional environment variables for the learner's commands
 }
 
 // newLearner returns a learner with a new folder. A guard process removes the folder's cluster when the guard's
@@ -54,8 +54,8 @@ func newLearner(t *testing.T) *learner {
 	return l
 }
 
-// types runs a command in the learner's folder, and returns its output.
-func (l *learner) types(args ...string) (string, error) {
+// run runs a command in the learner's folder, and returns its output.
+func (l *learner) run(args ...string) (string, error) {
 	cmd := exec.CommandContext(l.Context(), "ramaworkshop", args...)
 	cmd.Dir = filepath.Dir(l.dir)
 	cmd.Env = append(os.Environ(), "HOME="+cmd.Dir, "RAMAWORKSHOP_CLUSTER=nobody", "RAMAWORKSHOP_NAME=other")
@@ -69,7 +69,7 @@ func (l *learner) types(args ...string) (string, error) {
 func (l *learner) sees(words string, args ...string) {
 	l.Helper()
 	words, fails := strings.CutPrefix(words, "!")
-	out, err := l.types(append(args, "--dir", l.dir)...)
+	out, err := l.run(append(args, "--dir", l.dir)...)
 	if (err != nil) != fails || !strings.Contains(out, words) {
 		l.Fatalf("%s prints %q, %v; wanted are the words %q", strings.Join(args, " "), out, err, words)
 	}
@@ -77,7 +77,7 @@ func (l *learner) sees(words string, args ...string) {
 
 func (l *learner) nodes() []api.Node {
 	l.Helper()
-	out, err := l.types("nodes", "--json", "--dir", l.dir)
+	out, err := l.run("nodes", "--json", "--dir", l.dir)
 	var nodes []api.Node
 	if err != nil || json.Unmarshal([]byte(out), &nodes) != nil {
 		l.Fatalf("nodes prints %q, %v", out, err)
@@ -103,8 +103,8 @@ func (l *learner) pids() []int {
 	return out
 }
 
-// isThere reports whether a process is running. A zombie, which has exited but has not been reaped, does not count.
-func isThere(pid int) bool {
+// isRunning reports whether a process is running. A zombie, which has exited but has not been reaped, does not count.
+func isRunning(pid int) bool {
 	state, _ := exec.Command("ps", "-o", "stat=", "-p", strconv.Itoa(pid)).Output()
 	return len(state) > 0 && state[0] != 'Z'
 }
@@ -112,7 +112,7 @@ func isThere(pid int) bool {
 func (l *learner) gone(pids []int) {
 	l.Helper()
 	for _, pid := range pids {
-		if isThere(pid) {
+		if isRunning(pid) {
 			l.Errorf("the process %d is still there", pid)
 		}
 	}
@@ -146,11 +146,11 @@ func TestClusterUpDown(t *testing.T) {
 	l.sees("is already running", "cluster", "up")
 	before := l.pids()
 
-	// A new node joins the cluster, and a killed node restarts with its data.
+	// Check that a new node joins the cluster, and a killed node restarts with its data.
 	if err := syscall.Kill(before[1], syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	exited(t, before[1])
+	awaitProcessExit(t, before[1])
 	l.sees("Nodes started: node2, node3.", "cluster", "up", "--nodes", "3")
 	now := l.pids()
 	if len(now) != 3 || now[0] != before[0] || now[1] == before[1] || slices.Contains(now, 0) {
@@ -162,7 +162,8 @@ func TestClusterUpDown(t *testing.T) {
 	inside(`has no cluster; start one with "ramaworkshop cluster up"`, "modules", "--dir", l.dir)
 }
 
-// A stopped cluster restarts with its nodes, its modules and their data, even if one of the nodes was paused.
+// TestClusterStop checks that a stopped cluster restarts with its nodes, its modules and their data, even if one of the
+// nodes was paused.
 func TestClusterStop(t *testing.T) {
 	suite.OnlyLong(t) // .ci/run also runs this test
 	t.Parallel()
@@ -182,7 +183,7 @@ func TestClusterStop(t *testing.T) {
 		}
 		l.sees("Its data was kept", "cluster", "stop")
 		for _, pid := range pids {
-			if isThere(pid) {
+			if isRunning(pid) {
 				t.Errorf("the process %d is still there", pid)
 			}
 		}
@@ -195,7 +196,8 @@ func TestClusterStop(t *testing.T) {
 	}
 }
 
-// After a machine crash, the cluster's files refer to processes that no longer exist.
+// TestClusterAfterCrash checks recovery from a machine crash, which leaves files that refer to processes that no longer
+// exist.
 func TestClusterAfterCrash(t *testing.T) {
 	l := newLearner(t)
 	l.sees("node1 ", "cluster", "up", "--nodes", "1")
@@ -203,16 +205,16 @@ func TestClusterAfterCrash(t *testing.T) {
 	if err := syscall.Kill(pids[0], syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	exited(t, pids[0])
+	awaitProcessExit(t, pids[0])
 	l.sees(`!start it with "ramaworkshop cluster up"`, "nodes")
 	l.sees("node1 ", "cluster", "up")
 	pids = append(pids, l.pids()...)
 
-	// The cluster's files are deleted while its nodes are running.
+	// Delete the cluster's files while its nodes are running.
 	removeLive(t, filepath.Join(l.dir, ".cluster"))
 	l.sees("node1 ", "cluster", "up", "--nodes", "1")
 	now := l.pids()
-	if isThere(pids[1]) || now[0] == pids[1] {
+	if isRunning(pids[1]) || now[0] == pids[1] {
 		t.Error("the node without files goes on")
 	}
 	removeLive(t, filepath.Join(l.dir, ".cluster"))
@@ -220,7 +222,8 @@ func TestClusterAfterCrash(t *testing.T) {
 	l.gone(append(pids, now...))
 }
 
-// A workshop folder that was moved or copied contains the files of another folder's cluster.
+// TestClusterMoved checks the cluster commands in a workshop folder that was moved or copied. Such a folder still
+// contains the cluster files of the original folder.
 func TestClusterMoved(t *testing.T) {
 	l := newLearner(t)
 	l.sees("and keep their data", "cluster", "up", "--nodes", "1")
@@ -234,7 +237,7 @@ func TestClusterMoved(t *testing.T) {
 		l.sees("!was copied or moved", strings.Fields(c)...)
 	}
 	l.sees("Deleted the cluster", "cluster", "down")
-	if !isThere(pids[0]) {
+	if !isRunning(pids[0]) {
 		t.Error("the cluster of the other folder has ended")
 	}
 	removeLive(t, l.dir)
@@ -261,7 +264,7 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// A node that has a worker is killed, restarted with its data, paused and resumed.
+// TestClusterFaults kills, restarts, pauses and resumes a node that runs a worker.
 func TestClusterFaults(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
@@ -283,7 +286,7 @@ func TestClusterFaults(t *testing.T) {
 	l.sees("processed", "append", "Words", "*words", `"hello"`)
 	l.sees("2", "select", "Words", "$$counts", `Key("hello")`)
 
-	// The data directory of node1's workers is temporarily missing.
+	// Temporarily move away the data directory of node1's workers.
 	modules := filepath.Join(l.dir, ".cluster", "node1", "modules")
 	l.sees("Killed node1", "cluster", "kill", "node1")
 	if err := os.Rename(modules, modules+"-away"); err != nil {
@@ -305,15 +308,15 @@ func TestClusterFaults(t *testing.T) {
 	l.sees("processed", "append", "Words", "*words", `"hello"`)
 
 	l.sees("Node node1 is running", "cluster", "logs", "node1")
-	logs, err := l.types("cluster", "logs", "node1", "--dir", l.dir)
+	logs, err := l.run("cluster", "logs", "node1", "--dir", l.dir)
 	if err != nil || !regexp.MustCompile(`Words-0\.log\n\d{4}-\S+Z -- `).MatchString(logs) {
 		t.Errorf("the worker's log is missing: %q, %v", logs, err)
 	}
 	l.sees("Paused node1", "cluster", "pause", "node1")
 	pids := l.pids()
 
-	// A node reports an error if its data directory is a regular file. This cluster uses the default ports, which no
-	// other parallel test uses.
+	// Check that a node reports an error if its data directory is a regular file. It is safe for this cluster to use
+	// the default ports, because no other parallel test uses them.
 	l.sees("Nodes started: node2.", "cluster", "up", "--nodes", "2")
 	l.sees("Killed node2", "cluster", "kill", "node2")
 	data := filepath.Join(l.dir, ".cluster", "node2")
@@ -326,12 +329,13 @@ func TestClusterFaults(t *testing.T) {
 	l.gone(pids)
 }
 
-// When a node is down, the workers on the other nodes still report their data.
+// TestClusterLostWorker checks that the workers on the other nodes still report their data when a node is down.
 func TestClusterLostWorker(t *testing.T) {
 	suite.OnlyLong(t) // .ci/run also runs this test
 	t.Parallel()
 	l := newLearner(t)
-	l.up(3) // with two nodes, the survivor would have no quorum to declare the other one lost
+	// Use three nodes. With two, the surviving node would have no quorum to declare the other node lost.
+	l.up(3)
 	source := filepath.Join(t.TempDir(), "words.go")
 	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
 		t.Fatal(err)
@@ -347,8 +351,8 @@ func TestClusterLostWorker(t *testing.T) {
 	l.seesSoon("worker 1 on node2 is lost", "status", "Words")
 }
 
-// During a network partition, both sides keep running, and each reports the other as gone. Afterward, they form one
-// cluster again.
+// TestClusterPartition checks that both sides of a network partition keep running and report each other as gone. After
+// the partition heals, they must form one cluster again.
 func TestClusterPartition(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
@@ -359,7 +363,7 @@ func TestClusterPartition(t *testing.T) {
 		var got, leads string
 		if !eventually(func() bool {
 			var nodes []api.Node
-			out, err := l.types(append([]string{"nodes", "--json", "--dir", l.dir}, flags...)...)
+			out, err := l.run(append([]string{"nodes", "--json", "--dir", l.dir}, flags...)...)
 			if err != nil || json.Unmarshal([]byte(out), &nodes) != nil {
 				t.Fatalf("nodes prints %q, %v", out, err)
 			}

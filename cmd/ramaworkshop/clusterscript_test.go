@@ -19,7 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// A command that waits for unresponsive workers can be interrupted.
+// TestInterruptedClient checks that a command that waits for unresponsive workers can be interrupted.
 func TestInterruptedClient(t *testing.T) {
 	t.Parallel()
 	node := startNode(t, "node1")
@@ -53,7 +53,7 @@ var Silent = Module("Silent", func(setup *Setup, _ *Topologies) { setup.DeclareD
 	}
 }
 
-// command prepares a command whose environment names the node's cluster.
+// command prepares a ramaworkshop command that connects to this node's cluster.
 func (s *served) command(t *testing.T, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), "ramaworkshop", args...)
 	cmd.Env = append(os.Environ(), "RAMAWORKSHOP_CLUSTER="+s.address)
@@ -80,16 +80,16 @@ func interrupt(t *testing.T, node *served, args ...string) string {
 		if !cmd.ProcessState.Exited() && delay < waitLimit/4 {
 			continue
 		}
-		// Check the duration too. A command that ignores the signal exits with the same status, but only after the
-		// shutdown timeout (the constant longest).
-		if took := time.Since(begun); cmd.ProcessState.ExitCode() != 130 || took > longest/2 {
+		// Check the duration too. A command that ignores the signal exits with the same status, but only after
+		// shutdownTimeout.
+		if took := time.Since(begun); cmd.ProcessState.ExitCode() != 130 || took > shutdownTimeout/2 {
 			t.Errorf("it leaves with %v after %v", cmd.ProcessState, took)
 		}
 		return out.String()
 	}
 }
 
-// A deploy whose source never finishes evaluating can be interrupted.
+// TestInterruptedDeploy checks that a deploy whose source never finishes evaluating can be interrupted.
 func TestInterruptedDeploy(t *testing.T) {
 	t.Parallel()
 	node := startNode(t, "node1")
@@ -110,7 +110,7 @@ var Endless = Module("Endless", func(setup *Setup, _ *Topologies) { setup.Declar
 	interrupt(t, node, "deploy", "--action", "launch", "--source", file)
 }
 
-// The program in docs/cluster/clients.md runs exactly as written.
+// TestOperatingProgram checks that the program in docs/cluster/clients.md runs exactly as written.
 func TestOperatingProgram(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("../../docs/cluster/clients.md")

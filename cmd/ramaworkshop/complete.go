@@ -12,9 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// A names function returns the completions of an argument that names an object of a module, such as a depot. The args
-// parameter holds the preceding arguments.
-type names func(p *task.Program, args []string) []string
+// nameCompleter is a function that returns shell completions for the name of a module's object, such as a depot. args
+// holds the preceding arguments.
+type nameCompleter func(p *task.Program, args []string) []string
 
 func depots(p *task.Program, _ []string) (out []string) {
 	for _, d := range p.Depots {
@@ -77,10 +77,12 @@ func optionsOf(p *task.Program, args []string) []string { return p.OptionNames(a
 // completionTimeout is the timeout for tab completion.
 const completionTimeout = 500 * time.Millisecond
 
-// completed returns a function that completes a module name and then the names of its objects. It
-// offers nothing if the cluster is unreachable. Filtering and quoting are left to the shell,
-// because the prefix that it passes may have lost its * or $$.
-func completed(r *targetFlags, of ...names) cobra.CompletionFunc {
+// completeModuleArgs returns a shell completion function for a module name followed by names of the module's objects.
+// There are no completions if the cluster is unreachable.
+//
+// The function leaves filtering and quoting to the shell, because the shell may have removed a leading * or $$ from the
+// typed prefix.
+func completeModuleArgs(r *targetFlags, of ...nameCompleter) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)
 		defer cancel()
@@ -95,7 +97,7 @@ func completed(r *targetFlags, of ...names) cobra.CompletionFunc {
 	}
 }
 
-func (r *targetFlags) names(ctx context.Context, args []string, of []names) []string {
+func (r *targetFlags) names(ctx context.Context, args []string, of []nameCompleter) []string {
 	if len(args) > len(of) {
 		return nil
 	}

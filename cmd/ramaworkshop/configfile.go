@@ -18,9 +18,10 @@ import (
 // flagValue is a flag's value and its origin.
 type flagValue struct {
 	value string
-	// raw is the text as written. Earlier releases used it as the value, with any quotes and comment.
+	// raw is the text as written, including any quotes and trailing comment. Earlier releases used this text as the
+	// value.
 	raw string
-	// from is FILE:LINE, the name of an environment variable, or the flag.
+	// from is the origin of the value: FILE:LINE, the name of an environment variable, or the flag.
 	from   string
 	inFile bool
 	// err is why the value cannot be used. It is not reported if the value is overridden.
@@ -45,7 +46,8 @@ func readConfigFile(file string, flags *pflag.FlagSet) (map[string]flagValue, er
 		if strings.Contains(line, "\x00") {
 			return nil, fmt.Errorf("%s: the file is not UTF-8 or UTF-16 text; save it as UTF-8", from)
 		}
-		line = strings.TrimSpace(strings.TrimPrefix(line, "\ufeff")) // concatenated files have several byte order marks
+		// Strip a byte order mark from every line, because concatenated files can contain several.
+		line = strings.TrimSpace(strings.TrimPrefix(line, "\ufeff"))
 		if strings.Contains(line, "\r") {
 			return nil, fmt.Errorf("%s: the line contains a carriage return; save the file with LF or CRLF line endings", from)
 		}
@@ -81,7 +83,8 @@ func readConfigFile(file string, flags *pflag.FlagSet) (map[string]flagValue, er
 
 var (
 	shellVariable = regexp.MustCompile(`\$[{(A-Za-z_]|%\w+%`)
-	// foreignSyntax matches what other formats use for quotes, comments, separators and continued lines.
+	// foreignSyntax matches the syntax of other configuration formats: their quotes, comments, separators and line
+	// continuations.
 	foreignSyntax = regexp.MustCompile("[#;\"“”„«»`]|^[=‘’]|^\\[.*\\]$|,$|\\s(//|/\\*|--|\\\\$)|\\s\\S*=")
 )
 

@@ -11,13 +11,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui"
 )
 
-// costText returns the cost report of an answer, as check prints it below the verdict.
+// costText formats the cost report of an exercise answer. The check command prints it below the verdict.
 func costText(file string, r *cost.Report) string {
 	lines := tui.CostLines(r, func(place string) string { return at(file, place) }, false)
 	return "  " + strings.Join(lines, "\n  ") + "\n"
 }
 
-// runReport is what "run --cost --json" prints.
+// runReport is the output of "run --cost --json".
 type runReport struct {
 	Version int          `json:"version"`
 	Cost    *cost.Report `json:"cost"`

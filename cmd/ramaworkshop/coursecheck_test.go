@@ -16,8 +16,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// Each defect in an exercise is reported once, with its position, and the other exercises are still
-// checked.
+// TestDamagedExercises checks that each defect in an exercise is reported once, with its position, and the other
+// exercises are still checked.
 func TestDamagedExercises(t *testing.T) {
 	t.Parallel()
 	g := program.NewGrader()
@@ -56,7 +56,8 @@ func TestDamagedExercises(t *testing.T) {
 			"no-hop.diff (in the patched file, main.go:17:16)", "start solution right/other"},
 	} {
 		t.Run(c.want, func(t *testing.T) {
-			if graded := c.checked != ""; seen[graded] { // the default suite has one case of each kind
+			// The default suite runs only the first graded case and the first ungraded case.
+			if graded := c.checked != ""; seen[graded] {
 				suite.OnlyLong(t)
 			} else {
 				seen[graded] = true
@@ -126,7 +127,8 @@ func checkedDraft(t *testing.T, g exercises.Grader, dir string) string {
 	return out.String()
 }
 
-// An exercise that continues from a broken solution has no start file until that solution is fixed.
+// TestGoesOnWithDamaged checks that an exercise that continues from a broken solution has no start file until that
+// solution is fixed.
 func TestGoesOnWithDamaged(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -140,7 +142,7 @@ func TestGoesOnWithDamaged(t *testing.T) {
 	}
 	g := program.NewGrader()
 	defer g.Close()
-	// The exercise's start file is already a solution.
+	// Expect a problem, because the second exercise's start file already passes.
 	if said := checkedDraft(t, g, dir); !strings.Contains(said, "✗ second start") {
 		t.Errorf("the start is right:\n%s", said)
 	}

@@ -27,7 +27,7 @@ func (l *learner) printsSoon(want string, args ...string) string {
 	var out string
 	var err error
 	if !eventually(func() bool {
-		out, err = l.types(append(args, "--dir", l.dir)...)
+		out, err = l.run(append(args, "--dir", l.dir)...)
 		return err == nil && strings.Contains(out, want)
 	}) {
 		l.Fatalf("%s prints %q, %v; want %q", args, out, err, want)
@@ -35,7 +35,8 @@ func (l *learner) printsSoon(want string, args ...string) string {
 	return out
 }
 
-// After two of three nodes are killed, the commands, the web UI and /metrics report that there is no leader.
+// TestStatusWithoutLeader kills two of three nodes. It checks that the commands, the web UI and /metrics report that
+// there is no leader.
 func TestStatusWithoutLeader(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
@@ -49,11 +50,12 @@ func TestStatusWithoutLeader(t *testing.T) {
 	matchesAll(t, l.printsSoon("on node3 is lost", "modules"), first, `degraded`, `!running`)
 	matchesAll(t, l.printsSoon("count ", "status", "Visits <b>"), first, `is degraded`, `node2 +lost`, `node3 +lost`,
 		`count +stream +unknown`, `!skip-record|Filter`)
-	l.comes("/", "The cluster has no leader.*Conductor node3 is missing.*is degraded")
-	l.comes("/metrics", `cluster_has_leader 0.*cluster_live_nodes 1.*node_is_leader 0.*worker_restarts_total.*worker_up\S+ <b>\S+ 1`)
+	l.awaitPage("/", "The cluster has no leader.*Conductor node3 is missing.*is degraded")
+	l.awaitPage("/metrics", `cluster_has_leader 0.*cluster_live_nodes 1.*node_is_leader 0.*worker_restarts_total.*worker_up\S+ <b>\S+ 1`)
 }
 
-// When a node gets SIGTERM, every REST append learns its outcome or finds the port closed.
+// TestSIGTERMDrainsAppends checks that no REST append has an unknown outcome when a node receives SIGTERM. Each append
+// either gets a definite response or fails to connect.
 func TestSIGTERMDrainsAppends(t *testing.T) {
 	suite.OnlyLong(t)
 	l, site := withPages(t)
@@ -92,7 +94,8 @@ func TestSIGTERMDrainsAppends(t *testing.T) {
 	matchesAll(t, l.printsSoon("", "select", "Visits <b>", "$$counts", `Key("x")`), fmt.Sprintf(`(?m)^%d$`, acked.Load()))
 }
 
-// The PState page counts the entries that it leaves out, also of a key that was searched for.
+// TestPStatePageCountsOmitted checks that the PState page shows how many entries it omits, including in the result of a
+// key search.
 func TestPStatePageCountsOmitted(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
@@ -120,6 +123,6 @@ var Ids = Module("Ids", func(setup *Setup, topologies *Topologies) {
 	}
 	l.sees("stored and processed", "append", "Ids", "*ids", "["+strings.Join(ids, ",")+"]")
 	const id = `&#34;r1a2ae70696d-10-\d{3}&#34; `
-	l.comes("/modules/Ids/pstates/$$ids", `#\{(`+id+`){24}… 176 more\}<`)
-	l.comes("/modules/Ids/pstates/$$ids?key=k", `#\{(`+id+`){51}… 149 more\}<`)
+	l.awaitPage("/modules/Ids/pstates/$$ids", `#\{(`+id+`){24}… 176 more\}<`)
+	l.awaitPage("/modules/Ids/pstates/$$ids?key=k", `#\{(`+id+`){51}… 149 more\}<`)
 }

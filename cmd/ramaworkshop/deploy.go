@@ -101,7 +101,7 @@ func newDeploy(f *flags) *cobra.Command {
 				}
 				defer opened.Close()
 				defer sayIfNoLeader(cmd, opened.Node())()
-				c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.sayAway(cmd)}
+				c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.downWorkerReporter(cmd)}
 				if keepsCode {
 					changes := code.Settings
 					if code, err = c.CurrentCode(cmd.Context(), module, temp); err == nil {
@@ -172,7 +172,8 @@ func deployable(f *flags, source, system, module string) (*bundle.Source, error)
 		return nil, fmt.Errorf("--source is required: specify the Go file or directory that defines the module")
 	}
 	src, err := bundle.Read(source)
-	// Files that are excluded on this platform are not an error, because the nodes may run on another platform.
+	// Ignore ErrExcluded. Build constraints may exclude the files on this platform but include them on the nodes'
+	// platform.
 	if err != nil && !errors.Is(err, bundle.ErrExcluded) {
 		return nil, f.notThere(source, err)
 	}
@@ -185,7 +186,8 @@ var deleteAdvice = regexp.MustCompile(`list it in UpdateOptions\{Delete: \[\]str
 
 // withFlagAdvice rewrites an error's advice about the Go API as advice about command-line flags.
 func withFlagAdvice(err error) error {
-	if err == nil || !strings.Contains(err.Error(), "Delete") { // the error of a compiled module is only text
+	// Match on the message, because errors from a compiled module arrive as plain text.
+	if err == nil || !strings.Contains(err.Error(), "Delete") {
 		return err
 	}
 	text := deleteAdvice.ReplaceAllString(err.Error(), "delete it with --objects-to-delete '${1}'")
@@ -248,7 +250,7 @@ func newDestroy() *cobra.Command {
 		Long: `Stop a module and permanently delete its data, without asking for confirmation.
 The command fails if another module uses one of this module's depots, PStates or
 query topologies.`,
-		ValidArgsFunction: completed(r), Example: "  ramaworkshop destroy Words",
+		ValidArgsFunction: completeModuleArgs(r), Example: "  ramaworkshop destroy Words",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := r.open(cmd.Context())
 			if err != nil {

@@ -40,7 +40,7 @@ var Visits = Module("Visits", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// appenders is the number of goroutines in a load, and therefore the maximum number of records in
+// appenders is the number of goroutines that append concurrently, and therefore the maximum number of records in
 // flight.
 const appenders = 32
 
@@ -86,8 +86,8 @@ func (l *load) run(t *testing.T, unsure func(err error) bool) {
 	}
 }
 
-// advance waits until a new append has been acknowledged. To be sure of that, it waits for more acknowledgements than
-// there can be appends in flight.
+// advance waits until an append that started after this call has been acknowledged. It does so by waiting for more
+// acknowledgements than there can be appends in flight.
 func (l *load) advance(t *testing.T) {
 	t.Helper()
 	if was := l.done.Load(); !eventually(func() bool { return l.done.Load() >= was+4*appenders }) {
@@ -119,8 +119,8 @@ func counted(t *testing.T, c *rama.Cluster) int64 {
 	return sum
 }
 
-// Clients append to a module on three nodes. Updating and scaling fail no append, a killed worker
-// is restarted, and every acknowledged record is counted.
+// TestDeploy appends continuously to a module on three nodes. It checks that no append fails during an update or
+// scaling, that a killed worker is restarted, and that every acknowledged record is counted.
 func TestDeploy(t *testing.T) {
 	t.Parallel()
 	first := startNode(t, "node1", "--bootstrap-expect", "3")
@@ -178,9 +178,9 @@ func TestDeploy(t *testing.T) {
 	killWorker(t, first)
 	l.advance(t)
 	l.stop(t)
-	// A record in flight when the worker died may be counted twice, even if it was acknowledged,
-	// because the completion of its last event can be lost. A record whose ack was lost is counted
-	// if it was stored.
+	// The count may exceed the number of acknowledged appends for two reasons. First, a failed append may still have
+	// been stored. Second, a record that was in flight when the worker died may be processed twice. That can happen
+	// even to an acknowledged record, because the completion report of its last event can be lost.
 	n := counted(t, c) - before
 	if l.done.Load() == 0 || n < l.done.Load() || n > l.done.Load()+l.failed.Load()+appenders {
 		t.Errorf("%d visits were acknowledged, %d are not known to be, and %d are counted", l.done.Load(), l.failed.Load(), n)

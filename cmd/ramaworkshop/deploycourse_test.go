@@ -28,7 +28,7 @@ type deployer struct {
 	patience time.Duration
 }
 
-// newDeployer returns a learner with a new folder, and the exercises of a chapter that are done on a cluster.
+// newDeployer returns a learner with a new folder. It also returns those exercises of the chapter that need a cluster.
 func newDeployer(t *testing.T, chapter string) (d *deployer, all []*exercises.Exercise) {
 	d = &deployer{learner: newLearner(t), grader: program.NewGrader()}
 	t.Cleanup(func() { d.grader.Close() })
@@ -44,49 +44,50 @@ func newDeployer(t *testing.T, chapter string) (d *deployer, all []*exercises.Ex
 	return d, all
 }
 
-// takes works through an exercise: the wrong commands first, then the right ones, then the other
-// answer files.
-func (d *deployer) takes(e *exercises.Exercise) {
+// checkExercise checks the verdicts of an exercise. It tries the wrong commands, then the correct commands, and then
+// the other answer files.
+func (d *deployer) checkExercise(e *exercises.Exercise) {
 	d.Helper()
 	for _, w := range e.Wrong() {
 		if w.Commands != "" {
-			d.gets(w.Finding, e, "wrong/"+w.Name, e.Solution, d.does(e, e.Solution, w.Commands))
+			d.wantFinding(w.Finding, e, "wrong/"+w.Name, e.Solution, d.runCommands(e, e.Solution, w.Commands))
 		}
 	}
-	said := d.does(e, e.Solution, e.Commands)
-	d.gets("", e, "solution", e.Solution, said)
+	said := d.runCommands(e, e.Solution, e.Commands)
+	d.wantFinding("", e, "solution", e.Solution, said)
 	if strings.Contains(e.Commands, "run 11-production/kill-the-leader") && !strings.Contains(said, "has a new leader") {
 		d.Errorf("%s: the load generator did not stop at the failover:\n%s\n%s", e.ID, said,
-			d.does(e, e.Solution, "ramaworkshop status TodoAppModule"))
+			d.runCommands(e, e.Solution, "ramaworkshop status TodoAppModule"))
 	}
 	for _, w := range e.Wrong() {
 		if w.Commands == "" {
-			d.gets(w.Finding, e, "wrong/"+w.Name, w.Text, "")
+			d.wantFinding(w.Finding, e, "wrong/"+w.Name, w.Text, "")
 		}
 	}
 	for _, a := range e.Right() {
-		d.gets("", e, "right/"+a.Name, a.Text, "")
+		d.wantFinding("", e, "right/"+a.Name, a.Text, "")
 	}
 }
 
-// gets grades an exercise's file against the current cluster, and checks that the verdict has the given finding. The
-// finding "" expects a pass, and "*" accepts any finding. The said argument is the output of the preceding commands.
-func (d *deployer) gets(finding string, e *exercises.Exercise, name string, text []byte, said string) {
+// wantFinding grades an exercise's file against the current cluster, and checks that the verdict has the given finding
+// code. The code "" expects a pass, and "*" accepts any finding. commandOutput is the output of the preceding commands.
+func (d *deployer) wantFinding(finding string, e *exercises.Exercise, name string, text []byte, commandOutput string) {
 	d.Helper()
 	for end := time.Now().Add(d.patience); ; time.Sleep(time.Second) {
-		problem := d.grades(finding, e, name, text)
+		problem := d.gradeOnce(finding, e, name, text)
 		if problem == "" {
 			return
 		}
 		if !time.Now().Before(end) {
-			d.Errorf("%s, %s: %s; the commands said\n%s", e.ID, name, problem, said)
+			d.Errorf("%s, %s: %s; the commands said\n%s", e.ID, name, problem, commandOutput)
 			return
 		}
 	}
 }
 
-// grades grades a file once, and returns how the verdict differs from the finding, or "".
-func (d *deployer) grades(finding string, e *exercises.Exercise, name string, text []byte) (problem string) {
+// gradeOnce grades a file once. It returns "" if the verdict has the expected finding, and otherwise describes the
+// mismatch.
+func (d *deployer) gradeOnce(finding string, e *exercises.Exercise, name string, text []byte) (problem string) {
 	d.Helper()
 	v, err := d.grader.Grade(d.Context(), e, text, exercises.Options{Folder: d.dir, Timeout: time.Minute})
 	if err != nil {
@@ -109,9 +110,9 @@ func (d *deployer) grades(finding string, e *exercises.Exercise, name string, te
 	return ""
 }
 
-// does writes text to the exercise's file, runs commands in the learner's folder, and returns their output. It ignores
-// failures, because the verdict judges the result.
-func (d *deployer) does(e *exercises.Exercise, text []byte, commands string) string {
+// runCommands writes text to the exercise's file, runs commands in the learner's folder, and returns their output. It
+// ignores failed commands, because the caller grades the resulting cluster state.
+func (d *deployer) runCommands(e *exercises.Exercise, text []byte, commands string) string {
 	d.Helper()
 	if err := os.WriteFile(d.folder.File(e), text, 0o600); err != nil {
 		d.Fatal(err)
@@ -123,57 +124,61 @@ func (d *deployer) does(e *exercises.Exercise, text []byte, commands string) str
 	return string(out)
 }
 
-// The chapter Deploy runs in order on a real cluster. In each exercise, the initial state does not pass,
-// wrong commands and wrong files get their findings, and the solution passes.
+// TestExercisesOnCluster runs the exercises of the Deploy chapter in order on a real cluster. For each exercise, it
+// checks that the initial state fails, that wrong commands and wrong files produce the expected findings, and that the
+// solution passes.
 func TestExercisesOnCluster(t *testing.T) {
 	suite.OnlyLong(t) // .ci/run also runs this test
 	d, all := newDeployer(t, "deploy")
-	d.gets("no-cluster", all[0], "without a cluster", all[0].Start, "")
+	d.wantFinding("no-cluster", all[0], "without a cluster", all[0].Start, "")
 	for _, e := range all {
-		d.gets("*", e, "start", e.Start, "")
-		if e.ID == "launch-the-app" { // the environment of a learner's commands names another cluster
+		d.wantFinding("*", e, "start", e.Start, "")
+		// The test sets RAMAWORKSHOP_CLUSTER to a different cluster. Check that the learner is advised to unset it.
+		if e.ID == "launch-the-app" {
 			d.sees("!unset RAMAWORKSHOP_CLUSTER", "check", e.ID)
 		}
-		d.takes(e)
+		d.checkExercise(e)
 	}
-	// Earlier exercises still pass, except those whose data a wrong answer has destroyed.
+	// Check that earlier exercises still pass, except those whose data a wrong answer has destroyed.
 	for _, e := range all {
 		if e.ID != "shopping" && e.ID != "lose-a-node" {
-			d.gets("", e, "at the end", e.Solution, "")
+			d.wantFinding("", e, "at the end", e.Solution, "")
 		}
 	}
-	d.isTold()
+	d.checkWatcher()
 }
 
-// The chapter Production can be completed starting from an empty folder. No exercise passes with only the right answer
-// file: the commands must be run too.
+// TestProductionExercisesOnCluster checks that the Production chapter can be completed starting from an empty folder.
+// It also checks that a correct answer file does not pass until the exercise's commands have been run.
 func TestProductionExercisesOnCluster(t *testing.T) {
 	suite.OnlyLong(t)
 	d, all := newDeployer(t, "production")
 	for _, e := range exercises.All().Exercises {
 		if e.Chapter == "production" && e.Commands == "" {
-			d.gets("", e, "solution", e.Solution, "")
+			d.wantFinding("", e, "solution", e.Solution, "")
 		}
 	}
-	d.gets("no-cluster", all[0], "without a cluster", all[0].Start, "")
+	d.wantFinding("no-cluster", all[0], "without a cluster", all[0].Start, "")
 	for _, e := range all {
 		if e.ID == "diagnose" { // see TestDrillExercisesOnCluster
 			continue
 		}
 		d.patience = 0
-		d.gets("*", e, "the answer without the commands", e.Solution, "")
+		d.wantFinding("*", e, "the answer without the commands", e.Solution, "")
 		d.patience = waitLimit
-		if d.takes(e); t.Failed() {
+		if d.checkExercise(e); t.Failed() {
 			return // each exercise needs the cluster as the previous one left it
 		}
-		if e.ID == "kill-the-leader" { // the verdict does not depend on which replicas lead now
-			d.gets("", e, "after a restart", e.Solution, d.does(e, e.Solution, "ramaworkshop cluster up"))
+		// Check that the exercise still passes after a restart, which may change the leaders.
+		if e.ID == "kill-the-leader" {
+			d.wantFinding("", e, "after a restart", e.Solution, d.runCommands(e, e.Solution, "ramaworkshop cluster up"))
 		}
 	}
 }
 
-// isTold checks that a watcher of the cluster is notified of an append, which changes neither nodes nor modules.
-func (d *deployer) isTold() {
+// checkWatcher checks that a watcher of the cluster is notified of an append, even though an append changes neither
+// nodes nor modules.
+func (d *deployer) checkWatcher() {
 	d.Helper()
 	var told atomic.Int64
 	changes := workshop.ClusterChanges(d.Context(), d.dir)

@@ -27,10 +27,10 @@ type offsets struct {
 // offsetsTimeout limits the wait for a depot's offsets. When it expires, the offsets received so far are printed.
 const offsetsTimeout = 5 * time.Second
 
-// spans are the offsets of all partitions.
+// spans holds the offset ranges of all partitions of a depot.
 type spans []offsets
 
-// Lacks implements partial.
+// Lacks implements the partialResult interface.
 func (all spans) Lacks() string {
 	n := 0
 	for _, o := range all {
@@ -57,17 +57,17 @@ type record struct {
 	Error string `json:"error,omitempty"`
 }
 
-// partitionRange is a range of a partition. Its records are streamed as they are printed, because
-// there may be many.
+// partitionRange is a range of records in a depot partition. The records are read while they are printed, because there
+// may be too many to buffer.
 type partitionRange struct {
 	offsets
-	// Records is filled only for JSON, by collect.
+	// Records is used only for JSON output. The collect method fills it.
 	Records []record `json:"records"`
 	read    func(each func(r record) error) error
-	fails   int // the number of records read whose migration failed
+	fails   int // the number of records so far whose migration failed
 }
 
-// Lacks implements partial.
+// Lacks implements the partialResult interface.
 func (p *partitionRange) Lacks() string {
 	if p.fails == 0 {
 		return ""
@@ -160,7 +160,7 @@ func newDepot() *cobra.Command {
 	var partition int
 	var from, to int64
 	var cmd *cobra.Command
-	cmd = calling(&cobra.Command{
+	cmd = moduleCommand(&cobra.Command{
 		Use: "depot MODULE '*DEPOT'", Short: "Show the offsets or records of a depot",
 		Long: "Print the start and end offsets of each partition of a depot.\n\nWith --partition, print the records of " +
 			"that partition instead. By default, the\nlast 10 records are printed. To choose a range of offsets, use " +
@@ -168,7 +168,7 @@ func newDepot() *cobra.Command {
 		Example: "  ramaworkshop depot Words '*words'\n" +
 			"  ramaworkshop depot Words '*words' --partition 0 --from 0 --to 10",
 	}, 2, 2, func(ctx context.Context, c *client.Opened, args []string) (any, error) {
-		if err := depotOf(c, args[0], args[1]); err != nil {
+		if err := checkDepotName(c, args[0], args[1]); err != nil {
 			return nil, err
 		}
 		set := cmd.Flags().Changed
@@ -204,7 +204,7 @@ func newDepot() *cobra.Command {
 		err := p.read(func(r record) error {
 			n++
 			if r.Error != "" {
-				_, err := fmt.Fprintf(w, "%d  -  %s\n", r.Offset, hanging(r.Error))
+				_, err := fmt.Fprintf(w, "%d  -  %s\n", r.Offset, hangingIndent(r.Error))
 				return err
 			}
 			_, err := fmt.Fprintf(w, "%d  %s\n", r.Offset, r.Value)

@@ -29,7 +29,7 @@ const (
 	drillLimit  = 2 * time.Minute
 )
 
-// The causes of a drill, as the exercise "diagnose" names them.
+// The faults that a drill can inject. The exercise "diagnose" uses the same names.
 const (
 	poisonRecord     = "poison record"
 	hotPartition     = "hot partition"
@@ -37,7 +37,7 @@ const (
 	networkPartition = "network partition"
 )
 
-// drillSeed determines the cause of a drill and its location.
+// drillSeed determines which fault a drill injects, and where.
 type drillSeed uint32
 
 func (s drillSeed) cause() string {
@@ -68,7 +68,7 @@ affects them too.`,
 			if err != nil {
 				return err
 			}
-			previous, _ := c.Drill() // a damaged record is replaced
+			previous, _ := c.Drill() // ignore an unreadable drill file, because it will be overwritten
 			for chosen := cmd.Flags().Changed("seed"); !chosen; chosen = seed.cause() != previous.Cause {
 				seed = drillSeed(rand.Uint32())
 			}
@@ -85,7 +85,7 @@ affects them too.`,
 			}
 			if err := (drill{c, seed}).run(ctx); err != nil {
 				return fmt.Errorf("the drill did not start: %w\nCheck \"ramaworkshop nodes%s\", and repeat the command", err,
-					f.again())
+					f.dirFlag())
 			}
 			t := newTable(w, "NAME", "ADDRESS", "WEB UI")
 			for _, n := range nodes {
@@ -95,7 +95,7 @@ affects them too.`,
 				return err
 			}
 			_, err = fmt.Fprintf(w, "The cluster now has one fault. Start with:\n  ramaworkshop status %s%s\n", drillModule,
-				f.again())
+				f.dirFlag())
 			return err
 		},
 	}
@@ -103,7 +103,8 @@ affects them too.`,
 	return cmd
 }
 
-// restoreNodes undoes all faults of nodes. Its results are those of Cluster.Up.
+// restoreNodes resumes paused nodes, heals network partitions and starts stopped nodes. It returns the results of
+// Cluster.Up.
 func restoreNodes(ctx context.Context, c *local.Cluster) (nodes []*local.Node, started []string, err error) {
 	nodes, err = c.Nodes()
 	for _, n := range nodes {
@@ -211,9 +212,9 @@ func (d drill) sendOrders(ctx context.Context, address string) (busiest int, err
 	return slices.Index(sizes, slices.Max(sizes)), nil
 }
 
-// inject returns the location of the fault. If the cause is a paused or partitioned node, it first applies that fault;
-// sendOrders has already produced the other causes. Except for a hot partition, inject waits until "status" shows the
-// fault.
+// inject pauses or partitions a node if the drill calls for that; sendOrders has already caused the other kinds of
+// fault. It then waits until "status" shows the fault, unless the fault is a hot partition. It returns the location of
+// the fault.
 func (d drill) inject(ctx context.Context, nodes []string, busiest int) (where string, err error) {
 	const what = "the fault to take effect"
 	switch where = nodes[d.seed.place(len(nodes))]; d.seed.cause() {
@@ -251,7 +252,7 @@ func (d drill) awaitStatus(ctx context.Context, what string, holds func(status.M
 	})
 }
 
-// await polls a node that has no fault until a condition holds.
+// await polls a healthy node until a condition holds.
 func (d drill) await(ctx context.Context, what string, holds func(*client.Opened) bool) error {
 	address, err := d.Address()
 	if err != nil {

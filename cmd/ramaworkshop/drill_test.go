@@ -11,15 +11,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// Each secret fault can be found from the output of commands, and passes only after its repair.
+// TestDrillExercisesOnCluster checks that each fault of a drill can be diagnosed from command output, and that the
+// exercise passes only after the fault is repaired.
 func TestDrillExercisesOnCluster(t *testing.T) {
 	suite.OnlyLong(t)
 	d, _ := newDeployer(t, "production")
 	e := exercises.All().Find("diagnose")
 	d.up(3)
 	d.patience = waitLimit
-	d.gets("no-drill", e, "before a drill", e.Solution, "")
-	d.takes(e) // a hot partition
+	d.wantFinding("no-drill", e, "before a drill", e.Solution, "")
+	d.checkExercise(e) // the exercise's own commands cover the hot partition
 	const failing, lost = `\*orders (partition \d) offset`, `on (node\d) is lost`
 	for _, c := range []struct{ seed, cause, symptom, finding, repair string }{
 		{
@@ -29,15 +30,15 @@ func TestDrillExercisesOnCluster(t *testing.T) {
 		{"2", "PausedNode", lost, "node-paused", "ramaworkshop cluster resume node1"},
 		{"7", "NetworkPartition", lost, "node-partitioned", "ramaworkshop cluster heal node2"},
 	} {
-		said := d.does(e, e.Start, "ramaworkshop cluster drill --seed "+c.seed+" && ramaworkshop status DrillOrders")
+		said := d.runCommands(e, e.Start, "ramaworkshop cluster drill --seed "+c.seed+" && ramaworkshop status DrillOrders")
 		where := regexp.MustCompile(c.symptom).FindStringSubmatch(said)
 		if where == nil {
 			t.Fatalf("%s: status does not show %s:\n%s", c.cause, c.symptom, said)
 		}
 		answer := []byte(strings.NewReplacer("= NotAnswered", "= "+c.cause, `Where = ""`, `Where = "`+where[1]+`"`).
 			Replace(string(e.Start)))
-		d.gets("other-cause", e, c.cause+", misdiagnosed", e.Solution, said)
-		d.gets(c.finding, e, c.cause+", not repaired", answer, said)
-		d.gets("", e, c.cause+", repaired", answer, d.does(e, answer, c.repair))
+		d.wantFinding("other-cause", e, c.cause+", misdiagnosed", e.Solution, said)
+		d.wantFinding(c.finding, e, c.cause+", not repaired", answer, said)
+		d.wantFinding("", e, c.cause+", repaired", answer, d.runCommands(e, answer, c.repair))
 	}
 }

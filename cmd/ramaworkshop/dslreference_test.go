@@ -15,7 +15,7 @@ import (
 func TestDSLReference(t *testing.T) {
 	t.Parallel()
 	anchor := strings.NewReplacer(".", "", " ", "-")
-	// A package, a type and a method can have the same anchor. As on GitHub, later ones get a number.
+	// A package, a type and a method can have the same anchor. Add a number to each duplicate, as GitHub does.
 	anchors, taken := map[*lessons.Entry]string{}, map[string]int{}
 	unique := func(heading string) string {
 		a := anchor.Replace(strings.ToLower(heading))
@@ -49,12 +49,12 @@ func TestDSLReference(t *testing.T) {
 	checkGenerated(t, "dsl.md", "\n"+index.String()+entries.String())
 }
 
-// selfContained matches the examples that are only calls on literals.
+// selfContained matches an example that consists only of calls with literal arguments.
 var selfContained = regexp.MustCompile(`^((Run|SelectIn|TransformIn)\(.*\n?)+$`)
 
-// Every example of the reference, when typed at the prompt, prints what its comments say. The default suite uses one
-// session per section. The long suite runs each longer example in a new session, to show that it does not depend on
-// earlier examples.
+// TestReferenceExamples checks that every example of the reference, when typed at the prompt, prints what its comments
+// say. The default suite uses one session per section. The long suite runs each longer example in a new session, to
+// show that it does not depend on earlier examples.
 func TestReferenceExamples(t *testing.T) {
 	t.Parallel()
 	sessions := map[string][]*lessons.Entry{}

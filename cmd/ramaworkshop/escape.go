@@ -14,12 +14,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// escaper is a writer that escapes control characters other than newline and tab, so that users' data cannot command
-// the terminal. Text that must also stay on one line needs value.Escape.
+// escaper is a writer that escapes control characters other than newline and tab, so that users' data cannot send
+// escape sequences to the terminal. To escape newlines too, use value.Escape.
 type escaper struct {
 	w       io.Writer
 	mu      sync.Mutex
-	partial []byte // the first bytes of a character that the next Write completes
+	partial []byte // an incomplete UTF-8 sequence, held until the next Write
 }
 
 // Write implements io.Writer.
@@ -59,9 +59,9 @@ func escapeJSON(text string) string {
 	return b.String()
 }
 
-// hanging escapes a message and indents every line after the first. The indentation prevents those lines from being
-// mistaken for the command's own output.
-func hanging(message string) string {
+// hangingIndent escapes a message and indents every line after the first. The indentation prevents those lines from
+// being mistaken for the command's own output.
+func hangingIndent(message string) string {
 	return strings.ReplaceAll(value.EscapeLines(message), "\n", "\n      ")
 }
 
@@ -70,12 +70,12 @@ func hanging(message string) string {
 func errorText(err error) string {
 	text := err.Error()
 	if f := (*task.Failure)(nil); errors.As(err, &f) && f.Text != "" {
-		text = strings.Replace(text, f.Text, hanging(f.Text), 1)
+		text = strings.Replace(text, f.Text, hangingIndent(f.Text), 1)
 	}
 	return value.EscapeLines(text)
 }
 
-// printLine prints one line, whatever its arguments contain.
+// printLine prints exactly one line. It escapes newlines and other control characters in the arguments.
 func printLine(w io.Writer, format string, args ...any) {
 	fmt.Fprintln(w, value.Escape(fmt.Sprintf(format, args...)))
 }

@@ -37,7 +37,7 @@ subindexed structure. It is not a snapshot: writes during the export may or may
 not be included.`,
 		Example: "  ramaworkshop export Words '*words' --file words.jsonl\n" +
 			"  ramaworkshop export Words '$$counts' | jq .value",
-		ValidArgsFunction: completed(target, func(p *task.Program, args []string) []string {
+		ValidArgsFunction: completeModuleArgs(target, func(p *task.Program, args []string) []string {
 			return append(depots(p, args), pstates(p, args)...)
 		}),
 	}
@@ -47,7 +47,7 @@ not be included.`,
 	cmd.Flags().IntSliceVar(&partitions, "partition", nil, "export only these partitions, such as 0,2")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) != 2 {
-			return miscounted(cmd, args, 2)
+			return argCountError(cmd, args, 2)
 		}
 		out, err := createOutput(cmd.Context(), cmp.Or(file, "-"), 0o666)
 		if err != nil {
@@ -98,14 +98,14 @@ func export(cmd *cobra.Command, target *targetFlags, e transfer.Export, w io.Wri
 		return transfer.Exported{}, err
 	}
 	defer c.Close()
-	defer target.sayWhy(cmd, c, e.Module)()
+	defer target.explainDelay(cmd, c, e.Module)()
 	p, err := c.Program(e.Module)
 	switch {
 	case err != nil, strings.HasPrefix(e.Name, "*"), strings.HasPrefix(e.Name, "$$"):
 	case strings.IndexAny(e.Name, "0123456789$") == 0 || slices.Contains(pstates(p, nil), "$$"+e.Name):
 		_, err = pstateOf(c, e.Module, e.Name)
 	default:
-		err = depotOf(c, e.Module, e.Name)
+		err = checkDepotName(c, e.Module, e.Name)
 	}
 	if err != nil {
 		return transfer.Exported{}, err

@@ -28,10 +28,11 @@ func tellJSON(cmd *cobra.Command, args []string, why error) {
 	if f := (*failure)(nil); errors.As(why, &f) {
 		told = f.json
 	}
-	_ = printJSON(cmd.OutOrStdout(), told) // the exit code also reports the failure
+	_ = printJSON(cmd.OutOrStdout(), told) // if printing fails, the exit code still reports the failure
 }
 
-// wantsJSON reports whether a command was given --json, even after an unknown flag.
+// wantsJSON reports whether a command was given --json. It works even if flag parsing stopped earlier, at an unknown
+// flag.
 func wantsJSON(cmd *cobra.Command, args []string) bool {
 	f := cmd.Flags().Lookup("json")
 	if f == nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// With --json, every command prints JSON when it fails.
+// TestJSONOfFailures checks that every command with --json prints JSON when it fails.
 func TestJSONOfFailures(t *testing.T) {
 	n := 0
 	var each func(c *cobra.Command)

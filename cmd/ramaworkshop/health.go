@@ -17,16 +17,16 @@ const shownRecords = 5
 
 func printHealth(w io.Writer, h *status.Health, module string) {
 	if h.Silent != "" {
-		fmt.Fprintf(w, "\nThe state of the topologies is unknown: %s\n", hanging(h.Silent))
+		fmt.Fprintf(w, "\nThe state of the topologies is unknown: %s\n", hangingIndent(h.Silent))
 	}
 	if len(h.Missing) > 0 {
 		fmt.Fprintln(w, "\nThe backlog and failures on these workers are unknown:")
 	}
 	for _, m := range h.Missing {
-		fmt.Fprintf(w, "  %s\n", hanging(m.String()))
+		fmt.Fprintf(w, "  %s\n", hangingIndent(m.String()))
 	}
 	if len(h.Busy) > 0 {
-		fmt.Fprintf(w, "\n%s\n", heldBy(h.Busy))
+		fmt.Fprintf(w, "\n%s\n", describeBlocked(h.Busy))
 	}
 	waiting, failing := status.Waiting(h.Failing)
 	printWaiting(w, waiting, h.Awaited())
@@ -45,7 +45,7 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 			printLine(w, "Topology %s is waiting for %s. The topology will resume automatically.", b.Topology, h.Awaited())
 		default:
 			fmt.Fprintf(w, "\n%s is blocked after %s:\n  %s\n", value.Escape(b.Topology),
-				plural.Count(b.Failed, "failed attempt"), hanging(b.Why))
+				plural.Count(b.Failed, "failed attempt"), hangingIndent(b.Why))
 			if b.Blame == status.BlameRecord {
 				fmt.Fprintln(w, "To unblock the topology, change its code to handle the failing record or to drop the record "+
 					"with Filter. Then run: ramaworkshop deploy --action update --source ...")
@@ -63,7 +63,7 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 		}
 		state += fmt.Sprintf(", rows: %d", m.Rows)
 		if m.Error != "" {
-			state, stopped = state+", stopped: "+hanging(m.Error), true
+			state, stopped = state+", stopped: "+hangingIndent(m.Error), true
 		}
 		fmt.Fprintf(w, "  %s  %s\n", value.Escape(m.Object), state)
 	}
@@ -73,7 +73,7 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 	}
 }
 
-// printWaiting reports records whose attempts failed only because of a worker.
+// printWaiting reports the records that are failing only because a worker is unavailable.
 func printWaiting(w io.Writer, records []status.Failing, awaited string) {
 	if len(records) == 0 {
 		return
@@ -100,7 +100,7 @@ func printFailing(w io.Writer, records []status.Failing, module string) {
 	}
 	fmt.Fprintln(w)
 	printLine(w, "Failing records: %d%s", n, more)
-	// The record that the advice is about comes first.
+	// Sort the most likely culprit first, because the advice below refers to the first record.
 	rank := func(f status.Failing) int {
 		switch {
 		case f.Blame == status.BlameRecord:
@@ -121,7 +121,7 @@ func printFailing(w io.Writer, records []status.Failing, module string) {
 		}
 		printLine(w, "  %s  %s partition %d offset %d  attempts: %d, %s", f.Topology, f.Depot, f.Partition, f.Offset,
 			f.Attempts, next)
-		fmt.Fprintf(w, "    %s\n", hanging(f.Why))
+		fmt.Fprintf(w, "    %s\n", hangingIndent(f.Why))
 	}
 	f := records[0]
 	if !f.Skippable() {

@@ -64,7 +64,7 @@ func aboutWord(word string) string {
 	return text
 }
 
-// typeQualifier matches the part of a method's name that code does not spell out.
+// typeQualifier matches the "Type." prefix of a method's name. Code that calls the method does not contain this prefix.
 var typeQualifier = regexp.MustCompile(`^.*\b[A-Z]\w*\.`)
 
 // aboutEntries formats the reference entries that match a word. If the word is an entry's complete name, the other

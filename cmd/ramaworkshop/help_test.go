@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// helpRoot is the command line with the commands that cobra adds when it runs.
+// helpRoot returns the root command, including the subcommands that cobra normally adds at run time.
 func helpRoot() *cobra.Command {
 	root := newRoot()
 	root.InitDefaultHelpCmd()
@@ -27,7 +27,7 @@ func visit(c *cobra.Command, do func(c *cobra.Command)) {
 	}
 }
 
-// "help" lists every visible command under one of its headings.
+// TestHelpGroups checks that "help" lists every visible command under one of its headings.
 func TestHelpGroups(t *testing.T) {
 	t.Parallel()
 	root := helpRoot()
@@ -47,8 +47,8 @@ func TestHelpGroups(t *testing.T) {
 	}
 }
 
-// Every command has a summary, a description and an example, and its help fits a terminal. Examples are not wrapped,
-// so that they can be copied.
+// TestHelpTexts checks that every command has a summary, a description and an example, and its help fits a terminal.
+// Examples are not wrapped, so that they can be copied.
 func TestHelpTexts(t *testing.T) {
 	t.Parallel()
 	visit(helpRoot(), func(c *cobra.Command) {

@@ -14,7 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/helpers"
 )
 
-// An interpreted module uses every helper on a cluster, and a client in another process reads pages of a set.
+// TestHelpersInDeployedModule checks that an interpreted module can use all of rama/helpers on a cluster, and that a
+// client in another process can page through a set.
 func TestHelpersInDeployedModule(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()

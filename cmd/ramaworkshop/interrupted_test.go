@@ -29,7 +29,7 @@ func main() {
 }
 `
 
-// onTerminal starts a command in a new pseudo-terminal and captures its output. end waits for the
+// onTerminal starts a command in a new pseudo-terminal and captures its output. The returned function waits for the
 // command to exit.
 func onTerminal(t *testing.T, cmd *exec.Cmd) (tty *os.File, shown *said, end func()) {
 	t.Helper()
@@ -50,8 +50,8 @@ func onTerminal(t *testing.T, cmd *exec.Cmd) (tty *os.File, shown *said, end fun
 	}
 }
 
-// A terminal sends ctrl+c to every process of the command. The command exits with one message,
-// whichever process handles the signal first.
+// TestCtrlC checks that a command exits with a single message after ctrl+c. The terminal sends the signal to all of the
+// command's processes, and any of them may handle it first.
 func TestCtrlC(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()
@@ -75,8 +75,8 @@ func TestCtrlC(t *testing.T) {
 	}
 }
 
-// During step, ctrl+c stops the program and shows its journal so far. If the journal is empty, the
-// command exits.
+// TestCtrlCSteps checks that ctrl+c during the step command stops the program and shows the journal recorded so far. If
+// the journal is empty, the command must exit.
 func TestCtrlCSteps(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()
@@ -131,7 +131,8 @@ func TestTerminated(t *testing.T) {
 	}
 }
 
-// The watch command keeps working when its executable is removed, as happens during "go install".
+// TestProgramRemoved checks that the watch command keeps working when its executable is removed, as happens during "go
+// install".
 func TestProgramRemoved(t *testing.T) {
 	if _, err := os.Stat("/proc/self/exe"); err != nil {
 		t.Skip("only Linux can start a program that is gone")

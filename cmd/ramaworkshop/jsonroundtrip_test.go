@@ -35,7 +35,8 @@ var Bank = Module("Bank", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// JSON output keeps kinds, saved records can be appended again, and both clients report a record without a branch.
+// TestFaithfulJSON checks that JSON output preserves the types of values, and that saved records can be appended again.
+// It also checks that both the CLI and the REST API warn about a record that no topology handles.
 func TestFaithfulJSON(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
@@ -47,7 +48,7 @@ func TestFaithfulJSON(t *testing.T) {
 	l.sees("Module Bank is running", "deploy", "--action", "launch", "--source", source, "--tasks", "1")
 	asJSON := func(args ...string) string {
 		t.Helper()
-		out, err := l.types(append(args, "--json", "--dir", l.dir)...)
+		out, err := l.run(append(args, "--json", "--dir", l.dir)...)
 		if err != nil {
 			t.Fatalf("%s: %v: %s", args[0], err, out)
 		}

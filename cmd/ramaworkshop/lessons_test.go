@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// head is the start of a program that wraps samples. It uses all its imports, so that a sample need
-// not.
+// head is the start of a program that wraps samples. It uses each of its imports, so that no sample fails with an
+// unused import.
 const head = `package main
 
 import (
@@ -28,8 +28,8 @@ import (
 var _, _, _, _ = fmt.Sprint, time.Now, ops.Inc, aggs.Count
 `
 
-// The samples in lessons run as written, in the context that the lesson describes. In each program,
-// the line "SAMPLE text" is replaced with the Go sample that contains that text.
+// TestLessonSamples checks that the samples in lessons run as written, in the context that the lesson describes. In
+// each program, the line "SAMPLE text" is replaced with the Go sample that contains that text.
 func TestLessonSamples(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ lesson, program, want string }{
@@ -393,7 +393,7 @@ var (
 	declaration = regexp.MustCompile(`(?s)^.*?\n}?\)\n`)
 )
 
-// sample returns the lesson's sample that contains has. It expands references to other samples, and
+// sample returns the lesson's code sample that contains the given text. It expands references to other samples, and
 // omits the usage example after a declaration.
 func sample(t *testing.T, lesson, has string) string {
 	t.Helper()

@@ -32,7 +32,7 @@ func (p projector) Write(b []byte) (int, error) {
 	return len(b), err
 }
 
-// newProjector watches a directory. Every learner whose exercise fails counts as stuck.
+// newProjector opens the class view on a directory. The view counts a learner as stuck as soon as an exercise fails.
 func newProjector(t *testing.T, dir string) projector {
 	p := projector{t, vt10x.New(vt10x.WithSize(120, 36))}
 	r := &workshop.ClassReader{Catalog: exercises.All(), Paths: []string{dir}}
@@ -55,8 +55,9 @@ func (p projector) shows(format string, args ...any) {
 	}
 }
 
-// Thirty learners take the half-day route from empty folders. The first finishes it, on a real cluster. The others stop
-// at different exercises, some with a wrong answer. Learners who submit the same file share one run of the grader.
+// TestHalfDayClass simulates thirty learners who take the half-day route, starting from empty folders. The first
+// learner finishes the route on a real cluster. The others stop at different exercises, some with a wrong answer.
+// Identical files are graded only once.
 func TestHalfDayClass(t *testing.T) {
 	suite.OnlyLong(t)
 	must := func(err error) {
@@ -127,7 +128,7 @@ func TestHalfDayClass(t *testing.T) {
 		if strings.Contains(e.Commands, "cluster up") {
 			d.up(3)
 		} else if e.Commands != "" {
-			d.does(e, e.Solution, e.Commands)
+			d.runCommands(e, e.Solution, e.Commands)
 		}
 		submit(folders[0], e, e.Solution, grade.Passed)
 	}

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// manualSamples returns the Go samples of the manual. It omits clients.md and program.md, whose samples need a cluster
-// or the Go compiler, and dsl.md. Those three pages have their own tests.
+// manualSamples returns the Go samples of the manual. It skips clients.md, program.md and dsl.md, which have their own
+// tests. The samples in the first two need a cluster or the Go compiler.
 func manualSamples(t *testing.T) (samples []string) {
 	t.Helper()
 	pages, err := filepath.Glob("../../docs/*.md")
@@ -39,7 +39,8 @@ func manualSamples(t *testing.T) (samples []string) {
 // withResult matches an expression that is followed by its result in a comment, and perhaps by an explanation.
 var withResult = regexp.MustCompile(`(?m)^((SelectIn|TransformIn|Equal|ops\.\w+)\(.*\)) +// (true|false|.*).*$`)
 
-// expressionProgram returns a program that evaluates the expressions of a sample, and the results in their comments.
+// expressionProgram returns a program that evaluates the expressions of a sample. It also returns the expected output,
+// which it takes from the sample's comments.
 func expressionProgram(sample string) (source, want string) {
 	body := withResult.ReplaceAllStringFunc(sample, func(line string) string {
 		m := withResult.FindStringSubmatch(line)
@@ -73,7 +74,8 @@ func show(ctx context.Context, c *Cluster, pstate string, path ...Nav) {
 }
 `
 
-// launched is a program that launches a module Words with a depot *words and more declarations, and then runs main.
+// launched returns a program that launches the module Words and then runs the code in main. The module has a depot
+// *words and the given declarations.
 func launched(declarations, main string) string {
 	return manualHead + `
 var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
@@ -114,9 +116,9 @@ const (
 `
 )
 
-// manualPrograms are the programs that run the manual's samples, except for expressions with results. A line "SAMPLE
-// text" is replaced with the sample that contains the text. A blank line splits a sample into two parts, which are
-// selected by "SAMPLE 1: text" and "SAMPLE 2: text".
+// manualPrograms lists the programs that run the manual's samples, except for the samples that expressionProgram
+// handles. A line "SAMPLE text" is replaced with the sample that contains the text. A blank line splits a sample into
+// two parts, which are selected by "SAMPLE 1: text" and "SAMPLE 2: text".
 var manualPrograms = []struct{ name, program, want string }{
 	{"functions", manualHead + `
 SAMPLE var Doubled
@@ -272,7 +274,7 @@ func Main(ctx context.Context) error {
 		`appendTo(ctx, c, "*in", M{"k": "a", "v": "2"})`), "{\"k\": \"a\", \"v\": \"1\"}\n{\"k\": \"a\", \"v\": \"2\"}\n"},
 }
 
-// Every Go sample of the manual runs, and has the result that the manual states.
+// TestManualSamples checks that every Go sample of the manual runs, and has the result that the manual states.
 func TestManualSamples(t *testing.T) {
 	t.Parallel()
 	samples := manualSamples(t)

@@ -35,8 +35,8 @@ var Wide = Module("Wide", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// Web UI pages stay small for a module with thousands of tasks that all hold long strings, and can
-// find a value that only one task has.
+// TestManyTasks checks that web UI pages stay small for a module with thousands of tasks that all hold long strings. It
+// also checks that the UI finds a value that is stored on only one task.
 func TestManyTasks(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
@@ -77,7 +77,7 @@ func TestManyTasks(t *testing.T) {
 		"/pstates/$$one":           "&#34;alone&#34;",
 		"/workers/0":               "and 2032 more",
 	} {
-		// X-Again marks the request as a refresh, for which the page waits for the workers.
+		// Mark the request as a refresh with X-Again, so that the server waits longer for the workers.
 		answer := l.get("/modules/Wide"+path, "X-Again", "1")
 		if !strings.HasPrefix(answer, "200") || !strings.Contains(answer, want) || len(answer) > 150_000 {
 			t.Errorf("%s has %d bytes, and should have %q:\n%.3000s", path, len(answer), want, answer)

@@ -19,14 +19,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
-// calling sets up cmd to call a deployed module and print the result as JSON or as text. The parameters "least" and
-// "most" bound the number of arguments. The first argument is the module. The variadic functions provide shell
-// completion for the remaining arguments.
-func calling[A any](cmd *cobra.Command, least, most int,
+// moduleCommand sets up cmd to call a deployed module and print the result as JSON or as text. The command takes
+// between minArgs and maxArgs arguments, of which the first is the module. The variadic functions provide shell
+// completion for the other arguments.
+func moduleCommand[A any](cmd *cobra.Command, minArgs, maxArgs int,
 	do func(ctx context.Context, c *client.Opened, args []string) (A, error),
-	text func(cmd *cobra.Command, a A) error, of ...names) *cobra.Command {
+	text func(cmd *cobra.Command, a A) error, of ...nameCompleter) *cobra.Command {
 	r := &targetFlags{}
-	cmd.ValidArgsFunction = completed(r, of...)
+	cmd.ValidArgsFunction = completeModuleArgs(r, of...)
 	asJSON := false
 	r.add(cmd)
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the output as JSON")
@@ -43,8 +43,8 @@ func calling[A any](cmd *cobra.Command, least, most int,
 		return cmd.Parent().FlagErrorFunc()(cmd, err)
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if len(args) < least || len(args) > most {
-			return miscounted(cmd, args, most)
+		if len(args) < minArgs || len(args) > maxArgs {
+			return argCountError(cmd, args, maxArgs)
 		}
 		return unlessInterrupted(cmd.Context(), func() error {
 			c, err := r.open(cmd.Context())
@@ -52,7 +52,7 @@ func calling[A any](cmd *cobra.Command, least, most int,
 				return err
 			}
 			defer c.Close()
-			answered := r.sayWhy(cmd, c, args[0])
+			answered := r.explainDelay(cmd, c, args[0])
 			a, err := do(cmd.Context(), c, args)
 			answered()
 			if err != nil {
@@ -63,7 +63,7 @@ func calling[A any](cmd *cobra.Command, least, most int,
 			} else {
 				err = text(cmd, a)
 			}
-			if p, ok := any(a).(partial); ok && err == nil && p.Lacks() != "" {
+			if p, ok := any(a).(partialResult); ok && err == nil && p.Lacks() != "" {
 				fmt.Fprintln(cmd.ErrOrStderr(), "ramaworkshop:", p.Lacks())
 				return exit(exitNotYet)
 			}
@@ -73,16 +73,16 @@ func calling[A any](cmd *cobra.Command, least, most int,
 	return cmd
 }
 
-// targetOf returns the parsed cluster flags of a command that was set up by [calling].
+// targetOf returns the parsed cluster flags of a command that was set up by [moduleCommand].
 func targetOf(cmd *cobra.Command) *targetFlags {
 	return &targetFlags{cmd: cmd, cluster: cmd.Flag("cluster").Value.String(), tlsDir: cmd.Flag("tls-dir").Value.String()}
 }
 
-// partial is a result that may be incomplete. Lacks describes the missing part, or returns "".
-type partial interface{ Lacks() string }
+// partialResult is a result that may be incomplete. Lacks describes the missing part, or returns "".
+type partialResult interface{ Lacks() string }
 
-// unlessInterrupted calls the function, but returns as soon as ctx is done. The function itself may wait indefinitely
-// for a worker.
+// unlessInterrupted runs do in a goroutine, and waits until do returns or ctx is done. It is needed because do may
+// block indefinitely, for example on a worker.
 func unlessInterrupted(ctx context.Context, do func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- do() }()
@@ -94,8 +94,8 @@ func unlessInterrupted(ctx context.Context, do func() error) error {
 	}
 }
 
-// miscounted returns the error for too few or too many arguments.
-func miscounted(cmd *cobra.Command, args []string, most int) error {
+// argCountError returns the error for too few or too many arguments.
+func argCountError(cmd *cobra.Command, args []string, most int) error {
 	_, want, _ := strings.Cut(cmd.Use, " ")
 	example, _, _ := strings.Cut(strings.TrimSpace(cmd.Example), "\n")
 	if len(args) == 0 {
@@ -108,8 +108,8 @@ func miscounted(cmd *cobra.Command, args []string, most int) error {
 	return fmt.Errorf("%s\nExample: %s", s, example)
 }
 
-// depotOf checks the name of a depot of a module.
-func depotOf(c *client.Opened, module, name string) error {
+// checkDepotName returns an error if the module has no depot with the given name.
+func checkDepotName(c *client.Opened, module, name string) error {
 	p, err := c.Program(module)
 	if err != nil {
 		return err
@@ -117,8 +117,8 @@ func depotOf(c *client.Opened, module, name string) error {
 	return cliargs.Depot(name, depots(p, nil))
 }
 
-// runs returns the running instance of a module.
-func runs(ctx context.Context, c *client.Opened, module string) (*meta.Instance, error) {
+// runningInstance returns the running instance of a module.
+func runningInstance(ctx context.Context, c *client.Opened, module string) (*meta.Instance, error) {
 	seen, err := c.Node().State(ctx, api.StateQuery{})
 	if err != nil {
 		return nil, err
@@ -134,10 +134,10 @@ func runs(ctx context.Context, c *client.Opened, module string) (*meta.Instance,
 	return i, nil
 }
 
-// sourceOf gets the source of a module from the cluster.
+// sourceOf returns a function that fetches a module's source from the cluster.
 func sourceOf(ctx context.Context, c *client.Opened, module string) func() (*bundle.Source, error) {
 	return func() (*bundle.Source, error) {
-		i, err := runs(ctx, c, module)
+		i, err := runningInstance(ctx, c, module)
 		if err != nil {
 			return nil, err
 		}
@@ -149,7 +149,8 @@ func sourceOf(ctx context.Context, c *client.Opened, module string) func() (*bun
 	}
 }
 
-// pstateOf checks the name of a PState of a module. The schema is nil if the workers do not report it.
+// pstateOf returns the schema of a module's PState, or an error if there is no such PState. The schema is nil if the
+// workers do not report it.
 func pstateOf(c *client.Opened, module, name string) (*pstate.Schema, error) {
 	p, err := c.Program(module)
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
-// moduleList is the answer of "modules". In JSON it is the list of rows.
+// moduleList is the result of the modules command. Its JSON form contains only the rows.
 type moduleList struct {
 	rows     []status.Row
 	noLeader bool
@@ -25,7 +25,7 @@ type moduleList struct {
 func (l moduleList) MarshalJSON() ([]byte, error) { return json.Marshal(l.rows) }
 
 func newModules() *cobra.Command {
-	return asking(&cobra.Command{
+	return nodeRequestCommand(&cobra.Command{
 		Use: "modules", Short: "List the modules of a cluster", Args: cobra.NoArgs, Example: "  ramaworkshop modules",
 		Long: "List the modules of a cluster. The output shows each module's state and how many\ntasks, threads and " +
 			"workers it has.\n\nThis command shows the state that the cluster has recorded, and does not contact\nthe " +
@@ -58,7 +58,7 @@ func printModules(w io.Writer, l moduleList) error {
 	}
 	for _, r := range l.rows {
 		if r.Reason != "" {
-			fmt.Fprintf(w, "%s: %s\n", value.Escape(r.Name), hanging(r.Reason))
+			fmt.Fprintf(w, "%s: %s\n", value.Escape(r.Name), hangingIndent(r.Reason))
 		}
 		if r.Detail != "" {
 			printLine(w, `%s %s. See "ramaworkshop status %s".`, r.Name, r.Summary(), cliargs.Quote(r.Name))

@@ -21,7 +21,7 @@ func (l *learner) get(path string, header ...string) string {
 	}
 	if len(header) > 0 {
 		r.Header.Set(header[0], header[1])
-		r.Host = r.Header.Get("Host") // "" means the URL's host
+		r.Host = r.Header.Get("Host") // if the header is not set, the URL's host is used
 	}
 	answer, err := http.DefaultClient.Do(r)
 	if err != nil {
@@ -35,9 +35,9 @@ func (l *learner) get(path string, header ...string) string {
 	return fmt.Sprint(answer.StatusCode, " ", string(b))
 }
 
-// The method "comes" polls a path until the response matches want. Polling is needed because counters and time series
-// are collected asynchronously.
-func (l *learner) comes(path, want string) {
+// awaitPage polls a path until the response matches want. Polling is needed because counters and time series are
+// collected asynchronously.
+func (l *learner) awaitPage(path, want string) {
 	l.Helper()
 	is := regexp.MustCompile("(?s)" + want)
 	got := ""
@@ -46,7 +46,7 @@ func (l *learner) comes(path, want string) {
 	}
 }
 
-// Cluster activity is visible as JSON, Prometheus metrics and time series, even after the
+// TestMonitoring checks that cluster activity is visible as JSON, Prometheus metrics and time series, even after the
 // monitoring module is updated and the node is killed.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
@@ -60,7 +60,7 @@ func TestMonitoring(t *testing.T) {
 	for range 3 {
 		l.sees("stored", "append", "Words", "*words", `"<b>"`)
 	}
-	l.comes("/api/series?module=Words", `^404 .*deploy --action launch --system-module monitoring`)
+	l.awaitPage("/api/series?module=Words", `^404 .*deploy --action launch --system-module monitoring`)
 	deploy := []string{"deploy", "--system-module", "monitoring", "--action"}
 	l.sees("Module Monitoring is running", append(deploy, "launch", "--tasks", "1")...)
 
@@ -85,10 +85,10 @@ func TestMonitoring(t *testing.T) {
 		"/api/series?module=Words&window=century": `^400 .*year`,
 		"/api/series?node=node2":                  `^400 .*node2`,
 	} {
-		l.comes(path, want)
+		l.awaitPage(path, want)
 	}
 	for _, path := range []string{"", "/topologies/count", "/depots/*words"} {
-		l.comes("/api/modules/Words"+path, `"partition_lag":\[\{"topology":"count","depot":"\*words","partitions":\[0,0\],"total":0\}`)
+		l.awaitPage("/api/modules/Words"+path, `"partition_lag":\[\{"topology":"count","depot":"\*words","partitions":\[0,0\],"total":0\}`)
 	}
 	for _, header := range [][]string{{"Host", "example.org"}, {"Origin", "https://example.org"}} {
 		for _, path := range []string{"/api/modules", "/metrics"} {
@@ -100,12 +100,12 @@ func TestMonitoring(t *testing.T) {
 
 	seen := func() {
 		t.Helper()
-		l.comes("/api/series?module=Words&topology=count&window=year", `"seconds":86400,"points":\[\{"at":[^}]*"records":(0\.0*)?[1-9]`)
-		l.comes("/api/series?module=Words&depot=*words&window=day", `"records":[1-9]`)
-		l.comes("/api/series?module=Words&tasks", `"most":[0-9.e-]+,"task":[01]\}\],"tasks":\[[0-9.e-]+,[0-9.e-]+\]`)
-		l.comes("/api/series?module=Words&worker=0", `"memory":[1-9]`)
-		l.comes("/api/series?node=node1", `"memory":[1-9]`)
-		l.comes("/api/series?module=Words&summary&window=5m", `"seconds":10,.*"memory":[1-9]`)
+		l.awaitPage("/api/series?module=Words&topology=count&window=year", `"seconds":86400,"points":\[\{"at":[^}]*"records":(0\.0*)?[1-9]`)
+		l.awaitPage("/api/series?module=Words&depot=*words&window=day", `"records":[1-9]`)
+		l.awaitPage("/api/series?module=Words&tasks", `"most":[0-9.e-]+,"task":[01]\}\],"tasks":\[[0-9.e-]+,[0-9.e-]+\]`)
+		l.awaitPage("/api/series?module=Words&worker=0", `"memory":[1-9]`)
+		l.awaitPage("/api/series?node=node1", `"memory":[1-9]`)
+		l.awaitPage("/api/series?module=Words&summary&window=5m", `"seconds":10,.*"memory":[1-9]`)
 	}
 	seen()
 	l.sees("Module Monitoring is running", append(deploy, "update")...)
@@ -114,7 +114,7 @@ func TestMonitoring(t *testing.T) {
 	l.sees("", "cluster", "start", "node1")
 	seen()
 	l.sees("deleted its data", "destroy", "Monitoring")
-	l.comes("/api/series?module=Words", `^404 `)
+	l.awaitPage("/api/series?module=Words", `^404 `)
 }
 
 func TestSystemModule(t *testing.T) {

@@ -57,7 +57,7 @@ func (c outcomeCounts) String() string {
 	return fmt.Sprintf("%s (%s)", plural.Count(total, "mutant"), strings.Join(parts, ", "))
 }
 
-// checkMutants tests the graders of the named chapters and exercises, or of the whole course, by mutation.
+// checkMutants runs mutation tests on the graders of the named chapters and exercises, or of the whole course.
 func checkMutants(cmd *cobra.Command, source string, names []string, asJSON bool) error {
 	catalog, files, err := readExercises(source)
 	if err != nil {
@@ -113,7 +113,8 @@ func checkMutants(cmd *cobra.Command, source string, names []string, asJSON bool
 	return err
 }
 
-// readExercises reads the exercises of a course. A directory needs no lessons, so exercises/content is accepted.
+// readExercises reads the exercises of a course. It also accepts a directory without lessons, such as
+// exercises/content.
 func readExercises(source string) (*exercises.Catalog, fs.FS, error) {
 	if _, err := os.Stat(source); err != nil && source == builtInCourse {
 		files, err := exercises.Files()
@@ -131,14 +132,14 @@ func readExercises(source string) (*exercises.Catalog, fs.FS, error) {
 }
 
 // selectExercises returns the exercises that names select, in course order. A name is the ID of an exercise, or the ID
-// or directory name of a chapter. No names select all exercises.
+// or directory name of a chapter. If names is empty, all exercises are selected.
 func selectExercises(c *exercises.Catalog, names []string) ([]*exercises.Exercise, error) {
 	selects := func(name string, e *exercises.Exercise) bool {
 		return name == e.ID || c.Find(name) == nil && (name == e.Chapter || filepath.Clean(name) == path.Dir(e.Dir))
 	}
 	for _, name := range names {
 		if !slices.ContainsFunc(c.Exercises, func(e *exercises.Exercise) bool { return selects(name, e) }) {
-			return nil, notIn(c, name)
+			return nil, unknownExerciseError(c, name)
 		}
 	}
 	if len(c.Exercises) == 0 {

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// The built-in graders reject every mutant that is not recorded as equivalent.
+// TestCourseMutants checks that the built-in graders reject every mutant that is not recorded as equivalent.
 func TestCourseMutants(t *testing.T) {
 	suite.OnlyLong(t)
 	var out strings.Builder

@@ -101,7 +101,7 @@ func lessonsWith(name string) []string {
 
 func reportNames(tables []lessons.NameTable) namesReport {
 	out := namesReport{Version: 1, Words: []namedWord{}, Names: []namedThing{}}
-	found := map[string][]string{} // the lessons of each name
+	found := map[string][]string{} // maps a name to the lessons that mention it
 	for _, t := range tables {
 		for _, r := range t.Rows {
 			cells := plainCells(r.Cells)

@@ -63,7 +63,8 @@ var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// workshopShop is the same module as a file of a workshop folder, which can be interpreted or compiled.
+// workshopShop is a version of the module Shop that consists of one file in a workshop folder. It can be interpreted or
+// compiled.
 const workshopShop = `package main
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"
@@ -91,11 +92,12 @@ func writeFiles(t *testing.T, dir string, files map[string]string) {
 	}
 }
 
-// newNativeApp creates a Go module for an application. As after "go mod tidy", its go.mod and go.sum omit the
-// dependencies that only a worker needs.
+// newNativeApp creates a Go module for an application. Its go.mod and go.sum omit the dependencies that only a worker
+// needs, because "go mod tidy" would remove them.
 func newNativeApp(t *testing.T) (dir string) {
 	suite.ShareBuildCache(t)
-	for _, name := range []string{"GOCACHE", "GOMODCACHE"} { // the learner has another home directory
+	// Set the Go cache locations explicitly, because the learner's commands run with a different home directory.
+	for _, name := range []string{"GOCACHE", "GOMODCACHE"} {
 		value, err := exec.Command("go", "env", name).Output()
 		if err != nil {
 			t.Fatal(err)
@@ -166,7 +168,7 @@ func TestNative(t *testing.T) {
 	profile := filepath.Join(t.TempDir(), "heap.pprof")
 	l.sees("Saved the profile", "profile", "Shop", "0", "--kind", "heap", "--output", profile)
 
-	// Bad input leaves the running version untouched.
+	// Check that bad input leaves the running version untouched.
 	update := []string{"deploy", "--action", "update", "--native", "--source", app}
 	writeFiles(t, app, map[string]string{"bad.go": "package shop\n\nvar _ = missing\n"})
 	l.sees("!./bad.go:3:9: undefined: missing", update...)
@@ -189,7 +191,7 @@ func TestNative(t *testing.T) {
 	l.sees("Instance 1:", "status", "Shop")
 	works("eu")
 
-	// A node repairs its corrupt copy, and a new node fetches the binary.
+	// Check that a node repairs its corrupt copy of the binary, and that a new node fetches the binary.
 	l.sees("", "cluster", "kill", "node3")
 	for _, file := range binaries("node3") {
 		if err := errors.Join(os.Remove(file), os.WriteFile(file, []byte("corrupt"), 0o700)); err != nil {
@@ -198,21 +200,21 @@ func TestNative(t *testing.T) {
 	}
 	l.sees("", "cluster", "up", "--nodes", "4")
 	if !eventually(func() bool {
-		out, _ := l.types("cluster", "logs", "node3", "--dir", l.dir)
+		out, _ := l.run("cluster", "logs", "node3", "--dir", l.dir)
 		return strings.Contains(out, "the local copy does not match its checksum")
 	}) {
 		t.Fatal("node3 has not replaced its corrupt copy")
 	}
 	var out string
 	if !eventually(func() bool { // retry, because scaling fails if a leader changes meanwhile
-		out, err = l.types("scale", "--module", "Shop", "--workers", "2", "--dir", l.dir)
+		out, err = l.run("scale", "--module", "Shop", "--workers", "2", "--dir", l.dir)
 		return err == nil
 	}) || len(binaries("node4")) != 1 {
 		t.Fatalf("scale: %s, %v; node4 has %v", out, err, binaries("node4"))
 	}
 	works("eu")
 
-	// The backup alone suffices for a restore.
+	// Check that the backup alone suffices for a restore.
 	backups := t.TempDir()
 	l.sees("Created backup", "backup", "Shop", "--to", backups)
 	l.sees("Destroyed", "destroy", "Shop")
@@ -243,7 +245,7 @@ func TestNative(t *testing.T) {
 	logged := false
 	for _, dir := range []string{filepath.Join(l.dir, ".cluster"), backups} {
 		err = errors.Join(err, filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error {
-			text, _ := os.ReadFile(path) // the nodes may delete files meanwhile
+			text, _ := os.ReadFile(path) // ignore the error, because the running nodes may delete files
 			if strings.Contains(string(text), "s3cret") {
 				t.Errorf("%s contains the secret", path)
 			}
@@ -256,7 +258,7 @@ func TestNative(t *testing.T) {
 	}
 }
 
-// overHTTP posts to the first node, which has to answer with want.
+// overHTTP sends a POST request to the first node, and checks the response against want.
 func (l *learner) overHTTP(path, body, want string) {
 	l.Helper()
 	c, err := local.At(l.dir)

@@ -42,7 +42,8 @@ func findNode(ctx context.Context, c *api.Client, name string) (api.Node, error)
 		return api.Node{}, err
 	}
 	var names []string
-	for _, n := range nodes { // a missing voter is listed after a live node with the same name
+	// Take the first match, because a live node is listed before a missing voter with the same name.
+	for _, n := range nodes {
 		if n.Name == name {
 			return n, nil
 		}
@@ -86,7 +87,7 @@ func newNodeDrain() *cobra.Command {
 				return err
 			}
 			defer direct.Close()
-			c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.sayAway(cmd)}
+			c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.downWorkerReporter(cmd)}
 			if undo {
 				if err := c.Mark(ctx, n.Name, direct, false); err != nil {
 					return err
@@ -150,15 +151,15 @@ func newNodeRemove() *cobra.Command {
 	return cmd
 }
 
-// removeNode removes a node and returns the new cluster state. A node that has already been removed is accepted again
-// if modules still have processes on it.
+// removeNode removes a node and returns the new cluster state. Removing a node a second time is allowed as long as
+// modules still have processes on it.
 func removeNode(cmd *cobra.Command, r *targetFlags, name string) (*meta.State, error) {
 	c, err := r.dial()
 	if err != nil {
 		return nil, err
 	}
 	defer c.Close()
-	ctx, cancel := context.WithTimeout(cmd.Context(), 2*looks)
+	ctx, cancel := context.WithTimeout(cmd.Context(), 2*nodeRequestTimeout)
 	defer cancel()
 	if _, unknown := findNode(ctx, c, name); unknown != nil {
 		if seen, err := c.State(ctx, api.StateQuery{}); err == nil && len(seen.State.ModulesOn(name)) > 0 {

@@ -101,7 +101,7 @@ func TestRecoverQuorum(t *testing.T) {
 	l.sees("!in use by a running node: stop the node first", recovery...)
 	l.sees("!is not a node's data directory", "node", "recover", "--data", l.dir)
 
-	// Without a quorum the worker restarts, and clients find it.
+	// Check that the worker restarts and that clients find it, even without a quorum.
 	l.sees("Killed node1", "cluster", "kill", "node1")
 	l.sees("Started node1", "cluster", "start", "node1")
 	l.sees("processed", "append", "Words", "*words", `"a"`)
@@ -120,7 +120,7 @@ func TestRecoverQuorum(t *testing.T) {
 	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)
 }
 
-// A node keeps running when the reader of its log has exited.
+// TestServeSurvivesClosedOutput checks that a node keeps running when the reader of its log has exited.
 func TestServeSurvivesClosedOutput(t *testing.T) {
 	t.Parallel()
 	r, w, err := os.Pipe()
@@ -137,7 +137,8 @@ func TestServeSurvivesClosedOutput(t *testing.T) {
 	for lines := bufio.NewScanner(r); lines.Scan() && !strings.Contains(lines.Text(), "ramaworkshop nodes"); {
 	}
 	r.Close()
-	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil { // the node logs this signal
+	// Send SIGTERM, which makes the node write to its log.
+	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
 	if err := cmd.Wait(); err != nil {
@@ -145,8 +146,8 @@ func TestServeSurvivesClosedOutput(t *testing.T) {
 	}
 }
 
-// After a node's executable has been replaced on disk, the node still starts workers from the version that it is
-// running.
+// TestWorkersOutliveUpgrade replaces a node's executable on disk. It checks that the node still starts workers from the
+// version that it is running.
 func TestWorkersOutliveUpgrade(t *testing.T) {
 	suite.OnlyLong(t)
 	if runtime.GOOS != "linux" {

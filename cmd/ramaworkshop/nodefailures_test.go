@@ -15,16 +15,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Each node in turn is shut down and restarted while clients append.
+// TestRollingRestart shuts down and restarts each node in turn while clients append.
 func TestRollingRestart(t *testing.T) {
 	x := newTrial(t)
 	x.launch()
 	for node, pid := range x.pids() {
-		x.during(fmt.Sprintf("node%d is restarted", node+1), func() {
+		x.underLoad(fmt.Sprintf("node%d is restarted", node+1), func() {
 			if err := syscall.Kill(pid, syscall.SIGTERM); err != nil {
 				t.Fatal(err)
 			}
-			for isThere(pid) {
+			for isRunning(pid) {
 				time.Sleep(10 * time.Millisecond)
 			}
 			x.sees("Started node", "cluster", "start", fmt.Sprint("node", node+1))
@@ -32,8 +32,8 @@ func TestRollingRestart(t *testing.T) {
 	}
 }
 
-// The leading node is partitioned. The others change the module without it, and it catches up
-// afterward.
+// TestLeaderCutOff partitions the leading node from the others. It checks that the other nodes can change the module,
+// and that the old leader catches up afterward.
 func TestLeaderCutOff(t *testing.T) {
 	x := newTrial(t)
 	x.launch()
@@ -43,16 +43,18 @@ func TestLeaderCutOff(t *testing.T) {
 			leader = n.Name
 		}
 	}
-	x.during(leader+" is cut off", func() {
+	x.underLoad(leader+" is cut off", func() {
 		x.sees("Partitioned "+leader, "cluster", "partition", leader)
 		x.sees("", "set-option", "Visits", "topology.stream.timeout.seconds", "50")
-		x.sees("!", "deploy", "--action", "update", "--source", x.source) // its worker cannot be reached
+		// The update fails, because the worker on the partitioned node is unreachable.
+		x.sees("!", "deploy", "--action", "update", "--source", x.source)
 		x.sees("Reconnected "+leader, "cluster", "heal", leader)
 	})
 	x.sees("Module Visits is running", "deploy", "--action", "update", "--source", x.source)
 }
 
-// A hundred small modules run on three nodes, and recover after a node and its workers are killed.
+// TestHundredModules checks that a hundred small modules run on three nodes, and recover after a node and its workers
+// are killed.
 func TestHundredModules(t *testing.T) {
 	x := newTrial(t)
 	const modules = 100
@@ -74,12 +76,12 @@ func TestHundredModules(t *testing.T) {
 		if err := os.WriteFile(source, []byte(text), 0o600); err != nil {
 			t.Error(err)
 		}
-		out, err := x.types("deploy", "--action", "launch", "--source", source, "--tasks", "1", "--dir", x.dir)
+		out, err := x.run("deploy", "--action", "launch", "--source", source, "--tasks", "1", "--dir", x.dir)
 		if err != nil {
 			t.Errorf("%s: %s %v", name(i), out, err)
 		}
 	})
-	// An append to a dead worker fails and is retried.
+	// visit appends to every module. It retries up to mayFail times, because an append to a dead worker fails.
 	visit := func(times, mayFail int64) {
 		each(func(i int) {
 			tries := int64(1)

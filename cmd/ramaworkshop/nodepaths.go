@@ -12,12 +12,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
 )
 
-// defaultDataParent holds the data directories of nodes that were started without --data.
+// defaultDataParent is the parent directory of the data directories of nodes that are started without --data.
 const defaultDataParent = "ramaworkshop-data"
 
-// readings returns the absolute paths that a path can refer to. A relative path starts at the working directory or at
-// the directory of the configuration file, if there is one.
-func readings(path, configFile string) []string {
+// candidatePaths returns the absolute paths that a configured path could mean. A relative path could be relative to the
+// working directory, or to the directory of the configuration file.
+func candidatePaths(path, configFile string) []string {
 	paths := []string{path}
 	if configFile != "" && !filepath.IsAbs(path) {
 		paths = append(paths, filepath.Join(filepath.Dir(configFile), path))
@@ -30,13 +30,13 @@ func readings(path, configFile string) []string {
 	return paths
 }
 
-// linkedReadings handles a configuration file that is a symbolic link. It resolves a relative path against the
+// linkedCandidates handles a configuration file that is a symbolic link. It resolves a relative path against the
 // directory of each target in the chain of links.
-func linkedReadings(path, configFile string) (paths []string) {
+func linkedCandidates(path, configFile string) (paths []string) {
 	if path == "" || filepath.IsAbs(path) {
 		return nil
 	}
-	// The file has been read, so its links had no cycle. The limit guards against links that have changed since.
+	// Limit the number of links. They had no cycle when the file was read, but they may have changed since.
 	for range 40 {
 		target, err := os.Readlink(configFile)
 		if err != nil {
@@ -49,7 +49,7 @@ func linkedReadings(path, configFile string) (paths []string) {
 		if configFile = target; !filepath.IsAbs(target) {
 			configFile = filepath.Join(dir, target)
 		}
-		paths = append(paths, readings(path, configFile)[1])
+		paths = append(paths, candidatePaths(path, configFile)[1])
 	}
 	return paths
 }
@@ -64,8 +64,9 @@ func withData(dirs []string) (found []string) {
 	return found
 }
 
-// otherReading returns the first path that is not the same location as paths[0], or "". The paths need not exist.
-func otherReading(paths []string) string {
+// otherCandidate returns the first path that refers to a different location than paths[0], or "" if there is none. The
+// paths need not exist.
+func otherCandidate(paths []string) string {
 	for _, p := range paths {
 		a, b := paths[0], p
 		for a != b && !isSameDir(a, b) {
@@ -96,7 +97,7 @@ func inputPath(path, configFile string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	for _, p := range slices.Concat(readings(path, configFile), linkedReadings(path, configFile)) {
+	for _, p := range slices.Concat(candidatePaths(path, configFile), linkedCandidates(path, configFile)) {
 		if _, err := os.Stat(p); err == nil {
 			return p, nil
 		}
@@ -110,8 +111,8 @@ func inputPath(path, configFile string) (string, error) {
 // reads it. If one of them contains a node's data, dataDir selects that one. It accepts a new directory only if the
 // value is unambiguous or unset.
 //
-// It returns a warning if the value is ambiguous, or if the value normally refers to another directory than the
-// selected one.
+// dataDir returns a warning if the value is ambiguous, or if the selected directory is not the one that the value
+// normally means.
 func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	v := s.values["data"]
 	from, base := cmp.Or(v.from, "--data"), s.base("data")
@@ -135,20 +136,20 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	}
 	var usual []string
 	if path != "" {
-		usual = readings(path, base)
+		usual = candidatePaths(path, base)
 	}
 	candidates := usual
 	if v.raw != "" {
-		candidates = slices.Concat(usual, readings(v.raw, base))
+		candidates = slices.Concat(usual, candidatePaths(v.raw, base))
 	}
-	linked := linkedReadings(path, base)
+	linked := linkedCandidates(path, base)
 	found := withData(candidates)
-	// Look next to the targets of a linked configuration file only as a fallback. Otherwise, data there would make the
-	// choice ambiguous for a node that has its own data.
+	// If the configuration file is a symbolic link, also look next to the link's targets. Do so only as a fallback, so
+	// that data in those places cannot conflict with the data found above.
 	if len(found) == 0 {
-		found = withData(slices.Concat(linked, linkedReadings(v.raw, base)))
+		found = withData(slices.Concat(linked, linkedCandidates(v.raw, base)))
 	}
-	second := otherReading(slices.Concat(usual, linked))
+	second := otherCandidate(slices.Concat(usual, linked))
 	switch {
 	case len(found) > 1:
 		return "", "", fmt.Errorf("%s: the data directory is ambiguous, because both %q and %q contain a node's data; "+
@@ -161,7 +162,8 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 			"absolute path, in single quotes if it has special characters", from, found[0]), nil
 	case doubt != nil:
 		return "", "", fmt.Errorf("%s: %w", from, doubt)
-	case second != "" && v.raw == "": // a file that does not mention data is valid, so this is not an error
+	// Only warn, because the configuration file is allowed to omit the data setting.
+	case second != "" && v.raw == "":
 		return usual[0], fmt.Sprintf("%s does not set data, so a new, empty data directory is created in the working "+
 			"directory: %q; set data to an absolute path, or the node will not find it if it starts elsewhere", base,
 			usual[0]), nil
@@ -190,14 +192,14 @@ func misnamedData(dir string) string {
 	return ""
 }
 
-// checkHostName is for a node that is named after its host and uses the default data directory. It returns an error if
-// that directory has no data, but a directory for another node name has. Without this check, the node would start an
-// empty cluster whenever the host name changes.
+// checkHostName prevents a node from starting an empty cluster after its host name has changed. It applies to a node
+// that is named after its host and uses the default data directory. It returns an error if dir has no data, but the
+// directory of another node name does.
 func checkHostName(host, dir string) error {
 	if node.HasData(dir) {
 		return nil
 	}
-	entries, _ := os.ReadDir(filepath.Dir(dir)) // missing before the first start
+	entries, _ := os.ReadDir(filepath.Dir(dir)) // the parent does not exist before the first start
 	for _, e := range entries {
 		if other := filepath.Join(filepath.Dir(dir), e.Name()); node.HasData(other) {
 			return fmt.Errorf("the host name is %s, but the existing data in %s belongs to another node name: add --name %s "+

@@ -15,12 +15,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// The constant "looks" is the timeout of a request to a node. It is long enough for a cluster that is still
+// nodeRequestTimeout is the timeout of a request to a node. It is long enough for a cluster that is still
 // bootstrapping.
-const looks = 10 * time.Second
+const nodeRequestTimeout = 10 * time.Second
 
-// asking sets up cmd to send one request to a node and print the response as JSON or as text.
-func asking[A any](cmd *cobra.Command, ask func(ctx context.Context, c *api.Client, args []string) (A, error),
+// nodeRequestCommand sets up cmd to send one request to a node and print the response as JSON or as text.
+func nodeRequestCommand[A any](cmd *cobra.Command,
+	ask func(ctx context.Context, c *api.Client, args []string) (A, error),
 	text func(w io.Writer, a A) error) *cobra.Command {
 	r := &targetFlags{}
 	asJSON := false
@@ -32,7 +33,7 @@ func asking[A any](cmd *cobra.Command, ask func(ctx context.Context, c *api.Clie
 			return err
 		}
 		defer c.Close()
-		ctx, cancel := context.WithTimeout(cmd.Context(), looks)
+		ctx, cancel := context.WithTimeout(cmd.Context(), nodeRequestTimeout)
 		defer cancel()
 		a, err := ask(ctx, c, args)
 		if err != nil {
@@ -47,7 +48,7 @@ func asking[A any](cmd *cobra.Command, ask func(ctx context.Context, c *api.Clie
 }
 
 func newNodes() *cobra.Command {
-	return asking(&cobra.Command{
+	return nodeRequestCommand(&cobra.Command{
 		Use: "nodes", Short: "List the nodes of a cluster", Args: cobra.NoArgs, Example: "  ramaworkshop nodes",
 		Long: "List the nodes of a cluster. The output shows each node's address, state, roles\nand number of workers. It " +
 			"also identifies the leader and any missing conductors.\nIf a module is replicated, it shows how many replicas " +

@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// matchesAll checks a text against patterns; one that begins with "!" must not match.
+// matchesAll checks that text matches every pattern. A leading "!" negates a pattern.
 func matchesAll(t *testing.T, text string, patterns ...string) {
 	t.Helper()
 	for _, p := range patterns {
@@ -34,7 +34,8 @@ func bankWith(leader string, w meta.Worker) *api.Seen {
 	}}}}
 }
 
-// The commands show replicas only if there are any, and their advice depends on whether a quorum remains.
+// TestPrintReplicas checks that the commands show replicas only for replicated modules, and that the advice depends on
+// whether a quorum remains.
 func TestPrintReplicas(t *testing.T) {
 	printed := func(seen *api.Seen) string {
 		var out strings.Builder
@@ -59,7 +60,7 @@ func TestPrintReplicas(t *testing.T) {
 	seen.State, _ = seen.State.Observed(nil, []string{"n1"})
 	matchesAll(t, printed(seen), `0 +- +no quorum +1/3`, `Start or reconnect node n1`, `!node remove`)
 	m := seen.State.Modules["Bank"]
-	matchesAll(t, (&targetFlags{}).away(m, m.Now(), 0), `^Worker 0 has no quorum: it needs 2 of its 3 replicas, but has 1\.`,
+	matchesAll(t, (&targetFlags{}).describeDownWorker(m, m.Now(), 0), `^Worker 0 has no quorum: it needs 2 of its 3 replicas, but has 1\.`,
 		`replica on n3 is lost; to restart that node, run "ramaworkshop serve"`, `!keeps trying`)
 }
 
@@ -80,8 +81,8 @@ func TestPrintWithoutLeader(t *testing.T) {
 	matchesAll(t, nodes.String(), first, `n1 +alive, drained`, `Conductor n2 is missing`, `node recover`)
 }
 
-// The output does not advise skipping or filtering records that are only waiting for a frozen worker. It still gives
-// that advice for a bad record among them.
+// TestPrintFrozenWorker checks that the output advises skipping or filtering a record only if the record itself is bad,
+// and not if it is merely waiting for a frozen worker.
 func TestPrintFrozenWorker(t *testing.T) {
 	m := status.Known(bankWith("n1", meta.Worker{Node: "n2", State: meta.Serving, Reason: supervisor.Unresponsive}), "Bank")
 	m.Missing = []status.Missing{{Worker: 1, Node: "n2", Why: "is not responding"}}
@@ -105,7 +106,8 @@ func TestPrintFrozenWorker(t *testing.T) {
 func TestEscaper(t *testing.T) {
 	var b strings.Builder
 	w := &escaper{w: &b}
-	for _, c := range []byte("ä😀\t\x1b[2J\u202e\xc3(\n") { // characters are split between writes
+	// Write one byte at a time, so that multibyte characters are split between writes.
+	for _, c := range []byte("ä😀\t\x1b[2J\u202e\xc3(\n") {
 		if n, err := w.Write([]byte{c}); n != 1 || err != nil {
 			t.Fatal(n, err)
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// nodeSettings records where the flags of serve were set.
+// nodeSettings records the value and origin of each flag of the serve command.
 type nodeSettings struct {
 	file   string // the configuration file; empty if there is none
 	values map[string]flagValue
@@ -24,11 +24,11 @@ type nodeSettings struct {
 // settable reports whether a flag can be set in the configuration file and in the environment.
 func settable(f *pflag.Flag) bool { return f.Name != "config" && f.Name != "help" }
 
-// settle fills in the flags that were not given on the command line. It takes each value from the environment, or else
-// from the configuration file. The flag --data is resolved separately, by dataDir.
-func settle(cmd *cobra.Command, file string) (s nodeSettings, err error) {
+// loadNodeSettings fills in the flags that were not given on the command line. It takes each value from the
+// environment, or else from the configuration file. The flag --data is resolved separately, by dataDir.
+func loadNodeSettings(cmd *cobra.Command, file string) (s nodeSettings, err error) {
 	flags := cmd.LocalNonPersistentFlags()
-	if s.file, err = inputPath(cmp.Or(file, os.Getenv(variable("config"))), ""); err != nil {
+	if s.file, err = inputPath(cmp.Or(file, os.Getenv(envVarName("config"))), ""); err != nil {
 		return s, fmt.Errorf("--config: %w", err)
 	}
 	s.values = map[string]flagValue{}
@@ -45,8 +45,8 @@ func settle(cmd *cobra.Command, file string) (s nodeSettings, err error) {
 		v := s.values[f.Name]
 		if f.Changed {
 			v = flagValue{value: f.Value.String(), raw: f.Value.String(), from: "--" + f.Name}
-		} else if text, ok := os.LookupEnv(variable(f.Name)); ok {
-			v = flagValue{value: text, raw: text, from: variable(f.Name)}
+		} else if text, ok := os.LookupEnv(envVarName(f.Name)); ok {
+			v = flagValue{value: text, raw: text, from: envVarName(f.Name)}
 			if _, isList := f.Value.(pflag.SliceValue); isList {
 				v.value, v.err = configList(text)
 			}
@@ -56,7 +56,7 @@ func settle(cmd *cobra.Command, file string) (s nodeSettings, err error) {
 			return
 		}
 		if v.err == nil && v.value != "" {
-			v.err = flags.Set(f.Name, v.value) // the error quotes the value
+			v.err = flags.Set(f.Name, v.value) // the error from Set already includes the value
 		}
 		if v.err != nil {
 			err = fmt.Errorf("%s: cannot set --%s: %w", v.from, f.Name, v.err)
@@ -105,7 +105,7 @@ func meant(name string, names []string) string {
 	return ""
 }
 
-// variable returns the name of the environment variable that sets a flag.
-func variable(flag string) string {
+// envVarName returns the name of the environment variable that sets a flag.
+func envVarName(flag string) string {
 	return "RAMAWORKSHOP_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
 )
 
-// configured resolves the flags of serve in the working directory, without starting a node. The result lists the
-// name, the data directory, the join addresses and the log, or is the error. The working directory is shown as ".".
+// configured resolves the flags of the serve command without starting a node. It returns a string with the node's name,
+// data directory, join addresses and log, or else the error text. The working directory is shown as ".".
 func configured(t *testing.T, file, text string, args ...string) string {
 	t.Helper()
 	here, err := os.Getwd()
@@ -32,7 +32,7 @@ func configured(t *testing.T, file, text string, args ...string) string {
 	}
 	var log bytes.Buffer
 	c := node.Config{Log: slog.New(slog.NewTextHandler(&log, nil))}
-	s, err := settle(cmd, file)
+	s, err := loadNodeSettings(cmd, file)
 	if err == nil {
 		c.Name, _ = cmd.Flags().GetString("name")
 		c.Join, _ = cmd.Flags().GetStringSlice("join")
@@ -101,8 +101,8 @@ func TestConfigFileSyntax(t *testing.T) {
 	}
 }
 
-// A node uses its existing data or refuses to start. It creates a new data directory only if the configured path is
-// unambiguous.
+// TestDataDirSelection checks that a node uses its existing data or refuses to start. It creates a new data directory
+// only if the configured path is unambiguous.
 func TestDataDirSelection(t *testing.T) {
 	const warned = `> join=[] time=`
 	for name, c := range map[string]struct {
@@ -158,7 +158,7 @@ func TestDataDirSelection(t *testing.T) {
 				}
 			}
 			for flag, value := range c.env {
-				t.Setenv(variable(flag), value)
+				t.Setenv(envVarName(flag), value)
 			}
 			if got := configured(t, cmp.Or(c.file, "n.conf"), c.text, c.args...); !strings.Contains(got, c.want) {
 				t.Errorf("got  %s\nwant %s", got, c.want)

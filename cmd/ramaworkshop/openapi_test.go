@@ -78,7 +78,7 @@ func schemaMismatch(doc, schema map[string]any, v any) string {
 	return ""
 }
 
-// Every route in /openapi.json exists, and a node's responses match their schemas.
+// TestOpenAPIResponses checks that every route in /openapi.json exists, and a node's responses match their schemas.
 func TestOpenAPIResponses(t *testing.T) {
 	l := ledgerCluster(t)
 	l.sees("running", "deploy", "--system-module", "monitoring", "--action", "launch", "--tasks", "1")

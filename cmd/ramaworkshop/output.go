@@ -19,24 +19,24 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// output is a file that the user has named for a command's result. A regular file is written under a temporary name, so
-// that a failed command neither leaves a file that looks complete nor destroys an earlier one. Devices, pipes and
-// descriptors are written directly.
+// output is a file to which a command writes its result. A regular file is first written under a temporary name, so
+// that a failed command leaves no partial file and keeps any existing file. Devices, pipes and descriptors are written
+// directly.
 type output struct {
 	io.Writer
 	f *os.File
-	// name is the name that the user gave, and target the file after following symbolic links.
+	// name is the path that the user gave. target is the same path with symbolic links resolved.
 	name, target string
 	// temporary is the path of the temporary file f, which will replace the target. It is empty if the output is
 	// written directly.
 	temporary string
 }
 
-// createOutput opens an output. The name - is standard output. A new file gets the permissions perm.
+// createOutput opens an output file. The name "-" means standard output. A new file gets the permissions perm.
 func createOutput(ctx context.Context, name string, perm fs.FileMode) (*output, error) {
 	o := &output{name: name, f: os.Stdout}
 	if name != "-" {
-		// Opening a named pipe waits for its reader.
+		// Make the call interruptible, because opening a named pipe blocks until the pipe has a reader.
 		if err := unlessInterrupted(ctx, func() error { return o.open(perm) }); err != nil {
 			return nil, cannotWrite(name, err)
 		}
@@ -45,7 +45,7 @@ func createOutput(ctx context.Context, name string, perm fs.FileMode) (*output, 
 	return o, nil
 }
 
-// writeOutput writes a whole output.
+// writeOutput creates an output file, calls write, and finishes the file.
 func writeOutput(ctx context.Context, name string, perm fs.FileMode, write func(o *output) error) error {
 	o, err := createOutput(ctx, name, perm)
 	if err != nil {
@@ -54,7 +54,7 @@ func writeOutput(ctx context.Context, name string, perm fs.FileMode, write func(
 	return o.finish(write(o))
 }
 
-// hasContent reports whether an output is a regular file that is not empty.
+// hasContent reports whether name refers to a non-empty regular file.
 func hasContent(name string) bool {
 	info, err := os.Stat(name)
 	return name != "-" && err == nil && info.Mode().IsRegular() && info.Size() > 0
@@ -62,7 +62,7 @@ func hasContent(name string) bool {
 
 func cannotWrite(name string, err error) error {
 	if p := (*fs.PathError)(nil); errors.As(err, &p) {
-		err = p.Err // drop the path, which may be that of the temporary file
+		err = p.Err // remove the path from the error, because it may name the temporary file
 	}
 	if dir := filepath.Dir(name); errors.Is(err, fs.ErrNotExist) && !exists(dir) {
 		return fmt.Errorf("cannot write %s: the directory %s does not exist; create it first", name, dir)
@@ -78,7 +78,8 @@ var descriptorLink = regexp.MustCompile(`^/(?:dev|proc/(\d+)(?:/task/\d+)?)/fd/(
 // The result need not exist.
 func followLinks(name string) (string, error) {
 	for range 40 {
-		dir, base := filepath.Split(name) // Dir would resolve .. before the links
+		// Use Split, because filepath.Dir would remove ".." elements before the symbolic links are resolved.
+		dir, base := filepath.Split(name)
 		dir, err := filepath.EvalSymlinks(cmp.Or(dir, "."))
 		if err != nil {
 			return "", err
@@ -100,7 +101,8 @@ func (o *output) open(perm fs.FileMode) (err error) {
 		return err
 	}
 	if m := descriptorLink.FindStringSubmatch(o.target); m != nil {
-		fd, _ := strconv.Atoi(m[2]) // an overflow is not an open descriptor
+		// Ignore an overflow. The resulting number is not an open descriptor, so opening it fails below.
+		fd, _ := strconv.Atoi(m[2])
 		switch own := m[1] == "" || m[1] == strconv.Itoa(os.Getpid()); {
 		case !own:
 			o.f, err = os.OpenFile(o.target, os.O_WRONLY|os.O_APPEND, 0)
@@ -149,7 +151,8 @@ func (o *output) compressByName() {
 
 func (o *output) isStdout() bool { return o.f == os.Stdout }
 
-// finish completes the output if err is nil, and discards a temporary file otherwise. It returns the first error.
+// finish closes the output. If err is nil, it commits the result. Otherwise, it discards any temporary file. It returns
+// the first error.
 func (o *output) finish(err error) error {
 	if z, ok := o.Writer.(*gzip.Writer); ok && err == nil {
 		err = z.Close()
@@ -167,7 +170,8 @@ func (o *output) finish(err error) error {
 	if err != nil {
 		return err
 	}
-	// A file that is a mount point, or in a directory that the user may not change, can be written but not replaced.
+	// Try to rename the temporary file, and fall back to overwriting the target. Renaming is impossible if the target
+	// is a mount point, or if the user cannot modify its directory.
 	beside := filepath.Dir(o.temporary) == filepath.Dir(o.target)
 	if beside {
 		err = durable.Rename(o.temporary, o.target)

@@ -7,5 +7,5 @@ import (
 	"os"
 )
 
-// inheritedFile is not called on systems without descriptor links.
+// inheritedFile is a stub. It is never called on systems that lack paths such as /dev/fd/3.
 func inheritedFile(int, string) (*os.File, error) { return nil, errors.ErrUnsupported }

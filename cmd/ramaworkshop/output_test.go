@@ -39,7 +39,8 @@ func Main(ctx context.Context) error {
 }
 `
 
-// runScript runs a shell script in a directory that is also its home. "fails TEXT COMMAND…" expects an error.
+// runScript runs a shell script with dir as the working directory and the home directory. In the script, "fails TEXT
+// COMMAND…" checks that the command fails and prints TEXT.
 func runScript(t *testing.T, dir, script string, env ...string) {
 	t.Helper()
 	const fails = `fails() { text=$1; shift; if "$@" >said 2>&1; then exit 1; fi; cat said; grep -qe "$text" said; }` + "\n"
@@ -50,7 +51,7 @@ func runScript(t *testing.T, dir, script string, env ...string) {
 	}
 }
 
-// shopNode starts a node with the module Shop, and returns the variable that selects it.
+// shopNode starts a node with the module Shop, and returns the environment variable that points commands to the node.
 func shopNode(t *testing.T, dir string) string {
 	env := "RAMAWORKSHOP_CLUSTER=" + startNode(t, "node1").address
 	writeFiles(t, dir, map[string]string{
@@ -61,7 +62,8 @@ func shopNode(t *testing.T, dir string) string {
 	return env
 }
 
-// The test creates its own symbolic links, so that a bug cannot replace the system's /dev/stdout.
+// TestEveryOutput checks the commands that write output files. It creates its own symbolic links to file descriptors,
+// so that a bug cannot replace the system's /dev/stdout.
 func TestEveryOutput(t *testing.T) {
 	t.Parallel()
 	descriptors := "/dev/fd"
@@ -157,8 +159,8 @@ func TestRunThatDoesNotStart(t *testing.T) {
 		if grep -e panic -e divide said; then exit 1; fi`)
 }
 
-// Each record ends in a syntax error. Getting that error shows that the whole record was read, and avoids the cost of
-// decoding it.
+// TestImportOfLargeRecords imports large records that each end in a syntax error. The error proves that the whole
+// record was read, and saves the time of decoding it.
 func TestImportOfLargeRecords(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

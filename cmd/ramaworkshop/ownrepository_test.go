@@ -22,7 +22,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// shareGoCaches lets commands with another HOME use this machine's Go caches, and no network.
+// shareGoCaches makes commands use this machine's Go caches even if they have a different HOME. It also disables module
+// downloads.
 func shareGoCaches(t *testing.T) {
 	t.Helper()
 	for _, name := range []string{"GOCACHE", "GOMODCACHE"} {
@@ -46,17 +47,18 @@ func repositoryPath(t *testing.T, name string) string {
 	return path
 }
 
-// The social example, compiled and at factor 3, keeps delivering posts and webhooks while a node is down.
+// TestSocialExampleSurvivesNodeLoss checks that the social example keeps delivering posts and webhooks while a node is
+// down. The module is compiled, and has replication factor 3.
 func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 	suite.OnlyLong(t)
 	const key = "the signing key of this test"
 	var mu sync.Mutex
-	refused, delivered := map[string]bool{}, map[string]bool{} // by idempotency key
+	refused, delivered := map[string]bool{}, map[string]bool{} // both are keyed by idempotency key
 	accepting := true
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
 		if err != nil {
-			return // the sender was killed
+			return // the sending worker was killed during the request
 		}
 		if r.Header.Get("X-Signature") != social.Signature(key, body) {
 			t.Errorf("wrong signature for %s", body)
@@ -89,7 +91,7 @@ func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 	t.Setenv("RAMAWORKSHOP_SECRET_WEBHOOK_KEY", key)
 	l := newLearner(t)
 	l.up(3)
-	// Three workers have a leader on each node, so that killing any node causes a failover.
+	// Use three workers, so that each node leads one of them and killing any node causes a failover.
 	l.sees("Social", "deploy", "--native", "--action", "launch", "--source", repositoryPath(t, "examples/social"),
 		"--threads", "3", "--replication-factor", "3", "--set", "webhook.url="+server.URL, "--set", "fanout.chunk=1")
 
@@ -99,7 +101,7 @@ func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 		var out string
 		var err error
 		if !eventually(func() bool {
-			out, err = l.types("append", "Social", depot, fmt.Sprintf(format, args...), "--dir", l.dir)
+			out, err = l.run("append", "Social", depot, fmt.Sprintf(format, args...), "--dir", l.dir)
 			return err == nil
 		}) {
 			t.Fatalf("append to %s: %v\n%s", depot, err, out)
@@ -121,7 +123,7 @@ func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 	post("before")
 	await("before the failure", delivered, len(authors))
 
-	// The node dies with undelivered events in its outbox.
+	// Refuse the webhooks, so that the node has undelivered events in its outbox when it is killed.
 	accept(false)
 	post("during")
 	await("to be refused", refused, len(authors))
@@ -130,17 +132,18 @@ func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 	post("after")
 	await("in total", delivered, 3*len(authors))
 
-	// bob is in the second chunk of each post.
+	// Check bob's timeline, because he is in the second chunk of followers to which each post is delivered.
 	var out string
 	if !eventually(func() bool {
-		out, _ = l.types("query", "Social", "timeline", `"bob"`, "0", "100", "--json", "--dir", l.dir)
+		out, _ = l.run("query", "Social", "timeline", `"bob"`, "0", "100", "--json", "--dir", l.dir)
 		return json.Valid([]byte(out)) && strings.Count(out, `"author"`) == 3*len(authors)
 	}) {
 		t.Errorf("bob's timeline should have %d posts:\n%s", 3*len(authors), out)
 	}
 }
 
-// The code and the commands of the lesson "Your own repository" work in the order in which the lesson gives them.
+// TestLessonYourRepository checks that the code and the commands of the lesson "Your own repository" work in the order
+// in which the lesson gives them.
 func TestLessonYourRepository(t *testing.T) {
 	suite.OnlyLong(t)
 	shareGoCaches(t)
@@ -154,7 +157,8 @@ func TestLessonYourRepository(t *testing.T) {
 	l := newLearner(t)
 	l.up(3)
 	home := filepath.Dir(l.dir)
-	if err := os.Symlink(l.dir, filepath.Join(home, "ramaworkshop")); err != nil { // the default workshop folder
+	// Make the learner's folder the default workshop folder.
+	if err := os.Symlink(l.dir, filepath.Join(home, "ramaworkshop")); err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
@@ -170,7 +174,7 @@ func TestLessonYourRepository(t *testing.T) {
 			dir = filepath.Join(dir, sub)
 			return
 		}
-		// "go mod tidy" needs the network. Using the repository's requirements has the same effect.
+		// Imitate "go mod tidy" by copying the repository's requirements, because the real command needs the network.
 		if line == "go mod tidy" {
 			mod, err := modfile.Parse("go.mod", []byte(read(repositoryPath(t, "go.mod"))), nil)
 			if err != nil {
@@ -182,7 +186,8 @@ func TestLessonYourRepository(t *testing.T) {
 			}
 			write("go.sum", read(repositoryPath(t, "go.sum")))
 		}
-		if strings.HasPrefix(line, "ramaworkshop export") { // the reader waits for the microbatch
+		// Wait for the microbatch before the export, as a person who follows the lesson would.
+		if strings.HasPrefix(line, "ramaworkshop export") {
 			l.seesSoon("2", "select", "Guestbook", "$$visits", `Key("alice")`)
 			l.seesSoon("1", "select", "Guestbook", "$$visits", `Key("bob")`)
 		}
@@ -228,6 +233,6 @@ func TestLessonYourRepository(t *testing.T) {
 	}
 	run(`ramaworkshop append Guestbook '*visits' --file saved.jsonl`)
 	l.seesSoon("4", "select", "Guestbook", "$$visits", `Key("alice")`)
-	// The robot's visits were ignored only before the update.
+	// Check that the robot's visits were ignored only before the update.
 	l.seesSoon("1", "select", "Guestbook", "$$visits", `Key("robot")`)
 }

@@ -76,7 +76,7 @@ func withPagesOn(t *testing.T, nodes string) (l *learner, site string) {
 	return l, l.http()
 }
 
-// Every linked page exists and escapes user data.
+// TestPages checks that every linked page exists and escapes user data.
 func TestPages(t *testing.T) {
 	t.Parallel()
 	l, site := withPages(t)
@@ -86,7 +86,8 @@ func TestPages(t *testing.T) {
 		if err != nil {
 			t.Fatal(path, err)
 		}
-		r.Header.Set("X-Again", "1") // marks a refresh, for which the page waits for the workers
+		// Mark the request as a refresh, so that the server waits longer for the workers.
+		r.Header.Set("X-Again", "1")
 		answer, err := http.DefaultClient.Do(r)
 		if err != nil {
 			t.Fatal(err)
@@ -158,7 +159,7 @@ func TestPages(t *testing.T) {
 			t.Errorf("%s answers %d", path, got)
 		}
 	}
-	// The topology fails on a number. The overview page links to the failing record.
+	// Append a number, which makes the topology fail. The overview page must link to the failing record.
 	l.sees("!the record is being retried", "append", "Visits <b>", "*visits", "5")
 	leads := `topologies/count">Topology count of Visits &lt;b&gt;</a>: 1 record is failing`
 	for late := time.Now().Add(waitLimit); ; time.Sleep(200 * time.Millisecond) {
@@ -182,8 +183,8 @@ func TestPages(t *testing.T) {
 	}
 }
 
-// early is a module whose workers exit during startup.
-const early = `package early
+// earlyExitSource is a module whose workers exit during startup.
+const earlyExitSource = `package early
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"
 
@@ -192,14 +193,14 @@ var Early = Module("Early", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// After a failed launch, only the log of the failed worker remains. The operation links to it, even
-// after the module is destroyed.
+// TestLogOfFailedLaunch checks that the entry for a failed launch links to the failed worker's log, even after the
+// module is destroyed. That log is all that remains of the launch.
 func TestLogOfFailedLaunch(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
 	l.up(2)
 	source := filepath.Join(t.TempDir(), "early.go")
-	if err := os.WriteFile(source, []byte(early), 0o600); err != nil {
+	if err := os.WriteFile(source, []byte(earlyExitSource), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	l.sees("!out of luck", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "2", "--workers", "2")
@@ -267,7 +268,8 @@ type tab struct {
 func (b *tab) do(step chromedp.Action[chromedp.Void]) {
 	b.Helper()
 	err := chromedp.Do(b.ctx, step)
-	for range 5 { // a refresh can replace an element just before it is used
+	// Retry, because a page refresh can replace an element just before it is used.
+	for range 5 {
 		if err == nil || !strings.Contains(err.Error(), "Could not find node") {
 			break
 		}
@@ -279,8 +281,8 @@ func (b *tab) do(step chromedp.Action[chromedp.Void]) {
 	}
 }
 
-// tooWide is a script that reports whether the page, or a table on a phone, needs horizontal
-// scrolling.
+// tooWide is a script that reports whether the page needs horizontal scrolling. At phone widths, it also checks each
+// table.
 const tooWide = `document.documentElement.scrollWidth > innerWidth ||
 	innerWidth < 640 && [...document.querySelectorAll(".wide")].some(t => t.scrollWidth > t.clientWidth)`
 
@@ -289,7 +291,7 @@ func (b *tab) sees(text string) {
 	b.Helper()
 	there, err := false, error(nil)
 	for end := time.Now().Add(waitLimit); !there && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
-		// Evaluation fails while the browser is navigating.
+		// Retry on errors too, because evaluation fails while the browser is navigating.
 		there, err = chromedp.Run(b.ctx, chromedp.Evaluate[bool](fmt.Sprintf("document.body.innerText.includes(%q)", text)))
 	}
 	if !there {
@@ -302,8 +304,8 @@ func (b *tab) sees(text string) {
 	}
 }
 
-// misses waits until the page no longer contains text.
-func (b *tab) misses(text string) {
+// awaitGone waits until the page no longer contains text.
+func (b *tab) awaitGone(text string) {
 	b.Helper()
 	there, err := true, error(nil)
 	for end := time.Now().Add(waitLimit); there && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
@@ -325,7 +327,7 @@ func (b *tab) click(text string) {
 			else window.wanted = ""
 		}; addEventListener("click", guard, true); 0`, text))
 		b.do(chromedp.Click(chromedp.Search(fmt.Sprintf("//*[self::a or self::button][contains(., '%s')]", text))))
-		// The script fails while the browser navigates, which means that the click has hit.
+		// Treat an error as a successful click, because the script fails while the browser is navigating.
 		if missed, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool]("!!window.wanted")); err != nil || !missed {
 			return
 		}
@@ -333,8 +335,8 @@ func (b *tab) click(text string) {
 	b.Fatalf("ten clicks have missed %q", text)
 }
 
-// goes follows a series of links and checks each page.
-func (b *tab) goes(steps ...struct{ click, sees string }) {
+// followLinks follows a series of links and checks each page.
+func (b *tab) followLinks(steps ...struct{ click, sees string }) {
 	b.Helper()
 	for _, step := range steps {
 		b.click(step.click)
@@ -354,8 +356,8 @@ func (b *tab) number(script string) float64 {
 
 type to = struct{ click, sees string }
 
-// At desktop and phone widths, a user can navigate, see new records without reloading, and pause a
-// topology.
+// TestBrowser checks that a user can navigate, see new records without reloading, and pause a topology. It runs at
+// desktop and phone widths.
 func TestBrowser(t *testing.T) {
 	for _, width := range []int{1280, 390} {
 		t.Run(fmt.Sprint(width), func(t *testing.T) {
@@ -363,14 +365,14 @@ func TestBrowser(t *testing.T) {
 			l, site := withPages(t)
 			b.do(chromedp.Navigate(site))
 			b.sees("Visits <b>")
-			b.goes(to{"Visits", "microbatch"}, to{"total", "reads *visits"}, to{"Pause", "It is paused"},
+			b.followLinks(to{"Visits", "microbatch"}, to{"total", "reads *visits"}, to{"Pause", "It is paused"},
 				to{"*visits", "</script> שלום"})
 			l.sees("stored", "append", "Visits <b>", "*visits", `"comes later"`)
 			b.sees("comes later")                  // the page refreshes itself
 			for _, n := range []string{"5", "7"} { // numbers make the topology fail
 				l.sees("!the record is being retried", "append", "Visits <b>", "*visits", n)
 			}
-			b.goes(to{"Visits", "2 records failing"}, to{"count", "Failing records"})
+			b.followLinks(to{"Visits", "2 records failing"}, to{"count", "Failing records"})
 			skip := func() {
 				b.do(chromedp.Click(chromedp.CSS(".failing summary")))
 				b.sees("cannot be undone")
@@ -379,25 +381,25 @@ func TestBrowser(t *testing.T) {
 			skip()
 			b.sees("1 record failing") // the other record is still listed
 			skip()
-			b.misses("Failing records")
-			b.goes(to{"Visits", "Topologies"})
+			b.awaitGone("Failing records")
+			b.followLinks(to{"Visits", "Topologies"})
 			b.do(chromedp.Click(chromedp.CSS("#set-option summary")))
 			b.sees("Whole module")
-			b.goes(to{"$$counts", `"comes later"`}, to{"Workers", "running"},
+			b.followLinks(to{"$$counts", `"comes later"`}, to{"Workers", "running"},
 				to{"Visits", "Restarts"}, to{"Nodes", "Address"}, to{"node1", "node process"},
 				to{"Conductors", "up to date"}, to{"Operations", "launch"})
 		})
 	}
 }
 
-// The page reports an unreachable node and recovers when the node returns. Repeated polling leaks
-// memory in neither the tab nor the node.
+// TestTabForAWeek checks that the page reports an unreachable node and recovers when the node returns. It also checks
+// that repeated polling leaks no memory in the tab or the node.
 func TestTabForAWeek(t *testing.T) {
 	b := newBrowser(t, 1280)
 	l, site := withPagesOn(t, "2")
 	b.do(chromedp.Navigate(site + "/nodes/node2"))
 	b.sees("node process")
-	b.goes(to{"Visits", "ready 127.0.0.1"}) // its log
+	b.followLinks(to{"Visits", "ready 127.0.0.1"}) // the worker's page shows its log
 	asks := func(times int) (elements, goroutines float64) {
 		elements = b.number(fmt.Sprintf(`(async () => {
 			for (let i = 0; i < %d; i++) await look()
@@ -427,7 +429,8 @@ func TestTabForAWeek(t *testing.T) {
 	b.sees(`module "Visits <b>" not found`)
 }
 
-// If the nodes have certificates, the web UI asks for a token. Changes require an admin token.
+// TestBrowserWithToken checks that the web UI asks for a token if the nodes have certificates. Changes require an admin
+// token.
 func TestBrowserWithToken(t *testing.T) {
 	b := newBrowser(t, 390)
 	site, run := guardedNode(t, "--http", "https://127.0.0.1:0")
@@ -440,26 +443,26 @@ func TestBrowserWithToken(t *testing.T) {
 		b.do(chromedp.SendKeys(chromedp.CSS("input[name=token]"), text))
 		b.click("Sign in")
 	}
-	reads := token("read") // this also waits for the cluster
+	reads := token("read") // creating a token also waits until the cluster is ready
 	b.do(chromedp.Navigate(site + "/nodes/node1"))
 	b.sees("Anyone with a certificate")
 	signIn("rama_wrong")
 	b.sees("the token is not valid")
 	signIn(reads)
 	b.sees("This node has no workers") // the page that was originally requested
-	b.misses("Profiles")               // a read token cannot access profiles
+	b.awaitGone("Profiles")            // a read token cannot access profiles
 	b.do(chromedp.Navigate(site + "/nodes/node1/profile/heap"))
 	b.sees("your token has the read role")
-	b.goes(to{"Sign in with another token", "Anyone with a certificate"})
+	b.followLinks(to{"Sign in with another token", "Anyone with a certificate"})
 	signIn(token("admin"))
 	b.sees("Recent operations")
 	b.do(chromedp.Navigate(site + "/nodes/node1"))
 	b.sees("Profiles")
-	b.goes(to{"Operations", "create token admin"})
+	b.followLinks(to{"Operations", "create token admin"})
 	if out, _ := run("token", "revoke", "admin"); out == "" {
 		t.Fatal("the token is not revoked")
 	}
 	b.sees("Anyone with a certificate") // the page refreshes itself
 	signIn(token("append"))
-	b.goes(to{"Sign out", "Anyone with a certificate"})
+	b.followLinks(to{"Sign out", "Anyone with a certificate"})
 }

@@ -25,14 +25,15 @@ func (b *tab) tip(pattern string) {
 	}
 }
 
-// Charts show their values under the pointer and with the arrow keys, in the browser's time zone, across refreshes.
+// TestBrowserCharts checks that a chart shows the value that is selected with the pointer or the arrow keys. The
+// tooltip must use the browser's time zone and survive page refreshes.
 func TestBrowserCharts(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Setenv("TZ", "UTC")
 	l, site := withPages(t)
 	// Wait until the record that withPages appended is processed. Otherwise, pausing the topology could leave it
 	// unprocessed.
-	l.comes("/", `"Lag"><span>0<`)
+	l.awaitPage("/", `"Lag"><span>0<`)
 	l.sees("Monitoring is running", "deploy", "--action", "launch", "--system-module", "monitoring", "--tasks", "1")
 	l.sees("", "pause-topology", "Visits <b>", "total")
 	for range 3 {
@@ -53,7 +54,7 @@ func TestBrowserCharts(t *testing.T) {
 	b.number(lag + `.scrollIntoView({block: "center"}), 0`)
 	box := func(field string) float64 { return b.number(lag + ".getBoundingClientRect()." + field) }
 	b.do(chromedp.MouseEvent("mouseMoved", box("left")+2, box("top")+20))
-	b.tip(`^\d\d:\d\d:\d0 \S+\nno data$`) // five minutes ago
+	b.tip(`^\d\d:\d\d:\d0 \S+\nno data$`) // the left edge is five minutes ago, before there was any data
 	b.do(chromedp.MouseEvent("mouseMoved", 1, 1))
 	b.tip("^hidden$")
 
@@ -68,17 +69,18 @@ func TestBrowserCharts(t *testing.T) {
 	b.do(chromedp.KeyEvent(kb.ArrowRight))
 	b.number("look().then(() => 0)")
 	b.tip(`^Partition 1\n[03]$`)
-	b.sees("Lag per partition") // the tooltip does not widen the page
+	b.sees("Lag per partition") // this also checks that the tooltip does not widen the page
 	b.do(chromedp.KeyEvent(kb.Escape))
 	b.tip("^hidden$")
 
-	b.goes(to{"Modules", "Sparklines"})
+	b.followLinks(to{"Modules", "Sparklines"})
 	if !eventually(func() bool { return b.number(`document.querySelectorAll("tr[id*=Visits] .spark").length`) == 5 }) {
 		t.Error("the first page has no sparklines")
 	}
 }
 
-// Without the monitoring module, the first page has figures for all replicas, and marks them when a node is down.
+// TestFirstPageCountsReplicas checks that the metrics on the overview page include all replicas, even without the
+// monitoring module. When a node is down, they must be marked as lower bounds.
 func TestFirstPageCountsReplicas(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
@@ -90,7 +92,7 @@ func TestFirstPageCountsReplicas(t *testing.T) {
 	}
 	l.sees("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "1", "--workers", "1",
 		"--replication-factor", "3")
-	l.comes("/", `"Lag"><span>0<.*"Disk"><span>[\d.]+ .?B</span><small>3 replicas<.*"Memory"><span>[\d.]+ .?B</span>`)
+	l.awaitPage("/", `"Lag"><span>0<.*"Disk"><span>[\d.]+ .?B</span><small>3 replicas<.*"Memory"><span>[\d.]+ .?B</span>`)
 	l.sees("Killed node3", "cluster", "kill", "node3")
-	l.comes("/", `class="attention".*"Memory"><span>≥ [\d.]+ .?B</span><small>2 of 3 replicas<`)
+	l.awaitPage("/", `class="attention".*"Memory"><span>≥ [\d.]+ .?B</span><small>2 of 3 replicas<`)
 }

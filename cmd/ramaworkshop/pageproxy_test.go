@@ -24,7 +24,8 @@ import (
 
 const proxyPrefix = "/ops/rama"
 
-// withPrefix starts a node that requires tokens and has a prefix, and launches a module whose name needs escaping.
+// withPrefix starts a node that requires tokens and has an HTTP path prefix. It then launches a module whose name needs
+// escaping.
 func withPrefix(t *testing.T) (node *url.URL, token string) {
 	site, run := guardedNode(t, "--http-prefix", proxyPrefix+"/")
 	node, err := url.Parse(strings.TrimSuffix(site, proxyPrefix))
@@ -64,7 +65,8 @@ func proxyTo(t *testing.T, node *url.URL, strips bool) *httptest.Server {
 	return proxy
 }
 
-// Every link, asset, form and redirect stays behind a reverse proxy, whether or not the proxy strips the prefix.
+// TestPagesBehindProxy checks that every link, asset, form and redirect goes through a reverse proxy, whether or not
+// the proxy strips the prefix.
 func TestPagesBehindProxy(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
@@ -137,18 +139,18 @@ func TestPagesBehindProxy(t *testing.T) {
 	}
 }
 
-// Behind a proxy, a browser signs in, submits forms and keeps refreshing the page.
+// TestBrowserBehindProxy checks that a browser signs in, submits forms and keeps refreshing the page behind a proxy.
 func TestBrowserBehindProxy(t *testing.T) {
 	b := newBrowser(t, 1280)
 	node, token := withPrefix(t)
 	b.do(chromedp.Navigate(proxyTo(t, node, true).URL + proxyPrefix + "/"))
 	b.do(chromedp.SendKeys(chromedp.CSS("input[name=token]"), token))
-	b.goes(to{"Sign in", "Throughput"}, to{"Visits", "microbatch"}, to{"total", "reads *visits"}, to{"Pause", "It is paused"})
+	b.followLinks(to{"Sign in", "Throughput"}, to{"Visits", "microbatch"}, to{"total", "reads *visits"}, to{"Pause", "It is paused"})
 	status := b.number(`fetch(document.querySelector("meta[name=root]").content + "rest/Visits%20a%2Fb/depot/*visits/append",
 		{method: "POST", headers: {"Content-Type": "application/json"}, body: '{"data": "home"}'}).then(r => r.status)`)
 	if status != http.StatusOK {
 		t.Errorf("an append gets %v", status)
 	}
 	b.sees("a lag of 1 record in 1 of 4 partitions") // the page refreshes itself
-	b.goes(to{"Sign out", "Anyone with a certificate"})
+	b.followLinks(to{"Sign out", "Anyone with a certificate"})
 }

@@ -18,13 +18,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// While a worker is lost, reports include the data of the other workers and state what is missing.
+// TestWorkerIsLost checks that reports include the data of the other workers and state what is missing while a worker
+// is lost.
 func TestWorkerIsLost(t *testing.T) {
 	l, _ := withPagesOn(t, "3")
 	const visits = "Visits <b>"
 	told := func() (m status.Module) {
 		t.Helper()
-		out, err := l.types("status", visits, "--json", "--dir", l.dir)
+		out, err := l.run("status", visits, "--json", "--dir", l.dir)
 		if err == nil {
 			err = json.Unmarshal([]byte(out), &m)
 		}
@@ -37,11 +38,11 @@ func TestWorkerIsLost(t *testing.T) {
 	if len(all.Missing) > 0 || len(all.Microbatches) != 1 {
 		t.Fatalf("before, the workers tell %+v", all.Health)
 	}
-	// Pick a worker that is not on the node serving the pages and does not lead the microbatches.
+	// Pick a worker other than worker 0, which coordinates the microbatches. Also avoid node1, which serves the pages.
 	workers := all.Instances[0].Workers
 	lost := 1 + slices.IndexFunc(workers[1:], func(w meta.Worker) bool { return w.Node != "node1" })
 	l.sees("Killed ", "cluster", "kill", workers[lost].Node)
-	l.comes("/modules/Visits%20%3Cb%3E", "is lost .its node is unavailable")
+	l.awaitPage("/modules/Visits%20%3Cb%3E", "is lost .its node is unavailable")
 	page := l.get("/modules/Visits%20%3Cb%3E", "X-Again", "1")
 	for _, want := range []string{"running only on the available workers", "waiting until all workers are available", "$$counts", "class=\"state degraded\""} {
 		if !strings.Contains(page, want) {
@@ -71,8 +72,8 @@ var Endless = Module("Endless", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// The overview page names the code that blocks a thread on the first request, without the refresh
-// script.
+// TestEndlessIsNamed checks that the overview page identifies the code that is blocking a thread. The first response
+// must include it, without help from the refresh script.
 func TestEndlessIsNamed(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
@@ -102,6 +103,6 @@ func TestEndlessIsNamed(t *testing.T) {
 			}
 		})
 	}
-	l.comes("/", `Endless</a>: .* is blocking its task thread .task \d, topology turns, record at offset 0 `)
-	l.comes("/modules/Endless", "A Go function has not returned and is blocking")
+	l.awaitPage("/", `Endless</a>: .* is blocking its task thread .task \d, topology turns, record at offset 0 `)
+	l.awaitPage("/modules/Endless", "A Go function has not returned and is blocking")
 }

@@ -17,11 +17,11 @@ import (
 type pathUse struct {
 	// format names the format that the command writes to the path. It is "" if the path's extension does not matter.
 	format string
-	// extensions lists the entries of otherFormats that are valid for this format, and so cause no warning.
+	// extensions lists the file extensions that suit this format. Any other extension in otherFormats causes a warning.
 	extensions []string
 	// isBackup marks a backup directory.
 	isBackup bool
-	// optional marks a flag whose empty value means the same as omitting it. Scripts may rely on that.
+	// optional is true if an empty value is equivalent to omitting the flag. Scripts may rely on this behavior.
 	optional bool
 }
 
@@ -87,8 +87,9 @@ func (u pathUse) resolve(path string, warnings io.Writer) (string, error) {
 		return "", fmt.Errorf("a backup is a directory, so it cannot be streamed: specify a directory, or %s for one of "+
 			"that name", localName(path))
 	}
-	// Earlier releases treated a remote location as the name of a local file. A user must not mistake such a file for a
-	// copy on another machine.
+	// Reject a remote location. Earlier releases treated it as a local file name, so such a file may exist, and can
+	// still be used as input. It is rejected as an output or a backup, because the user would believe that the data is
+	// on another machine.
 	if err := checkLocal(path); err != nil && (u.format != "" || u.isBackup || !exists(path)) {
 		return "", err
 	}
@@ -133,7 +134,7 @@ var (
 	timeInName = regexp.MustCompile(`^([^:@]*[^\d.:@])?([\d.]*\d{8})?\d?\d:[0-5]\d(\D|$)`)
 )
 
-// checkLocal returns an error for a URL, and for the HOST:PATH of scp and rsync.
+// checkLocal returns an error if path is a URL, or has the HOST:PATH form that scp and rsync use.
 func checkLocal(path string) error {
 	kind := ""
 	switch {
@@ -159,7 +160,8 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// expandHome replaces a leading ~ with the home directory. Shells do not expand it in files, nor in --flag=~/path.
+// expandHome replaces a leading ~ with the home directory. This is needed because the shell does not expand ~ in
+// configuration files or in --flag=~/path.
 func expandHome(path string) (string, error) {
 	rest, ok := strings.CutPrefix(path, "~")
 	if !ok {

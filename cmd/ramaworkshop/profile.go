@@ -29,7 +29,7 @@ func newProfile() *cobra.Command {
 			}
 			return cobra.RangeArgs(1, 2)(cmd, args)
 		},
-		ValidArgsFunction: completed(r),
+		ValidArgsFunction: completeModuleArgs(r),
 		Example: "  ramaworkshop profile Words\n" +
 			"  ramaworkshop profile Words 1 --kind heap\n" +
 			"  ramaworkshop profile --node node2",
@@ -47,7 +47,7 @@ func newProfile() *cobra.Command {
 					return fmt.Errorf("invalid worker %q: expected a worker number, such as 0", args[1])
 				}
 			}
-			ctx, cancel := context.WithTimeout(cmd.Context(), lasts+looks)
+			ctx, cancel := context.WithTimeout(cmd.Context(), lasts+nodeRequestTimeout)
 			defer cancel()
 			name := node
 			var b []byte

@@ -13,7 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// The README's example runs as a standalone program when it is set up as docs/modules/program.md describes.
+// TestOwnProgram checks that the README's example runs as a standalone program when it is set up as
+// docs/modules/program.md describes.
 func TestOwnProgram(t *testing.T) {
 	suite.OnlyLong(t) // .ci/run also runs this test
 	t.Parallel()

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Long output is cut to its start and end, so that the verdict above it stays visible.
+// TestPrintedText checks that long output is cut to its start and end, so that the verdict above it stays visible.
 func TestPrintedText(t *testing.T) {
 	for output, want := range map[string]string{
 		"one\ntwo\n\n":                 "one\ntwo",

@@ -103,15 +103,15 @@ written by "ramaworkshop progress export".`,
 	return cmd
 }
 
-// learned is the output of the progress command.
-type learned struct {
+// progressReport is the output of the progress command.
+type progressReport struct {
 	Version   int              `json:"version"`
 	Dir       string           `json:"dir"`
 	Route     string           `json:"route,omitempty"`
 	Passed    int              `json:"passed"`
 	Exercises int              `json:"exercises"`
 	Chapters  []learnedChapter `json:"chapters"`
-	// Next is the lesson to read next. Again lists the lessons to review, whose exercises were
+	// Next is the lesson to read next. Again lists the lessons to review because the learner found their exercises
 	// hardest.
 	Next  string   `json:"next,omitempty"`
 	Again []string `json:"again"`
@@ -124,15 +124,15 @@ type learnedChapter struct {
 	ID       string         `json:"id"`
 	Title    string         `json:"title"`
 	Statuses []grade.Status `json:"statuses"`
-	// Words lists the terms defined by the lessons whose exercises have all been passed.
+	// Words lists the terms from the completed lessons. A lesson is completed when all its exercises have been passed.
 	Words []string `json:"words"`
 }
 
 // An exercise counts as hard after this many attempts or hints.
 const hardTries, hardHints = 6, 2
 
-func learnedIn(folder *workshop.Folder, p *workshop.Progress) *learned {
-	l := &learned{Version: 1, Dir: folder.Dir, Again: []string{}, Sharing: folder.Sharing()}
+func learnedIn(folder *workshop.Folder, p *workshop.Progress) *progressReport {
+	l := &progressReport{Version: 1, Dir: folder.Dir, Again: []string{}, Sharing: folder.Sharing()}
 	if next := folder.NextLesson(p); next != nil {
 		l.Next = next.ID
 	}
@@ -182,7 +182,7 @@ func exercisesOf(folder *workshop.Folder, route *lessons.Route, l *lessons.Lesso
 	return out
 }
 
-func (l *learned) print(w io.Writer) error {
+func (l *progressReport) print(w io.Writer) error {
 	fmt.Fprintf(w, "%s\n\n", l.Dir)
 	widest, most := 0, 0
 	for _, c := range l.Chapters {

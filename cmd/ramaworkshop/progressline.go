@@ -10,7 +10,7 @@ import (
 	"github.com/charmbracelet/x/term"
 )
 
-// progressLine shows the progress of a long command in one line of a terminal, which it overwrites.
+// progressLine shows the progress of a long command by repeatedly overwriting one line of the terminal.
 type progressLine struct {
 	screen *os.File // nil if the output is not a terminal
 	next   time.Time

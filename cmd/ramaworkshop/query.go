@@ -13,7 +13,7 @@ import (
 )
 
 func newQuery() *cobra.Command {
-	return calling(&cobra.Command{
+	return moduleCommand(&cobra.Command{
 		Use: "query MODULE QUERY ARGUMENT...", Short: "Invoke a query topology",
 		Long: `Invoke a query topology and print its result. Pass one JSON value for each
 parameter of the query.`,

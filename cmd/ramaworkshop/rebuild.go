@@ -18,7 +18,7 @@ func newRebuild() *cobra.Command {
 			"replica becomes the source of a new set of replicas.\n\nAcknowledged records that this replica had not received " +
 			"are lost. If you can\nrestart the missing nodes with their data, restart them instead. The command\nshows what " +
 			"it will do and asks for confirmation.",
-		ValidArgsFunction: completed(r), Example: "  ramaworkshop rebuild Words",
+		ValidArgsFunction: completeModuleArgs(r), Example: "  ramaworkshop rebuild Words",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, w := cmd.Context(), cmd.OutOrStdout()
 			opened, err := r.open(ctx)
@@ -38,8 +38,8 @@ func newRebuild() *cobra.Command {
 					planned = true
 				}
 			}
-			// Ask for confirmation only if there is a plan. Without one, the conductors reject the request and give the
-			// reason.
+			// Ask for confirmation only if a rebuild is possible. Otherwise, just send the request, so that the
+			// conductors reject it and give the reason.
 			if planned {
 				fmt.Fprintln(w, "Acknowledged records that only the other replicas have will be lost, and their directories will "+
 					"be deleted.\nIf the other nodes are unreachable but still running, stop them before you continue.")

@@ -22,7 +22,8 @@ func commandLine() []string {
 	var walk func(c *cobra.Command)
 	walk = func(c *cobra.Command) {
 		add(append([]any{c.CommandPath()}, fields(c.Use)[1:]...)...)
-		if one, many := strings.CutSuffix(c.Use, "..."); many { // "ID..." also takes a single ID
+		// A command that accepts "ID..." also accepts a single ID, so list both forms.
+		if one, many := strings.CutSuffix(c.Use, "..."); many {
 			add(append([]any{c.CommandPath()}, fields(one)[1:]...)...)
 		}
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) { add(c.CommandPath(), "--"+f.Name, f.Value.Type()) })
@@ -69,8 +70,8 @@ func jsonFields(t reflect.Type, add func(path, kind string)) {
 	}
 }
 
-// The commands, flags and JSON fields of the first release still exist, so scripts keep working.
-// Additions are allowed.
+// TestCommandLine checks that the commands, flags and JSON fields of the first release still exist, so scripts keep
+// working. Additions are allowed.
 func TestCommandLine(t *testing.T) {
 	const file = "../../internal/released/testdata/first/commands.txt"
 	now := commandLine()

@@ -22,13 +22,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// The nodes were stopped one after another, as for a backup, which left node3 as the only Raft voter.
+// TestReleasedClusterStopped opens the data of a cluster whose nodes were stopped one after another, as for a backup.
+// That left node3 as the only Raft voter.
 func TestReleasedClusterStopped(t *testing.T) {
 	t.Parallel()
 	checkReleasedCluster(t, "stopped")
 }
 
-// All nodes and workers were killed at the same moment.
+// TestReleasedClusterKilled opens the data of a cluster whose nodes and workers were all killed at the same moment.
 func TestReleasedClusterKilled(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
@@ -43,7 +44,8 @@ func checkReleasedCluster(t *testing.T, variant string) {
 	c.checkTokens()
 }
 
-// checkLedger checks and uses a module with payments 1 to 60, of which the paused microbatch topology has processed 40.
+// checkLedger checks that the stored module Ledger is intact and usable. The module starts with payments 1 to 60. Its
+// microbatch topology is paused, and has processed the first 40.
 func (c *releasedCluster) checkLedger() {
 	c.eventually("every worker serves", func() bool { return c.total() != "" })
 	c.checkSent(60)
@@ -101,7 +103,7 @@ func unpackReleased(t *testing.T, archive string) *releasedCluster {
 	if _, err := certs.Create(filepath.Join(c.dir, "tls")); err != nil {
 		t.Fatal(err)
 	}
-	// The file exists only in archives that contain data directories.
+	// Ignore the error, because the file exists only in archives that contain data directories.
 	addresses, _ := os.ReadFile(filepath.Join(c.dir, "addresses"))
 	for _, address := range strings.Fields(string(addresses)) {
 		occupy(t, address)
@@ -201,7 +203,7 @@ func (c *releasedCluster) post(site, token, path, body string) (status int, resp
 	return a.StatusCode, c.last
 }
 
-// total returns the sum of what the microbatch topology has processed on all tasks, or "" if the query fails.
+// total returns the sum of the payments that the microbatch topology has processed, or "" if the query fails.
 func (c *releasedCluster) total() string {
 	c.Helper()
 	if status, body := c.post(c.sites[0], "read", "query/total/invoke", `[]`); status == http.StatusOK {
@@ -216,7 +218,7 @@ type payment struct {
 	Amount int    `json:"amount"`
 }
 
-// nthPayment returns the record that cluster.sh appends as number n.
+// nthPayment returns the nth record that cluster.sh appends.
 func nthPayment(n int) payment { return payment{fmt.Sprint("a", n%8), fmt.Sprint("b", n%7), n} }
 
 func (c *releasedCluster) pay(first, last int) {

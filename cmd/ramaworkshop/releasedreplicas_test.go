@@ -17,7 +17,8 @@ import (
 
 const ledgerSource = releasedData + "second/ledger/ledger.go"
 
-// The replicas were killed, so their latest payments are only in the write-ahead logs.
+// TestReleasedReplicasKilled opens the data of replicas that were killed. Their latest payments exist only in the
+// write-ahead logs.
 func TestReleasedReplicasKilled(t *testing.T) {
 	t.Parallel()
 	checkReleasedReplicas(t, "third/killed")
@@ -80,8 +81,8 @@ func TestReleasedBackupAndExport(t *testing.T) {
 	c.checkDepot(60)
 }
 
-// The archive omits the module's executable, which is too large to keep. The rest of the data must open, and an update
-// must replace the missing executable.
+// TestReleasedCompiledModule opens the data of a compiled module. The archive omits the module's executable, which is
+// too large to keep. The rest of the data must open, and an update must supply a new executable.
 func TestReleasedCompiledModule(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()

@@ -14,7 +14,8 @@ import (
 var (
 	// listFlags maps each flag whose value is a list to the list's separator. Repeating such a flag extends the list.
 	listFlags = map[string]string{"append skip": ",", "run faults": "; ", "step faults": "; "}
-	// singleFlags select what a command reads, writes or acts on. A second value is refused.
+	// singleFlags lists the flags that reject a second value. These flags select what a command reads, writes or acts
+	// on.
 	singleFlags = map[string]bool{
 		"file": true, "source": true, "module": true, "system-module": true, "output": true, "journal": true,
 		"backup to": true, "restore from": true, "restore id": true, "depot partition": true, "select pkey": true,
@@ -23,7 +24,7 @@ var (
 	}
 )
 
-// flagRule returns the entry of a table for a flag of a command.
+// flagRule looks up a command's flag in a table. The key "COMMAND FLAG" takes precedence over the key "FLAG".
 func flagRule[T any](table map[string]T, cmd *cobra.Command, flag string) (rule T, ok bool) {
 	_, command, _ := strings.Cut(cmd.CommandPath(), " ")
 	if rule, ok = table[command+" "+flag]; !ok {
@@ -32,7 +33,7 @@ func flagRule[T any](table map[string]T, cmd *cobra.Command, flag string) (rule 
 	return rule, ok
 }
 
-// repeatable is a flag's value that remembers what it was set to.
+// repeatable wraps a pflag.Value, and records each distinct value that the flag is given.
 type repeatable struct {
 	pflag.Value
 	// separator joins the values of a list. It is empty for a flag that takes a single value.
@@ -67,7 +68,7 @@ func trackRepeats(cmd *cobra.Command) {
 	}
 }
 
-// checkRepeats refuses different values for a flag that takes a single one.
+// checkRepeats returns an error if a single-valued flag was repeated with different values.
 func checkRepeats(cmd *cobra.Command) (err error) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if r, ok := f.Value.(*repeatable); ok && r.separator == "" && len(r.given) > 1 && err == nil {

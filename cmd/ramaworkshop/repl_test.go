@@ -9,34 +9,34 @@ import (
 	"testing"
 )
 
-// At the prompt, ctrl+c interrupts only the running input. Ctrl+d or a signal exits.
+// TestPromptKeys checks that ctrl+c interrupts only the running input at the prompt. Ctrl+d or a signal exits.
 func TestPromptKeys(t *testing.T) {
 	t.Parallel()
 	w := openWindow(t, "ramaworkshop", "repl").sees("Ctrl+D to exit")
 	w.press("x := 20 + 1\r").sees("> x := 20 + 1").press("x * 2\r").sees("42")
 	w.press("fmt.Print(\"run\", \"ning\"); for {}\r").sees("running").press("\x03").sees("Stopped.")
 	w.press("x * 3\r").sees("63")
-	// Print only after the receive has blocked. An interrupt between two statements would stop the
-	// input normally.
+	// Delay the output until the channel receive has blocked. The test needs code that cannot be interrupted, and an
+	// earlier interrupt would stop the input between the two statements.
 	w.press("go func() { time.Sleep(time.Second / 2); fmt.Print(\"wait\", \"ing\") }(); <-make(chan int)\r").sees("waiting")
 	w.press("\x03").sees("did not respond to the interrupt").sees("Variables lost: x.")
 	w.press("x\r").sees("x is not declared")
-	w.press("ops.IsE\t").sees("IsEven reports whether a Long is even.").press("\x03\x04").over(0)
+	w.press("ops.IsE\t").sees("IsEven reports whether a Long is even.").press("\x03\x04").awaitExit(0)
 
 	w = openWindow(t, "ramaworkshop", "repl").sees("Ctrl+D to exit").press("6 * 7\r").sees("42")
 	if err := w.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	w.over(128 + int(syscall.SIGTERM))
+	w.awaitExit(128 + int(syscall.SIGTERM))
 
 	w = openWindow(t, "ramaworkshop", "repl", "--plain").sees("> ").press("6 * 7\n").sees("42")
 	w.press("fmt.Print(\"be\", \"gun\"); for {}\n").sees("begun").press("\x03").sees("Stopped.").press("(3 +\n").sees(". ").press("4)\n").sees("7")
 	w.press("Run(ops.Plus(1, 2).Out(\"*v\"))\n").sees("> ").press("step\n").sees("recorded 2 entries").press("step 2\n")
 	w.sees("*v").press("quit\n").sees("> ").press("6 * 7\n").sees("42")
-	w.press("\x04").over(0)
+	w.press("\x04").awaitExit(0)
 }
 
-// The prompt reloads a file after it is saved, and can step through the last call.
+// TestPromptAndItsFile checks that the prompt reloads a file after it is saved, and can step through the last call.
 func TestPromptAndItsFile(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "own.go")
@@ -55,5 +55,5 @@ func TestPromptAndItsFile(t *testing.T) {
 	w.press("step\r").sees("Nothing to step through yet")
 	w.press("Run(ops.Plus(1, 2).Out(\"*v\"), ops.Println(\"OUT\", \"*v\"))\r").sees("OUT 3")
 	w.press("step\r").sees("start of the run · 3 entries")
-	w.press("q").sees("> step").press("2 * 21\r").sees("42").press("exit\r").over(0)
+	w.press("q").sees("> step").press("2 * 21\r").sees("42").press("exit\r").awaitExit(0)
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// printGroups prints the workers of a replicated instance, their replicas, and what to do about those that fail.
+// printGroups prints the workers of a replicated instance and their replicas, with advice for any failed replicas.
 func printGroups(w io.Writer, i *meta.Instance, groups []status.Group) error {
 	t := newTable(w, "WORKER", "LEADER", "STATE", "REPLICAS", "TERM", "ADDRESS")
 	for n, g := range groups {
@@ -35,8 +35,10 @@ func printGroups(w io.Writer, i *meta.Instance, groups []status.Group) error {
 	}
 	for _, g := range groups {
 		for _, r := range g.Replicas {
-			if r.Reason != "" && r.Condition != status.Condition(meta.Lost) { // the advice names a lost node
-				fmt.Fprintf(w, "  replica of worker %d on %s: %s\n", g.Worker, value.Escape(r.Node), hanging(r.Reason))
+			// Skip lost replicas, because the advice already names their nodes.
+			if r.Reason != "" && r.Condition != status.Condition(meta.Lost) {
+				fmt.Fprintf(w, "  replica of worker %d on %s: %s\n",
+					g.Worker, value.Escape(r.Node), hangingIndent(r.Reason))
 			}
 		}
 	}

@@ -21,7 +21,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// replicatedTally is the module Tally on node processes, under a load in which no append may fail.
+// replicatedTally is a cluster of node processes that runs the module Tally under load. Every append must succeed.
 type replicatedTally struct {
 	*testing.T
 	data, source string
@@ -91,8 +91,8 @@ func (c *replicatedTally) must(err error) {
 	}
 }
 
-// any returns the first running node, or nil.
-func (c *replicatedTally) any() *served {
+// anyNode returns the first running node, or nil.
+func (c *replicatedTally) anyNode() *served {
 	for _, name := range []string{"a", "b", "c", "d"} {
 		if n := c.nodes[name]; n != nil {
 			return n
@@ -105,7 +105,7 @@ func (c *replicatedTally) any() *served {
 // cluster forms only when it has three.
 func (c *replicatedTally) start(name string) {
 	flags := []string{"--data", filepath.Join(c.data, name), "--bootstrap-expect", "3"}
-	if n := c.any(); n != nil {
+	if n := c.anyNode(); n != nil {
 		flags = append(flags, "--join", n.joins)
 	}
 	if c.nodes[name] = startNode(c.T, name, flags...); len(c.nodes) >= 3 {
@@ -124,7 +124,7 @@ func (c *replicatedTally) signal(name string, s syscall.Signal) {
 }
 
 func (c *replicatedTally) try(args ...string) (string, error) {
-	out, err := exec.Command("ramaworkshop", append(args, "--cluster", c.any().address)...).CombinedOutput()
+	out, err := exec.Command("ramaworkshop", append(args, "--cluster", c.anyNode().address)...).CombinedOutput()
 	return string(out), err
 }
 
@@ -137,7 +137,7 @@ func (c *replicatedTally) run(want string, args ...string) {
 
 func (c *replicatedTally) ask(what string, holds func(n *api.Client) bool) {
 	c.Helper()
-	n, err := api.Dial(c.any().address, nil)
+	n, err := api.Dial(c.anyNode().address, nil)
 	c.must(err)
 	defer n.Close()
 	suite.Eventually(c, what, func() bool { return holds(n) })
@@ -157,7 +157,7 @@ func (c *replicatedTally) await(what string, holds func(i *meta.Instance) bool) 
 	return i
 }
 
-// healthy reports whether every worker serves and has exactly its voters.
+// healthy reports whether every worker has exactly i.Replication replicas, all of which are serving voters.
 func healthy(i *meta.Instance) bool {
 	for n := range i.Workers {
 		if i.Voters(n, meta.Serving) != i.Replication || len(i.Processes(n)) != i.Replication {
@@ -212,7 +212,7 @@ func TestReplicatedNodeFailures(t *testing.T) {
 		})
 	}
 
-	// A node that returns with an empty disk gets new replicas.
+	// Check that a node that returns with an empty disk gets new replicas.
 	c.signal("b", syscall.SIGKILL)
 	c.must(os.RemoveAll(filepath.Join(c.data, "b")))
 	c.await("the node is lost", func(i *meta.Instance) bool { return i.Voters(0, meta.Lost) == 1 })
@@ -231,7 +231,7 @@ func TestReplicatedNodeFailures(t *testing.T) {
 	c.start("d")
 	c.run("Module Tally now runs on a, b, d.", "node", "remove", "c")
 
-	// The removed node's directory is outdated. It is deleted, and the node can take replicas again.
+	// Restart the removed node. It must delete its outdated replicas, and then accept new ones.
 	c.start("c")
 	suite.Eventually(t, "the removed replicas are deleted", func() bool { return len(c.directories("c")) == 0 })
 	c.run("Module Tally now runs on b, c, d.", "node", "drain", "a")
@@ -262,7 +262,7 @@ func TestReplicatedOperations(t *testing.T) {
 	c.run("2 workers with 3 replicas each.", "scale", "--module", "Tally", "--replication-factor", "3")
 	c.progress()
 
-	// An update needs only a quorum. The missing replicas catch up as the new instance.
+	// Check that an update needs only a quorum. The missing replicas catch up later, running the updated module.
 	c.signal("c", syscall.SIGKILL)
 	c.await("the node is lost", func(i *meta.Instance) bool { return i.Voters(0, meta.Lost) == 1 && i.Serves() })
 	c.run("with 3 replicas each", update...)
@@ -285,7 +285,8 @@ func TestReplicatedMajorityLost(t *testing.T) {
 		t.Fatalf("rebuilding a healthy module: %v: %s", err, out)
 	}
 	c.signal("b", syscall.SIGTERM)
-	// With node b stopped, a write succeeds only if node a has the worker's whole log.
+	// Append records to ensure that node a is up to date. With node b stopped, a write succeeds only if node a has the
+	// worker's whole log.
 	for n := range 20 {
 		_, err := c.client.Depot("Tally", "*words").Append(t.Context(), fmt.Sprint("last ", n))
 		c.must(err)
@@ -311,7 +312,8 @@ func TestReplicatedMajorityLost(t *testing.T) {
 	}
 }
 
-// A module that an earlier release stored gets replicas, and then survives the loss of a node.
+// TestReplicatedFromReleasedCluster checks that a module stored by an earlier release can be given replicas, and then
+// survives the loss of a node.
 func TestReplicatedFromReleasedCluster(t *testing.T) {
 	suite.OnlyLong(t)
 	c := startReleasedCluster(t, "killed")

@@ -58,7 +58,7 @@ var Notes = Module("Notes", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// Programs in any language reach a module through HTTP.
+// TestREST checks that programs in any language reach a module through HTTP.
 func TestREST(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
@@ -91,7 +91,8 @@ func TestREST(t *testing.T) {
 		{"pstate/$$things/selectOne", `["#__K#__hello"]`, 200, `"#__hello"`},
 		{"pstate/$$things/selectOne", `[null]`, 200, `null`},
 
-		// Keys are decoded like values, and a map is an object whatever its keys are.
+		// Map keys are decoded like values. A map is always returned as a JSON object, even if its keys are not
+		// strings.
 		{"depot/*notes/append", `{"data": {"#__Kwho": "bo", "what": "at", "value": {"#__L10": "x", "#__L20": "y"}}}`, 200,
 			`{"keep":{"10":"x","20":"y"}}`},
 		{"pstate/$$notes/selectOne", `["bo", "at", 20]`, 200, `"y"`},

@@ -77,7 +77,7 @@ func (c *replicatedTally) module(name string) (m *meta.Module) {
 // tallied waits until Tally has processed all its records, and returns their number.
 func (c *replicatedTally) tallied() (stored int64) {
 	c.Helper()
-	cluster, err := rama.OpenCluster(c.Context(), c.any().address)
+	cluster, err := rama.OpenCluster(c.Context(), c.anyNode().address)
 	c.must(err)
 	defer cluster.Close()
 	for p := range 4 {
@@ -103,7 +103,7 @@ func TestRestoreUnreplicated(t *testing.T) {
 	old, dir := emptyNodes(t, 1), t.TempDir()
 	old.run("is running", "deploy", "--action", "launch", "--source", old.source, "--threads", "2", "--workers", "2")
 	old.run("", "set-option", "Tally", "topology.stream.timeout.seconds", "77")
-	cluster, err := rama.OpenCluster(t.Context(), old.any().address)
+	cluster, err := rama.OpenCluster(t.Context(), old.anyNode().address)
 	old.must(err)
 	defer cluster.Close()
 	const records = 1000
@@ -122,7 +122,8 @@ func TestRestoreUnreplicated(t *testing.T) {
 	old.refuses("already exists", "restore", "Tally", "--from", dir)
 	old.signal("a", syscall.SIGTERM)
 
-	// A damaged backup launches nothing. If the damage occurs after the check, the launch fails.
+	// Check that the restore command rejects a damaged backup before it launches the module. Then call Restore
+	// directly, which skips that validation, and check that the launch fails.
 	c, damaged := emptyNodes(t, 1), filepath.Join(t.TempDir(), "copy")
 	c.must(os.CopyFS(damaged, os.DirFS(dir)))
 	d := backup.At(damaged, "Tally")
@@ -133,7 +134,7 @@ func TestRestoreUnreplicated(t *testing.T) {
 	if c.refuses("is truncated or altered", "restore", "Tally", "--from", damaged); c.module("Tally") != nil {
 		t.Fatal("a damaged backup was launched")
 	}
-	opened, err := client.Open(t.Context(), c.any().address, nil)
+	opened, err := client.Open(t.Context(), c.anyNode().address, nil)
 	c.must(err)
 	defer opened.Close()
 	_, err = (&deploy.Cluster{Opened: opened}).Restore(t.Context(), d, b, deploy.Launched{}, deploy.Changes{})
@@ -169,7 +170,7 @@ func TestRestoreReplicated(t *testing.T) {
 	before := old.acked.Load()
 	old.backUp("Tally", dir)
 	old.verify()
-	// A backup after a failover transfers nothing, because the new leader produces the same chunks.
+	// Check that a backup after a failover transfers nothing, because the new leader produces the same chunks.
 	suite.Eventually(t, "a backup of unchanged data transfers nothing", func() bool {
 		return old.backUp("Tally", dir).NewBytes == 0
 	})
@@ -186,7 +187,7 @@ func TestRestoreReplicated(t *testing.T) {
 	c.must(err)
 	suite.Eventually(t, "the restore succeeds", func() bool {
 		out, err := c.try("restore", "Tally", "--from", dir, "--id", ids[0])
-		// On a loaded machine, an election can interrupt a restore.
+		// Retry after an error about the leader, because an election can interrupt a restore on a busy machine.
 		if err != nil && !strings.Contains(out, "leader") || err == nil && !strings.Contains(out, "3 replicas each") {
 			t.Fatalf("restore: %v: %s", err, out)
 		}
@@ -210,7 +211,8 @@ func TestRestoreReplicated(t *testing.T) {
 	c.hasTally(old.acked.Load())
 }
 
-// readerSource is formatted with the kind of topology and the code that binds *word.
+// readerSource is a format string for a module's source. Its arguments are the kind of topology and the code that binds
+// *word.
 const readerSource = `package reader
 
 import (

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// routeRow is what route prints about one route.
+// routeRow is one row in the output of the route command.
 type routeRow struct {
 	ID        string `json:"id"`
 	Title     string `json:"title"`

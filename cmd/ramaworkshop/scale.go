@@ -27,7 +27,7 @@ func newScale() *cobra.Command {
 				return errors.New(`--module is required; run "ramaworkshop modules" to list the modules`)
 			}
 			for _, n := range []string{"threads", "workers", "replication-factor"} {
-				// The string comparison matches "0" and negative numbers.
+				// Comparing strings is sufficient here, because only "0" and negative numbers sort before "1".
 				if f := cmd.Flags().Lookup(n); f.Changed && f.Value.String() < "1" {
 					return fmt.Errorf("--%s must be at least 1; omit it to keep the current value", n)
 				}
@@ -37,7 +37,7 @@ func newScale() *cobra.Command {
 				return err
 			}
 			defer opened.Close()
-			c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.sayAway(cmd)}
+			c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.downWorkerReporter(cmd)}
 			m, err := c.Scale(cmd.Context(), module, l)
 			if err != nil {
 				return err
@@ -55,6 +55,6 @@ func newScale() *cobra.Command {
 	f.IntVar(&l.Workers, "workers", 0, "number of worker processes (default: unchanged)")
 	f.IntVar(&l.Replication, "replication-factor", 0, "number of replicas of each worker (default: unchanged)")
 	f.BoolVar(&asJSON, "json", false, "print the output as JSON")
-	_ = cmd.RegisterFlagCompletionFunc("module", completed(r)) // the flag exists
+	_ = cmd.RegisterFlagCompletionFunc("module", completeModuleArgs(r)) // cannot fail, because the flag exists
 	return cmd
 }

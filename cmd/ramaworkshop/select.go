@@ -16,7 +16,7 @@ import (
 func newSelect() *cobra.Command {
 	pkey := ""
 	var cmd *cobra.Command
-	cmd = calling(&cobra.Command{
+	cmd = moduleCommand(&cobra.Command{
 		Use: "select MODULE '$$PSTATE' PATH", Short: "Read values from a PState",
 		Long: "Read from a PState, and print the values that PATH selects, one per line.\n\nWrite PATH as you would in Go, " +
 			"with commas between the navigators. Write UUIDs\nwithout quotes.\n\nThe path must start with the Key navigator, " +

@@ -29,7 +29,7 @@ func newServe() *cobra.Command {
 		Example: "  ramaworkshop serve\n" +
 			"  ramaworkshop serve --name node2 --bind 127.0.0.1:0 --rpc 127.0.0.1:0 --http 127.0.0.1:0 --join 127.0.0.1:7946",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			settings, err := settle(cmd, config)
+			settings, err := loadNodeSettings(cmd, config)
 			if err != nil {
 				return err
 			}

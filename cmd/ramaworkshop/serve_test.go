@@ -75,8 +75,8 @@ func (s *served) nodes(t *testing.T) []api.Node {
 	return nodes
 }
 
-// Three processes form a cluster. A killed node is listed as gone, and one that shut down
-// gracefully as having left.
+// TestServe checks that three processes form a cluster, and that the node list distinguishes a killed node from a node
+// that shut down gracefully.
 func TestServe(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "tls")
 	if out, err := exec.Command("ramaworkshop", "tls", "init", "--tls-dir", dir).CombinedOutput(); err != nil {

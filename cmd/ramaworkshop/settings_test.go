@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// The sample in docs/cluster/deploying.md.
+// init registers the program that tests the sample in docs/cluster/deploying.md.
 func init() {
 	manualPrograms = append(manualPrograms, struct{ name, program, want string }{"settings", manualHead + `
 var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {

@@ -62,11 +62,11 @@ is not affected.`,
 	return cmd
 }
 
-// shareGrace is how long a command waits for the shared directory after it has printed its output.
+// shareGrace is how long a finished command waits for the learner's progress to be written to the shared directory.
 const shareGrace = 2 * time.Second
 
-// flushSharing makes c and its subcommands finish the background export of their folder before they return. Cobra's
-// PostRun hooks cannot do this, because they are skipped after an error, such as a failed check.
+// flushSharing wraps c and its subcommands so that they wait for the background export of the learner's progress before
+// they return. Cobra's PostRun hooks cannot do this, because they are skipped after an error, such as a failed check.
 func (f *flags) flushSharing(c *cobra.Command) {
 	for _, sub := range c.Commands() {
 		f.flushSharing(sub)

@@ -40,19 +40,20 @@ func (i interrupted) say(what error) int {
 type signals struct {
 	all  []os.Signal
 	got  chan os.Signal
-	lent atomic.Bool // set while another program has the terminal and its keyboard signals
+	lent atomic.Bool // true while another program, such as an editor, controls the terminal
 }
 
 type signalsKey struct{}
 
-// longest is how long a command may take to exit after a signal.
-const longest = 20 * time.Second
+// shutdownTimeout is how long a command may take to exit after a signal.
+const shutdownTimeout = 20 * time.Second
 
 // catchSignals returns the root context of all commands, which a signal cancels.
 func catchSignals() context.Context {
 	s := &signals{got: make(chan os.Signal, 8)}
 	for _, sig := range []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT} {
-		if !signal.Ignored(sig) { // nohup ignores SIGHUP, for example
+		// Keep ignoring a signal that is already ignored, such as SIGHUP under nohup.
+		if !signal.Ignored(sig) {
 			s.all = append(s.all, sig)
 		}
 	}
@@ -65,7 +66,7 @@ func catchSignals() context.Context {
 			}
 			by := interrupted{sig.(syscall.Signal)}
 			end(by)
-			time.Sleep(longest)
+			time.Sleep(shutdownTimeout)
 			os.Exit(by.status())
 		}
 	}()
@@ -73,7 +74,7 @@ func catchSignals() context.Context {
 }
 
 func (s *signals) listen() {
-	if len(s.all) > 0 { // an empty list would mean all signals
+	if len(s.all) > 0 { // with an empty list, Notify would relay all signals
 		signal.Notify(s.got, s.all...)
 	}
 }
@@ -103,8 +104,8 @@ func lender(ctx context.Context) func(start func() error) (back func(), err erro
 	return nil
 }
 
-// The function "left" returns the result of a command that runs until ctrl+c: nil for SIGINT, and an error for other
-// signals.
+// left returns the result of a command that runs until it is interrupted. The result is nil after ctrl+c (SIGINT), and
+// an error after any other signal.
 func left(ctx context.Context) error {
 	if by, ok := context.Cause(ctx).(interrupted); ok && by.by != syscall.SIGINT {
 		return by

@@ -38,8 +38,8 @@ type window struct {
 	closed  chan struct{}
 }
 
-// openWindow runs a command in a new window, with its home and temporary directories inside the
-// test's.
+// openWindow runs a command in a new window. The command's home and temporary directories are inside the test's
+// temporary directory.
 func openWindow(t *testing.T, name string, args ...string) *window {
 	t.Helper()
 	w := &window{
@@ -97,9 +97,9 @@ func openWindow(t *testing.T, name string, args ...string) *window {
 	return w
 }
 
-// The emulator misreads the sequences of the Kitty keyboard protocol as "restore cursor". Each new prompt would then
-// erase the screen, and output would be visible only for a moment. Real terminals either implement or ignore these
-// sequences.
+// These patterns filter out the sequences of the Kitty keyboard protocol, which the emulator misreads as "restore
+// cursor". Without the filter, each new prompt would erase the screen, and output would be visible only for a moment.
+// Real terminals either implement or ignore these sequences.
 var kittyKeyboard, unfinishedSequence = regexp.MustCompile(`\x1b\[[?<=>][0-9;]*u`), regexp.MustCompile(`\x1b(\[[?<=>]?[0-9;]*)?$`)
 
 func (w *window) read() {
@@ -149,8 +149,8 @@ func (w *window) press(keys string) *window {
 	return w
 }
 
-// The method "over" waits for the command to exit. It checks the exit status, and that the command has cleaned up.
-func (w *window) over(status int) {
+// awaitExit waits for the command to exit. It checks the exit status, and that the command has cleaned up.
+func (w *window) awaitExit(status int) {
 	w.t.Helper()
 	_ = w.cmd.Wait()
 	if got := w.cmd.ProcessState.ExitCode(); got != status {
@@ -160,7 +160,7 @@ func (w *window) over(status int) {
 	if es, err := os.ReadDir(filepath.Join(w.home, "tmp")); err != nil || len(es) > 0 {
 		w.t.Errorf("temporary files are left: %v, %v", es, err)
 	}
-	// All processes in the session belong to the program. A signaled process may take a moment to
+	// Check that the program left no process in its session. Poll, because a signaled process may take a moment to
 	// exit.
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
 		out, err := exec.Command("pgrep", "-s", fmt.Sprint(w.cmd.Process.Pid)).Output()
@@ -188,14 +188,15 @@ func (w *window) awaitRestored() {
 		if time.Now().After(deadline) {
 			w.t.Fatalf("the terminal is not given back: modes %b, %v, %v", mode, now, err)
 		}
-		select { // the last output may not have been read yet
+		// Wait for more output, because the sequence that restores the modes may not have been read yet.
+		select {
 		case <-w.changed:
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
 }
 
-// exercise opens an exercise.
+// exercise navigates to the exercise mend-the-counts.
 func (w *window) exercise() *window {
 	const id = "mend-the-counts"
 	w.sees("quit").press("/").sees("find:").press(id).sees("find: " + id).press("\r").sees("Showing matches for")
@@ -204,7 +205,7 @@ func (w *window) exercise() *window {
 
 const endless = "package main\n\nimport \"context\"\n\nfunc Main(ctx context.Context) error {\n\tfor {\n\t}\n}\n"
 
-// In every state, a signal stops the workshop and restores the terminal.
+// TestSignals checks that a signal stops the workshop and restores the terminal in every state.
 func TestSignals(t *testing.T) {
 	t.Parallel()
 	states := map[string]func(t *testing.T) *window{
@@ -248,24 +249,26 @@ func TestSignals(t *testing.T) {
 				if err := w.cmd.Process.Signal(sig); err != nil {
 					t.Fatal(err)
 				}
-				w.over(128 + int(sig))
+				w.awaitExit(128 + int(sig))
 			})
 		}
 	}
 }
 
-// Ctrl+c goes to a running editor, is an ordinary key in the UI, and exits the watch command.
+// TestInterruptKey checks ctrl+c in three situations: a running editor receives it, the UI treats it as an ordinary
+// key, and the watch command exits.
 func TestInterruptKey(t *testing.T) {
 	t.Parallel()
 	w := openWindow(t, "ramaworkshop").exercise()
 	for i := range 3 {
 		w.press("e").sees(fmt.Sprintf("Editor %d runs.", i+1)).press("\x03").sees("The editor was interrupted.")
 	}
-	w.press("\x03").over(0)
-	openWindow(t, "ramaworkshop", "watch").sees("Save a file").press("\x03").over(0)
+	w.press("\x03").awaitExit(0)
+	openWindow(t, "ramaworkshop", "watch").sees("Save a file").press("\x03").awaitExit(0)
 }
 
-// Ctrl+z suspends the workshop and fg resumes it, repeatedly. A suspended workshop can be killed.
+// TestStopped checks that ctrl+z suspends the workshop and fg resumes it, repeatedly. A suspended workshop can be
+// killed.
 func TestStopped(t *testing.T) {
 	t.Parallel()
 	shell, err := exec.LookPath("bash")
@@ -276,8 +279,8 @@ func TestStopped(t *testing.T) {
 	for range 2 {
 		w.press("\x1a").sees("Stopped").press("clear; echo $((6*7)) > seen; cat seen\r").sees("42").press("fg\r").sees("q quit")
 	}
-	// Poll for the exit, which bash then reports. "wait" can return early because it still sees the
-	// job as stopped.
+	// Poll until the job exits, after which bash prints the exit status. The "wait" builtin is unsuitable, because it
+	// returns early if bash still considers the job stopped.
 	w.press("\x1a").sees("Stopped").press("clear; p=$(jobs -p); kill %1; while kill -0 $p 2>&-; do sleep .1; done\r")
 	w.sees("Exit 143")
 	w.press("stty -a | grep -o ' isig'\r").sees("isig").press("exit\r")

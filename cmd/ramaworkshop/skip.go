@@ -80,7 +80,8 @@ func findChapter(folder *workshop.Folder, name string) *lessons.Chapter {
 	return nil
 }
 
-// selected returns the exercises that the arguments name, directly or by their chapter, in the order of the course.
+// selected returns the exercises that the arguments select, in course order. An argument names an exercise or a whole
+// chapter.
 func selected(folder *workshop.Folder, args []string) ([]*exercises.Exercise, error) {
 	var named []*exercises.Exercise
 	var chapters []string

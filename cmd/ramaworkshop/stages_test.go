@@ -18,9 +18,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// exact is the source of the module Visits with an additional microbatch topology, which counts each visit exactly
-// once.
-var exact = strings.Replace(visits, "})\n", `	m := topologies.Microbatch("exact")
+// exactOnceSource is the source of the module Visits with an additional microbatch topology, which counts each visit
+// exactly once.
+var exactOnceSource = strings.Replace(visits, "})\n", `	m := topologies.Microbatch("exact")
 	m.DeclarePState("$$all", MapSchema(String, Long))
 	m.Source("*visits", "%visits",
 		Invoke("%visits").Out("*page"),
@@ -30,7 +30,7 @@ var exact = strings.Replace(visits, "})\n", `	m := topologies.Microbatch("exact"
 })
 `, 1)
 
-// trial is a three-node cluster with a module, to which clients keep appending during faults.
+// trial is a three-node cluster with one module. Clients keep appending to the module while the test injects faults.
 type trial struct {
 	*learner
 	node   *api.Client
@@ -42,7 +42,7 @@ type trial struct {
 func newTrial(t *testing.T) *trial {
 	suite.OnlyLong(t)
 	x := &trial{learner: newLearner(t), source: filepath.Join(t.TempDir(), "visits.go")}
-	if err := os.WriteFile(x.source, []byte(exact), 0o600); err != nil {
+	if err := os.WriteFile(x.source, []byte(exactOnceSource), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	x.up(3)
@@ -65,9 +65,8 @@ func (x *trial) launch() {
 		"--workers", "3")
 }
 
-// The method "until" waits for the module to satisfy a condition. It returns false if the operation in progress ends
-// first.
-func (x *trial) until(what string, is func(m *meta.Module) bool, over <-chan error) bool {
+// awaitModule waits for the module to satisfy a condition. It returns false if the operation in progress ends first.
+func (x *trial) awaitModule(what string, is func(m *meta.Module) bool, over <-chan error) bool {
 	x.Helper()
 	var after uint64
 	for end := time.Now().Add(time.Minute); ; {
@@ -84,7 +83,7 @@ func (x *trial) until(what string, is func(m *meta.Module) bool, over <-chan err
 			after = seen.State.Version
 		}
 		if time.Now().After(end) {
-			out, _ := x.types("status", "Visits", "--dir", x.dir)
+			out, _ := x.run("status", "Visits", "--dir", x.dir)
 			x.Fatalf("not in a minute: %s\n%s", what, out)
 		}
 	}
@@ -102,15 +101,14 @@ func served3(m *meta.Module) bool {
 	return true
 }
 
-// The method "during" calls a function while clients append. It then compares the acknowledged appends with the
-// module's counts.
-func (x *trial) during(what string, happens func()) {
+// underLoad calls a function while clients append. It then compares the acknowledged appends with the module's counts.
+func (x *trial) underLoad(what string, happens func()) {
 	x.Helper()
 	l := &load{c: x.client, end: make(chan struct{})}
 	l.run(x.T, func(error) bool { return true })
 	l.advance(x.T)
 	happens()
-	x.until("the module runs again after "+what, served3, nil)
+	x.awaitModule("the module runs again after "+what, served3, nil)
 	x.Logf("%s: the module runs again", what)
 	l.advance(x.T)
 	l.stop(x.T)
@@ -151,10 +149,10 @@ func (x *trial) counts(what string) {
 	}
 }
 
-// kill kills a node's process, which also stops its workers. If the last argument is true, it kills only the workers.
-func (x *trial) kill(node int, alone bool) {
+// kill kills a node's process, which also stops its workers. If workersOnly is true, it kills only the workers.
+func (x *trial) kill(node int, workersOnly bool) {
 	pid := x.pids()[node]
-	if alone {
+	if workersOnly {
 		_ = exec.Command("pkill", "-KILL", "-P", fmt.Sprint(pid)).Run() // the node may have no workers
 		return
 	}
@@ -163,8 +161,8 @@ func (x *trial) kill(node int, alone bool) {
 	}
 }
 
-// Updating and scaling lose no data, whichever process is killed at whichever stage. The module is running after each
-// operation.
+// TestKilledAtEachStage checks that updating and scaling lose no data, whichever process is killed at whichever stage.
+// The module is running after each operation.
 func TestKilledAtEachStage(t *testing.T) {
 	x := newTrial(t)
 	x.launch()
@@ -191,16 +189,16 @@ func TestKilledAtEachStage(t *testing.T) {
 				if alone {
 					what = fmt.Sprintf("%s, %s, the workers of node%d are killed", act, stage.name, node+1)
 				}
-				x.during(what, func() {
+				x.underLoad(what, func() {
 					over := make(chan error, 1)
 					go func() {
-						out, err := x.types(args...)
+						out, err := x.run(args...)
 						if err != nil {
 							t.Logf("%s: %s", what, out)
 						}
 						over <- err
 					}()
-					if x.until(what, stage.is, over) {
+					if x.awaitModule(what, stage.is, over) {
 						x.kill(node, alone)
 						if !alone {
 							x.restart(node)
@@ -219,7 +217,7 @@ func TestKilledAtEachStage(t *testing.T) {
 func (x *trial) restart(node int) {
 	x.Helper()
 	suite.Eventually(x.T, "the killed node can be started", func() bool {
-		out, err := x.types("cluster", "start", fmt.Sprint("node", node+1), "--dir", x.dir)
+		out, err := x.run("cluster", "start", fmt.Sprint("node", node+1), "--dir", x.dir)
 		return err == nil && strings.Contains(out, "Started node")
 	})
 }

@@ -20,7 +20,7 @@ import (
 )
 
 func newStatus() *cobra.Command {
-	return calling(&cobra.Command{
+	return moduleCommand(&cobra.Command{
 		Use: "status MODULE", Short: "Show the status of a module",
 		Long: `Show the status of a module: its workers and their replicas, depots and PStates,
 the backlog of each topology, failing records, migrations, settings, options and
@@ -36,11 +36,11 @@ func printStatus(w io.Writer, s status.Module) error {
 	fmt.Fprint(w, value.Escape(s.Name+" "+s.Summary()))
 	switch {
 	case s.Reason == "":
-	// In this case, the reason describes an earlier event and not the current condition.
+	// Prefix the reason with "Earlier", because here it describes a past event and not the current condition.
 	case s.State == meta.Running && s.Condition != status.Condition(s.State):
-		fmt.Fprintf(w, "\nEarlier, %s", hanging(s.Reason))
+		fmt.Fprintf(w, "\nEarlier, %s", hangingIndent(s.Reason))
 	default:
-		fmt.Fprintf(w, ": %s", hanging(s.Reason))
+		fmt.Fprintf(w, ": %s", hangingIndent(s.Reason))
 	}
 	fmt.Fprintln(w)
 	for _, i := range s.Instances {
@@ -77,11 +77,11 @@ func printStatus(w io.Writer, s status.Module) error {
 		if o.Requested() {
 			came = "requested"
 		} else if o.Ended != nil {
-			// The two times may come from the clocks of different nodes, so their difference can be negative.
+			// Clamp the duration to 0, because the two times may come from the clocks of different nodes.
 			came = fmt.Sprint(max(0, o.Ended.Sub(o.At).Round(time.Millisecond)))
 		}
 		if o.Failed != "" {
-			came = "failed: " + hanging(o.Failed)
+			came = "failed: " + hangingIndent(o.Failed)
 		}
 		fmt.Fprintf(w, "  %s  %s  %s\n", o.At.Local().Format(time.DateTime), value.Escape(status.Describe(o, "")), came)
 	}
@@ -101,7 +101,7 @@ func printWorkers(w io.Writer, s status.Module, i *meta.Instance) error {
 	}
 	for n, worker := range i.Workers {
 		if worker.Reason != "" {
-			fmt.Fprintf(w, "  worker %d on %s: %s\n", n, value.Escape(worker.Node), hanging(worker.Reason))
+			fmt.Fprintf(w, "  worker %d on %s: %s\n", n, value.Escape(worker.Node), hangingIndent(worker.Reason))
 		}
 	}
 	return nil

@@ -32,15 +32,15 @@ func (r *targetFlags) add(cmd *cobra.Command) {
 		"directory with the client certificate, if the nodes use TLS (default: RAMAWORKSHOP_TLS_DIR)")
 }
 
-// chooseCluster is the rule by which every command selects a cluster. It returns the first address among:
+// selects the cluster that a command connects to. It returns the first address that is available from these sources:
 //
 //  1. flag, the value of --cluster;
 //  2. the workshop folder's cluster, if --dir names the folder;
 //  3. RAMAWORKSHOP_CLUSTER;
 //  4. the workshop folder's cluster.
 //
-// inFolder returns the address of the folder's cluster, or "" if there is none. isLocal reports whether that address
-// was chosen. If the result is empty, the command uses its own default.
+// The inFolder callback returns the address of the workshop folder's cluster, or "" if there is none. isLocal is true
+// if that cluster was chosen. If address is empty, the command uses its own default.
 func (f *flags) chooseCluster(flag string, inFolder func() (string, error)) (address string, isLocal bool, err error) {
 	env := os.Getenv("RAMAWORKSHOP_CLUSTER")
 	if flag != "" || f.dir == "" && env != "" {
@@ -73,7 +73,8 @@ func clusterAround(path string) string {
 	}
 	address, err := c.Address()
 	if nodes, _ := c.Nodes(); err != nil && len(nodes) > 0 {
-		return nodes[0].RPC // the program will fail to connect, and report that
+		// Return the first node's address anyway, so that the program reports a connection error.
+		return nodes[0].RPC
 	}
 	return address
 }
@@ -91,7 +92,7 @@ func (r *targetFlags) resolve() (address string, security *tls.Config, err error
 	switch {
 	case err != nil:
 		return "", nil, err
-	case isLocal: // a local cluster has no certificates, whatever RAMAWORKSHOP_TLS_DIR says
+	case isLocal: // ignore RAMAWORKSHOP_TLS_DIR, because a local cluster has no certificates
 		r.local = c
 		return address, nil, nil
 	case address == "" && f.dir != "":
@@ -99,7 +100,7 @@ func (r *targetFlags) resolve() (address string, security *tls.Config, err error
 			"start one with \"ramaworkshop cluster up\", or specify another cluster with --cluster", c.Folder())
 	}
 	if dir := cmp.Or(r.tlsDir, os.Getenv("RAMAWORKSHOP_TLS_DIR")); dir != "" {
-		// The flag's path is already resolved, but a path from the environment is not.
+		// Resolve the path in case it came from the environment. A path from --tls-dir is already resolved.
 		if dir, err = inputPath(dir, ""); err != nil {
 			return "", nil, fmt.Errorf("RAMAWORKSHOP_TLS_DIR: %w", err)
 		}

@@ -53,7 +53,7 @@ func newTokenCreate() *cobra.Command {
 			}
 			c.Role = meta.Role(role)
 			var err error
-			if c.For, err = days(lasts); err != nil {
+			if c.For, err = parseDays(lasts); err != nil {
 				return err
 			}
 			_, security, err := r.resolve()
@@ -97,7 +97,7 @@ func (r *targetFlags) createToken(ctx context.Context, c *meta.CreateToken) (met
 		return meta.Token{}, err
 	}
 	defer node.Close()
-	ctx, cancel := context.WithTimeout(ctx, looks)
+	ctx, cancel := context.WithTimeout(ctx, nodeRequestTimeout)
 	defer cancel()
 	done, err := node.Do(ctx, c)
 	if err != nil {
@@ -110,8 +110,8 @@ func (r *targetFlags) createToken(ctx context.Context, c *meta.CreateToken) (met
 	return seen.State.Tokens[c.Hash], nil
 }
 
-// days parses a duration that may include days, such as 30d, 12h or 1d12h.
-func days(text string) (time.Duration, error) {
+// parseDays parses a duration that may include days, such as 30d, 12h or 1d12h.
+func parseDays(text string) (time.Duration, error) {
 	if text == "" {
 		return 0, nil
 	}
@@ -140,7 +140,7 @@ func expiry(t meta.Token, otherwise string) string {
 }
 
 func newTokenList() *cobra.Command {
-	return asking(&cobra.Command{
+	return nodeRequestCommand(&cobra.Command{
 		Use: "list", Short: "List the valid access tokens", Args: cobra.NoArgs, Example: "  ramaworkshop token list",
 		Long: "List the valid access tokens. The output shows each token's ID, name, role,\ncreator and expiry time, but " +
 			"not its secret value.",
@@ -178,7 +178,7 @@ func newTokenRevoke() *cobra.Command {
 				return err
 			}
 			defer c.Close()
-			ctx, cancel := context.WithTimeout(cmd.Context(), looks)
+			ctx, cancel := context.WithTimeout(cmd.Context(), nodeRequestTimeout)
 			defer cancel()
 			name := auth.DisplayName(args[0])
 			if _, err := c.Do(ctx, &meta.RevokeToken{Token: name}); err != nil {

@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// guardedNode starts a node with TLS certificates. run runs a command with a client certificate.
+// guardedNode starts a node with TLS certificates. The returned function runs a command with a client certificate.
 func guardedNode(t *testing.T, flags ...string) (site string, run func(args ...string) (out, said string)) {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "tls")
@@ -37,7 +37,7 @@ func guardedNode(t *testing.T, flags ...string) (site string, run func(args ...s
 	}
 }
 
-// A token is printed once, authenticates a client, and can be revoked by name.
+// TestToken checks that a token is printed once, authenticates a client, and can be revoked by name.
 func TestToken(t *testing.T) {
 	t.Parallel()
 	site, run := guardedNode(t)
@@ -80,7 +80,9 @@ func TestToken(t *testing.T) {
 		}
 	}
 	other, _ := run("token", "create", "--role", "admin")
-	for range 2 { // revoke by the secret, which is never echoed, even once it is invalid
+	// Revoke the token by its secret, twice. The output must not contain the secret, even when the token is already
+	// invalid.
+	for range 2 {
 		if out, said := run("token", "revoke", strings.TrimSpace(other)); strings.Contains(out+said, "rama_") || out+said == "" {
 			t.Errorf("revoke prints %q and says %q", out, said)
 		}
@@ -93,7 +95,7 @@ func TestToken(t *testing.T) {
 	}
 }
 
-// A profile of a process is a file that "go tool pprof" reads.
+// TestProfile checks that the profile command writes a file in the format of "go tool pprof".
 func TestProfile(t *testing.T) {
 	t.Parallel()
 	_, run := guardedNode(t)
@@ -121,12 +123,12 @@ func TestDays(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"": 0, "30d": 720 * time.Hour, "12h": 12 * time.Hour, "1d12h": 36 * time.Hour, "1.5h": 90 * time.Minute,
 	} {
-		if got, err := days(text); got != want || err != nil {
+		if got, err := parseDays(text); got != want || err != nil {
 			t.Errorf("%q is %v, %v", text, got, err)
 		}
 	}
 	for _, bad := range []string{"d", "3", "-3d", "99999d", "3d4", "3dd", "-1h", "1d-30h"} {
-		if got, err := days(bad); err == nil {
+		if got, err := parseDays(bad); err == nil {
 			t.Errorf("%q is %v", bad, got)
 		}
 	}

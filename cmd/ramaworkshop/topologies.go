@@ -40,7 +40,7 @@ func newResume() *cobra.Command {
 }
 
 func pauser(cmd *cobra.Command, pause bool) *cobra.Command {
-	return calling(cmd, 2, 2, func(ctx context.Context, c *client.Opened, args []string) (pauseResult, error) {
+	return moduleCommand(cmd, 2, 2, func(ctx context.Context, c *client.Opened, args []string) (pauseResult, error) {
 		p, err := c.Program(args[0])
 		if err != nil {
 			return pauseResult{}, err
@@ -72,7 +72,7 @@ type setting struct {
 }
 
 func newSetOption() *cobra.Command {
-	return calling(&cobra.Command{
+	return moduleCommand(&cobra.Command{
 		Use: "set-option MODULE [OBJECT] OPTION VALUE", Short: "Set an option of a running module",
 		Long: "Set an option of a running module. The setting persists across restarts.\n\nOBJECT is the name of a " +
 			"topology or a depot. If you omit OBJECT, the setting\napplies to all of the module's topologies or depots that " +
@@ -100,8 +100,8 @@ func newSetOption() *cobra.Command {
 	}, configurable, optionsOf)
 }
 
-// skipped is the result of skipping a record, which then counts as processed.
-type skipped struct {
+// skipResult is the result of skipping a record, which then counts as processed.
+type skipResult struct {
 	Module    string `json:"module"`
 	Topology  string `json:"topology"`
 	Depot     string `json:"depot"`
@@ -112,15 +112,15 @@ type skipped struct {
 
 func newSkipRecord() *cobra.Command {
 	source := ""
-	cmd := calling(&cobra.Command{
+	cmd := moduleCommand(&cobra.Command{
 		Use:   "skip-record MODULE TOPOLOGY '*DEPOT' PARTITION OFFSET",
 		Short: "Skip a failing record in a stream topology",
 		Long: "Stop retrying a failing record in a stream topology. The record stays in the\ndepot, and the topology " +
 			"treats it as processed. To list the failing records, run\n\"ramaworkshop status MODULE\".",
 		Example: "  ramaworkshop skip-record Words count '*words' 2 17",
-	}, 5, 5, func(ctx context.Context, c *client.Opened, args []string) (s skipped, err error) {
-		s = skipped{Module: args[0], Topology: args[1], Depot: args[2], Source: source}
-		if err := depotOf(c, s.Module, s.Depot); err != nil {
+	}, 5, 5, func(ctx context.Context, c *client.Opened, args []string) (s skipResult, err error) {
+		s = skipResult{Module: args[0], Topology: args[1], Depot: args[2], Source: source}
+		if err := checkDepotName(c, s.Module, s.Depot); err != nil {
 			return s, err
 		}
 		if s.Partition, err = strconv.Atoi(args[3]); err != nil {
@@ -134,7 +134,7 @@ func newSkipRecord() *cobra.Command {
 			err = fmt.Errorf(`%w; run "ramaworkshop status %s" to list the failing records`, err, s.Module)
 		}
 		return s, err
-	}, func(cmd *cobra.Command, s skipped) error {
+	}, func(cmd *cobra.Command, s skipResult) error {
 		_, err := fmt.Fprintf(cmd.OutOrStdout(), "Topology %s skipped the record at offset %d in partition %d of %s.\n",
 			s.Topology, s.Offset, s.Partition, s.Depot)
 		return err

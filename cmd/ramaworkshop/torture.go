@@ -89,7 +89,7 @@ history and the logs, and prints their location.`,
 	return cmd
 }
 
-// shownViolations limits the text report. One lost batch can cause hundreds of violations.
+// shownViolations limits the number of violations in the text report, because one lost batch can cause hundreds.
 const shownViolations = 10
 
 func printTortureReport(w io.Writer, r *torture.Report) error {

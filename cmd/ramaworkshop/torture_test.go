@@ -28,7 +28,8 @@ func tortureCommand(t *testing.T, program string, args ...string) (cmd *exec.Cmd
 	return cmd, tmp
 }
 
-// runTorture runs the command and checks its exit status. It also checks that only the evidence of a violation remains.
+// runTorture runs the command and checks its exit status. It also checks that the command leaves no files behind,
+// except for the evidence of a violation.
 func runTorture(t *testing.T, program string, status int, args ...string) (report torture.Report) {
 	t.Helper()
 	cmd, tmp := tortureCommand(t, program, append(args, "--json")...)
@@ -50,7 +51,8 @@ func runTorture(t *testing.T, program string, status int, args ...string) (repor
 
 func TestTorture(t *testing.T) {
 	suite.OnlyLong(t)
-	// Every round of the schedule has each fault once, so the second kill follows a complete round.
+	// Request two kills to ensure that every fault occurs. Each round injects each fault once, so the second kill comes
+	// after a complete round.
 	report := runTorture(t, "ramaworkshop", 0, "--kills", "2", "--workloads", "bank,set,register",
 		"--faults", "kill,pause,partition,depose,wipe,restart,replay")
 	if len(report.Faults) != 7 {
@@ -94,14 +96,15 @@ func TestTortureOperationsAndDamage(t *testing.T) {
 	}
 }
 
-// Each build tag removes one safety mechanism. A single build with all the tags is enough, because each fault tests
-// only one mechanism.
+// TestTortureCatchesBrokenBuild checks that the torture command detects deliberately introduced bugs. Each build tag
+// removes one safety mechanism. A single build with all the tags is enough, because each fault tests only one
+// mechanism.
 func TestTortureCatchesBrokenBuild(t *testing.T) {
 	suite.OnlyLong(t)
 	cases := []struct {
 		tag, faults, workloads string
-		kinds                  []string // one of these is required
-		also                   []string // these may accompany it
+		kinds                  []string // at least one of these kinds of violation must be reported
+		also                   []string // other kinds of violation that are allowed
 	}{
 		{"broken_fence", "replay", "set", []string{"unfenced"}, nil},
 		{"broken_readindex", "depose", "set,register", []string{"stale", "nonlinearizable"}, nil},
@@ -119,7 +122,7 @@ func TestTortureCatchesBrokenBuild(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.tag, func(t *testing.T) {
-			// The run ends at the first violation.
+			// The five minutes are only an upper bound, because the run ends at the first violation.
 			report := runTorture(t, broken, 1, "--minutes", "5", "--faults", c.faults, "--workloads", c.workloads)
 			found := false
 			for _, v := range report.Violations {
@@ -152,7 +155,7 @@ func TestTortureInterrupted(t *testing.T) {
 	})
 }
 
-// interruptTorture interrupts the command during a fault, and checks that nothing remains.
+// interruptTorture interrupts the command during a fault, and checks that the command cleans up.
 func interruptTorture(t *testing.T, fault string) {
 	cmd, tmp := tortureCommand(t, "ramaworkshop", "--minutes", "5", "--faults", fault, "--workloads", "register")
 	log, err := cmd.StderrPipe()
@@ -168,10 +171,11 @@ func interruptTorture(t *testing.T, fault string) {
 			continue
 		}
 		dirs, _ := filepath.Glob(filepath.Join(tmp, "*"))
-		c, _ := local.At(dirs[0]) // the path is absolute
+		c, _ := local.At(dirs[0]) // cannot fail, because the path is absolute
 		if !eventually(func() bool {
 			nodes, _ = c.Nodes()
-			if fault == "hang-disk" { // a process that writes to a frozen disk is in the state D
+			// Detect the frozen disk by looking for a process in uninterruptible sleep (state D).
+			if fault == "hang-disk" {
 				states, _ := exec.Command("ps", "-A", "-L", "-ww", "-o", "state,args").Output()
 				return regexp.MustCompile(`(?m)^D .*` + regexp.QuoteMeta(tmp)).Match(states)
 			}

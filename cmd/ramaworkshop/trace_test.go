@@ -18,8 +18,8 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// After tracing is requested in the web UI, the next record's trace appears as text and as a
-// diagram, in wide and narrow windows.
+// TestTracePage enables tracing in the web UI. It checks that the next record's trace appears as text and as a diagram,
+// in wide and narrow windows.
 func TestTracePage(t *testing.T) {
 	l, site := withPages(t)
 	traces := site + "/modules/" + url.PathEscape("Visits <b>")
@@ -29,7 +29,8 @@ func TestTracePage(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.Header.Set("X-Again", "1") // marks a refresh, for which the page waits for the workers
+		// Mark the request as a refresh, so that the server waits longer for the workers.
+		r.Header.Set("X-Again", "1")
 		answer, err := http.DefaultClient.Do(r)
 		if err != nil {
 			t.Fatal(err)
@@ -55,7 +56,7 @@ func TestTracePage(t *testing.T) {
 	for end := time.Now().Add(waitLimit); ; time.Sleep(50 * time.Millisecond) {
 		list := get(traces + "/traces")
 		m := link.FindStringSubmatch(list)
-		if m != nil && strings.Contains(list, "processed") { // by both topologies
+		if m != nil && strings.Contains(list, "processed") { // both topologies have processed the record
 			if strings.Contains(list, "<script>document") || !strings.Contains(list, html.EscapeString("<script>document")) {
 				t.Errorf("the key is not there as text:\n%s", list)
 			}
@@ -92,7 +93,7 @@ func fitsBrowser(t *testing.T, way string) {
 		if err := chromedp.Do(ctx, chromedp.Navigate(way)); err != nil {
 			t.Fatal(err)
 		}
-		// The picture is drawn with a style sheet of its own, and nothing is wider than the window.
+		// Check that the diagram's style sheet has been applied, and that nothing is wider than the window.
 		ok, err := chromedp.Run(ctx, chromedp.Evaluate[bool](`document.documentElement.scrollWidth <= innerWidth &&
 			[...document.querySelectorAll(".way rect")].every(r => r.getBoundingClientRect().right <= innerWidth) &&
 			document.querySelector(".way svg").getBoundingClientRect().width > 150`))
@@ -102,9 +103,8 @@ func fitsBrowser(t *testing.T, way string) {
 	}
 }
 
-// The constant "after" is the source of a module that reads the visits and appends each one to a depot of another
-// module.
-const after = `package after
+// forwarderSource is the source of a module that reads the visits and appends each one to a depot of another module.
+const forwarderSource = `package after
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"
 
@@ -123,13 +123,13 @@ var After = Module("After", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// A trace can be followed from the module that received a record to the modules that read it, and
-// on to the records that they append.
+// TestTraceOverModules checks that a trace links across modules: from a record to the modules that read it, and from
+// there to the records that those modules append.
 func TestTraceOverModules(t *testing.T) {
 	b := newBrowser(t, 1280)
 	l, site := withPages(t)
 	source := filepath.Join(t.TempDir(), "after.go")
-	if err := os.WriteFile(source, []byte(after), 0o600); err != nil {
+	if err := os.WriteFile(source, []byte(forwarderSource), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, module := range []string{"Log", "After"} {
@@ -139,6 +139,6 @@ func TestTraceOverModules(t *testing.T) {
 	l.sees("stored and processed", "append", "Visits <b>", "*visits", `"/far"`)
 	b.do(chromedp.Navigate(site + "/modules/After/traces"))
 	b.sees("processed")
-	b.goes(to{"*seen", "DepotAppend appends to *lines"}, to{"*lines", "appended while processing *seen"},
+	b.followLinks(to{"*seen", "DepotAppend appends to *lines"}, to{"*lines", "appended while processing *seen"},
 		to{"*seen", "Record received from *visits"}, to{"*visits", "The trace continues in another module, as *seen"})
 }

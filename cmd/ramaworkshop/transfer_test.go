@@ -88,7 +88,7 @@ func TestImportAndExport(t *testing.T) {
 	l.shellPrints(`ramaworkshop append Ledger '*in' 'Deposit{"ann", 5, []byte{1}}'`, 0)
 	l.shellPrints(`ramaworkshop export Ledger '*in'`, 0, fmt.Sprintf(deposit, "5"))
 
-	// An import stops at a bad line, and prints the command that resumes it.
+	// Check that an import stops at a bad line, and prints the command that resumes it.
 	write := func(cents ...string) {
 		text := "\ufeff"
 		for _, c := range cents {
@@ -108,7 +108,7 @@ func TestImportAndExport(t *testing.T) {
 		t.Errorf("the PState has\n%s", out)
 	}
 
-	// A copy through a compressed file has the same records.
+	// Copy a depot through a compressed file, and check that the copy has the same records.
 	l.shellPrints(`ramaworkshop export Ledger '*in' --file in.jsonl.gz && ramaworkshop append Ledger '*copy' - <in.jsonl.gz &&
 		ramaworkshop export Ledger '*copy' >copy && gzip -dc in.jsonl.gz | cmp - copy`, 0, "Exported 5 lines", "Appended 5")
 	l.shellPrints(`ramaworkshop export Ledger '*inn' --file copy`, 2, "did you mean *in?")
@@ -120,7 +120,7 @@ func TestImportAndExport(t *testing.T) {
 	l.shellPrints(`ramaworkshop append Ledger '*in' --file nothing`, 2, "no such file")
 	l.shellPrints(`ramaworkshop append Ledger '*in' 5 --skip 1`, 2, "apply only to an import")
 
-	// Ctrl-C on a terminal, after the progress has been shown.
+	// Run an import on a terminal, and press Ctrl-C once it has shown its progress.
 	var numbers strings.Builder
 	for i := range 30_000 {
 		fmt.Fprintln(&numbers, 1_000_000+i)
@@ -160,7 +160,9 @@ func TestImportAndExport(t *testing.T) {
 	}
 	l.shellPrints(report.Resume+" <numbers", 0)
 	l.shellPrints(`ramaworkshop export Ledger '*numbers' | sort >got; test -z "$(uniq -d got)"`, 0)
-	if report.Unknown == "" { // on a loaded machine, the last records may not have been acknowledged in time
+	// Compare only if the outcome of every append is known. On a busy machine, the last records may not have been
+	// acknowledged in time.
+	if report.Unknown == "" {
 		l.shellPrints(`cmp got numbers`, 0)
 	}
 	if out := l.shellPrints(`(ramaworkshop export Ledger '*numbers'; echo $? >&2) | head -n 1 >/dev/null`, 0); out != "141\n" {
@@ -171,7 +173,7 @@ func TestImportAndExport(t *testing.T) {
 func TestLongImportReportIsSaved(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
-	out := imported{Unit: "line", Resume: "resume"}
+	out := importResult{Unit: "line", Resume: "resume"}
 	for line := int64(1); line < 200; line += 2 {
 		out.Stored = append(out.Stored, transfer.Range{From: line, To: line})
 		out.Unknown = append(out.Unknown, transfer.Range{From: line + 1, To: line + 1})

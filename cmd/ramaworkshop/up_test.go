@@ -19,8 +19,8 @@ import (
 // up starts a new cluster of at most five nodes on ports that are reserved for the test.
 //
 // A parallel test must use this method instead of running "cluster up" on an empty folder. That command takes the first
-// free ports. A cluster could then take the ports of another one that is starting or has a node down, and the two would
-// contact each other's nodes.
+// free ports, which may belong to another test's cluster that is starting or has a node down. The two clusters would
+// then contact each other's nodes.
 func (l *learner) up(nodes int) {
 	l.Helper()
 	if _, err := workshop.Open(l.dir); err != nil {
@@ -50,8 +50,8 @@ func (l *learner) up(nodes int) {
 	l.sees(fmt.Sprintf("node%d ", nodes), "cluster", "up", "--nodes", strconv.Itoa(nodes))
 }
 
-// reservePorts reserves a block of ports, also against other test processes, by listening on the first one. The blocks
-// are below the range from which the kernel assigns ports.
+// reservePorts reserves a block of ports by listening on the block's first port. The reservation therefore also works
+// across test processes. All blocks are below the kernel's ephemeral port range.
 func reservePorts(t *testing.T) net.Listener {
 	t.Helper()
 	const first, last, size = 22000, 22499, 16
@@ -66,22 +66,22 @@ func reservePorts(t *testing.T) net.Listener {
 	return nil
 }
 
-// seesSoon repeats a command until it prints some words.
+// seesSoon repeats a command until its output contains the given words.
 func (l *learner) seesSoon(words string, args ...string) {
 	l.Helper()
 	var out string
 	if !eventually(func() bool {
-		out, _ = l.types(append(args, "--dir", l.dir)...)
+		out, _ = l.run(append(args, "--dir", l.dir)...)
 		return strings.Contains(out, words)
 	}) {
 		l.Fatalf("%s prints %q; wanted are the words %q", strings.Join(args, " "), out, words)
 	}
 }
 
-// exited waits until a process that was killed is gone.
-func exited(t *testing.T, pid int) {
+// awaitProcessExit waits until a process that was killed is gone.
+func awaitProcessExit(t *testing.T, pid int) {
 	t.Helper()
-	if !eventually(func() bool { return !isThere(pid) }) {
+	if !eventually(func() bool { return !isRunning(pid) }) {
 		t.Fatalf("the process %d does not exit", pid)
 	}
 }

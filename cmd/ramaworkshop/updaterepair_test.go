@@ -9,7 +9,8 @@ import (
 	"testing"
 )
 
-// An update repairs a module that can no longer start after a restart of its node, and keeps the module's data.
+// TestUpdateRepairsModuleThatCannotStart checks that an update repairs a module that can no longer start after a
+// restart of its node, and keeps the module's data.
 func TestUpdateRepairsModuleThatCannotStart(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)

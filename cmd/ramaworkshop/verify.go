@@ -13,7 +13,7 @@ import (
 )
 
 func newVerify() *cobra.Command {
-	return calling(&cobra.Command{
+	return moduleCommand(&cobra.Command{
 		Use: "verify MODULE", Short: "Check a module's files and compare its replicas",
 		Long: `Verify the checksums of all files of a module, and compare the data of its
 replicas at the same position of their log. The module keeps serving. A replica

@@ -55,7 +55,7 @@ func TestVerify(t *testing.T) {
 	i := c.await("all replicas run", healthy)
 	c.run("All replicas of module Tally are intact and have the same data.", "verify", "Tally")
 
-	// Two of three replicas are damaged while they run, including the leader.
+	// Damage two of the three running replicas, including the leader.
 	leader := i.Leader(0).Node
 	other := map[string]string{"a": "b", "b": "c", "c": "a"}[leader]
 	dirs := []string{c.firstWorker(leader), c.firstWorker(other)}
@@ -67,7 +67,7 @@ func TestVerify(t *testing.T) {
 	}
 	i = c.replaced(i, dirs...)
 
-	// A log is damaged after a crash.
+	// Kill a node, and then damage its replica's log.
 	dir := c.firstWorker("a")
 	c.signal("a", syscall.SIGKILL)
 	c.await("the node is lost", func(i *meta.Instance) bool { return i.Voters(0, meta.Lost) == 1 })
@@ -75,7 +75,7 @@ func TestVerify(t *testing.T) {
 	c.start("a")
 	i = c.replaced(i, dir)
 
-	// A replica's files are valid, but its data differs from that of the other replicas.
+	// Change one replica's data, so that its files are valid but it differs from the other replicas.
 	dir = c.firstWorker("b")
 	c.signal("b", syscall.SIGTERM)
 	db, err := storage.Open(storage.Options{Dir: dir})

@@ -18,9 +18,9 @@ import (
 // explainAfter is how long a command waits before it explains the delay.
 const explainAfter = 3 * time.Second
 
-// sayWhy explains on standard error why a module is slow to respond. Call the returned function
+// explainDelay explains on standard error why a module is slow to respond. Call the returned function
 // when the response arrives.
-func (r *targetFlags) sayWhy(cmd *cobra.Command, c *client.Opened, module string) (answered func()) {
+func (r *targetFlags) explainDelay(cmd *cobra.Command, c *client.Opened, module string) (answered func()) {
 	return whenSlow(cmd, func(ctx context.Context) string { return r.whyWait(ctx, c, module) })
 }
 
@@ -55,20 +55,20 @@ func (r *targetFlags) whyWait(ctx context.Context, c *client.Opened, module stri
 		if m := seen.State.Modules[module]; m != nil && m.Now() != nil {
 			for n, w := range m.Now().Workers {
 				if w.State != meta.Serving {
-					out = append(out, r.away(m, m.Now(), n))
+					out = append(out, r.describeDownWorker(m, m.Now(), n))
 				}
 			}
 		}
 	}
 	if busy, err := c.Busy(ctx, module); err == nil && len(busy) > 0 {
-		out = append(out, heldBy(busy))
+		out = append(out, describeBlocked(busy))
 	}
 	return strings.Join(out, "\n")
 }
 
 const needsLeader = "Waiting for a leader: a majority of the conductors must be running."
 
-// sayIfNoLeader says on standard error when a command is slow because there is no leader.
+// sayIfNoLeader prints a message on standard error if a command is slow because the cluster has no leader.
 func sayIfNoLeader(cmd *cobra.Command, c *api.Client) (answered func()) {
 	return whenSlow(cmd, func(ctx context.Context) string {
 		if seen, err := c.StateNow(ctx, api.StateQuery{}); api.Later(err) || err == nil && seen.Leader == "" {
@@ -78,7 +78,7 @@ func sayIfNoLeader(cmd *cobra.Command, c *api.Client) (answered func()) {
 	})
 }
 
-// whyNotDestroyed says what "destroy" is waiting for, "" when that is not known.
+// whyNotDestroyed describes what the destroy command is waiting for, or returns "" if that is unknown.
 func whyNotDestroyed(ctx context.Context, c *client.Opened, module string) string {
 	seen, err := c.Node().State(ctx, api.StateQuery{})
 	if err != nil {
@@ -103,10 +103,10 @@ func whyNotDestroyed(ctx context.Context, c *client.Opened, module string) strin
 	return strings.Join(out, "\n")
 }
 
-// The method "away" describes a worker that is not running, and how to restore it.
-func (r *targetFlags) away(m *meta.Module, i *meta.Instance, n int) string {
+// describeDownWorker describes a worker that is not running, and how to restore it.
+func (r *targetFlags) describeDownWorker(m *meta.Module, i *meta.Instance, n int) string {
 	if i.Replicated() {
-		return r.groupAway(status.Evidence{}.Group(m, i, n))
+		return r.describeDownGroup(status.Evidence{}.Group(m, i, n))
 	}
 	w := i.Workers[n]
 	s := fmt.Sprintf("Worker %d on %s is %s", n, w.Node, w.State)
@@ -123,8 +123,8 @@ func (r *targetFlags) away(m *meta.Module, i *meta.Instance, n int) string {
 	return s
 }
 
-// groupAway says why a replicated worker is not serving, and what restores its failed replicas.
-func (r *targetFlags) groupAway(g status.Group) string {
+// describeDownGroup describes why a replicated worker is not serving, and how to restore its failed replicas.
+func (r *targetFlags) describeDownGroup(g status.Group) string {
 	s := fmt.Sprintf("Worker %d %s", g.Worker, status.Predicate(g.Condition))
 	if g.Working < g.Quorum {
 		s += fmt.Sprintf(": it needs %d of its %d replicas, but has %d", g.Quorum, g.Factor, g.Working)
@@ -147,7 +147,7 @@ func (r *targetFlags) restoreCommand(node string) string {
 		return `"ramaworkshop serve" on that machine, with the same flags as before`
 	}
 	do := "start"
-	nodes, _ := r.local.Nodes() // the cluster was read successfully a moment ago
+	nodes, _ := r.local.Nodes() // an error is unlikely, because the same files were read a moment ago
 	for _, n := range nodes {
 		switch {
 		case n.Name != node:
@@ -158,12 +158,12 @@ func (r *targetFlags) restoreCommand(node string) string {
 		}
 	}
 	f := &flags{dir: r.cmd.Flag("dir").Value.String()}
-	return fmt.Sprintf("\"ramaworkshop cluster %s %s%s\"", do, node, f.again())
+	return fmt.Sprintf("\"ramaworkshop cluster %s %s%s\"", do, node, f.dirFlag())
 }
 
-// sayAway returns a function that reports each unavailable worker of a module once on standard
+// downWorkerReporter returns a function that reports each unavailable worker of a module once on standard
 // error. Operations such as updates wait for these workers.
-func (r *targetFlags) sayAway(cmd *cobra.Command) func(m *meta.Module) {
+func (r *targetFlags) downWorkerReporter(cmd *cobra.Command) func(m *meta.Module) {
 	said := map[string]bool{}
 	return func(m *meta.Module) {
 		if len(m.Instances) == 0 {
@@ -177,13 +177,13 @@ func (r *targetFlags) sayAway(cmd *cobra.Command) func(m *meta.Module) {
 			}
 			said[key] = true
 			fmt.Fprintf(cmd.ErrOrStderr(), "Module %s (state: %s) is waiting for a worker. %s\n", m.Name, m.State,
-				r.away(m, i, n))
+				r.describeDownWorker(m, i, n))
 		}
 	}
 }
 
-// heldBy describes blocked task threads and what to do about them.
-func heldBy(busy []task.Busy) string {
+// describeBlocked describes blocked task threads and what to do about them.
+func describeBlocked(busy []task.Busy) string {
 	s := "A task thread is blocked by a Go function that has not returned:\n"
 	for _, b := range busy {
 		s += fmt.Sprintf("  %v\n", b)

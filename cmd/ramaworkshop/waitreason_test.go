@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// The constant "slowly" is the source of a module whose tasks take a configurable time to start.
-const slowly = `package slow
+// slowStartSource is the source of a module whose tasks take a configurable time to start.
+const slowStartSource = `package slow
 
 import (
 	"time"
@@ -31,8 +31,8 @@ var Slow = Module("Slow", func(setup *Setup, _ *Topologies) {
 })
 `
 
-// An update that waits for a worker on a dead node reports that and the remedy. It completes when
-// the node returns.
+// TestDeploySaysWhyItWaits makes an update wait for a worker on a dead node. The command must report the cause and the
+// remedy, and must complete when the node returns.
 func TestDeploySaysWhyItWaits(t *testing.T) {
 	suite.OnlyLong(t) // .ci/run also runs this test
 	t.Parallel()
@@ -40,7 +40,7 @@ func TestDeploySaysWhyItWaits(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "slow.go")
 	write := func(takes string) {
 		t.Helper()
-		if err := os.WriteFile(file, []byte(strings.Replace(slowly, "TIME", takes, 1)), 0o600); err != nil {
+		if err := os.WriteFile(file, []byte(strings.Replace(slowStartSource, "TIME", takes, 1)), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -61,7 +61,7 @@ func TestDeploySaysWhyItWaits(t *testing.T) {
 		}
 		const done = "Module Slow is running"
 		if !eventually(func() bool {
-			out, _ := l.types("status", "Slow", "--dir", l.dir)
+			out, _ := l.run("status", "Slow", "--dir", l.dir)
 			return shown.has(done) || strings.Contains(out, "is updating") && !strings.Contains(out, "(shutting down)") &&
 				strings.Count(out, "\nInstance") == 1
 		}) {

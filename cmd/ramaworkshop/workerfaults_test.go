@@ -81,7 +81,7 @@ func newTallyCluster(t *testing.T) *tallyCluster {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.client.Close() })
-	c.works()
+	c.checkClient()
 	return c
 }
 
@@ -109,7 +109,7 @@ func (c *tallyCluster) await(what string, ok func() bool) {
 	}
 }
 
-// worker waits until the worker on a node serves and satisfies ok, and returns it with its process ID.
+// worker waits until the worker on node i is serving and satisfies ok. It returns the worker and its process ID.
 func (c *tallyCluster) worker(i int, what string, ok func(meta.Worker) bool) (w meta.Worker, pid int) {
 	c.Helper()
 	node := c.node(i)
@@ -140,8 +140,8 @@ func (c *tallyCluster) successor(i int, was meta.Worker) (meta.Worker, int) {
 	return c.worker(i, "the worker serves", func(w meta.Worker) bool { return w.Incarnation > was.Incarnation })
 }
 
-// works checks that the client can append and query.
-func (c *tallyCluster) works() {
+// checkClient checks that the client can append and query.
+func (c *tallyCluster) checkClient() {
 	c.Helper()
 	for range 16 {
 		c.words++
@@ -174,7 +174,7 @@ func TestClientFollowsMovedNodes(t *testing.T) {
 		c.nodes[i].cmd.Wait()
 		c.start(i, "--join", c.nodes[(i+1)%3].joins)
 		c.successor(i, was)
-		c.works()
+		c.checkClient()
 	}
 	if err := admin.SetOption(c.Context(), "Tally", "seen", "topology.max.retries", int64(5)); err != nil {
 		t.Error("set an option:", err)
@@ -196,7 +196,8 @@ func TestClientFollowsMovedNodes(t *testing.T) {
 	}
 }
 
-// One worker learns late of another one's restart, because its node is paused. No query may be left waiting.
+// TestQueriesReturnAfterWorkerRestart checks that no query hangs when a worker learns late that another worker has
+// restarted. The test delays that notification by pausing the first worker's node.
 func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 	c := newTallyCluster(t)
 	for round := range 4 {
@@ -220,7 +221,7 @@ func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 		queries.Go(func() {
 			for ; sending.Err() == nil; time.Sleep(25 * time.Millisecond) {
 				queries.Go(func() {
-					// On a slow machine the query's own timeout may pass while the node is paused.
+					// Allow a timeout, because on a slow machine the query may expire while the node is paused.
 					_, err := c.client.Query("Tally", "total").Invoke(c.Context())
 					if err != nil && !errors.Is(err, rama.ErrTimeout) {
 						t.Errorf("round %d: %v", round, err)
@@ -235,14 +236,14 @@ func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 			paused.Signal(syscall.SIGSTOP)
 			syscall.Kill(pid, syscall.SIGKILL)
 			c.successor(killed, was)
-			// A select on each task returns once the client is connected to the new worker.
+			// Select from every task to wait until the client has connected to the new worker.
 			for n := range c.words {
 				if _, err := c.client.PState("Tally", "$$seen").SelectOne(c.Context(), rama.Key(fmt.Sprint(n))); err != nil {
 					t.Errorf("round %d: %v", round, err)
 				}
 			}
 		}()
-		c.works()
+		c.checkClient()
 	}
 }
 
@@ -259,7 +260,7 @@ func TestFrozenWorkerAndFailingRecordAreLogged(t *testing.T) {
 	if said := c.nodes[1].said(); !strings.Contains(said, "worker is not responding") {
 		t.Errorf("the node's log is:\n%s", said)
 	}
-	c.works()
+	c.checkClient()
 
 	if _, err := c.client.Depot("Tally", "*words").Append(c.Context(), "bad"); err == nil {
 		t.Error("the bad record is processed")

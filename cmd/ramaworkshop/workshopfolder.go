@@ -11,8 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// where returns the workshop folder of a command. It tries --dir, the folder that contains an argument, the folder that
-// contains the working directory, and then the default.
+// where returns the path of the workshop folder that a command uses. In order of precedence, that is --dir, the
+// workshop folder that contains one of args, the workshop folder that contains the working directory, or the default
+// folder.
 func (f *flags) where(args ...string) (string, error) {
 	if f.dir != "" {
 		return f.dir, nil
@@ -25,7 +26,8 @@ func (f *flags) where(args ...string) (string, error) {
 	return workshop.DefaultDir()
 }
 
-// open opens the workshop folder for a command. It reports a new folder, and the folder's notes, on standard error.
+// open opens the workshop folder for a command, and creates it if necessary. It prints any notices about the folder,
+// such as its creation, on standard error.
 func (f *flags) open(cmd *cobra.Command, args ...string) (*workshop.Folder, error) {
 	dir, err := f.where(args...)
 	if err != nil {
@@ -59,7 +61,8 @@ func (f *flags) course() (*workshop.Course, error) {
 	return &workshop.Course{Catalog: folder.Catalog, Chapters: folder.Chapters, Route: folder.Route()}, nil
 }
 
-// sayWhere prints the folder that the output's paths are relative to, unless the learner named it or is in it.
+// sayWhere prints the path of the workshop folder, because paths in the output are relative to it. It prints nothing if
+// --dir was given, if the folder was just created, or if the working directory is inside the folder.
 func (f *flags) sayWhere(cmd *cobra.Command, folder *workshop.Folder) {
 	if f.dir == "" && !folder.Created && !inside(folder) {
 		fmt.Fprintf(cmd.ErrOrStderr(), "In %s:\n", folder.Dir)

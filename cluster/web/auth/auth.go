@@ -1,7 +1,6 @@
 package auth
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -11,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// NewToken creates a token. The cluster stores the hash; only the token's owner receives the text.
+// NewToken generates a token, and returns its secret text and the hash of that text. The cluster stores only the hash.
+// The text is given only to the token's owner.
 func NewToken() (text, hash string) {
 	text = prefix + rand.Text()
 	return text, meta.Hash([]byte(text))
@@ -20,7 +20,8 @@ func NewToken() (text, hash string) {
 // prefix makes tokens recognizable to people and to secret scanners.
 const prefix = "rama_"
 
-// DisplayName returns a name that is safe to print for a token that was specified by its ID, its name or its text.
+// DisplayName returns a name for a token that is safe to print. The argument is the token's ID, name or secret text.
+// Secret text is replaced with the token's ID.
 func DisplayName(given string) string {
 	if strings.HasPrefix(given, prefix) {
 		return meta.IDOf(meta.Hash([]byte(given)))
@@ -30,10 +31,10 @@ func DisplayName(given string) string {
 
 // Authorizer checks requests against the tokens of a cluster. A nil Authorizer accepts every request.
 type Authorizer struct {
-	// Tokens returns the valid tokens, by the hash of their text.
+	// Tokens returns the valid tokens, keyed by the hash of each token's secret text.
 	Tokens func(ctx context.Context) (map[string]meta.Token, error)
-	// Cluster returns the cluster's ID, which is part of the cookie's name: a browser does not separate the cookies of two
-	// clusters on one host.
+	// Cluster returns the cluster's ID. The ID is part of the cookie's name, because two clusters on the same host
+	// would otherwise overwrite each other's cookie.
 	Cluster func() string
 	// Prefix limits the cookie to a path, so that other applications behind the same proxy do not receive the token.
 	Prefix string
@@ -60,23 +61,23 @@ func (d *Authorizer) Check(r *http.Request, needs meta.Role) (meta.Token, error)
 	text := d.tokenOf(r)
 	if text == "" {
 		return meta.Token{}, refuse(http.StatusUnauthorized, "this request requires a token with the %s "+
-			"role%s", needs, how(needs))
+			"role%s", needs, tokenAdvice(needs))
 	}
 	t, err := d.Lookup(r.Context(), text)
 	if err == nil && !t.Role.May(needs) {
 		err = refuse(http.StatusForbidden, "this request requires a token with the %s role, but your token has the %s "+
 			"role%s", needs, t.Role,
-			how(needs))
+			tokenAdvice(needs))
 	}
 	return t, err
 }
 
-func how(role meta.Role) string {
+func tokenAdvice(role meta.Role) string {
 	return fmt.Sprintf(`. Create one with "ramaworkshop token create --role %s". Programs send it in the header `+
 		`"Authorization: Bearer TOKEN"`, role)
 }
 
-// Lookup returns the token with this text.
+// Lookup returns the token that has the given secret text.
 func (d *Authorizer) Lookup(ctx context.Context, text string) (meta.Token, error) {
 	all, err := d.Tokens(ctx)
 	if err != nil {
@@ -95,37 +96,10 @@ func (d *Authorizer) tokenOf(r *http.Request) string {
 	if kind, text, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(kind, "bearer") {
 		return strings.TrimSpace(text)
 	}
-	if c, err := r.Cookie(d.cookie()); err == nil {
+	if c, err := r.Cookie(d.cookieName()); err == nil {
 		return c.Value
 	}
 	return ""
-}
-
-func (d *Authorizer) cookie() string {
-	id := d.Cluster()
-	return "ramaworkshop-" + id[:min(8, len(id))]
-}
-
-// SetCookie stores a token in the browser until the browser is closed. Scripts and other sites cannot use the cookie.
-func (d *Authorizer) SetCookie(w http.ResponseWriter, r *http.Request, text string) {
-	d.sendCookie(w, r, strings.TrimSpace(text), 0)
-}
-
-// ClearCookie removes the token from the browser.
-func (d *Authorizer) ClearCookie(w http.ResponseWriter, r *http.Request) {
-	d.sendCookie(w, r, "", -1)
-}
-
-func (d *Authorizer) sendCookie(w http.ResponseWriter, r *http.Request, value string, maxAge int) {
-	secure := r.TLS != nil
-	if origin := r.Header.Get("Origin"); origin != "" {
-		// Behind a proxy, only the Origin header shows whether the browser uses HTTPS.
-		secure = strings.HasPrefix(origin, "https://")
-	}
-	http.SetCookie(w, &http.Cookie{
-		Name: d.cookie(), Value: value, Path: cmp.Or(d.Prefix, "/"), HttpOnly: true, SameSite: http.SameSiteStrictMode,
-		Secure: secure, MaxAge: maxAge,
-	})
 }
 
 // Require passes a request to next if its token has the role. Otherwise it calls fail, which works like http.Error.

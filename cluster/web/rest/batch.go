@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// maxBatchRecords limits a batch, and so the size of its response.
+// maxBatchRecords is the maximum number of records in a batch. It also bounds the size of the response.
 const maxBatchRecords = 10_000
 
 // Batch is the response to a batch append.
@@ -25,9 +25,9 @@ type Batch struct {
 
 // Result is the outcome of one record of a batch.
 type Result struct {
-	// Stored is nil if the outcome is unknown.
+	// Stored reports whether the record was stored. It is nil if the outcome is unknown.
 	Stored *bool `json:"stored"`
-	// Returned has the return values by topology.
+	// Returned maps the name of each topology to the value that the topology returned.
 	Returned map[string]any `json:"returned,omitempty"`
 	Warning  string         `json:"warning,omitempty"`
 	Error    string         `json:"error,omitempty"`
@@ -35,7 +35,7 @@ type Result struct {
 
 func appendBatch(r *request) (any, error) { return sendBatch(r.ctx, r.c, r.module, r.name, r.body) }
 
-// sendBatch appends the records of a batch. It returns an error only if it has sent no records.
+// sendBatch appends the records of a batch. If it returns an error, no record has been sent.
 func sendBatch(ctx context.Context, c transfer.Client, module, depot string, body []byte) (Batch, error) {
 	data, level, err := appendRequest(body, `["hello", "world"]`)
 	if err != nil {
@@ -85,7 +85,7 @@ func sendBatch(ctx context.Context, c transfer.Client, module, depot string, bod
 
 var errNotSent = errors.New("the record was not sent, because the cluster failed to store an earlier one")
 
-// elements splits valid JSON into the elements of its array.
+// elements splits a JSON array into its elements. The data must be valid JSON.
 func elements(data json.RawMessage) ([]json.RawMessage, error) {
 	d := json.NewDecoder(bytes.NewReader(data))
 	if t, err := d.Token(); err != nil || t != json.Delim('[') {

@@ -12,13 +12,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// obliging is a fake cluster in which the content of each record determines the outcome of its append.
-type obliging struct{ transfer.Client }
+// fakeCluster is a fake cluster in which the content of each record determines the outcome of its append.
+type fakeCluster struct{ transfer.Client }
 
-func (obliging) DepotInfo(context.Context, string, string) (int, error) { return 1, nil }
-func (obliging) Program(string) (*task.Program, error)                  { return &task.Program{}, nil }
+func (fakeCluster) DepotInfo(context.Context, string, string) (int, error) { return 1, nil }
+func (fakeCluster) Program(string) (*task.Program, error)                  { return &task.Program{}, nil }
 
-func (obliging) Append(_, _ string, v any, _ task.AckLevel) (engine.Pending, error) {
+func (fakeCluster) Append(_, _ string, v any, _ task.AckLevel) (engine.Pending, error) {
 	if err := map[any]error{"refused": errors.New("refused"), "down": task.ErrNotStored}[v]; err != nil {
 		return nil, err
 	}
@@ -44,7 +44,7 @@ func TestBatch(t *testing.T) {
 		},
 		`["down", 1]`: {`{"stored":false,"error":`, `{"stored":false,"error":"nothing was stored: the record was not sent`},
 	} {
-		got, err := sendBatch(t.Context(), obliging{}, "M", "*d", []byte(`{"data": `+data+`}`))
+		got, err := sendBatch(t.Context(), fakeCluster{}, "M", "*d", []byte(`{"data": `+data+`}`))
 		if err != nil || len(got.Results) != len(want) || got.Failed != strings.Count(strings.Join(want, ""), `"error"`) {
 			t.Fatalf("%s: %+v, %v", data, got, err)
 		}
@@ -57,7 +57,7 @@ func TestBatch(t *testing.T) {
 	for data, want := range map[string]string{
 		`5`: "must be a list of records", "[" + strings.Repeat("1,", maxBatchRecords) + "1]": "more than 10000 records",
 	} {
-		_, err := sendBatch(t.Context(), obliging{}, "M", "*d", []byte(`{"data": `+data+`}`))
+		_, err := sendBatch(t.Context(), fakeCluster{}, "M", "*d", []byte(`{"data": `+data+`}`))
 		if !isClientError(err) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.20s: %v", data, err)
 		}

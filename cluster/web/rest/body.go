@@ -25,7 +25,8 @@ const (
 
 // readBody returns the body of a request as one valid JSON value in UTF-8. limit is in bytes.
 func readBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, error) {
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTimeout)) // unsupported in tests
+	// Ignore the error, because the ResponseWriter that tests use does not support deadlines.
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTimeout))
 	if r.ContentLength > limit {
 		return nil, tooLong(limit, "")
 	}
@@ -46,7 +47,8 @@ func readBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, erro
 		return nil, badf("the request body is empty: send a JSON value")
 	}
 	if err := value.CheckJSON(b); err != nil {
-		_, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type")) // the header is optional
+		// Ignore the error, because the Content-Type header is optional.
+		_, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
 		if charset := params["charset"]; charset != "" && !strings.EqualFold(charset, "utf-8") && !utf8.Valid(b) {
 			return nil, badf("charset %q is not supported: %w; send the request body as UTF-8", charset, err)
 		}
@@ -59,8 +61,8 @@ func tooLong(limit int64, when string) error {
 	return badf("the request body exceeds %d MB%s: send less data per request", limit>>20, when)
 }
 
-// decompress undoes a Content-Encoding. It also detects gzip data without that header, because gzip's magic bytes
-// cannot start a JSON text.
+// decompress decodes a body according to its Content-Encoding header. It also detects gzip data if the header is
+// missing. That is safe because JSON cannot start with gzip's magic bytes.
 func decompress(b []byte, encoding string, limit int64) ([]byte, error) {
 	switch strings.ToLower(encoding) {
 	case "gzip", "x-gzip":
@@ -85,7 +87,7 @@ func decompress(b []byte, encoding string, limit int64) ([]byte, error) {
 	return b, nil
 }
 
-// toUTF8 converts UTF-16 and removes a byte order mark.
+// toUTF8 converts UTF-16 text to UTF-8, and removes any byte order mark.
 func toUTF8(b []byte) ([]byte, error) {
 	// Convert only a body that starts like UTF-16. Any other body is UTF-8, and needs no copy.
 	if len(b) > 1 && (b[0] == 0 || b[1] == 0 || b[0] >= 0xfe) {

@@ -93,7 +93,7 @@ func (a *apiRequest) modules() (any, error) {
 
 func (a *apiRequest) module() (any, error) { return status.Of(a.ctx, a.c, a.r.PathValue("module")) }
 
-// program returns the catalog of the module named in the request. The module must be running.
+// program returns the description of the requested module's depots, PStates and topologies. The module must be running.
 func (a *apiRequest) program() (*task.Program, error) {
 	seen, err := a.state(false)
 	if err != nil {
@@ -172,7 +172,7 @@ type Topology struct {
 	task.TopologyStats
 	// Tasks holds the statistics of each task, summed over all topologies of the module.
 	Tasks []task.TaskStats `json:"tasks"`
-	// FailingRecords is set for a stream topology, and Microbatch is the status of a microbatch topology.
+	// FailingRecords is set only for a stream topology, and Microbatch only for a microbatch topology.
 	FailingRecords []status.Failing   `json:"failing_records"`
 	Microbatch     *status.Microbatch `json:"microbatch,omitempty"`
 	// Lags has the lag per partition for each depot that the topology reads.
@@ -192,7 +192,8 @@ func (a *apiRequest) topology() (any, error) {
 		return nil, status.NoObject(p, "topology", name)
 	}
 	out := Topology{
-		Topology: telemetry.Topologies(p)[at], Module: p.Name, Reads: reads(p, at), FailingRecords: []status.Failing{},
+		Topology: telemetry.Topologies(p)[at], Module: p.Name, Reads: sourceDepots(p, at),
+		FailingRecords: []status.Failing{},
 	}
 	ws, err := a.workerReports(p.Name, "")
 	if err != nil {
@@ -229,8 +230,8 @@ func (a *apiRequest) topology() (any, error) {
 	return out, nil
 }
 
-// reads returns a topology's source depots.
-func reads(p *task.Program, topology int) []string {
+// sourceDepots returns a topology's source depots.
+func sourceDepots(p *task.Program, topology int) []string {
 	var sources []task.Source
 	if topology < len(p.Streams) {
 		sources = p.Streams[topology].Sources

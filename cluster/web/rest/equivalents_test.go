@@ -2,7 +2,8 @@ package rest
 
 import "testing"
 
-// The names of Rama's APIs come from the DSL reference. Remarks in the reference's tables must not be parsed as names.
+// TestNamesFromTheReference checks that the Clojure and Java names in the DSL reference resolve to Go names, and that
+// remarks in the reference's tables are not parsed as names.
 func TestNamesFromTheReference(t *testing.T) {
 	for name, want := range map[string]string{
 		"+": "Plus", "-": "Minus", "/": "Div", "Ops.SIZE": "Count", "Ops.INC_LONG": "Inc", "some?": "NotNil", "<=": "Le",
@@ -21,7 +22,7 @@ func TestNamesFromTheReference(t *testing.T) {
 		"keypath": "Key", "subMap": "Submap", "subset": "Subset", "INDEXED-VALS": "IndexedVals", "termVoid": "None",
 		"NIL->VECTOR": "NilToList", "filterPred": "Pred", "sublist": "SRange", "index": "IndexNav", "pred<=": "PredLe",
 	} {
-		if got := navigators().ours[normalizeName(name)]; got != want {
+		if got := navigators().goNames[normalizeName(name)]; got != want {
 			t.Errorf("%s is %q, want %q", name, got, want)
 		}
 	}

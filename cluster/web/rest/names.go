@@ -16,17 +16,17 @@ import (
 
 // dictionary maps Go, Clojure and Java names to the Go name.
 type dictionary struct {
-	ours    map[string]string // the Go name, by normalized name
-	written map[string]string // the original spelling, by normalized name
+	goNames map[string]string // maps a normalized name to the Go name
+	written map[string]string // maps a normalized name to its original spelling
 }
 
 func (d *dictionary) add(name, ours string) {
-	d.ours[normalizeName(name)], d.written[normalizeName(name)] = ours, name
+	d.goNames[normalizeName(name)], d.written[normalizeName(name)] = ours, name
 }
 
 // suggestion returns a "did you mean" suffix for an error message, or "" if no name is similar.
 func (d *dictionary) suggestion(name string) string {
-	if meant := near.Name(normalizeName(name), slices.Sorted(maps.Keys(d.ours))); meant != "" {
+	if meant := near.Name(normalizeName(name), slices.Sorted(maps.Keys(d.goNames))); meant != "" {
 		return fmt.Sprintf("; did you mean %q?", d.written[meant])
 	}
 	return ""
@@ -36,11 +36,11 @@ var noWord = regexp.MustCompile(`[^a-z0-9<>=+*/!?]+`)
 
 // normalizeName normalizes a name by removing language-specific capitalization and word separators.
 func normalizeName(name string) string {
-	word := strings.ReplaceAll(strings.ToLower(name), "->", "to") // NIL->LIST is NilToList
+	word := strings.ReplaceAll(strings.ToLower(name), "->", "to") // for example, NIL->LIST must match NilToList
 	if word = noWord.ReplaceAllString(word, ""); word != "" {
 		return word
 	}
-	return name // the subtraction function "-"
+	return name // keep the name "-", which is the subtraction function
 }
 
 var (
@@ -50,8 +50,8 @@ var (
 	navName  = regexp.MustCompile(`[A-Za-z][\w<>=?-]*`)
 )
 
-// loadDictionary builds a dictionary from a section of lessons.NameTables. The name function extracts a name from a
-// code span. The last argument lists the Go names.
+// loadDictionary builds a dictionary for the given Go names from a section of lessons.NameTables. The name function
+// extracts a name from a Markdown code span.
 func loadDictionary(section string, name func(code string) string, ours []string) *dictionary {
 	d := &dictionary{map[string]string{}, map[string]string{}}
 	for _, t := range lessons.NameTables() {
@@ -61,7 +61,7 @@ func loadDictionary(section string, name func(code string) string, ours []string
 		for _, r := range t.Rows {
 			inGo := inCode.FindAllString(r.Cells[0], -1)
 			for _, cell := range r.Cells[1:] {
-				if strings.HasPrefix(cell, "(") { // a remark, not an equivalent
+				if strings.HasPrefix(cell, "(") { // skip a cell that holds a remark instead of a name
 					continue
 				}
 				for i, c := range inCode.FindAllString(cell, -1) {
@@ -73,7 +73,7 @@ func loadDictionary(section string, name func(code string) string, ours []string
 		}
 	}
 	for _, n := range ours {
-		if d.ours[normalizeName(n)] != n {
+		if d.goNames[normalizeName(n)] != n {
 			d.add(n, n)
 		}
 	}
@@ -88,7 +88,7 @@ var navigators = sync.OnceValue(func() *dictionary {
 	return loadDictionary("Paths", navName.FindString, ours)
 })
 
-// functions are the operations of package ops.
+// functions returns the dictionary of the operations in package ops.
 var functions = sync.OnceValue(func() *dictionary {
 	return loadDictionary("Operations", func(code string) string {
 		return packages.ReplaceAllString(strings.Trim(code, "`"), "")
@@ -98,12 +98,12 @@ var functions = sync.OnceValue(func() *dictionary {
 // function returns the operation with the given name, or nil.
 func function(name string) *op.Op {
 	d, word := functions(), normalizeName(packages.ReplaceAllString(name, ""))
-	also := strings.TrimSuffix(word, "long") // Java's INC_LONG is INC: there are only Longs
+	also := strings.TrimSuffix(word, "long") // treat Java's INC_LONG as INC, because all integers are Longs here
 	if is, ok := strings.CutSuffix(word, "?"); ok {
-		also = "is" + is // Clojure's string? is IsString
+		also = "is" + is // for example, Clojure's string? must match IsString
 	}
 	for _, w := range []string{word, also} {
-		if ours := d.ours[w]; ours != "" {
+		if ours := d.goNames[w]; ours != "" {
 			return op.Get(ours)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 type Depot struct {
 	Module string `json:"module"`
 	status.Object
-	Tick       bool        `json:"tick"` // a tick depot stores no records
+	Tick       bool        `json:"tick"` // true for a tick depot, which stores no records
 	Partitions []Partition `json:"partitions"`
 	// Lags has the lag per partition for each topology of the module that reads the depot.
 	Lags []status.Lag `json:"partition_lag"`
@@ -70,7 +70,7 @@ func (a *apiRequest) depot() (any, error) {
 	return out, err
 }
 
-// PState is a PState with the first elements of one of its partitions.
+// PState describes a PState, and includes the first elements of one partition.
 type PState struct {
 	Module string `json:"module"`
 	status.Object
@@ -78,7 +78,7 @@ type PState struct {
 	Partitions int       `json:"partitions"`
 	Partition  int       `json:"partition"`
 	Elements   []Element `json:"elements"`
-	More       bool      `json:"more"` // the partition has more elements
+	More       bool      `json:"more"` // true if the partition has more elements than are listed
 }
 
 // Element is an entry of a PState partition. It has no Key if the PState is a single value. Cut is set if the entry
@@ -121,7 +121,8 @@ func (a *apiRequest) pstate() (any, error) {
 		return nil, err
 	}
 	for _, e := range g.Elems {
-		k, v := value.Unmarked(e.Key), value.Unmarked(e.Value) // Cut already reports the truncation
+		// Remove the truncation markers from the values, because the Cut field already reports the truncation.
+		k, v := value.Unmarked(e.Key), value.Unmarked(e.Value)
 		out.Elements = append(out.Elements, Element{value.JSON(k), value.JSON(v), e.Cut})
 	}
 	out.More = g.More

@@ -18,8 +18,8 @@ type operation struct {
 	query []string
 	// body is the schema of the request body. A route without a body uses GET.
 	body object
-	// results has a value of each type that a successful response can have. If it is empty, the route responds with
-	// plain text.
+	// results holds one sample value for each possible type of a successful response. If it is empty, the route
+	// responds with plain text.
 	results []any
 	appends bool
 }

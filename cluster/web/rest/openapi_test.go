@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// The document has exactly the routes that the handlers serve. TestOpenAPIResponses, in cmd/ramaworkshop, compares it
-// with a node's responses.
+// TestOpenAPIRoutes checks that the OpenAPI document lists exactly the routes that the handlers serve.
+// TestOpenAPIResponses, in cmd/ramaworkshop, compares the document with a node's responses.
 func TestOpenAPIRoutes(t *testing.T) {
 	w := httptest.NewRecorder()
 	Cluster(nil, nil).ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/openapi.json", nil))

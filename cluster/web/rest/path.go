@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// readPath parses a JSON path, which is a list of keys and navigators. A navigator is a list of its Java, Clojure or
-// Go name and its arguments. A leading ["pkey", KEY] selects the partition.
+// readPath parses a path written in JSON as a list of keys and navigators. A navigator is written as [NAME, ARG...],
+// where NAME is its Java, Clojure or Go name. A leading ["pkey", KEY] selects the partition.
 func readPath(b []byte) (*path.Compiled, *any, error) {
 	v, err := value.FromJSON(b)
 	if err != nil {
@@ -36,7 +36,7 @@ func readPath(b []byte) (*path.Compiled, *any, error) {
 	for i := 0; err == nil && i < len(nav); i++ {
 		err = path.CheckNesting(nav[i])
 	}
-	if w := writes(nav); err == nil && w != "" {
+	if w := firstWriteNav(nav); err == nil && w != "" {
 		err = fmt.Errorf(`%s modifies data, but a select is read-only: use this navigator only inside a "transformed" `+
 			"navigator", w)
 	}
@@ -50,9 +50,9 @@ func readPath(b []byte) (*path.Compiled, *any, error) {
 	return p, key, nil
 }
 
-// writes returns the name of the first terminal navigator in a path, or "". It ignores those inside Transformed,
-// which do not change stored data.
-func writes(p []path.Nav) string {
+// firstWriteNav returns the name of the first navigator in p that writes data, or "" if there is none. It ignores
+// navigators inside Transformed, because they do not change stored data.
+func firstWriteNav(p []path.Nav) string {
 	for _, n := range p {
 		if n.Name == "Transformed" {
 			continue
@@ -61,7 +61,7 @@ func writes(p []path.Nav) string {
 			return n.Name
 		}
 		for _, in := range n.Paths {
-			if w := writes(in); w != "" {
+			if w := firstWriteNav(in); w != "" {
 				return w
 			}
 		}
@@ -128,7 +128,7 @@ func navigator(l []any) ([]path.Nav, error) {
 		}
 		return parseSubpath(given[1])
 	}
-	n := path.Nav{Name: navigators().ours[normalizeName(called)]}
+	n := path.Nav{Name: navigators().goNames[normalizeName(called)]}
 	if n.Name == "" {
 		return nil, fmt.Errorf("unknown navigator %q%s", called, navigators().suggestion(called))
 	}
@@ -161,7 +161,8 @@ func parseArgs(n *path.Nav, called string, given []any) (err error) {
 			}
 			given = given[:form.Args]
 		}
-	case len(given) == 1 && (n.Name == "Submap" || n.Name == "Subset"): // Clojure passes one collection
+	// In Clojure, these navigators take all their keys as a single collection.
+	case len(given) == 1 && (n.Name == "Submap" || n.Name == "Subset"):
 		if l, ok := given[0].(*value.List); ok {
 			given = value.ElemsOf(l)
 		}
@@ -196,7 +197,8 @@ func parseFunction(n *path.Nav, called string, given []any) (err error) {
 		return err
 	}
 	takes := 1 + len(n.Args)
-	if n.Name == "Term" { // its function also receives the collected values
+	// Skip the arity check for Term, because its function also receives any values that the path has collected.
+	if n.Name == "Term" {
 		takes = -1
 	}
 	n.Fn, err = functionOf(called, given[0], takes)

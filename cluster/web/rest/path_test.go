@@ -24,7 +24,7 @@ func readAs(t *testing.T, body string) string {
 	return path.String(p.Nav())
 }
 
-// A JSON path parses to the equivalent Go path, whether it uses Go, Clojure or Java names.
+// TestReadPath checks that a JSON path parses to the equivalent Go path, whether it uses Go, Clojure or Java names.
 func TestReadPath(t *testing.T) {
 	for body, want := range map[string]string{
 		`["alice", 3, true]`:                                         `Key("alice"), Key(3), Key(true)`,
@@ -91,8 +91,9 @@ func TestReadPath(t *testing.T) {
 	}
 }
 
-// ofRama lists the navigators of Rama's REST API, each with both of its names and with sample arguments.
-const ofRama = `
+// ramaNavigators lists the navigators of Rama's REST API, each with its Java and Clojure names and with sample
+// arguments.
+const ramaNavigators = `
 [] all ALL mapKeys MAP-KEYS mapVals MAP-VALS afterElem AFTER-ELEM beforeElem BEFORE-ELEM beginning BEGINNING end END
 [] first FIRST indexedVals INDEXED-VALS last LAST voidSetElem NONE-ELEM nullToList NIL->VECTOR nullToSet NIL->SET
 [] stay STAY stop STOP dispenseCollected DISPENSE
@@ -122,7 +123,7 @@ const ofRama = `
 
 func TestNavigatorsOfRama(t *testing.T) {
 	seen := 0
-	for _, line := range strings.Split(strings.TrimSpace(ofRama), "\n") {
+	for _, line := range strings.Split(strings.TrimSpace(ramaNavigators), "\n") {
 		args, names, _ := strings.Cut(line, " ")
 		for _, name := range strings.Fields(names) {
 			args := args[1 : len(args)-1]
@@ -141,7 +142,7 @@ func TestNavigatorsOfRama(t *testing.T) {
 	}
 }
 
-// Functions are found by their names in each of the languages.
+// TestFunctions checks that a function can be looked up by its Go, Clojure or Java name.
 func TestFunctions(t *testing.T) {
 	for name, want := range map[string]string{
 		"odd?": "IsOdd", "even?": "IsEven", "nil?": "IsNil", "pos?": "IsPos", "zero?": "IsZero", "some?": "NotNil",

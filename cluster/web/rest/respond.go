@@ -23,5 +23,5 @@ func respond(w http.ResponseWriter, status int, v any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.WriteHeader(status)
-	_, _ = w.Write(append(b, '\n')) // fails if the client is gone
+	_, _ = w.Write(append(b, '\n')) // fails only if the client has disconnected
 }

@@ -9,9 +9,11 @@
 // If the cluster uses TLS, every request needs a token (package auth). Appends require the append role, and all other
 // routes require the read role.
 //
-// Encode a slash in a module name as %2F. An error is a JSON object with the field "error". Its status is 400 if the
-// request is invalid, so that it would fail again, and 500 if a valid request has failed. The error of an append is a
-// Failed. The response to an unknown route is an Unknown.
+// Encode a slash in a module name as %2F.
+//
+// An error response is a JSON object with the field "error". The status is 400 if the request is invalid and should not
+// be retried, and 500 if a valid request has failed. The response body has the type [Failed] for a failed append, and
+// [Unknown] for an unknown route.
 //
 // These routes describe the cluster:
 //
@@ -31,7 +33,8 @@
 // and &tasks selects monitoring.Shares. Worker counters start at zero with each process, and their durations are in
 // nanoseconds.
 //
-// GET /openapi.json describes all of these routes. A new route needs an entry in operations.
+// GET /openapi.json describes all of these routes. When you add a route, also add it to the operations table in
+// openapi.go.
 package rest
 
 import (
@@ -84,7 +87,7 @@ var clientErrors = []error{
 
 // isClientError reports whether err means that the request is invalid, rather than that a valid request failed.
 func isClientError(err error) bool {
-	return errors.As(err, new(*badRequest)) || !errors.As(err, new(*unfinished)) &&
+	return errors.As(err, new(*badRequest)) || !errors.As(err, new(*afterSendError)) &&
 		slices.ContainsFunc(clientErrors, func(fault error) bool { return errors.Is(err, fault) })
 }
 
@@ -119,7 +122,7 @@ func ask(w http.ResponseWriter, r *http.Request, open func(context.Context) (*cl
 var levels = map[string]task.AckLevel{"": task.FullAck, "ack": task.FullAck, "appendAck": task.AppendAck,
 	"none": task.NoAck}
 
-// appendRequest parses the body of an append. example is valid data, for the error message.
+// appendRequest parses the body of an append request. Error messages show example as a sample of valid data.
 func appendRequest(body []byte, example string) (json.RawMessage, task.AckLevel, error) {
 	var sent struct {
 		Data     json.RawMessage `json:"data"`
@@ -163,10 +166,11 @@ func appendTo(r *request) (any, error) {
 	a, err := p.Wait(r.ctx)
 	if err != nil {
 		p.GiveUp()
-		if errors.Is(err, context.Canceled) { // the cause says whether the node is shutting down
+		// Report the cause of the cancellation, which shows whether the node is shutting down.
+		if errors.Is(err, context.Canceled) {
 			err = cmp.Or(context.Cause(r.ctx), err)
 		}
-		return nil, &unfinished{err}
+		return nil, &afterSendError{err}
 	}
 	returned := map[string]any{}
 	if warning := unhandled(program, r.name, v); warning != "" {
@@ -190,10 +194,10 @@ func unhandled(p *task.Program, depot string, record any) string {
 		strings.Join(types, ", "))
 }
 
-// An unfinished error wraps the error of an append that failed after its record was sent.
-type unfinished struct{ error }
+// afterSendError wraps the error of an append that failed after its record was sent.
+type afterSendError struct{ error }
 
-func (u *unfinished) Unwrap() error { return u.error }
+func (u *afterSendError) Unwrap() error { return u.error }
 
 // Failed is the response to a failed append.
 type Failed = client.Failed
@@ -202,7 +206,7 @@ func failedAppend(err error) any {
 	if isClientError(err) {
 		return Failed{Error: err.Error(), Stored: new(bool)}
 	}
-	return client.FailedAppend(err, errors.As(err, new(*unfinished)))
+	return client.FailedAppend(err, errors.As(err, new(*afterSendError)))
 }
 
 func failedRead(err error) any { return problem{err.Error()} }

@@ -18,22 +18,24 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// The response to a failed append states whether the record was stored, in a field and in the message.
+// TestFailedAppend checks that the response to a failed append states whether the record was stored, in a field and in
+// the message.
 func TestFailedAppend(t *testing.T) {
 	for _, c := range []struct {
 		err  error
 		want string
 	}{
 		{errors.New("no node answers"), `{"error":"nothing was stored: no node answers","stored":false}`},
-		{&unfinished{fmt.Errorf("%w: the disk is full", task.ErrNotStored)},
+		{&afterSendError{fmt.Errorf("%w: the disk is full", task.ErrNotStored)},
 			`{"error":"nothing was stored: the disk is full","stored":false}`},
-		{&unfinished{&task.Failure{Topology: "t", Text: "oh"}},
+		{&afterSendError{&task.Failure{Topology: "t", Text: "oh"}},
 			`{"error":"the record was stored, so retrying would create a duplicate; processing failed: topology t: oh","stored":true}`},
-		{&unfinished{fmt.Errorf("%w, but the disk is full", task.ErrStored)},
+		{&afterSendError{fmt.Errorf("%w, but the disk is full", task.ErrStored)},
 			`{"error":"the record was stored, but the disk is full","stored":true}`},
-		{&unfinished{storage.ErrUnsure}, `{"error":"the record may or may not have been stored, so retrying can create a ` +
+		{&afterSendError{storage.ErrUnsure}, `{"error":"the record may or may not have been stored, so retrying can create a ` +
 			`duplicate: the write may or may not have been stored","stored":null}`},
-		{&unfinished{fmt.Errorf("module M: %w", engine.ErrModuleNotFound)}, // it was removed meanwhile
+		// The module was removed after the record had been sent.
+		{&afterSendError{fmt.Errorf("module M: %w", engine.ErrModuleNotFound)},
 			`{"error":"the record may or may not have been stored, so retrying can create a duplicate: module M: ` +
 				`no such module is running","stored":null}`},
 	} {
@@ -44,18 +46,18 @@ func TestFailedAppend(t *testing.T) {
 	}
 }
 
-// endless is a request body that fails the test if it is read.
-type endless struct{ t *testing.T }
+// unreadableBody is a request body that fails the test if it is read.
+type unreadableBody struct{ t *testing.T }
 
-func (e endless) Read([]byte) (int, error) {
+func (e unreadableBody) Read([]byte) (int, error) {
 	e.t.Error("the body was read")
 	return 0, io.EOF
 }
 
-// A request whose Content-Length is too large is rejected without reading the body.
+// TestTooLong checks that a request whose Content-Length is too large is rejected without reading the body.
 func TestTooLong(t *testing.T) {
 	h := New(func(context.Context) (*client.Opened, error) { return nil, errors.New("no cluster is needed") })
-	r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/rest/M/depot/*d/append", endless{t})
+	r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/rest/M/depot/*d/append", unreadableBody{t})
 	r.ContentLength = maxBodyBytes + 1
 	w := httptest.NewRecorder()
 	h.ServeHTTP(w, r)
@@ -64,7 +66,7 @@ func TestTooLong(t *testing.T) {
 	}
 }
 
-// The response to an unknown route lists the valid routes.
+// TestUnknown checks that the response to an unknown route lists the valid routes.
 func TestUnknown(t *testing.T) {
 	open := func(context.Context) (*client.Opened, error) { return nil, errors.New("no cluster is needed") }
 	modules, cluster := New(open), Cluster(open, nil)

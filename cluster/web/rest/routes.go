@@ -30,7 +30,8 @@ func (k *routeMux) handle(path string, h http.HandlerFunc) {
 	k.mux.HandleFunc(k.method+" "+path, h)
 }
 
-// withFallback registers the OpenAPI document, and a fallback handler that lists the valid routes under a prefix.
+// withFallback registers two handlers: one for the OpenAPI document, and one for unknown routes under the given prefix.
+// The second handler responds with the list of valid routes.
 func (k *routeMux) withFallback(below string) http.Handler {
 	k.mux.HandleFunc("GET /openapi.json", serveOpenAPI)
 	k.mux.HandleFunc(below, func(w http.ResponseWriter, r *http.Request) {

@@ -14,7 +14,8 @@ import (
 // object is a JSON object of the OpenAPI document.
 type object = map[string]any
 
-// schemas derives JSON Schemas from Go types, by the rules of encoding/json. It holds the schemas of named structs.
+// schemas holds the JSON Schemas of named struct types. Its methods derive schemas from Go types by the rules of
+// encoding/json.
 type schemas object
 
 var (
@@ -69,10 +70,10 @@ func (all schemas) of(t reflect.Type) object {
 func (all schemas) ofStruct(t reflect.Type) object {
 	type level struct {
 		t        reflect.Type
-		optional bool // it is embedded through a pointer
+		optional bool // true if the struct is embedded through a pointer
 	}
 	properties, required := object{}, []string{}
-	// The search is breadth-first, because a field hides the fields of that name in embedded structs.
+	// Search breadth-first, because an outer field hides any field with the same name in an embedded struct.
 	for queue := []level{{t: t}}; len(queue) > 0; queue = queue[1:] {
 		for f := range queue[0].t.Fields() {
 			tag := strings.Split(f.Tag.Get("json"), ",")

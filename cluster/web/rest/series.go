@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/monitoring"
 )
 
-// series returns the series that the request names.
+// series returns the time series that the request's query parameters select.
 func (a *apiRequest) series() (any, error) {
 	w, err := monitoring.WindowNamed(a.r.FormValue("window"))
 	if err != nil {

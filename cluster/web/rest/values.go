@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// read reads a value from tagged JSON.
+// read decodes a value from JSON, which may use type tags such as "#__L10".
 func read(b []byte) (any, error) {
 	v, err := transfer.Decode(b)
 	if err != nil {

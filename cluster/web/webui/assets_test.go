@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Browsers can cache the style sheets and scripts until those change.
+// TestAssetsAreKept checks that browsers can cache a style sheet or script until its content changes.
 func TestAssetsAreKept(t *testing.T) {
 	pages := large()
 	get := func(path string) *httptest.ResponseRecorder {

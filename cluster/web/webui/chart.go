@@ -14,15 +14,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/monitoring"
 )
 
-// charts shows series of the monitoring module for one window.
+// charts is the template data for a page's charts, which show the monitoring module's time series over one time window.
 type charts struct {
 	plots
 	Window  monitoring.Window
-	Missing bool // the monitoring module is not deployed
+	Missing bool // true if the monitoring module is not deployed
 	Wrong   string
 	// Coarse is set if the points are further apart than is usual for the window.
 	Coarse bool
-	now    time.Time // in the viewer's time zone
+	now    time.Time // the current time in the viewer's time zone
 }
 
 // Windows returns the windows to choose from, the shortest first.
@@ -41,7 +41,7 @@ func (c charts) Zone() string {
 	return name + " (" + offset + ")"
 }
 
-// change is an operation that took place within a chart's time window.
+// change marks a cluster operation, such as an update, that took place within a chart's time window.
 type change struct {
 	operation
 	X float64 // the horizontal position, in percent
@@ -51,7 +51,7 @@ type change struct {
 const mostMarks = 20
 
 // marks returns the latest operations on a module within a time span.
-func (a *asked) marks(module string, s span) []change {
+func (a *pageRequest) marks(module string, s span) []change {
 	var out []change
 	for _, o := range a.latest(a.seen.State.Log, len(a.seen.State.Log)) {
 		x := s.percent(o.At)
@@ -65,8 +65,8 @@ func (a *asked) marks(module string, s span) []change {
 	return out
 }
 
-// newCharts returns empty charts for the window that the request names.
-func (a *asked) newCharts() charts {
+// newCharts returns empty charts for the time window that the request selects.
+func (a *pageRequest) newCharts() charts {
 	w, err := monitoring.WindowNamed(a.r.URL.Query().Get("window"))
 	if err != nil {
 		w = monitoring.Windows[0]
@@ -75,7 +75,8 @@ func (a *asked) newCharts() charts {
 	if m := a.seen.State.Modules[monitoring.Module]; m == nil {
 		out.Missing = true
 	} else if status.RowOf(m).State == status.Down {
-		out.Wrong = "it has no running workers" // do not wait for the workers
+		// Mark the monitoring module as unavailable, so that the page does not wait for its workers.
+		out.Wrong = "it has no running workers"
 	}
 	return out
 }
@@ -90,7 +91,7 @@ type measure[P any] struct {
 	of    []field[P]
 }
 
-// field is one series of a plot. It has a name only if the plot has several.
+// field describes one series of a plot. The name is empty if the plot has only one series.
 type field[P any] struct {
 	name  string
 	value func(p P) float64
@@ -102,7 +103,7 @@ func single[P any](title string, u unit, value func(p P) float64) measure[P] {
 
 // draw fetches a series and adds a plot to c for each measure.
 func draw[P any](
-	a *asked, c *charts, fetch func(w monitoring.Window) (monitoring.Series[P], error), at func(p P) time.Time,
+	a *pageRequest, c *charts, fetch func(w monitoring.Window) (monitoring.Series[P], error), at func(p P) time.Time,
 	ms ...measure[P],
 ) {
 	if !c.available() {
@@ -120,8 +121,8 @@ func draw[P any](
 	if len(c.Plots) == 0 {
 		c.Axis, c.Marks, c.Coarse = shown.axis(), a.marks(a.r.PathValue("module"), shown), shown.width > w.Width()
 	} else if shown.slots != c.Axis.Slots {
-		// This series has a different resolution than the earlier plots, so it cannot share their axis. That happens
-		// while only one of the series has high-resolution points.
+		// Skip this series, because its resolution differs from that of the earlier plots, so it cannot share their
+		// axis. This happens while some series have high-resolution points and others do not.
 		return
 	}
 	for _, m := range ms {
@@ -137,7 +138,8 @@ func draw[P any](
 		}
 		for i, v := range values {
 			one := series{Name: m.of[i].name, Now: "no data", Values: m.unit.values(v)}
-			for _, recent := range v[len(v)-2:] { // the last slot may not have received its first report yet
+			// Take the current value from the last two slots, because the last slot may not have any data yet.
+			for _, recent := range v[len(v)-2:] {
 				if !math.IsNaN(recent) {
 					one.Now = m.unit.write(recent)
 				}
@@ -149,13 +151,13 @@ func draw[P any](
 	}
 }
 
-func (a *asked) loads(c *client.Opened, of telemetry.Key) charts {
+func (a *pageRequest) loads(c *client.Opened, of telemetry.Key) charts {
 	out := a.newCharts()
 	a.addLoads(&out, c, of)
 	return out
 }
 
-func (a *asked) addLoads(out *charts, c *client.Opened, of telemetry.Key) {
+func (a *pageRequest) addLoads(out *charts, c *client.Opened, of telemetry.Key) {
 	type point = monitoring.Load
 	draw(a, out, func(w monitoring.Window) (monitoring.Series[point], error) { return monitoring.Loads(a.ctx, c, of, w) },
 		func(p point) time.Time { return p.At },
@@ -168,8 +170,8 @@ func (a *asked) addLoads(out *charts, c *client.Opened, of telemetry.Key) {
 		single("Disk usage", inBytes, func(p point) float64 { return p.Disk }))
 }
 
-// moduleCharts shows the history of a module's key figures and of its load.
-func (a *asked) moduleCharts(c *client.Opened, module string) charts {
+// moduleCharts returns the charts of a module's key metrics and load over time.
+func (a *pageRequest) moduleCharts(c *client.Opened, module string) charts {
 	type point = monitoring.Summary
 	out := a.newCharts()
 	draw(a, &out,
@@ -188,10 +190,11 @@ func (a *asked) moduleCharts(c *client.Opened, module string) charts {
 	return out
 }
 
-func (a *asked) work(c *client.Opened, module string, t topology) charts {
+func (a *pageRequest) work(c *client.Opened, module string, t topology) charts {
 	type point = monitoring.Work
 	latency := func(seconds float64) float64 {
-		if seconds == 0 { // nothing was processed
+		// Draw a gap, because a latency of 0 means that nothing was processed.
+		if seconds == 0 {
 			return math.NaN()
 		}
 		return seconds
@@ -217,7 +220,7 @@ func (a *asked) work(c *client.Opened, module string, t topology) charts {
 	return out
 }
 
-func (a *asked) appended(c *client.Opened, module, depot string) charts {
+func (a *pageRequest) appended(c *client.Opened, module, depot string) charts {
 	type point = monitoring.Records
 	out := a.newCharts()
 	draw(a, &out,
@@ -230,8 +233,8 @@ func (a *asked) appended(c *client.Opened, module, depot string) charts {
 	return out
 }
 
-// uneven returns a hot partition warning if one task has a far larger share than the others, and "" otherwise.
-func uneven(parts []float64, what string) string {
+// skewWarning returns a hot partition warning if one task has a far larger share than the others, and "" otherwise.
+func skewWarning(parts []float64, what string) string {
 	full, share := telemetry.Uneven(parts)
 	if full < 0 {
 		return ""

@@ -16,7 +16,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/monitoring"
 )
 
-// Charts mark the operations on their module in their window, the latest first.
+// TestMarks checks that a chart marks only the operations that concern its module and fall in its time window, newest
+// first.
 func TestMarks(t *testing.T) {
 	now := time.Date(2026, 12, 24, 11, 59, 59, 0, time.UTC)
 	s := &meta.State{Modules: map[string]*meta.Module{"Shop": {}}}
@@ -29,7 +30,7 @@ func TestMarks(t *testing.T) {
 	} {
 		s.Log = append(s.Log, meta.Operation{Module: o.module, What: o.what, At: now.Add(-o.ago)})
 	}
-	a := &asked{seen: &api.Seen{State: s}}
+	a := &pageRequest{seen: &api.Seen{State: s}}
 	for module, want := range map[string]string{"Shop": "destroy 100, update 50, ", "Words": "update 67, ", "": ""} {
 		got := ""
 		for _, m := range a.marks(module, spanOf(now, time.Hour, time.Minute)) {
@@ -69,7 +70,8 @@ func TestYAxis(t *testing.T) {
 	}
 }
 
-// Ticks are at round times of the browser's time zone, even if the node does not know that zone's name.
+// TestTimeAxis checks that ticks are at round times of the browser's time zone, even if the node does not know that
+// zone's name.
 func TestTimeAxis(t *testing.T) {
 	r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
 	r.Header.Set("Cookie", zoneCookie+"=Nowhere/Special|330")
@@ -95,7 +97,7 @@ func TestTimeAxis(t *testing.T) {
 	}
 }
 
-// A missing point is a gap, not a zero or a connecting line. Points outside the window are dropped.
+// TestGaps checks that a missing point is drawn as a gap, and that points outside the time window are dropped.
 func TestGaps(t *testing.T) {
 	s := spanOf(time.Unix(59, 0), time.Minute, 10*time.Second)
 	values := slotted(s, []int64{-10, 0, 10, 40, 60}, func(p int64) time.Time { return time.Unix(p, 0) },

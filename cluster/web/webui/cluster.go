@@ -14,7 +14,7 @@ import (
 // maxRows is the maximum number of rows in a list.
 const maxRows = 200
 
-// The listed type is a filtered and truncated list.
+// listed is a list that has been filtered by a search text and truncated to maxRows.
 type listed[R any] struct {
 	Rows  []R
 	Find  string // the filter text
@@ -44,7 +44,7 @@ func matches(text, find string) bool {
 type trouble struct {
 	Module, Topology, Node string // the affected objects
 	What                   string
-	Predicate              bool // the What field continues a sentence that starts with the module's name
+	Predicate              bool // true if What must be prefixed with the module's name to form a sentence
 }
 
 // maxTroubles is the maximum number of problems shown on a page.
@@ -65,9 +65,10 @@ func nodeFailure(s *meta.State, node string) string {
 	return "is not responding: its workers are unavailable until it returns"
 }
 
-// evidence summarizes the responses of a module's workers. The first rendering of a page waits too briefly for a
-// missing response to be meaningful, so in that case the workers count as not asked.
-func (a *asked) evidence(m *meta.Module, asked []worker) status.Evidence {
+// evidence summarizes the responses of a module's workers, as input for the health verdicts of package status. When a
+// page is first rendered, the timeout is so short that a healthy worker may miss it. In that case, the result treats
+// the workers as not queried instead of unresponsive.
+func (a *pageRequest) evidence(m *meta.Module, asked []worker) status.Evidence {
 	e := status.Evidence{NoLeader: a.seen.Leader == "", Leaders: map[int]*telemetry.Group{}}
 	if m.Now() == nil {
 		return e
@@ -88,7 +89,7 @@ func (a *asked) evidence(m *meta.Module, asked []worker) status.Evidence {
 }
 
 // latest returns the last n operations, newest first.
-func (a *asked) latest(log []meta.Operation, n int) []operation {
+func (a *pageRequest) latest(log []meta.Operation, n int) []operation {
 	var out []operation
 	for _, o := range slices.Backward(log[max(0, len(log)-n):]) {
 		out = append(out, operation{o, a.seen.State.Modules[o.Module] != nil})
@@ -96,7 +97,7 @@ func (a *asked) latest(log []meta.Operation, n int) []operation {
 	return out
 }
 
-func (a *asked) allNodes() (string, any, error) {
+func (a *pageRequest) allNodes() (string, any, error) {
 	rows := list(a.r.FormValue("find"), a.nodes, func(n api.Node) string { return n.Name + " " + n.State })
 	return "Nodes", nodesBody{rows, a.nodes}, nil
 }
@@ -116,7 +117,7 @@ type nodeBody struct {
 	Profiles []string
 }
 
-func (a *asked) node() (string, any, error) {
+func (a *pageRequest) node() (string, any, error) {
 	name := a.r.PathValue("node")
 	i := slices.IndexFunc(a.nodes, func(n api.Node) bool { return n.Name == name })
 	if i < 0 {
@@ -145,7 +146,7 @@ func (a *asked) node() (string, any, error) {
 	return name, b, nil
 }
 
-func (a *asked) operations() (string, any, error) {
+func (a *pageRequest) operations() (string, any, error) {
 	log := a.latest(a.seen.State.Log, len(a.seen.State.Log))
 	return "Operations", list(a.r.FormValue("find"), log, func(o operation) string {
 		return o.Module + " " + o.What + " " + o.By + " " + o.Failed

@@ -33,7 +33,8 @@ func contains(t *testing.T, page string, wants ...string) {
 	}
 }
 
-// The overview page reports a missing leader, a missing conductor and a frozen worker.
+// TestFirstPageReportsFaults checks that the overview page reports a missing leader, a missing conductor and a frozen
+// worker.
 func TestFirstPageReportsFaults(t *testing.T) {
 	module := func(name, reason string) *meta.Module {
 		return &meta.Module{Name: name, State: meta.Running, Instances: []*meta.Instance{{
@@ -69,7 +70,8 @@ func TestFirstPageReportsFaults(t *testing.T) {
 	}
 }
 
-// The pages of a module and of a worker list the replicas, each with the log of its node.
+// TestReplicaTables checks that the module page and the worker page list the replicas, with a link to each replica's
+// log.
 func TestReplicaTables(t *testing.T) {
 	in := &meta.Instance{Number: 1, Tasks: 1, Replication: 3, Workers: make([]meta.Worker, 1), Replicas: make([][]meta.Replica, 1)}
 	for n, node := range []string{"a", "b", "<c>"} {
@@ -78,7 +80,7 @@ func TestReplicaTables(t *testing.T) {
 	in.Replicas[0][0].Leads = meta.Leadership{Term: 5, State: meta.Serving}
 	state := &meta.State{Modules: map[string]*meta.Module{"Bank": {Name: "Bank", State: meta.Running, Instances: []*meta.Instance{in}}}}
 	state, _ = state.Observed(nil, []string{"<c>"})
-	a, none := &asked{seen: &api.Seen{Leader: "a", State: state}}, charts{Missing: true}
+	a, none := &pageRequest{seen: &api.Seen{Leader: "a", State: state}}, charts{Missing: true}
 	for name, body := range map[string]any{
 		"module": moduleBody{Module: status.Known(a.seen, "Bank"), Charts: none},
 		"worker": workerBody{logBody: logBody{worker: a.workerOf("Bank", state.Modules["Bank"].Now(), 0), On: &api.Worker{}}, Charts: none},
@@ -93,7 +95,8 @@ func TestReplicaTables(t *testing.T) {
 	}
 }
 
-// The page of a topology offers to skip only records that may be at fault.
+// TestNoSkipButtonForLostWorker checks that the topology page offers to skip a record only if that record may have
+// caused the failure.
 func TestNoSkipButtonForLostWorker(t *testing.T) {
 	p := &task.Program{Streams: []task.Stream{{Topology: task.Topology{Name: "ids"}}}}
 	render := func(blame status.Blame) string {
@@ -112,8 +115,8 @@ func TestNoSkipButtonForLostWorker(t *testing.T) {
 	}
 }
 
-// A value that a worker has already shortened is shown with whole entries and a count, however little space the page
-// has.
+// TestShowWholeEntries checks that a value that a worker has truncated is shown with complete entries and a count, even
+// if the page has very little space.
 func TestShowWholeEntries(t *testing.T) {
 	var ids []any
 	for i := range 100 {

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// The page of a module shows its binary and its settings, if it has any.
+// TestDeployment checks that the page of a module shows its binary and its settings, if it has any.
 func TestDeployment(t *testing.T) {
 	render := func(d meta.Deployment) string {
 		in := &meta.Instance{Number: 1, Deployment: d, Workers: []meta.Worker{{Node: "a", State: meta.Serving}}}

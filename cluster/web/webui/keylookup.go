@@ -38,9 +38,9 @@ func keyOf(s *pstate.Schema, text string) (any, error) {
 	return nil, fmt.Errorf("the key must be a %v, but got %s", class, text)
 }
 
-// pathTo returns the path that previews the value at a key. For a large structure, it selects the first elements plus
-// one, to detect truncation. That path fails on a list with too few elements. For a list, the second result is
-// therefore a fallback path that selects all elements.
+// pathTo returns a path that reads a preview of the value at a key. For a subindexed structure, the path selects
+// maxElements+1 elements, so that the caller can detect truncation. Such a path fails on a shorter list. For a list,
+// the second result is therefore a fallback path that selects all elements.
 func pathTo(s *pstate.Schema, key any) (first, short *path.Compiled, err error) {
 	nav := []path.Nav{{Name: "Must", Args: []any{key}}}
 	at := s.At(key)
@@ -65,8 +65,8 @@ func pathTo(s *pstate.Schema, key any) (first, short *path.Compiled, err error) 
 	return first, short, err
 }
 
-// omitted returns how many elements the subindexed structure at a key has besides those that were read.
-func (a *asked) omitted(c *client.Opened, module string, s *task.PState, partition int, key any, read int) int {
+// omitted returns the number of unread elements in the subindexed structure at a key.
+func (a *pageRequest) omitted(c *client.Opened, module string, s *task.PState, partition int, key any, read int) int {
 	if s.Schema.At(key).NoSize {
 		return value.Uncounted
 	}
@@ -86,9 +86,9 @@ func (a *asked) omitted(c *client.Opened, module string, s *task.PState, partiti
 	return value.Uncounted
 }
 
-// find looks up a key on the task that clients would query, and then on all tasks, because a topology may have
-// written it elsewhere.
-func (a *asked) find(c *client.Opened, p *task.Program, s *task.PState, b *objectBody) error {
+// find looks up a key in a PState. It first tries the task that a client would query. It then tries all tasks, because
+// a topology may have written the key to a different task.
+func (a *pageRequest) find(c *client.Opened, p *task.Program, s *task.PState, b *objectBody) error {
 	key, err := keyOf(s.Schema, b.Key)
 	if err != nil {
 		return err
@@ -98,7 +98,7 @@ func (a *asked) find(c *client.Opened, p *task.Program, s *task.PState, b *objec
 		return err
 	}
 	look := func(from, n int) error {
-		all, err := each(a.ctx, n, func(i int) (q partition, err error) {
+		all, err := readPartitions(a.ctx, n, func(i int) (q partition, err error) {
 			vs, err := c.SelectOn(a.ctx, p.Name, s.Name, from+i, first)
 			if err != nil && short != nil && a.ctx.Err() == nil {
 				if vs, err = c.SelectOn(a.ctx, p.Name, s.Name, from+i, short); len(vs) > 0 {

@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// A key may be typed with or without quotes, and is converted to the PState's key type.
+// TestKeyOf checks that a key may be typed with or without quotes, and is converted to the PState's key type.
 func TestKeyOf(t *testing.T) {
 	for _, c := range []struct {
 		class      value.Kind

@@ -14,7 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// large is a cluster of 100 nodes with 1,000 modules, whose workers do not answer.
+// large returns the web UI of a fake cluster with 100 nodes and 1,000 modules. The workers never respond.
 func large(changes ...func(s *meta.State)) http.Handler {
 	s := &meta.State{Cluster: "large", Modules: map[string]*meta.Module{}}
 	for i := range 1000 {
@@ -47,7 +47,7 @@ func large(changes ...func(s *meta.State)) http.Handler {
 
 var overviews = []string{"/", "/?find=Module09", "/nodes", "/operations"}
 
-// The lists of a large cluster stay small enough to be read and sent.
+// TestLargeCluster checks that the list pages stay small even for a large cluster.
 func TestLargeCluster(t *testing.T) {
 	pages := large()
 	for _, path := range overviews {

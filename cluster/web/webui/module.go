@@ -22,12 +22,12 @@ var errBadRequest = errors.New("invalid form data")
 // topology is the template data for one topology of a module.
 type topology struct {
 	Name, Kind string
-	Reads      []string // the depots of its sources
+	Reads      []string // the depots that the topology reads
 	Paused     bool
 	Trouble    string
 	Failing    []status.Failing
 	Waits      string // describes a wait for unavailable workers, or ""
-	Unknown    bool   // its status is unknown
+	Unknown    bool   // true if the topology's status is unknown
 }
 
 type moduleBody struct {
@@ -64,8 +64,8 @@ func (t target) Kind() string {
 
 type choice struct{ Name, Help, Default string }
 
-// program returns the cluster client and the catalog of the module named in the URL.
-func (a *asked) program() (*client.Opened, *task.Program, error) {
+// program returns the cluster client, and the description of the requested module's depots, PStates and topologies.
+func (a *pageRequest) program() (*client.Opened, *task.Program, error) {
 	m, err := a.seen.State.Module(a.r.PathValue("module"))
 	if err != nil {
 		return nil, nil, err
@@ -73,7 +73,8 @@ func (a *asked) program() (*client.Opened, *task.Program, error) {
 	if m.Now() == nil {
 		return nil, nil, fmt.Errorf("module %s is not running: %s", m.Name, m.Reason)
 	}
-	if r := status.RowOf(m); r.Condition == status.Condition(status.Down) { // do not wait for the workers
+	// Fail immediately instead of waiting for workers that are down.
+	if r := status.RowOf(m); r.Condition == status.Condition(status.Down) {
 		return nil, nil, fmt.Errorf("module %s %s", m.Name, r.Summary())
 	}
 	c, err := a.Open(a.ctx)
@@ -84,7 +85,7 @@ func (a *asked) program() (*client.Opened, *task.Program, error) {
 	return c, p, err
 }
 
-func (a *asked) module() (string, any, error) {
+func (a *pageRequest) module() (string, any, error) {
 	name := a.r.PathValue("module")
 	if _, err := a.seen.State.Module(name); err != nil {
 		return "", nil, err
@@ -95,7 +96,8 @@ func (a *asked) module() (string, any, error) {
 	}
 	b := moduleBody{}
 	b.Module = status.Known(a.seen, name)
-	var asking sync.WaitGroup // a slow worker must not delay the other requests
+	// Send the requests concurrently, so that a slow worker does not delay the other requests.
+	var asking sync.WaitGroup
 	switch {
 	case b.Condition == status.Condition(status.Down):
 		b.Ask(a.ctx, c, a.seen.State.Modules[name])
@@ -124,13 +126,14 @@ func (a *asked) module() (string, any, error) {
 		if err == nil {
 			b.Bars = barsOf(s.Tasks, "Share of the load per task, last "+w.Label, "Task", inPercent)
 			if slices.ContainsFunc(s.Points, func(p monitoring.Share) bool { return p.Most > minBusyFraction }) {
-				b.Uneven = uneven(s.Tasks, "the load in the last "+w.Label)
+				b.Uneven = skewWarning(s.Tasks, "the load in the last "+w.Label)
 			}
 		}
 	}
 	asking.Wait()
 	if len(b.Busy) > 0 {
-		// A blocked thread explains why a running worker does not respond.
+		// The page lists the blocked threads, so remove the reports that are only symptoms of them, such as a running
+		// worker that does not respond.
 		b.Troubles = slices.DeleteFunc(b.Troubles, func(t telemetry.Trouble) bool { return t.Held })
 		b.Missing = slices.DeleteFunc(b.Missing, func(m status.Missing) bool { return !m.Unavailable })
 	}
@@ -219,7 +222,7 @@ type topologyBody struct {
 	Lags     []lag
 }
 
-func (a *asked) topology() (string, any, error) {
+func (a *pageRequest) topology() (string, any, error) {
 	c, p, err := a.program()
 	if err != nil {
 		return "", nil, err
@@ -231,7 +234,8 @@ func (a *asked) topology() (string, any, error) {
 		return "", nil, status.NoObject(p, "topology", name)
 	}
 	b := topologyBody{topology: of[i]}
-	var asking sync.WaitGroup // a slow worker must not delay the other requests
+	// Send the requests concurrently, so that a slow worker does not delay the other requests.
+	var asking sync.WaitGroup
 	asking.Go(func() {
 		h = status.HealthOf(a.ctx, c, a.seen.State.Modules[p.Name])
 		b.topology, b.Busy = topologies(p, &h)[i], h.Busy
@@ -254,7 +258,7 @@ func (a *asked) topology() (string, any, error) {
 }
 
 // pause pauses or resumes a microbatch topology.
-func (a *asked) pause(on bool) error {
+func (a *pageRequest) pause(on bool) error {
 	c, p, err := a.program()
 	if err != nil {
 		return err
@@ -263,7 +267,7 @@ func (a *asked) pause(on bool) error {
 }
 
 // skip makes a stream topology skip a failing record.
-func (a *asked) skip() error {
+func (a *pageRequest) skip() error {
 	c, p, err := a.program()
 	if err != nil {
 		return err
@@ -277,7 +281,7 @@ func (a *asked) skip() error {
 		partition, offset)
 }
 
-func (a *asked) setOption() error {
+func (a *pageRequest) setOption() error {
 	c, p, err := a.program()
 	if err != nil {
 		return err

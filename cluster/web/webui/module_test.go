@@ -11,7 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Objects with the same options share one form, and the module has its own.
+// TestTargets checks that objects with the same options share one form, and that module-wide options have a separate
+// form.
 func TestTargets(t *testing.T) {
 	p := &task.Program{}
 	for i := range 100 {
@@ -34,7 +35,7 @@ func TestTargets(t *testing.T) {
 	}
 }
 
-// The operations page and the page of a destroyed module have no dead links.
+// TestNoLinkToNothing checks that the operations page and the page of a destroyed module have no dead links.
 func TestNoLinkToNothing(t *testing.T) {
 	pages := large()
 	get := func(path string) string {

@@ -33,7 +33,7 @@ const (
 // partition is a partition of a depot or a PState.
 type partition struct {
 	Task    int
-	Silent  bool // its worker has not answered yet
+	Silent  bool // true if the partition's worker has not responded yet
 	Offsets task.Offsets
 	Records []record
 	pstate.Preview
@@ -45,13 +45,13 @@ func (p partition) Len() int64 { return p.Offsets.End - p.Offsets.Start }
 type record struct {
 	Offset int64
 	Value  any    // possibly truncated
-	Text   string // why there is no value
+	Text   string // the reason why Value is missing
 }
 
 type objectBody struct {
 	Module, Name string
 	Is           string // a depot's partitioner, or a PState's schema
-	Single       bool   // each partition of the PState is one value
+	Single       bool   // true if each partition of the PState holds a single value
 	Private      bool
 	// Keyed is set if the PState supports lookup by key. Key is the key that the user has entered. If that key is
 	// invalid, Misfit explains why.
@@ -61,23 +61,23 @@ type objectBody struct {
 	Task       int
 	Partitions []partition
 	Total      int64 // number of records
-	Partial    bool  // Total lacks the partitions that have not answered
+	Partial    bool  // true if Total is incomplete because some partitions did not respond
 	All        int   // number of partitions
 	// Holding is the number of non-empty depot partitions. Looked is the number of PState partitions that were read.
 	Holding, Looked int
 	// Room is the maximum printed size of each value, in bytes.
 	Room int
 	Bars bars
-	// Uneven describes the task that receives most new records. For an idle depot, Spread describes the task that
-	// stores the most.
+	// Uneven and Spread are hot partition warnings. Uneven is based on the new records that each task receives. Spread
+	// is used for an idle depot, and is based on the records that each task stores.
 	Uneven, Spread string
 	Charts         charts
 	Lags           []lag
 }
 
-// each calls the given function for n partitions with limited concurrency. Partitions that have not responded when ctx
-// ends are marked Silent.
-func each(ctx context.Context, n int, ask func(i int) (partition, error)) ([]partition, error) {
+// readPartitions calls the given function for n partitions with limited concurrency. Partitions that have not responded
+// when ctx ends are marked Silent.
+func readPartitions(ctx context.Context, n int, ask func(i int) (partition, error)) ([]partition, error) {
 	out := make([]partition, n)
 	for i := range out {
 		out[i] = partition{Task: i, Silent: true}
@@ -127,7 +127,7 @@ func each(ctx context.Context, n int, ask func(i int) (partition, error)) ([]par
 	return out, failed
 }
 
-func (a *asked) depot() (string, any, error) {
+func (a *pageRequest) depot() (string, any, error) {
 	c, p, err := a.program()
 	if err != nil {
 		return "", nil, err
@@ -143,7 +143,8 @@ func (a *asked) depot() (string, any, error) {
 		b.Is = "tick depot (stores no records)"
 		return name, b, nil
 	}
-	var asking sync.WaitGroup // a slow worker must not delay the other requests
+	// Send the requests concurrently, so that a slow worker does not delay the other requests.
+	var asking sync.WaitGroup
 	asking.Go(func() { b.Charts = a.appended(c, p.Name, name) })
 	asking.Go(func() {
 		_, lags := status.Backlog(a.ctx, c, a.seen.State.Modules[p.Name])
@@ -170,14 +171,14 @@ func (a *asked) depot() (string, any, error) {
 		now = a.watched.grown(fmt.Sprint(p.Name, "/", name), parts)
 	}
 	if now != nil {
-		b.Uneven = uneven(now, "the recent records")
+		b.Uneven = skewWarning(now, "the recent records")
 	} else if at, share := telemetry.Uneven(parts); at >= 0 && b.Total > 4*int64(b.All) {
 		b.Spread = fmt.Sprintf("Task %d has %s of all stored records.", at, percent(share))
 	}
 	from := int64(-1)
 	_, _ = fmt.Sscan(a.r.FormValue("from"), &from) // a missing or invalid offset selects the latest records
 	chosen := b.chosen(all)
-	b.Partitions, err = each(a.ctx, len(chosen), func(i int) (partition, error) {
+	b.Partitions, err = readPartitions(a.ctx, len(chosen), func(i int) (partition, error) {
 		return a.records(c, p.Name, name, chosen[i], from)
 	})
 	for i := range b.Partitions {
@@ -190,7 +191,7 @@ func (a *asked) depot() (string, any, error) {
 
 // partitions returns the offsets of a depot's partitions. The boolean result is false if some partitions did not
 // respond. The call uses at most half of the remaining time, and leaves the rest for reading records.
-func (a *asked) partitions(c *client.Opened, module, depot string) (all []partition, whole bool, err error) {
+func (a *pageRequest) partitions(c *client.Opened, module, depot string) (all []partition, whole bool, err error) {
 	ctx, cancel := context.WithCancel(a.ctx)
 	defer cancel()
 	if end, ok := a.ctx.Deadline(); ok {
@@ -206,14 +207,14 @@ func (a *asked) partitions(c *client.Opened, module, depot string) (all []partit
 }
 
 // task returns the task that the request selects, or -1.
-func (a *asked) task() int {
+func (a *pageRequest) task() int {
 	n := -1
 	_, _ = fmt.Sscan(a.r.FormValue("task"), &n) // a missing or invalid number selects all tasks
 	return n
 }
 
-// chosen returns the partitions to show in detail: the requested one, or else the first non-empty ones. In the second
-// case, the result always includes the largest partition.
+// chosen returns the partitions to show in detail. If the request does not select a partition, the result has the first
+// non-empty partitions, and always includes the largest partition.
 func (b *objectBody) chosen(all []partition) []partition {
 	if b.Task >= 0 && b.Task < len(all) {
 		return all[b.Task : b.Task+1]
@@ -236,7 +237,7 @@ func (b *objectBody) chosen(all []partition) []partition {
 	return out
 }
 
-func (a *asked) pstate() (string, any, error) {
+func (a *pageRequest) pstate() (string, any, error) {
 	c, p, err := a.program()
 	if err != nil {
 		return "", nil, err
@@ -266,7 +267,7 @@ func (a *asked) pstate() (string, any, error) {
 		return name, b, nil
 	}
 	look := func(from, n int) (all []partition, err error) {
-		all, err = each(a.ctx, n, func(i int) (q partition, err error) {
+		all, err = readPartitions(a.ctx, n, func(i int) (q partition, err error) {
 			q.Preview, err = c.Preview(a.ctx, p.Name, name, from+i, maxElements, maxElementBytes)
 			return q, err
 		})
@@ -301,7 +302,7 @@ func (a *asked) pstate() (string, any, error) {
 	return name, b, nil
 }
 
-// fit truncates the data to the page's limits, which are divided among the partitions.
+// fit truncates the data to fit the page's size limits, which all partitions share.
 func (b *objectBody) fit() {
 	texts := 1
 	for i := range b.Partitions {

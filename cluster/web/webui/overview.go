@@ -33,7 +33,7 @@ type moduleRow struct {
 	readings *readings
 }
 
-// The urgency of a module, by which the overview page is sorted.
+// Urgency levels of a module, most urgent first. The overview page is sorted by urgency.
 const (
 	unavailable = iota
 	impaired
@@ -69,14 +69,15 @@ func sortModules(rows []moduleRow) {
 
 // modules builds the overview page. It queries the conductors, the workers and the monitoring module at the same
 // time.
-func (a *asked) modules() (string, any, error) {
+func (a *pageRequest) modules() (string, any, error) {
 	find, recorded := a.r.FormValue("find"), status.Evidence{NoLeader: a.seen.Leader == ""}
 	var rows []moduleRow
 	for m := range maps.Values(a.seen.State.Modules) {
 		rows = append(rows, moduleRow{Row: recorded.Row(m), module: m, readings: &readings{}})
 	}
 	sortModules(rows)
-	// In a large cluster, the modules that match the search and are recorded as unhealthy are asked first.
+	// A page queries only a limited number of workers, so start with the modules that will be shown. The rows are
+	// already sorted with the unhealthy modules first.
 	var shown, others []*meta.Module
 	for _, r := range rows {
 		if matches(r.searchText(), find) && len(shown) < mostModules {
@@ -114,7 +115,7 @@ func (a *asked) modules() (string, any, error) {
 }
 
 // historiesOf returns the recent history of some modules, or nil if the monitoring module is unavailable.
-func (a *asked) historiesOf(modules []*meta.Module) map[string]history {
+func (a *pageRequest) historiesOf(modules []*meta.Module) map[string]history {
 	if charts := a.newCharts(); !charts.available() {
 		return nil
 	}
@@ -132,7 +133,7 @@ func (a *asked) historiesOf(modules []*meta.Module) map[string]history {
 }
 
 // problems lists the problems of the cluster, and then those of the modules.
-func (a *asked) problems(conductors []status.Conductor, rows []moduleRow) (out []trouble) {
+func (a *pageRequest) problems(conductors []status.Conductor, rows []moduleRow) (out []trouble) {
 	if s := status.Divergence(conductors); s != "" {
 		out = append(out, trouble{What: s})
 	}

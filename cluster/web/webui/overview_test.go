@@ -16,7 +16,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// A figure is exact only if every process has responded. Otherwise it is a lower bound, or unknown instead of 0.
+// TestVitals checks that a metric is shown as exact only if every process has responded. Otherwise the metric is shown
+// as a lower bound, or as "unknown" if that bound is 0.
 func TestVitals(t *testing.T) {
 	in := &meta.Instance{Replication: 2, Workers: make([]meta.Worker, 2), Replicas: [][]meta.Replica{{{}, {}}, {{}, {}}}}
 	m := &meta.Module{Name: "M", Instances: []*meta.Instance{in}}
@@ -48,7 +49,8 @@ func TestVitals(t *testing.T) {
 	}
 }
 
-// A module in trouble is on the first page of a large cluster, and comes first, whatever its name.
+// TestTroubleComesFirst checks that an unhealthy module is listed first on the overview page of a large cluster,
+// regardless of its name.
 func TestTroubleComesFirst(t *testing.T) {
 	w := httptest.NewRecorder()
 	large(func(s *meta.State) {
@@ -61,7 +63,8 @@ func TestTroubleComesFirst(t *testing.T) {
 	}
 }
 
-// While the monitoring module is silent, pages do not wait for it and requests to it do not pile up.
+// TestHistoriesAreBounded checks that pages do not wait for an unresponsive monitoring module, and that requests to
+// that module do not accumulate.
 func TestHistoriesAreBounded(t *testing.T) {
 	var modules []string
 	for i := range 50 {

@@ -12,8 +12,10 @@ import (
 )
 
 // A plot divides its x axis into equal slots, such as minutes or partitions. A series has one value for each slot, or
-// NaN if there is no data. Paths use the slot number as x and run from 0 (top) to 100 (bottom), and ticks are placed in
-// percent, so that a plot fits any width without distorting its text.
+// NaN if there is no data.
+//
+// In SVG paths, x is the slot number, and y runs from 0 (top) to 100 (bottom). Ticks are positioned in percent, so that
+// a plot fits any width without distorting its text.
 
 // plots is the data of the template "plots": some plots with the same x axis.
 type plots struct {
@@ -55,16 +57,16 @@ type tick struct {
 // unit defines how the values of a plot are formatted and how its y axis is scaled.
 type unit struct {
 	write func(v float64) string
-	// The y axis always extends to the value of the "least" field or higher, so that negligible values look small. The
-	// "finest" field is the minimum distance between two ticks.
-	least, finest float64
-	// step returns the distance between the ticks of an axis that reaches top.
+	// minTop is the lowest allowed top of the y axis, which makes negligible values look small. minStep is the minimum
+	// distance between two ticks.
+	minTop, minStep float64
+	// step returns the distance between the ticks of an axis that runs from 0 to top.
 	step func(top float64) float64
 }
 
 var (
 	perSecond = unit{rate, 1, 0, roundStep}
-	inItems   = unit{short, 1, 1, roundStep}
+	inItems   = unit{formatCompact, 1, 1, roundStep}
 	inRecords = unit{func(v float64) string { return grouped(int64(v)) }, 1, 1, roundStep}
 	inPercent = unit{percent, 0.03, 0.01, roundStep}
 	inSeconds = unit{lasted, 0.001, 0, roundStep}
@@ -89,10 +91,10 @@ func roundStep(top float64) float64 {
 // binaryStep returns the smallest power of two that reaches top in at most mostSteps steps.
 func binaryStep(top float64) float64 { return math.Exp2(math.Ceil(math.Log2(top / mostSteps))) }
 
-// yAxis returns the top of an axis that starts at 0 and includes peak, and its ticks.
+// yAxis returns the top and the ticks of an axis that starts at 0 and includes peak.
 func (u unit) yAxis(peak float64) (top float64, ticks []tick) {
-	peak = max(peak, u.least)
-	step := max(u.step(peak), u.finest)
+	peak = max(peak, u.minTop)
+	step := max(u.step(peak), u.minStep)
 	steps := math.Ceil(peak/step - 1e-9)
 	for i := 0.0; i <= steps; i++ {
 		ticks = append(ticks, tick{round(100*(1-i/steps), 2), u.write(i * step)})
@@ -123,7 +125,8 @@ func (u unit) values(of []float64) string {
 	return strings.Join(texts, "|")
 }
 
-// line returns the path of a series, which has a gap wherever a value is missing, and the path of its isolated values.
+// line returns two SVG paths for a series. The first is the line, which has a gap wherever a value is missing. The
+// second has a dot for each isolated value.
 func line(values []float64, top float64) (path, dots string) {
 	var p, d strings.Builder
 	missing := func(i int) bool { return i < 0 || i == len(values) || math.IsNaN(values[i]) }
@@ -144,7 +147,7 @@ func line(values []float64, top float64) (path, dots string) {
 	return p.String(), d.String()
 }
 
-// bars shows a value for each task or partition.
+// bars is a bar chart with one bar for each task or partition.
 type bars struct {
 	plots
 	Says string
@@ -153,8 +156,8 @@ type bars struct {
 // mostBars is the largest number of bars. If there are more values, each bar shows the highest of several values.
 const mostBars = 256
 
-// barsOf draws a bar for each value. The part argument says what a bar represents, such as "Task". barsOf draws nothing
-// if there is nothing to compare.
+// barsOf draws a bar for each value. The part argument says what a bar represents, such as "Task". The chart is empty
+// if there are fewer than two values, or if no value is positive.
 func barsOf(values []float64, title, part string, u unit) bars {
 	if peakOf(values) <= 0 {
 		return bars{}
@@ -162,7 +165,7 @@ func barsOf(values []float64, title, part string, u unit) bars {
 	return drawBars(values, title, part, u)
 }
 
-// drawBars is like barsOf, but also draws values that are all 0.
+// drawBars is like barsOf, but draws the chart even if all values are 0.
 func drawBars(values []float64, title, part string, u unit) bars {
 	if len(values) < 2 {
 		return bars{}
@@ -184,7 +187,8 @@ func drawBars(values []float64, title, part string, u unit) bars {
 				height = math.NaN()
 			}
 		}
-		if height > 0 { // even the smallest value stays visible
+		// Apply a minimum height, so that even the smallest value is visible.
+		if height > 0 {
 			fmt.Fprintf(&path, "M%d.1 100h.8V%gh-.8z", i, min(99, round(100*(1-height/top), 1)))
 		}
 		heights, labels = append(heights, height), append(labels, label)
@@ -208,10 +212,10 @@ func drawBars(values []float64, title, part string, u unit) bars {
 	return b
 }
 
-func rate(v float64) string { return short(v) + "/s" }
+func rate(v float64) string { return formatCompact(v) + "/s" }
 
-// short formats a number with about three significant digits.
-func short(v float64) string {
+// formatCompact formats a number with about three significant digits.
+func formatCompact(v float64) string {
 	switch {
 	case v >= 1e9:
 		return fmt.Sprintf("%.0f M", v/1e6)

@@ -21,14 +21,14 @@ const defaultProfileDuration = 10 * time.Second
 // badProfileRequest is the error for an invalid profile request.
 type badProfileRequest struct{ error }
 
-// Is makes the error match errBadRequest, like an invalid form.
+// Is makes the error match errBadRequest, so that it is handled like an invalid form.
 func (badProfileRequest) Is(target error) bool { return target == errBadRequest }
 
 // profile serves a process's profile in the format of "go tool pprof".
 func (c Cluster) profile(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), telemetry.LongestProfile+10*time.Second)
 	defer cancel()
-	a := &asked{Cluster: c, ctx: ctx, r: r}
+	a := &pageRequest{Cluster: c, ctx: ctx, r: r}
 	v := view{Node: c.Node, At: "nodes", Module: r.PathValue("module")}
 	if !a.authorize(w, &v, meta.Admin) {
 		return
@@ -47,7 +47,7 @@ func (c Cluster) profile(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(b) // fails if the client has disconnected
 }
 
-func (a *asked) profiled(v *view) (b []byte, name string, err error) {
+func (a *pageRequest) profiled(v *view) (b []byte, name string, err error) {
 	// Profiling is expensive, so other sites must not be able to trigger it.
 	if from := a.r.Header.Get("Sec-Fetch-Site"); from == "cross-site" || from == "same-site" {
 		return nil, "", badProfileRequest{errors.New("cross-site requests are not allowed")}

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// depotCache caches data between refreshes of depot pages: previews of records, which may be large but never change,
-// and the record counts.
+// depotCache caches record previews and record counts between refreshes of depot pages. Records are worth caching
+// because they may be large and never change.
 type depotCache struct {
 	mu     sync.Mutex
 	shown  map[string]shown
@@ -35,8 +35,8 @@ func (s shown) since(offset int64) []record {
 
 type growth struct {
 	began, at time.Time
-	was       []float64 // how many records each partition had
-	latest    []float64 // how many each has received since
+	was       []float64 // each partition's record count at the start of the measurement
+	latest    []float64 // each partition's number of new records
 }
 
 // minRecordsForSkew is the minimum number of new records for judging a depot's skew. growthWindow is how long records
@@ -46,8 +46,8 @@ const (
 	growthWindow      = time.Minute
 )
 
-// grown returns how many records each partition of a depot has received over recent page views, or nil if there are
-// too few.
+// grown returns how many records each partition of a depot has received over recent page views, or nil if there are too
+// few new records to judge skew.
 func (w *depotCache) grown(depot string, now []float64) []float64 {
 	at := time.Now()
 	w.mu.Lock()
@@ -77,7 +77,7 @@ func (w *depotCache) grown(depot string, now []float64) []float64 {
 
 // records reads one page of a partition's records, starting at the given offset. If the offset is out of range, it
 // reads the latest records.
-func (a *asked) records(c *client.Opened, module, depot string, q partition, from int64) (partition, error) {
+func (a *pageRequest) records(c *client.Opened, module, depot string, q partition, from int64) (partition, error) {
 	if q.Silent || q.Len() == 0 {
 		return q, nil
 	}
@@ -99,7 +99,8 @@ func (a *asked) records(c *client.Opened, module, depot string, q partition, fro
 		if err != nil {
 			return q, err
 		}
-		now.records = now.records[:len(now.records):len(now.records)] // concurrent requests share the slice
+		// Clip the slice so that append copies it, because concurrent requests share the cached slice.
+		now.records = now.records[:len(now.records):len(now.records)]
 		for _, r := range rs {
 			left, text := longestShown, r.Why
 			if r.Dropped {

@@ -12,9 +12,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/web/auth"
 )
 
-// authorize checks that the request's token has the required role, and records the token. Without a valid token, it
-// renders the sign-in form at the requested URL, so that the page appears once the user has signed in from any tab.
-func (a *asked) authorize(w http.ResponseWriter, v *view, needs meta.Role) bool {
+// authorize checks that the request's token has the required role, and records the token. If there is no valid token,
+// it renders the sign-in form instead of redirecting. The browser thus stays at the requested URL, and shows the page
+// once the user has signed in from any tab.
+func (a *pageRequest) authorize(w http.ResponseWriter, v *view, needs meta.Role) bool {
 	if a.Auth == nil {
 		return true
 	}
@@ -32,8 +33,8 @@ func (a *asked) authorize(w http.ResponseWriter, v *view, needs meta.Role) bool 
 		}
 		b := signInBody{Back: back}
 		if len(a.r.Cookies()) > len(a.r.CookiesNamed(zoneCookie)) {
-			// The browser has sent a cookie besides the time zone. Show why the token was rejected, because it may just
-			// have been revoked.
+			// A cookie other than the time zone cookie suggests that the user was signed in. Show why the token was
+			// rejected, because it may just have been revoked.
 			b.Ended = no.Error()
 		}
 		a.askToken(w, no.Code, b)

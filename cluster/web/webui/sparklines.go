@@ -27,14 +27,14 @@ func sparkOf(h history, u unit, value func(monitoring.Summary) float64) *spark {
 	s := spanOf(time.Now(), monitoring.Recent.Lasts(), time.Duration(h.Seconds)*time.Second)
 	values := slotted(s, h.Points, func(p monitoring.Summary) time.Time { return p.At }, value)
 	out := &spark{Slots: s.slots, Peak: u.write(peakOf(values))}
-	if out.Path, out.Dots = line(values, max(peakOf(values), u.least)); out.Path+out.Dots == "" {
+	if out.Path, out.Dots = line(values, max(peakOf(values), u.minTop)); out.Path+out.Dots == "" {
 		return nil
 	}
 	return out
 }
 
-// histories caches the recent history of modules. However many browsers show the overview page, the node runs one
-// refresh at a time, and queries the monitoring module at most once per module and point.
+// histories caches the recent time series of modules for all viewers of the overview page. Only one refresh runs at a
+// time. The monitoring module is queried at most once for each new data point of a module.
 type histories struct {
 	mu         sync.Mutex
 	of         map[string]cachedHistory
@@ -93,7 +93,8 @@ func (h *histories) refresh(
 			got, err := status.Within(ctx, func() (history, error) { return fetch(ctx, m) })
 			h.mu.Lock()
 			defer h.mu.Unlock()
-			if err != nil { // the old points still show, followed by a gap
+			// Keep the old points on error. The sparkline then ends with a gap.
+			if err != nil {
 				got = h.of[m].history
 			}
 			h.of[m] = cachedHistory{got, time.Now()}

@@ -28,20 +28,20 @@ var funcs = template.FuncMap{
 	"route":    moduleLink,
 	"noLeader": func() string { return status.NoLeader },
 	"frees":    status.Frees,
-	"blamed":   blamed,
+	"blamed":   blamedLogLink,
 	"replicas": replicasOf,
-	"far":      far,
+	"far":      conductorLag,
 	"size":     bytesize.Format[int64],
 	"lasted":   func(d time.Duration) string { return d.Round(time.Second).String() },
 	"less":     func(n int) int { return n - 1 },
 	"tasks":    tasks,
-	"many":     func(n any, of string) string { return many(whole(n), of) },
-	"count":    func(n any) string { return grouped(whole(n)) },
+	"many":     func(n any, of string) string { return many(toInt64(n), of) },
+	"count":    func(n any) string { return grouped(toInt64(n)) },
 	"ago":      ago,
 	"show":     show,
 	"element":  element,
-	"begin":    begin,
-	// The duration can be negative if its start and end were measured by different clocks.
+	"begin":    truncateHTML,
+	// Clamp the duration to 0. It can be negative if its start and end were measured by different clocks.
 	"took": func(d time.Duration) string { return max(0, d).Round(time.Millisecond).String() },
 }
 
@@ -97,9 +97,9 @@ func objectLink(module, kind, name string) string {
 	return moduleLink(module) + "/" + kind + "/" + url.PathEscape(name)
 }
 
-// blamed returns the URL of the log of the worker that caused a failure. It returns "" if the failure's reason names no
-// worker.
-func blamed(module, why string) string {
+// blamedLogLink returns the URL of the log of the worker that caused a failure. It returns "" if the failure's reason
+// names no worker.
+func blamedLogLink(module, why string) string {
 	n, node, ok := meta.Blamed(why)
 	if !ok {
 		return ""
@@ -112,8 +112,8 @@ func logLink(module string, n int, node string) string {
 	return objectLink(module, "workers", strconv.Itoa(n)) + "/log?" + url.Values{"node": {node}}.Encode()
 }
 
-// whole converts a value of any integer type to int64.
-func whole(n any) int64 {
+// toInt64 converts a value of any integer type to int64.
+func toInt64(n any) int64 {
 	if v := reflect.ValueOf(n); v.CanUint() {
 		return int64(v.Uint())
 	} else {
@@ -156,17 +156,18 @@ func ago(t time.Time) string {
 // longestShown is the maximum number of bytes of a value that a page shows.
 const longestShown = 2 << 10
 
-// show formats a value in approximately the given number of bytes. It shortens the value rather than its text, so that
-// entries stay whole and the marks of value.Shortened stay visible.
+// show formats a value in approximately the given number of bytes. It truncates the value before formatting it, instead
+// of cutting the text. This keeps the entries complete and preserves the truncation markers of value.Shortened.
 func show(room int, v any) string {
 	for budget := room; ; budget = budget * 3 / 4 {
 		left := budget
 		s := strings.ToValidUTF8(value.String(value.Beginning(v, &left)), "\uFFFD")
-		if begin(room, s) == s {
+		if truncateHTML(room, s) == s {
 			return s
 		}
-		if budget <= 1 { // a record with more fields than fit
-			return begin(room, s)
+		// The value cannot be shortened further (a record may have too many fields), so cut the text.
+		if budget <= 1 {
+			return truncateHTML(room, s)
 		}
 	}
 }
@@ -179,9 +180,9 @@ func element(room int, e pstate.PreviewElem) string {
 	return show(room, e.Value)
 }
 
-// begin truncates s so that it takes at most the given number of bytes after HTML escaping. It appends an ellipsis if
-// it has removed anything.
-func begin(room int, s string) string {
+// truncateHTML truncates s so that it takes at most the given number of bytes after HTML escaping. It appends an
+// ellipsis if it has removed anything.
+func truncateHTML(room int, s string) string {
 	for i, r := range s {
 		if room -= utf8.RuneLen(r); strings.ContainsRune(`"'&<>+`, r) {
 			room -= len("&#34;") - 1

@@ -59,7 +59,7 @@ func (s span) percent(t time.Time) float64 {
 	return round(100*float64(t.Sub(s.start))/float64(s.lasts()), 2)
 }
 
-// slotted returns one value for each slot of a span, and NaN for the slots that have no point.
+// slotted returns one value for each slot of a span. A slot without a point gets NaN.
 func slotted[P any](s span, points []P, at func(P) time.Time, value func(P) float64) []float64 {
 	out := make([]float64, s.slots)
 	for i := range out {
@@ -85,12 +85,13 @@ func (s span) axis() xAxis {
 		labels[i] = t.Format(layout) + zoneName(t)
 	}
 	out := xAxis{Slots: s.slots, Labels: strings.Join(labels, "|")}
-	step := 15 * time.Minute // every UTC offset is a multiple of this
+	step := 15 * time.Minute // every UTC offset is a multiple of 15 minutes
 	if s.lasts() < time.Hour {
 		step = time.Minute
 	}
 	for t := s.start.Truncate(step); t.Sub(s.start) < s.lasts(); t = t.Add(step) {
-		if text := s.tickText(t); text != "" && s.percent(t) >= 0 && s.percent(t) < 96 { // later labels would overflow
+		// Omit ticks beyond 96%, because their labels would overflow the right edge.
+		if text := s.tickText(t); text != "" && s.percent(t) >= 0 && s.percent(t) < 96 {
 			out.Ticks = append(out.Ticks, tick{s.percent(t), text})
 		}
 	}

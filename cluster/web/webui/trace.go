@@ -26,7 +26,7 @@ type tracesBody struct {
 	Silent []int // workers that have not answered
 }
 
-// tracedRow is a record in the list.
+// tracedRow is a row in the list of traced records.
 type tracedRow struct {
 	trace.Record
 	Link, Key, Took string
@@ -36,7 +36,7 @@ type tracedRow struct {
 }
 
 // traces shows the latest traces of a module, or the trace of one record.
-func (a *asked) traces() (string, any, error) {
+func (a *pageRequest) traces() (string, any, error) {
 	c, p, err := a.program()
 	if err != nil {
 		return "", nil, err
@@ -69,7 +69,7 @@ func (a *asked) traces() (string, any, error) {
 }
 
 // record returns the record named in the request. ok is false if there is none.
-func (a *asked) record() (of trace.Record, ok bool) {
+func (a *pageRequest) record() (of trace.Record, ok bool) {
 	if of.Depot = a.r.FormValue("depot"); of.Depot == "" {
 		return of, false
 	}
@@ -105,12 +105,12 @@ type traceView struct {
 	Steps  []traceStep
 	More   int
 	Lanes  []lane
-	// Follow links to the record's traces in the modules that mirror its depot.
+	// Follow holds links to the record's traces in the modules that mirror its depot.
 	Follow []relatedRecord
 	picture
 }
 
-// traceStep is a row of the table.
+// traceStep is a row in the table of a trace's steps.
 type traceStep struct {
 	After, Took, Stored string
 	Lane                lane
@@ -126,9 +126,9 @@ type lane struct {
 	Node         string
 }
 
-// traceViewOf builds the template data for a record's trace. The argument "whole" is true if all workers responded.
-func (a *asked) traceViewOf(
-	c *client.Opened, module string, of trace.Record, told []telemetry.Traced, whole bool,
+// traceViewOf builds the template data for a record's trace. allResponded is true if every worker responded.
+func (a *pageRequest) traceViewOf(
+	c *client.Opened, module string, of trace.Record, told []telemetry.Traced, allResponded bool,
 ) *traceView {
 	joined := telemetry.WayOf(told)
 	w := &traceView{Record: of, More: joined.More}
@@ -167,9 +167,9 @@ func (a *asked) traceViewOf(
 			row.Stored = after(d.Ended - d.Began)
 		}
 		if s.Other != nil {
-			row.Other = beside.of(s.Span)
+			row.Other = beside.forSpan(s.Span)
 		}
-		if s.Kind == trace.Hop && s.Other == nil && !led[s.ID] && whole && w.More == 0 {
+		if s.Kind == trace.Hop && s.Other == nil && !led[s.ID] && allResponded && w.More == 0 {
 			lost[s.ID] = true
 			if row.Bad = "this hop has not triggered an event"; goesOn {
 				row.Bad += " yet"
@@ -180,14 +180,14 @@ func (a *asked) traceViewOf(
 	w.picture = drawTrace(joined.Steps, lost, func(s telemetry.Step) int {
 		return slices.IndexFunc(w.Lanes, func(l lane) bool { return l.Task == s.Task && l.Worker == s.Worker })
 	})
-	w.Says = w.says(after(ended-began), goesOn)
+	w.Says = w.summary(after(ended-began), goesOn)
 	return w
 }
 
 func after(nanos int64) string { return lasted(float64(nanos) / 1e9) }
 
 // workerNodes returns the nodes of a module's workers.
-func (a *asked) workerNodes(module string) []string {
+func (a *pageRequest) workerNodes(module string) []string {
 	var out []string
 	if i := a.seen.State.Modules[module].Now(); i != nil {
 		for _, w := range i.Workers {
@@ -197,8 +197,8 @@ func (a *asked) workerNodes(module string) []string {
 	return out
 }
 
-// The says method summarizes the trace's duration and its numbers of tasks, workers and nodes.
-func (w *traceView) says(took string, goesOn bool) string {
+// summary describes the trace's duration, and how many tasks, workers and nodes it involves.
+func (w *traceView) summary(took string, goesOn bool) string {
 	workers, nodes := map[int]bool{}, map[string]bool{}
 	for _, l := range w.Lanes {
 		workers[l.Worker], nodes[l.Node] = true, true

@@ -49,8 +49,8 @@ const (
 	timesHigh = 24
 )
 
-// timeline maps times to X coordinates. The gap between consecutive times grows sublinearly, because an event takes
-// microseconds while a retry may start a minute later.
+// timeline maps times to X coordinates. Long gaps are compressed, because an event takes microseconds, whereas a retry
+// may start a minute later.
 type timeline struct {
 	at    []int64
 	place []percents
@@ -85,7 +85,7 @@ func (t *timeline) of(at int64) percents {
 func drawTrace(steps []telemetry.Step, lost map[uint64]bool, laneOf func(s telemetry.Step) int) picture {
 	t := newTimeline(steps)
 	var p picture
-	events := map[uint64][]telemetry.Step{} // by the hop that led to them
+	events := map[uint64][]telemetry.Step{} // keyed by the ID of the hop that caused the event
 	first := steps[0].Began
 	for _, s := range steps {
 		if s.Kind == trace.Event {

@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
-// For any durations, the chart's marks are in chronological order, within bounds and wide enough to see.
+// TestTimeline checks that the chart's marks are in chronological order, within bounds and wide enough to see for any
+// durations.
 func TestTimeline(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 200 {

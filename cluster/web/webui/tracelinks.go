@@ -21,11 +21,12 @@ type relatedRecord struct {
 
 // relatedFinder finds the related records in which a trace continues.
 type relatedFinder struct {
-	a      *asked
+	a      *pageRequest
 	c      *client.Opened
 	module string
-	// The came map caches the records that other modules received, by module and by the ID of the sending span.
-	came map[string]map[uint64]trace.Record
+	// received caches the records that other modules received. It is keyed by module and then by the ID of the sending
+	// span.
+	received map[string]map[uint64]trace.Record
 }
 
 // ask fetches traces from another module's workers. It returns nil on error, so that the page can still be shown.
@@ -37,21 +38,21 @@ func (o *relatedFinder) ask(module string, of trace.Record) []trace.Trace {
 	return telemetry.Latest(told)
 }
 
-// The "of" method returns the related record that a span refers to.
-func (o *relatedFinder) of(s trace.Span) *relatedRecord {
+// forSpan returns the related record that a span refers to.
+func (o *relatedFinder) forSpan(s trace.Span) *relatedRecord {
 	module, to := s.Other.Module, relatedRecord{s.Other.Module, s.Other.Record, ""}
 	switch {
 	case module == "":
 		module = o.module
 	case to.Offset < 0:
-		if o.came[module] == nil {
-			if o.came == nil {
-				o.came = map[string]map[uint64]trace.Record{}
+		if o.received[module] == nil {
+			if o.received == nil {
+				o.received = map[string]map[uint64]trace.Record{}
 			}
-			o.came[module] = o.arrivals(module)
+			o.received[module] = o.arrivals(module)
 		}
 		var known bool
-		if to.Record, known = o.came[module][s.ID]; !known {
+		if to.Record, known = o.received[module][s.ID]; !known {
 			to.Record = s.Other.Record
 			return &to
 		}
@@ -82,7 +83,7 @@ func (o *relatedFinder) follow(of trace.Record) []relatedRecord {
 		}
 		p, err := status.Within(o.a.ctx, func() (*task.Program, error) { return o.c.Program(name) })
 		if err != nil {
-			continue // that module's own page reports the error
+			continue // skip the module; its own page reports the error
 		}
 		for _, d := range p.Depots {
 			if d.Mirror == nil || *d.Mirror != (task.Mirror{Module: o.module, Object: of.Depot}) {

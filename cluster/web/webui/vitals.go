@@ -18,21 +18,21 @@ const (
 	// mostSurveyed limits the number of worker and replica processes that one page queries. A single module with more
 	// processes may exceed the limit.
 	mostSurveyed = 500
-	// mostLookups is the number of modules for which a page fetches history or mirror offsets at the same time.
+	// mostLookups limits the number of modules whose history or mirror offsets a page fetches concurrently.
 	mostLookups = 8
-	// young is an uptime limit. For a worker that started more recently, current rates can be computed from its
-	// lifetime counters.
-	young = 20 * time.Second
+	// newWorkerUptime is the uptime up to which a worker counts as newly started. The current rates of such a worker
+	// can be computed from a single report, because its counters started at zero only recently.
+	newWorkerUptime = 20 * time.Second
 )
 
-// vital is one of a module's key figures.
+// vital is one of a module's key metrics, such as throughput or lag.
 type vital struct {
 	Name, Text, Note string
 	Unknown, Bad     bool
 	Spark            *spark
 }
 
-// readings is what the processes of one module have reported. The zero value means that no process was asked.
+// readings holds the metrics that a module's processes have reported. The zero value means that no process was queried.
 type readings struct {
 	workers   []worker // the available workers
 	followers []telemetry.Usage
@@ -42,11 +42,12 @@ type readings struct {
 	lags []status.Lag
 }
 
-// survey asks the workers and followers of some modules, in order, until it reaches mostSurveyed.
-func (a *asked) survey(modules []*meta.Module) map[string]*readings {
+// survey fetches metrics from the workers and followers of the given modules, in order. It stops when it reaches the
+// limit of mostSurveyed processes.
+func (a *pageRequest) survey(modules []*meta.Module) map[string]*readings {
 	out := map[string]*readings{}
 	var ws []worker
-	followers, processes := map[string][]client.Follower{}, 0 // by node
+	followers, processes := map[string][]client.Follower{}, 0 // followers is keyed by node name
 	for _, m := range modules {
 		if processes >= mostSurveyed {
 			break
@@ -68,7 +69,8 @@ func (a *asked) survey(modules []*meta.Module) map[string]*readings {
 	}
 	var asking sync.WaitGroup
 	var mu sync.Mutex
-	c, err := a.Open(a.ctx) // on error, the page shows the recorded state
+	// If Open fails, the page shows only the state that is recorded in the cluster's metadata.
+	c, err := a.Open(a.ctx)
 	if err == nil {
 		// Make one call per node, so that a frozen node does not delay the requests to the others.
 		for _, onNode := range followers {
@@ -82,7 +84,7 @@ func (a *asked) survey(modules []*meta.Module) map[string]*readings {
 			})
 		}
 	}
-	found, _ := a.troubles(ws) // it fails only if Open does
+	found, _ := a.troubles(ws) // the only possible error is from Open, which is tolerated as above
 	for _, t := range found {
 		out[t.Module].troubles = append(out[t.Module].troubles, t)
 	}
@@ -127,8 +129,8 @@ func (r *readings) readsMirror() bool {
 type totals struct {
 	monitoring.Summary
 	failing int64
-	// The responded field counts the workers that have responded, and rated counts those whose rates are known. The
-	// followers field counts the followers that have responded.
+	// These fields count the workers that responded, the workers whose rates are known, and the followers that
+	// responded.
 	responded, rated, followers int
 	// lagPartial is set if a responding worker could not count all of its lag.
 	lagPartial bool
@@ -145,11 +147,11 @@ func (r *readings) totals() (t totals) {
 		for _, s := range w.Told.Sum().Topologies {
 			t.Behind, t.failing = t.Behind+float64(s.Behind), t.failing+int64(s.Failing)
 		}
-		if w.Before == nil && w.Told.Up > young {
+		if w.Before == nil && w.Told.Up > newWorkerUptime {
 			continue
 		}
-		// The Since method divides the interval by the number of workers. Here each worker's rates are computed
-		// separately, over its own full interval.
+		// Set Workers to 1, because the Since method divides the interval by that number. Here, each worker's rates
+		// must be computed over the full interval.
 		w.Told.Workers = 1
 		s := monitoring.SummaryAt(time.Time{}, w.Told.Since(w.Before, "")[telemetry.OfSummary(w.Told.Module)])
 		t.rated++
@@ -194,7 +196,7 @@ func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.S
 	failures := of("Failures", perSecond, t.rated == workers, func(p point) float64 { return p.Failed })
 	disk := of("Disk", inBytes, t.responded+t.followers == processes, func(p point) float64 { return p.Disk })
 	memory := of("Memory", inBytes, t.responded+t.followers == processes, func(p point) float64 { return p.Memory })
-	if t.rated == 0 && t.responded > 0 { // a rate needs a second reading
+	if t.rated == 0 && t.responded > 0 { // rates are unknown until a worker has reported twice
 		throughput.Text, failures.Text = "measuring…", "measuring…"
 	}
 	var notes []string
@@ -206,8 +208,8 @@ func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.S
 	}
 	throughput.Note = strings.Join(notes, ", ")
 	if failures.Bad = t.Failed > 0 || t.failing > 0; t.failing > 0 {
-		// Retries back off, so the failure rate can be 0 while records are stuck. The rate alone is therefore not
-		// enough.
+		// Show the number of failing records in addition to the failure rate. Retries back off, so the rate can be 0
+		// while records are stuck.
 		if !failures.Unknown {
 			failures.Note = failures.Text + " failed attempts"
 		}
@@ -215,7 +217,7 @@ func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.S
 	}
 	lag.Bad = t.Behind > 0 && slices.ContainsFunc(r.troubles, func(t telemetry.Trouble) bool { return t.Lagging })
 	if r.readsMirror() {
-		// The history does not include the lag in mirrored depots.
+		// Hide the sparkline, because the history does not include the lag in mirrored depots.
 		lag.Spark = nil
 	}
 	if answered := t.responded + t.followers; processes > workers && answered > 0 {

@@ -36,8 +36,8 @@ type Cluster struct {
 	// Auth checks tokens. It is nil if the cluster requires none.
 	Auth *auth.Authorizer
 
-	// Prefix is the path that links start with, such as /rama. The caller removes it from requests and adds it to
-	// redirects.
+	// Prefix is the path that links start with, such as /rama. The caller must strip the prefix from request paths and
+	// add it to redirects.
 	Prefix string
 
 	pages     func() map[string]*template.Template
@@ -82,8 +82,8 @@ type view struct {
 	Module       string // the page's module, or ""
 	// The Who field is the signed-in user's token, or nil if authentication is off.
 	Who *meta.Token
-	// The Still flag disables automatic refresh. It is set on responses to forms, for which reloading the URL would
-	// give another page.
+	// Still disables the page's automatic refresh. It is set on the response to a form submission, because fetching the
+	// same URL again would return a different page.
 	Still bool
 	Body  any
 }
@@ -91,8 +91,8 @@ type view struct {
 // Changes reports whether the viewer may make changes.
 func (v view) Changes() bool { return v.Who == nil || v.Who.Role == meta.Admin }
 
-// The asked type holds the state of one request for a page.
-type asked struct {
+// pageRequest holds the state of one request for a page.
+type pageRequest struct {
 	Cluster
 	ctx   context.Context
 	r     *http.Request
@@ -101,7 +101,8 @@ type asked struct {
 	nodes status.Nodes
 }
 
-// Profiles lists the route patterns of profile requests. No other requests run for more than a few seconds.
+// Profiles lists the route patterns of profile requests. These are the only requests that run for more than a few
+// seconds.
 var Profiles = []string{"GET /modules/{module}/workers/{worker}/profile/{kind}", "GET /nodes/{node}/profile/{kind}"}
 
 // New returns the handler of the pages.
@@ -109,33 +110,33 @@ func New(c Cluster) http.Handler {
 	c.paces, c.watched, c.histories = &reportHistory{}, &depotCache{}, &histories{of: map[string]cachedHistory{}}
 	c.pages = sync.OnceValue(func() map[string]*template.Template { return parsePages(c.Prefix) })
 	mux := http.NewServeMux()
-	show := func(pattern, name string, body func(a *asked) (title string, body any, err error)) {
+	show := func(pattern, name string, body func(a *pageRequest) (title string, body any, err error)) {
 		mux.HandleFunc("GET "+pattern, func(w http.ResponseWriter, r *http.Request) { c.show(w, r, name, body) })
 	}
-	show("/{$}", "modules", (*asked).modules)
-	show("/modules/{module}", "module", (*asked).module)
-	show("/modules/{module}/topologies/{name}", "topology", (*asked).topology)
-	show("/modules/{module}/depots/{name}", "depot", (*asked).depot)
-	show("/modules/{module}/pstates/{name}", "pstate", (*asked).pstate)
-	show("/modules/{module}/traces", "traces", (*asked).traces)
-	show("/modules/{module}/workers/{worker}", "worker", (*asked).worker)
-	show("/modules/{module}/workers/{worker}/log", "log", (*asked).log)
-	show("/workers", "workers", (*asked).allWorkers)
-	show("/conductors", "conductors", (*asked).conductors)
-	show("/nodes", "nodes", (*asked).allNodes)
-	show("/nodes/{node}", "node", (*asked).node)
-	show("/operations", "operations", (*asked).operations)
-	show("/", "error", func(a *asked) (string, any, error) { return "", nil, errNoPage })
+	show("/{$}", "modules", (*pageRequest).modules)
+	show("/modules/{module}", "module", (*pageRequest).module)
+	show("/modules/{module}/topologies/{name}", "topology", (*pageRequest).topology)
+	show("/modules/{module}/depots/{name}", "depot", (*pageRequest).depot)
+	show("/modules/{module}/pstates/{name}", "pstate", (*pageRequest).pstate)
+	show("/modules/{module}/traces", "traces", (*pageRequest).traces)
+	show("/modules/{module}/workers/{worker}", "worker", (*pageRequest).worker)
+	show("/modules/{module}/workers/{worker}/log", "log", (*pageRequest).log)
+	show("/workers", "workers", (*pageRequest).allWorkers)
+	show("/conductors", "conductors", (*pageRequest).conductors)
+	show("/nodes", "nodes", (*pageRequest).allNodes)
+	show("/nodes/{node}", "node", (*pageRequest).node)
+	show("/operations", "operations", (*pageRequest).operations)
+	show("/", "error", func(a *pageRequest) (string, any, error) { return "", nil, errNoPage })
 	for _, pattern := range Profiles {
 		mux.HandleFunc(pattern, c.profile)
 	}
-	do := func(pattern string, act func(a *asked) error) {
+	do := func(pattern string, act func(a *pageRequest) error) {
 		mux.HandleFunc("POST "+pattern, func(w http.ResponseWriter, r *http.Request) { c.act(w, r, act) })
 	}
-	do("/modules/{module}/topologies/{name}/pause", func(a *asked) error { return a.pause(true) })
-	do("/modules/{module}/topologies/{name}/resume", func(a *asked) error { return a.pause(false) })
-	do("/modules/{module}/topologies/{name}/skip", (*asked).skip)
-	do("/modules/{module}/options", (*asked).setOption)
+	do("/modules/{module}/topologies/{name}/pause", func(a *pageRequest) error { return a.pause(true) })
+	do("/modules/{module}/topologies/{name}/resume", func(a *pageRequest) error { return a.pause(false) })
+	do("/modules/{module}/topologies/{name}/skip", (*pageRequest).skip)
+	do("/modules/{module}/options", (*pageRequest).setOption)
 	mux.HandleFunc("GET /sign-in", func(w http.ResponseWriter, _ *http.Request) {
 		c.askToken(w, http.StatusOK, signInBody{Back: "/"})
 	})
@@ -181,7 +182,7 @@ type problem struct {
 }
 
 // problem returns the error page's data for err.
-func (a *asked) problem(err error) problem {
+func (a *pageRequest) problem(err error) problem {
 	p := problem{What: err.Error(), Code: codeOf(err)}
 	name := a.r.PathValue("module")
 	if a.seen != nil && a.seen.State.Modules[name] != nil && a.r.URL.Path != "/modules/"+name {
@@ -194,7 +195,7 @@ func (a *asked) problem(err error) problem {
 func isRefresh(r *http.Request) bool { return r.Header.Get("X-Again") != "" }
 
 func (c Cluster) show(
-	w http.ResponseWriter, r *http.Request, name string, body func(a *asked) (string, any, error),
+	w http.ResponseWriter, r *http.Request, name string, body func(a *pageRequest) (string, any, error),
 ) {
 	patience := firstRenderTimeout
 	if isRefresh(r) {
@@ -202,7 +203,7 @@ func (c Cluster) show(
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), patience)
 	defer cancel()
-	a := &asked{Cluster: c, ctx: ctx, r: r}
+	a := &pageRequest{Cluster: c, ctx: ctx, r: r}
 	v := view{Node: c.Node, At: "modules", Module: r.PathValue("module")}
 	if !a.authorize(w, &v, meta.Read) {
 		return
@@ -249,7 +250,7 @@ func (c Cluster) write(w http.ResponseWriter, code int, name string, v view) {
 }
 
 // loadCluster fetches the cluster state and the nodes, and fills in the page header.
-func (a *asked) loadCluster(v *view) (err error) {
+func (a *pageRequest) loadCluster(v *view) (err error) {
 	if a.seen, err = a.State(a.ctx, &api.StateQuery{Log: true}); err != nil {
 		return err
 	}
@@ -270,12 +271,13 @@ func (a *asked) loadCluster(v *view) (err error) {
 }
 
 // act performs a form's action and redirects to the page that contains the form.
-func (c Cluster) act(w http.ResponseWriter, r *http.Request, act func(a *asked) error) {
+func (c Cluster) act(w http.ResponseWriter, r *http.Request, act func(a *pageRequest) error) {
 	ctx, cancel := context.WithTimeout(r.Context(), 10*time.Second)
 	defer cancel()
 	r.Body = http.MaxBytesReader(w, r.Body, maxFormBytes)
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(10 * time.Second)) // unsupported in tests
-	a := &asked{Cluster: c, ctx: ctx, r: r}
+	// Ignore the error, because the ResponseWriter that tests use does not support deadlines.
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(10 * time.Second))
+	a := &pageRequest{Cluster: c, ctx: ctx, r: r}
 	v := view{Node: c.Node, At: "modules", Module: r.PathValue("module")}
 	if !a.authorize(w, &v, meta.Admin) {
 		return

@@ -75,7 +75,7 @@ func replicasOf(module string, groups []status.Group) replicaTable {
 }
 
 // workersOf returns the cluster's workers that match a filter.
-func (a *asked) workersOf(which func(w worker) bool) []worker {
+func (a *pageRequest) workersOf(which func(w worker) bool) []worker {
 	var out []worker
 	for _, m := range slices.Sorted(maps.Keys(a.seen.State.Modules)) {
 		for _, in := range a.seen.State.Modules[m].Instances {
@@ -90,7 +90,7 @@ func (a *asked) workersOf(which func(w worker) bool) []worker {
 }
 
 // workerOf returns a worker's recorded state, without its metrics.
-func (a *asked) workerOf(module string, in *meta.Instance, n int) worker {
+func (a *pageRequest) workerOf(module string, in *meta.Instance, n int) worker {
 	w := worker{Module: module, Instance: in.Number, Nth: n, Worker: in.Workers[n]}
 	w.module, w.instance = a.seen.State.Modules[module], in
 	w.assess(status.Evidence{NoLeader: a.seen.Leader == ""})
@@ -98,7 +98,7 @@ func (a *asked) workerOf(module string, in *meta.Instance, n int) worker {
 }
 
 // fetchMetrics fetches the workers' metrics and stores them in ws.
-func (a *asked) fetchMetrics(ws []worker) error {
+func (a *pageRequest) fetchMetrics(ws []worker) error {
 	c, err := a.Open(a.ctx)
 	if err != nil {
 		return err
@@ -141,7 +141,7 @@ func (a *asked) fetchMetrics(ws []worker) error {
 		})
 		if at >= 0 && told[at].Threads != nil {
 			w.Told = told[at]
-			w.Before = a.paces.before(&told[at])
+			w.Before = a.paces.baseline(&told[at])
 			w.Busy = busy(&w.Told, w.Before)
 			w.assess(status.Evidence{Asked: true})
 		} else if at >= 0 {
@@ -152,7 +152,7 @@ func (a *asked) fetchMetrics(ws []worker) error {
 }
 
 // troubles fetches the workers' metrics and derives their modules' problems.
-func (a *asked) troubles(ws []worker) ([]telemetry.Trouble, error) {
+func (a *pageRequest) troubles(ws []worker) ([]telemetry.Trouble, error) {
 	if err := a.fetchMetrics(ws); err != nil {
 		return nil, err
 	}
@@ -162,8 +162,8 @@ func (a *asked) troubles(ws []worker) ([]telemetry.Trouble, error) {
 	}
 	found := telemetry.Troubles(of)
 	for i, t := range found {
-		// The counters show only that a topology fails or lags. Check the cluster state to see whether a missing worker
-		// is the reason.
+		// The counters show that a topology is failing or lagging, but not why. Check whether a missing worker is the
+		// cause.
 		m := a.seen.State.Modules[t.Module]
 		if awaited := a.evidence(m, ws).Awaited(m); awaited != "" && t.Topology != "" {
 			found[i].What = "records are waiting for " + awaited
@@ -172,12 +172,12 @@ func (a *asked) troubles(ws []worker) ([]telemetry.Trouble, error) {
 	return found, nil
 }
 
-// readingsOf surveys one module.
-func (a *asked) readingsOf(module string) *readings {
+// readingsOf fetches the metrics of one module.
+func (a *pageRequest) readingsOf(module string) *readings {
 	return a.survey([]*meta.Module{a.seen.State.Modules[module]})[module]
 }
 
-func (a *asked) allWorkers() (string, any, error) {
+func (a *pageRequest) allWorkers() (string, any, error) {
 	all := a.workersOf(func(worker) bool { return true })
 	b := list(a.r.FormValue("find"), all, func(w worker) string {
 		return fmt.Sprint(w.Module, " ", w.Host(), " ", w.Shown())
@@ -196,7 +196,7 @@ type logBody struct {
 	On     *api.Worker
 	Silent string
 	Find   string
-	// Other is the node named in the URL, or "" if that is the worker's own node.
+	// Other is the node named in the URL. It is set only on the separate log page, not on the worker's page.
 	Other string
 }
 
@@ -208,7 +208,7 @@ type workerBody struct {
 }
 
 // oneWorker returns the worker named in the URL, and the module's number of workers.
-func (a *asked) oneWorker() (w worker, of int, err error) {
+func (a *pageRequest) oneWorker() (w worker, of int, err error) {
 	m, err := a.seen.State.Module(a.r.PathValue("module"))
 	if err != nil {
 		return w, 0, err
@@ -224,7 +224,7 @@ func (a *asked) oneWorker() (w worker, of int, err error) {
 	return a.workerOf(m.Name, in, n), len(in.Workers), nil
 }
 
-func (a *asked) worker() (string, any, error) {
+func (a *pageRequest) worker() (string, any, error) {
 	w, of, err := a.oneWorker()
 	if err != nil {
 		return "", nil, err
@@ -242,7 +242,7 @@ func (a *asked) worker() (string, any, error) {
 	return fmt.Sprintf("Worker %d of %s", w.Nth, w.Module), b, nil
 }
 
-func (a *asked) logOf(w worker) logBody {
+func (a *pageRequest) logOf(w worker) logBody {
 	b := logBody{worker: w, Find: a.r.FormValue("find")}
 	var err error
 	if b.On, err = a.onNode(w, b.Find); err != nil {
@@ -252,7 +252,7 @@ func (a *asked) logOf(w worker) logBody {
 }
 
 // log shows a worker's log on the node named in the URL. It works even if the worker or the module no longer exists.
-func (a *asked) log() (string, any, error) {
+func (a *pageRequest) log() (string, any, error) {
 	w := worker{Module: a.r.PathValue("module"), Worker: meta.Worker{Node: a.r.FormValue("node")}}
 	var err error
 	if w.Nth, err = strconv.Atoi(a.r.PathValue("worker")); err != nil || w.Nth < 0 {
@@ -267,7 +267,7 @@ func (a *asked) log() (string, any, error) {
 }
 
 // onNode fetches a worker's process history and log from its node.
-func (a *asked) onNode(w worker, find string) (*api.Worker, error) {
+func (a *pageRequest) onNode(w worker, find string) (*api.Worker, error) {
 	c, err := a.nodeNamed(w.Node)
 	if err != nil {
 		return nil, err
@@ -285,7 +285,7 @@ func (a *asked) onNode(w worker, find string) (*api.Worker, error) {
 }
 
 // nodeNamed returns a client of a node.
-func (a *asked) nodeNamed(name string) (*api.Client, error) {
+func (a *pageRequest) nodeNamed(name string) (*api.Client, error) {
 	i := slices.IndexFunc(a.nodes, func(n api.Node) bool { return n.Name == name && n.State != "missing" })
 	if i < 0 {
 		return nil, fmt.Errorf("%w: the cluster has no node %q", errNoPage, name)
@@ -304,8 +304,8 @@ type conductorsBody struct {
 	Needed  int // the quorum size
 }
 
-// far describes how far a conductor is behind the most advanced one.
-func far(c status.Conductor) string {
+// conductorLag describes how far a conductor is behind the most advanced one.
+func conductorLag(c status.Conductor) string {
 	entries := func(n uint64) string {
 		if n == 1 {
 			return "1 entry"
@@ -322,7 +322,7 @@ func far(c status.Conductor) string {
 	return text
 }
 
-func (a *asked) conductors() (string, any, error) {
+func (a *pageRequest) conductors() (string, any, error) {
 	there := slices.DeleteFunc(slices.Clone(a.nodes), func(n api.Node) bool { return n.State == "left" && !n.Voter })
 	b := conductorsBody{Cluster: a.seen.State.Cluster, Rows: status.Conductors(a.ctx, there, a.Dial)}
 	for _, r := range b.Rows {
@@ -346,19 +346,19 @@ type reportHistory struct {
 
 // reportPair holds two earlier reports of a worker.
 type reportPair struct {
-	// The two reports are one window apart. The older one is nil during the first window.
-	was, last *telemetry.Worker
-	at        time.Time
+	// older and newer were taken one baselineInterval apart. older is nil until the first interval has passed.
+	older, newer *telemetry.Worker
+	at           time.Time
 }
 
 const (
-	// minRateInterval is the shortest interval from which rates are computed. window is how often the baseline report is
-	// replaced. cacheTTL is how long unused cache entries are kept.
-	minRateInterval, window, cacheTTL = time.Second, 10 * time.Second, time.Minute
+	// minRateInterval is the shortest interval from which rates are computed. baselineInterval is how often the
+	// baseline report is replaced. cacheTTL is how long unused cache entries are kept.
+	minRateInterval, baselineInterval, cacheTTL = time.Second, 10 * time.Second, time.Minute
 )
 
-// before records a worker's report and returns an earlier one to compare it with, or nil if there is none.
-func (p *reportHistory) before(w *telemetry.Worker) *telemetry.Worker {
+// baseline records a worker's report and returns an earlier one to compare it with, or nil if there is none.
+func (p *reportHistory) baseline(w *telemetry.Worker) *telemetry.Worker {
 	now := time.Now()
 	key := fmt.Sprint(w.Module, "/", w.Instance, "/", w.Worker, "/", w.Incarnation)
 	p.mu.Lock()
@@ -369,16 +369,16 @@ func (p *reportHistory) before(w *telemetry.Worker) *telemetry.Worker {
 	}
 	o := p.told[key]
 	if o == nil {
-		o = &reportPair{last: w}
+		o = &reportPair{newer: w}
 		p.told[key] = o
 	}
 	o.at = now
-	before := o.was
-	if before == nil && w.Up-o.last.Up >= minRateInterval {
-		before = o.last
+	before := o.older
+	if before == nil && w.Up-o.newer.Up >= minRateInterval {
+		before = o.newer
 	}
-	if w.Up-o.last.Up >= window {
-		o.was, o.last = o.last, w
+	if w.Up-o.newer.Up >= baselineInterval {
+		o.older, o.newer = o.newer, w
 	}
 	return before
 }

@@ -106,7 +106,8 @@ func (r *recorder) write() (err error) {
 	return err
 }
 
-// command prepares ramaworkshop with an environment of its own, so that it cannot find the user's folder or cluster.
+// command prepares a ramaworkshop command with an isolated environment, so that it cannot find the user's folder or
+// cluster.
 func (r *recorder) command(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, *binary, args...)
 	cmd.Dir = r.home

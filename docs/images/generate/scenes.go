@@ -25,7 +25,8 @@ func (r *recorder) save(id string, text []byte) string {
 	return files[0]
 }
 
-// demo saves a wrong answer and the solution, and steps backward through the last record.
+// demo records a scene that saves a wrong answer, saves the solution, and steps backward through the processing of the
+// last record.
 func (r *recorder) demo() {
 	e := exercises.All().Find("first-module")
 	t := r.open(e.ID, 116, 32)
@@ -43,7 +44,7 @@ func (r *recorder) demo() {
 	r.pictures["demo.svg"] = t.svg("Saving an answer, reading the verdict and stepping backward")
 }
 
-// cost shows the report of an answer that is correct but wasteful.
+// cost records the cost report of an answer that is correct but wasteful.
 func (r *recorder) cost() {
 	e := exercises.All().Find("cart-total")
 	t := r.open(e.ID, 104, 37)
@@ -82,7 +83,8 @@ func Main(ctx context.Context) error {
 }
 `
 
-// cluster shows a replicated module under load in the web UI, and then in the Cluster pane after a node is killed.
+// cluster records two pictures of a replicated module under load: the web UI, and the Cluster pane after a node is
+// killed.
 func (r *recorder) cluster() {
 	defer r.run(r.command(context.WithoutCancel(r.ctx), "cluster", "down"))
 	site := regexp.MustCompile(`http://\S+`).FindString(r.run(r.command(r.ctx, "cluster", "up")))

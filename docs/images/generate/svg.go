@@ -14,7 +14,7 @@ import (
 // Sizes, in pixels.
 const cellWidth, cellHeight, baseline, margin, captionHeight = 9, 18, 14, 12, 40
 
-const boldMode = 1 << 2 // in vt10x.Glyph.Mode
+const boldMode = 1 << 2 // the bold bit of vt10x.Glyph.Mode
 
 type frame struct {
 	rows    [][]vt10x.Glyph
@@ -80,9 +80,9 @@ func (t *terminal) svg(title string) []byte {
 func drawRow(b *bytes.Buffer, row []vt10x.Glyph, y int) {
 	for from, to := 0, 0; from < len(row); from = to {
 		first, text := row[from], ""
-		for ; to < len(row) && similar(first, row[to]); to++ {
+		for ; to < len(row) && continuesRun(first, row[to]); to++ {
 			if text += string(max(' ', row[to].Char)); strings.HasSuffix(text, "  ") && first.Char > ' ' {
-				break // SVG collapses consecutive spaces
+				break // end the run here, because SVG collapses consecutive spaces
 			}
 		}
 		x := margin + from*cellWidth
@@ -108,9 +108,9 @@ func drawRow(b *bytes.Buffer, row []vt10x.Glyph, y int) {
 	b.WriteByte('\n')
 }
 
-// similar reports whether cell c continues the run of cells that starts with first. A run has one style, and consists
-// of ASCII text or of one repeated character.
-func similar(first, c vt10x.Glyph) bool {
+// continuesRun reports whether cell c continues the run of cells that starts with first. A run has one style, and
+// consists of ASCII text or of one repeated character.
+func continuesRun(first, c vt10x.Glyph) bool {
 	ascii := first.Char > ' ' && max(first.Char, c.Char) <= unicode.MaxASCII
 	return first.FG == c.FG && first.BG == c.BG && first.Mode == c.Mode && (ascii || first.Char == c.Char)
 }

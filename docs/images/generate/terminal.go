@@ -40,7 +40,8 @@ func (r *recorder) open(id string, w, h int) *terminal {
 		}
 	}()
 	t.await("q quit")
-	_, bg := colors() // the emulator cannot answer the program's query for the background colour
+	// Answer the program's query for the background colour, because the emulator cannot.
+	_, bg := colors()
 	fmt.Fprintf(t.tty, "\x1b]11;rgb:%02x/%02x/%02x\a", bg>>16, bg>>8&0xff, bg&0xff)
 	if !strings.Contains(t.screen.String(), "exercises passed") {
 		t.press("b")
@@ -57,12 +58,12 @@ func (t *terminal) close() {
 func interrupt(cmd *exec.Cmd) {
 	if cmd.Process != nil {
 		_ = cmd.Process.Signal(os.Interrupt) // fails if the process has exited
-		_ = cmd.Wait()                       // reports the signal
+		_ = cmd.Wait()                       // the error only reports the signal
 	}
 }
 
-// until waits for a screen that satisfies a condition and is the same in two consecutive polls.
-func (t *terminal) until(what string, holds func(screen string) bool) *terminal {
+// awaitStable waits for a screen that satisfies a condition and is the same in two consecutive polls.
+func (t *terminal) awaitStable(what string, holds func(screen string) bool) *terminal {
 	last := ""
 	for end := time.Now().Add(time.Minute); t.ctx.Err() == nil; time.Sleep(200 * time.Millisecond) {
 		screen := t.screen.String()
@@ -78,7 +79,7 @@ func (t *terminal) until(what string, holds func(screen string) bool) *terminal 
 
 // await waits until the screen matches a regular expression.
 func (t *terminal) await(pattern string) *terminal {
-	return t.until(fmt.Sprintf("%q", pattern), regexp.MustCompile(pattern).MatchString)
+	return t.awaitStable(fmt.Sprintf("%q", pattern), regexp.MustCompile(pattern).MatchString)
 }
 
 // press types keys, and waits for the screen to change after each.
@@ -87,7 +88,8 @@ func (t *terminal) press(keys ...string) *terminal {
 		before := t.screen.String()
 		_, err := t.tty.WriteString(key)
 		t.ok(err)
-		t.until(fmt.Sprintf("the effect of the key %q", key), func(screen string) bool { return screen != before })
+		t.awaitStable(fmt.Sprintf("the effect of the key %q", key),
+			func(screen string) bool { return screen != before })
 	}
 	return t
 }

@@ -12,7 +12,7 @@ import (
 // optionsKeyword introduces the options of an aggregator.
 const optionsKeyword = ":+options"
 
-// aggregation translates Into or Compound, which have compiled to a transform.
+// aggregation translates an Into or Compound statement, which the DSL has already compiled to a transform.
 func (t *translator) aggregation(leaves []dataflow.Leaf, name string) *form {
 	if l := leaves[0]; len(l.Way) == 0 {
 		return t.aggregator(l.Agg, append(forms(t.variable(name)), t.arguments(l.Args)...), nil)
@@ -22,7 +22,8 @@ func (t *translator) aggregation(leaves []dataflow.Leaf, name string) *form {
 	return f
 }
 
-// template rebuilds the template of a Compound from its leaves, whose paths agree in the first depth navigators.
+// template rebuilds the template of a Compound from its leaves. The paths of all the leaves share a prefix of length
+// depth.
 func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schema) *form {
 	first := leaves[0]
 	if depth == len(first.Way) {
@@ -32,7 +33,8 @@ func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schem
 		}
 		return t.aggregator(first.Agg, t.arguments(first.Args), newVal)
 	}
-	if first.Way[depth].Name == "NilToVal" { // this navigator only creates the list for an L template
+	// Skip NilToVal, which is in the path only to create the list of an L{...} template.
+	if first.Way[depth].Name == "NilToVal" {
 		return t.template(leaves, depth+1, s)
 	}
 	var kids []*form
@@ -54,7 +56,7 @@ func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schem
 	return vector(kids...)
 }
 
-// sameStep reports whether two navigators come from one entry of a template, in which case they share their arguments.
+// sameStep reports whether two navigators come from the same entry of a template. Such navigators share one Args slice.
 func sameStep(a, b path.Nav) bool { return &a.Args[0] == &b.Args[0] }
 
 func (t *translator) aggregator(a *agg.Agg, args, newVal []*form) *form {
@@ -83,7 +85,7 @@ func withAggregatorOptions(f *form, options []*form) *form {
 	return f.add(group(atom(optionsKeyword), hashMap(options...)))
 }
 
-// aggregatorName returns the symbol of an aggregator, and defines it if it is the program's own.
+// aggregatorName returns the symbol of an aggregator. For a custom aggregator, it also emits the definition.
 func (t *translator) aggregatorName(a *agg.Agg) *form {
 	custom, ok := a.Origin.(*dataflow.CustomOrigin)
 	if !ok {
@@ -97,7 +99,7 @@ func (t *translator) aggregatorName(a *agg.Agg) *form {
 		var f *form
 		if a.Kind == agg.Combiner {
 			f = t.call("aggs.Combiner", t.function(custom.Fn))
-		} else { // Rama's accumulators return a path
+		} else { // wrap the function in Term, because an accumulator in Rama returns a path
 			step := list(atom("apply"), t.function(custom.Fn), atom("current"), atom("args"))
 			term := t.call("Term", list(atom("fn"), vector(atom("current")), step))
 			f = t.call("aggs.Accumulator", list(atom("fn"), vector(atom("&"), atom("args")), term))

@@ -29,7 +29,7 @@ type Line struct {
 	At string `json:",omitempty"`
 }
 
-// Named is a path or schema that a program declares by itself.
+// Named is a path or schema that a program declares at package level.
 type Named struct {
 	Name string
 	// Value is a []path.Nav or a *pstate.Schema.
@@ -60,15 +60,15 @@ type translator struct {
 	records, placeholders, body []Line
 	defined                     map[any]string // the symbol of each definition that has been emitted
 	taken                       map[string]bool
-	unknown                     []string // Go names without an equivalent
-	differing                   []string // Go names whose equivalent behaves differently
+	unknown                     []string // Go names that have no equivalent in Rama
+	differing                   []string // Go names whose equivalent in Rama behaves differently
 
 	scope
 }
 
 // scope is the state of the translation of one top-level form.
 type scope struct {
-	in *engine.Module // nil outside a module
+	in *engine.Module // the module being translated, or nil outside a module
 	// hoisted collects the local functions that must precede the current statement. It is nil outside dataflow.
 	hoisted   *[]*form
 	locals    int // the number of hoisted functions so far
@@ -92,7 +92,8 @@ func (t *translator) header() []Line {
 		lines = append(lines, comment("  "+name)...)
 	}
 	if len(t.differing) > 0 {
-		names := &form{open: "     "} // the padding is as wide as the comment marker plus the indentation
+		// Pad the form to leave room for the comment marker and the indentation.
+		names := &form{open: "     "}
 		for _, name := range slices.Sorted(slices.Values(t.differing)) {
 			names.add(atom(name))
 		}
@@ -115,7 +116,7 @@ func (t *translator) header() []Line {
 	return append(lines, section(printed(ns))...)
 }
 
-// section puts a blank line before lines, if there are any.
+// section prepends a blank line to lines, unless lines is empty.
 func section(lines []Line) []Line {
 	if len(lines) == 0 {
 		return nil
@@ -132,8 +133,8 @@ func printed(f *form) []Line {
 
 func (t *translator) emit(f *form) { t.body = append(t.body, section(printed(f))...) }
 
-// define returns the symbol of a top-level definition. The first time, it chooses an unused symbol and calls emit, in
-// a new scope.
+// define returns the symbol of a top-level definition. On the first call for a key, it chooses an unused symbol and
+// calls emit in a new scope.
 func (t *translator) define(key any, name string, emit func(sym *form)) *form {
 	if sym, ok := t.defined[key]; ok {
 		return atom(sym)
@@ -186,7 +187,8 @@ func (t *translator) record(r *value.RecordType) *form {
 	})
 }
 
-// placeholder returns the symbol that stands for a Go function. name is used if the program's source has none for it.
+// placeholder returns the symbol that stands for a Go function. The name argument is a fallback for a function that has
+// no name in the program's source.
 func (t *translator) placeholder(fn any, name string) *form {
 	src, ok := t.sourceOf(fn)
 	about := "Go function at " + src.At + ":\n\n" + src.Text

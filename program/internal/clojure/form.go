@@ -17,14 +17,15 @@ const (
 	broken                // always one child per line
 )
 
-// form is an atom, a bracketed collection, or a group of forms without brackets that stay together.
+// form is a node of Clojure syntax: an atom, a bracketed collection, or an unbracketed group of forms that are laid out
+// together.
 type form struct {
 	text        string // the text, if the form is an atom
 	open, close string
 	kids        []*form
 	layout      layout
 	head        int    // the number of children on the first line, unless the layout is flowing
-	gap         bool   // a blank line precedes the form, unless it is the first of a body
+	gap         bool   // true to print a blank line before the form, unless it starts a body
 	at          string // the position of the Go code, or ""
 	line        string // the cached result of form.flat
 }
@@ -123,7 +124,8 @@ func (p *printer) newLine(indent int) {
 	p.write(strings.Repeat(" ", indent))
 }
 
-// fits reports whether f can be printed on one line from a column, followed by some closing brackets.
+// fits reports whether f fits on one line if it starts at column and is followed by the given number of closing
+// brackets.
 func fits(f *form, column, closers int) bool {
 	return f.isAtom() || column+utf8.RuneCountInString(f.flat())+closers <= width && !f.mustBreak()
 }
@@ -164,7 +166,8 @@ func (p *printer) sharesLine(before, f *form, closers int) bool {
 		p.column+1+utf8.RuneCountInString(f.flat())+closers <= width && !f.mustBreak()
 }
 
-// longestAlignedName is the longest function name whose arguments are aligned under the first argument.
+// longestAlignedName is the maximum length of a function name for which the arguments are aligned under the first
+// argument.
 const longestAlignedName = 10
 
 // shape lays out a form that spans several lines. It returns the number of children on the first line, and the column

@@ -24,7 +24,7 @@ func (t *translator) module(m *engine.Module) *form {
 		body = append(body, located(d.At, t.depot(d)))
 	}
 	for _, g := range m.Globals {
-		// Rama takes an object whose methods do what the Go functions do.
+		// Combine the Go functions into one form, because Rama declares a task global as an object with methods.
 		object := list(t.placeholder(g.Make, ""))
 		for _, hook := range []struct {
 			name string
@@ -96,13 +96,14 @@ func (t *translator) depot(d engine.Depot) *form {
 	return withOptions(t.setup("DeclareDepot", t.variable(d.Name), by), options)
 }
 
-// fieldFunction returns a function that reads a field. A keyword is such a function.
+// fieldFunction returns a Clojure function that reads a field. If possible, it returns a keyword, because Clojure
+// keywords act as functions.
 func (t *translator) fieldFunction(field string) *form {
 	key := keyword(field)
 	if key.text[0] == ':' {
 		return key
 	}
-	// Rama accepts only a keyword or a top-level function.
+	// Define a top-level function, because Rama accepts only a keyword or a top-level function here.
 	return t.define("field "+field, "partition-key", func(sym *form) {
 		t.emit(block(forms(atom("defn"), sym, vector(atom("data"))), t.operation("Get", forms(atom("data"), key))))
 	})
@@ -208,7 +209,8 @@ func (t *translator) startFrom(s task.Start) *form {
 		from = t.call("OffsetAgo", integer(s.N), atom(":records"))
 	case s.N%day == 0:
 		from = t.call("OffsetAgo", integer(s.N/day), atom(":days"))
-	default: // Rama's names for shorter units are not confirmed
+	// Mark the unit as having no equivalent, because Rama's names for units shorter than a day are unconfirmed.
+	default:
 		from = t.call("OffsetAgo", integer(s.N), t.missing("millis"))
 	}
 	return t.option("SourceOptions.StartFrom", from)
@@ -242,7 +244,7 @@ func (t *translator) schema(s *pstate.Schema) *form {
 	return f
 }
 
-// shape returns a schema without its migration. A collection that is not subindexed is written as a literal.
+// shape translates a schema, ignoring its migration. A collection that is not subindexed is written as a literal.
 func (t *translator) shape(s *pstate.Schema) *form {
 	var literal *form
 	var constructor string

@@ -15,8 +15,8 @@ const missingNamespace = "no-equivalent/"
 
 var token = regexp.MustCompile(`[(\[{]|[)\]}]|[^\s()\[\]{}]+`)
 
-// equivalent returns the Clojure code that the reference gives for a Go name, or nil if it gives none. Each atom that
-// is a key of params is replaced by its value.
+// equivalent returns the Clojure equivalent of a Go name from the DSL reference, or nil if there is none. params maps
+// atoms in that code to the forms that replace them.
 func equivalent(goName string, params map[string]*form) *form {
 	e := lessons.EntryOf(goName)
 	if e == nil || e.ClojureCode() == "" {
@@ -48,8 +48,8 @@ func (t *translator) missing(goName string) *form {
 	return atom(missingNamespace + goName)
 }
 
-// used records that the output contains the equivalent of a Go name.
-func (t *translator) used(goName string) {
+// recordUse records the use of a Go name, so that the output can list the names that behave differently in Rama.
+func (t *translator) recordUse(goName string) {
 	if lessons.EntryOf(goName).Differs != "" && !slices.Contains(t.differing, goName) {
 		t.differing = append(t.differing, goName)
 	}
@@ -61,7 +61,7 @@ func (t *translator) name(goName string) *form {
 	if f == nil {
 		return t.missing(goName)
 	}
-	t.used(goName)
+	t.recordUse(goName)
 	for !f.isAtom() {
 		f = f.kids[0]
 	}
@@ -72,7 +72,8 @@ func (t *translator) call(goName string, args ...*form) *form {
 	return list(t.name(goName)).add(args...)
 }
 
-// flag returns the map entry of an option whose equivalent is a complete map, such as {:global? true}.
+// flag returns the map entry for an option without a value. The DSL reference gives such an option as a complete map,
+// such as {:global? true}.
 func flag(goName string) *form { return group(equivalent(goName, nil).kids...) }
 
 // option returns the map entry of an option that has a value.
@@ -86,8 +87,8 @@ func withOptions(f *form, entries []*form) *form {
 	return f.add(hashMap(entries...))
 }
 
-// operation returns a call of an operation of package ops. Where Clojure takes the arguments in another order, the
-// reference gives a whole call, such as (take n x) for ops.Take(x, n).
+// operation translates a call of an operation in package ops. If Clojure takes the arguments in a different order, the
+// DSL reference provides a template, such as (take n x) for ops.Take(x, n).
 func (t *translator) operation(name string, args []*form) *form {
 	name = "ops." + name
 	if !isReordered(name) {
@@ -97,7 +98,7 @@ func (t *translator) operation(name string, args []*form) *form {
 	if len(names) != len(args) {
 		return list(t.missing(name)).add(args...)
 	}
-	t.used(name)
+	t.recordUse(name)
 	params := map[string]*form{}
 	for i, n := range names {
 		params[n] = args[i]

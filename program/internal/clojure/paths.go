@@ -32,7 +32,7 @@ func (t *translator) navigators(navs []path.Nav, s *pstate.Schema) (out []*form)
 			}
 			out = append(out, t.keyPath(n.Name, keys)...)
 		default:
-			out, s = append(out, t.navigator(n, s)), after(n, s)
+			out, s = append(out, t.navigator(n, s)), schemaAfter(n, s)
 		}
 	}
 	return out
@@ -51,9 +51,9 @@ func (t *translator) keyPath(name string, keys []*form) []*form {
 	return append(forms(t.call(name, keys[:end]...)), keys[end:]...)
 }
 
-// The function "after" returns the schema of the values that a navigator visits, starting from a value of schema s. It
-// returns nil if that schema is unknown.
-func after(n path.Nav, s *pstate.Schema) *pstate.Schema {
+// schemaAfter returns the schema of the values that a navigator visits, starting from a value of schema s. It returns
+// nil if that schema is unknown.
+func schemaAfter(n path.Nav, s *pstate.Schema) *pstate.Schema {
 	switch n.Name {
 	case "All", "First", "Last":
 		if s != nil && s.Kind == pstate.MapSchema {
@@ -84,7 +84,7 @@ func (t *translator) navigator(n path.Nav, s *pstate.Schema) *form {
 		if len(n.Args) > 0 {
 			return t.call("IndexedValsFrom", t.arguments(n.Args)...)
 		}
-	case "Self": // of a RecursivePath
+	case "Self": // the self-reference of a RecursivePath
 		return t.missing("RecursivePath.self")
 	case "CustomNav":
 		return list(t.missing(n.Name), str(n.Fn.Name)).add(t.arguments(n.Args)...)
@@ -93,7 +93,7 @@ func (t *translator) navigator(n path.Nav, s *pstate.Schema) *form {
 	case "View":
 		callee, args := calleeOf(n.Fn, n.Args)
 		if op, ok := callee.(dataflow.Builtin); !ok || op.Name != "IsA" && !isReordered("ops."+op.Name) {
-			return t.call(n.Name, t.function(callee)).add(t.extra(callee, args)...)
+			return t.call(n.Name, t.function(callee)).add(t.extraArgs(callee, args)...)
 		}
 	case "MultiPath", "IfPath", "CondPath":
 		f := t.call(n.Name)
@@ -116,7 +116,8 @@ func (t *translator) navigator(n path.Nav, s *pstate.Schema) *form {
 	return withOptions(t.call(n.Name, t.arguments(n.Args)...), t.rangeOptions(n))
 }
 
-// rangeOptions returns the options of a sorted range. Rama has different ones for ranges with one and two bounds.
+// rangeOptions translates the options of a sorted range. Rama's options depend on whether the range has one bound or
+// two.
 func (t *translator) rangeOptions(n path.Nav) (options []*form) {
 	r, twoBounds := n.Range, len(n.Args) == 2
 	if r.Max != nil {

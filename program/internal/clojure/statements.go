@@ -54,7 +54,8 @@ func (t *translator) statement(s dataflow.Stmt) *form {
 			head := t.outputs(t.call("On", t.record(c.Record)), []dataflow.Bind{c.Bind})
 			f.add(spaced(located(c.At, head))).add(t.statements(c.Body)...)
 		}
-		if s.HasDefault { // Rama documents a default branch only for <<cond and <<switch
+		// Mark the default branch as having no equivalent, because Rama documents it only for <<cond and <<switch.
+		if s.HasDefault {
 			f.add(spaced(list(t.missing("SubSource.Default")))).add(t.statements(s.Default)...)
 		}
 		return f
@@ -108,7 +109,7 @@ func typeName(v any) string {
 
 func anchor(name string) *form { return atom(symbol("<" + strings.Trim(name, "<>") + ">")) }
 
-// asSwitch returns the Cond of a Do that rama.Switch has built, or nil for any other Do.
+// asSwitch returns the Cond statement inside do if rama.Switch built do, and nil otherwise.
 func asSwitch(do *dataflow.Do) *dataflow.Cond {
 	if len(do.Body) != 2 {
 		return nil
@@ -234,7 +235,7 @@ func (t *translator) expression(c *dataflow.Call) *form {
 	return t.apply(c.Op, t.arguments(c.Args))
 }
 
-// apply returns a call of anything whose arguments need no special translation.
+// apply returns a call of callee with arguments that have already been translated.
 func (t *translator) apply(callee dataflow.Callee, args []*form) *form {
 	switch o := callee.(type) {
 	case dataflow.Builtin:
@@ -270,7 +271,8 @@ func (t *translator) apply(callee dataflow.Callee, args []*form) *form {
 	return list(t.missing(typeName(callee))).add(args...)
 }
 
-// plainCalls maps the callees that differ from Rama's only in name to their names in the DSL.
+// plainCalls maps the type of a callee to its name in the DSL. It lists the callees for which only the name needs
+// translation.
 var plainCalls = map[string]string{
 	typeName(dataflow.Self{}): "Self", typeName(dataflow.ContinueOp{}): "Continue", typeName(dataflow.AndOp{}): "And",
 	typeName(dataflow.OrOp{}): "Or", typeName(dataflow.IfOp{}): "IfExpr", typeName(dataflow.FilterOp{}): "Filter",
@@ -303,8 +305,8 @@ func (t *translator) partitioner(o dataflow.PartitionOp, args []*form) *form {
 	return f.add(args...)
 }
 
-// generator tracks the variables that the body of a SubBatch takes from its surroundings. In Rama, a subbatch is
-// defined at the top level, and receives them as parameters.
+// generator tracks the free variables in the body of a SubBatch. They become parameters, because Rama defines a
+// subbatch at the top level.
 type generator struct{ bound, free []string }
 
 func (g *generator) bind(name string) {
@@ -343,7 +345,7 @@ func (t *translator) subBatch(o dataflow.SubBatchOp) *form {
 		for _, name := range g.free {
 			params.add(generatorParameter(name))
 		}
-		words := equivalent("SubBatch", nil) // (defgenerator g [] (batch<- …))
+		words := equivalent("SubBatch", nil) // has the shape (defgenerator g [] (batch<- …))
 		t.emit(block(forms(words.kids[0], sym, params), block(forms(words.kids[3].kids[0], outs), body...)))
 	}))
 	for _, name := range g.free {
@@ -352,14 +354,16 @@ func (t *translator) subBatch(o dataflow.SubBatchOp) *form {
 	return f
 }
 
-// function returns a callee as a value. origin is a dataflow.Callee, or nil if it is not known.
+// function translates a callee that is used as a function value. origin is a dataflow.Callee, or nil if it is not
+// known.
 func (t *translator) function(origin any) *form {
 	switch o := origin.(type) {
 	case *dataflow.Def:
 		return t.def(o)
 	case *dataflow.GoFunc:
 		name := o.Name
-		if strings.Contains(name, " ") { // a description, because the function has no name
+		// A name with a space is only the description of an anonymous function, so discard it.
+		if strings.Contains(name, " ") {
 			name = ""
 		}
 		return t.placeholder(o.Func(), name)
@@ -395,7 +399,7 @@ func (t *translator) lambda(names []string, body func(params []*form) *form) *fo
 	return name
 }
 
-// pathFunction returns the function of a navigator as a function of the visited value alone.
+// pathFunction translates a navigator's function to a Clojure function whose only argument is the visited value.
 func (t *translator) pathFunction(fn *path.Func, args []any) *form {
 	callee, args := calleeOf(fn, args)
 	if len(args) == 0 {
@@ -404,15 +408,19 @@ func (t *translator) pathFunction(fn *path.Func, args []any) *form {
 	op, _ := callee.(dataflow.Builtin)
 	switch {
 	case op.Op == nil:
-	case op.Name == "Plus" || op.Name == "Times": // the order of their arguments does not matter
+	// These operations are commutative, so it does not matter that partial passes the visited value last.
+	case op.Name == "Plus" || op.Name == "Times":
 		return list(atom("partial"), t.function(op)).add(t.arguments(args)...)
 	case op.Name == "IsA": // in a path, the class argument of IsA follows the value
 		return list(atom("partial"), t.function(op)).add(t.operands(op.Name, args)...)
 	}
-	return t.lambda([]string{"v"}, func(v []*form) *form { return t.apply(callee, append(v, t.extra(callee, args)...)) })
+	return t.lambda([]string{"v"}, func(v []*form) *form {
+		return t.apply(callee, append(v, t.extraArgs(callee, args)...))
+	})
 }
 
-// calleeOf returns what the function of a navigator calls, and the arguments that follow the visited value.
+// calleeOf returns the callee of a navigator's function, and the extra arguments that the callee receives after the
+// visited value.
 func calleeOf(fn *path.Func, args []any) (dataflow.Callee, []any) {
 	if fn.Indirect {
 		return dataflow.Frag{Var: fn.Name}, args[:max(len(args)-1, 0)]
@@ -421,8 +429,8 @@ func calleeOf(fn *path.Func, args []any) (dataflow.Callee, []any) {
 	return callee, args
 }
 
-// extra translates the arguments that a navigator passes to its function after the visited value.
-func (t *translator) extra(callee dataflow.Callee, args []any) []*form {
+// extraArgs translates the arguments that a navigator passes to its function after the visited value.
+func (t *translator) extraArgs(callee dataflow.Callee, args []any) []*form {
 	if op, ok := callee.(dataflow.Builtin); ok {
 		return t.operands(op.Name, append([]any{dataflow.Const{}}, args...))[1:]
 	}

@@ -10,7 +10,7 @@ import (
 	"unicode/utf16"
 )
 
-// All text of the program reaches the output through the functions of this file.
+// The functions in this file escape text for Clojure. All text from the Go program passes through them.
 
 // str returns a string literal.
 func str(s string) *form {
@@ -37,7 +37,8 @@ func escaped(r rune) (out string) {
 	return out
 }
 
-// symbol returns a name as a symbol. A character that a symbol cannot contain becomes its code, as in _20_ for a space.
+// symbol converts a name to a Clojure symbol. An invalid character is replaced with its hexadecimal code, such as _20_
+// for a space.
 func symbol(name string) string {
 	var b strings.Builder
 	for _, r := range name {
@@ -58,7 +59,7 @@ var (
 	keywordName = regexp.MustCompile(`^\pL[\pL\d_?!-]*$`)
 )
 
-// keyword returns a field name as a keyword, or as a string if it cannot be one.
+// keyword converts a field name to a keyword, or to a string if the name is not a valid keyword.
 func keyword(name string) *form {
 	if keywordName.MatchString(name) {
 		return atom(":" + name)

@@ -12,7 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// A schema parameter in this file is the schema of the location that a value is written to, or nil if it is not known.
+// In this file, a *pstate.Schema parameter describes the location to which the value is written. It is nil if the
+// schema is unknown.
 
 func (t *translator) arguments(args []any) (out []*form) {
 	for _, a := range args {
@@ -35,7 +36,7 @@ func (t *translator) argument(a any, s *pstate.Schema) *form {
 	return t.missing(typeName(a))
 }
 
-// collection returns a literal. The items of a map are its keys and values in turn.
+// collection returns a collection literal. For a map, items holds alternating keys and values.
 func (t *translator) collection(kind value.Kind, items []any, s *pstate.Schema) *form {
 	var kids []*form
 	if kind == value.KindMap {
@@ -103,7 +104,8 @@ func (t *translator) constant(v any, s *pstate.Schema) *form {
 	return t.collection(value.KindOf(v), args, s)
 }
 
-// classValue returns a class that is passed as an argument. A record type is known only by its full name there.
+// classValue translates a class that is passed as an argument. For a record type, only the qualified name is available,
+// so the symbol is derived from that name.
 func (t *translator) classValue(name string) *form {
 	if short := (&value.RecordType{Name: name}).Short(); short != name {
 		return atom(symbol(short))
@@ -127,8 +129,8 @@ func (t *translator) makeRecord(o dataflow.MakeOp, args []any) *form {
 	return f
 }
 
-// key translates a key of a map or record. Clojure programs name fields with keywords, so a constant string becomes
-// one, unless the schema says that it is a key of a MapSchema.
+// key translates a key of a map or record. A constant string becomes a keyword, because Clojure programs use keywords
+// for field names. The key of a MapSchema remains a string.
 func (t *translator) key(a any, s *pstate.Schema) *form {
 	c, _ := a.(dataflow.Const)
 	if name, ok := c.V.(string); ok && (s == nil || s.Kind != pstate.MapSchema) {
@@ -162,7 +164,7 @@ func (t *translator) keys(a any, s *pstate.Schema) *form {
 	return f
 }
 
-// child returns the schema below s at a key, or nil.
+// child returns the schema of the value at a key of s, or nil if it is unknown.
 func child(s *pstate.Schema, key any) *pstate.Schema {
 	if s == nil {
 		return nil

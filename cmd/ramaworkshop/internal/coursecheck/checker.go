@@ -92,9 +92,9 @@ func (d *Checker) clearDependentStarts(broken *exercises.Exercise) {
 	}
 }
 
-// place converts a position in an exercise's Go file to a position in the course directory. Shared
-// grader files are in the chapter's directory. The line number is adjusted for the file's first
-// line, which is hidden from learners and checks.
+// place converts a position in an exercise's Go file to a position in the course directory. Shared grader files are
+// located in the chapter's directory. The line number is adjusted, because the author's file has an extra first line
+// that learners and checks do not see.
 func (d *Checker) place(e *exercises.Exercise, file, at string) string {
 	_, at, _ = strings.Cut(at, ":")
 	line, col, _ := strings.Cut(at, ":")

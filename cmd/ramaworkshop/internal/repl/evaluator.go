@@ -17,8 +17,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// evaluator is the code shared by the terminal prompt and the prompt pane. It holds a session and its files, and
-// formats the session's errors.
+// evaluator holds the state and logic that the terminal prompt and the prompt pane share. It manages a session and its
+// files, and formats the session's errors.
 type evaluator struct {
 	session *program.Session
 	Options
@@ -56,7 +56,7 @@ func (t *evaluator) reread(ctx context.Context) (*program.Answer, error) {
 	}
 	files, err := t.Reload()
 	if err != nil || slices.EqualFunc(files, t.Files, exercises.File.Equal) {
-		return nil, nil // a file can be missing briefly while an editor saves it
+		return nil, nil // ignore the error: a file can be missing briefly while an editor saves it
 	}
 	t.Files = files
 	a, err := t.session.Reopen(ctx, files)
@@ -85,7 +85,7 @@ func (t *evaluator) declares(name string) bool {
 	return slices.ContainsFunc(list, func(c interp.Candidate) bool { return c.Name == name && c.Package == "" })
 }
 
-// wordIn returns the prompt command in text, or "" if text is Go code.
+// wordIn returns the prompt command (step, help or exit) that text contains, or "" if text is Go code.
 func (t *evaluator) wordIn(text string) string {
 	word, rest, _ := strings.Cut(strings.TrimSpace(text), " ")
 	switch word {
@@ -140,20 +140,20 @@ func (t *evaluator) steps() (o tui.StepOptions, why string, err error) {
 	}, "", nil
 }
 
-// evaluator.wrong formats the errors and warnings of an answer.
-func (t *evaluator) wrong(a *program.Answer) (out []string) {
+// formatProblems formats the errors and warnings that an input produced.
+func (t *evaluator) formatProblems(a *program.Answer) (out []string) {
 	for _, m := range a.Mistakes {
-		out = append(out, t.placed(m))
+		out = append(out, t.formatMistake(m))
 	}
 	for _, m := range a.Warnings {
 		m.Text = "look again: " + m.Text
-		out = append(out, t.placed(m))
+		out = append(out, t.formatMistake(m))
 	}
 	return out
 }
 
-// placed formats an error, together with the input line that caused it.
-func (t *evaluator) placed(m dataflow.Mistake) string {
+// formatMistake formats an error, together with the input line that caused it.
+func (t *evaluator) formatMistake(m dataflow.Mistake) string {
 	name, at, _ := strings.Cut(m.At, ":")
 	if t.session == nil {
 		return m.String()

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// The method "before" returns the input history of earlier sessions.
-func (r *repl) before() []string {
+// loadHistory returns the input history of earlier sessions.
+func (r *repl) loadHistory() []string {
 	texts, err := r.History.Texts()
 	if err != nil {
 		fmt.Fprintln(r.err, "Could not read the input history:", err)
@@ -42,7 +42,7 @@ func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
 		if word := r.wordIn(text); word == exitWord {
 			return nil
 		} else if word != "" {
-			if err := r.follow(ctx, word, text, nil); err != nil {
+			if err := r.runCommand(ctx, word, text, nil); err != nil {
 				return err
 			}
 			continue
@@ -54,7 +54,7 @@ func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
 			}
 		}
 		last = text
-		if _, err := r.until(ctx, keys, text); err != nil {
+		if _, err := r.runInterruptible(ctx, keys, text); err != nil {
 			return err
 		}
 	}

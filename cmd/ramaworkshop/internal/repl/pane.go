@@ -92,7 +92,7 @@ func (c *console) show(v program.Shown) {
 		}
 	}
 	for _, m := range v.Errors {
-		c.say(tui.Said{Kind: tui.SaidWrong, Text: c.placed(m)})
+		c.say(tui.Said{Kind: tui.SaidWrong, Text: c.formatMistake(m)})
 	}
 	if len(v.Errors) == 0 {
 		c.say(tui.Said{Kind: tui.SaidResult, Text: v.Text})
@@ -100,7 +100,7 @@ func (c *console) show(v program.Shown) {
 }
 
 func (c *console) tell(a *program.Answer) {
-	for _, l := range c.wrong(a) {
+	for _, l := range c.formatProblems(a) {
 		c.say(tui.Said{Kind: tui.SaidWrong, Text: l})
 	}
 	for _, n := range a.Notes {

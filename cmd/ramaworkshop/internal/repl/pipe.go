@@ -14,9 +14,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// lines runs input line by line, from a pipe or a terminal without line editing. It continues after
+// runLines runs input line by line, from a pipe or a terminal without line editing. It continues after
 // an input fails, and reports the failure through the exit status.
-func (r *repl) lines(ctx context.Context, in io.Reader) error {
+func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 	asked := r.isInteractive(in)
 	keys, back, err := r.term.Interrupts(ctx, asked)
 	if err != nil {
@@ -38,7 +38,8 @@ func (r *repl) lines(ctx context.Context, in io.Reader) error {
 			fmt.Fprintln(r.out)
 			continue
 		case next, more := <-come:
-			if l = next; !more { // the stepper consumed the last line
+			// A closed channel means that the stepper has consumed the end of the input.
+			if l = next; !more {
 				l.err = io.EOF
 			}
 		}
@@ -49,7 +50,7 @@ func (r *repl) lines(ctx context.Context, in io.Reader) error {
 		if word := r.wordIn(text); word == exitWord {
 			break
 		} else if word != "" {
-			if err := r.follow(ctx, word, text, come); err != nil {
+			if err := r.runCommand(ctx, word, text, come); err != nil {
 				return err
 			}
 			if word == stepWord && !asked {
@@ -58,7 +59,7 @@ func (r *repl) lines(ctx context.Context, in io.Reader) error {
 			text = ""
 		}
 		if strings.TrimSpace(text) != "" && (l.err == io.EOF || program.Whole(strings.TrimSuffix(text, "\n"))) {
-			ok, err := r.until(ctx, keys, strings.TrimRight(strings.ReplaceAll(text, "\r\n", "\n"), "\n"))
+			ok, err := r.runInterruptible(ctx, keys, strings.TrimRight(strings.ReplaceAll(text, "\r\n", "\n"), "\n"))
 			if err != nil {
 				return err
 			}
@@ -103,8 +104,8 @@ func readLines(in io.Reader) <-chan line {
 	return out
 }
 
-// lineReader feeds lines to the stepper up to its quit command, and leaves later lines for the
-// prompt.
+// lineReader passes input lines to the stepper. It returns EOF after the stepper's quit command, so that the remaining
+// lines go to the prompt.
 type lineReader struct {
 	quit  bool
 	lines <-chan line

@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// Options are what a prompt needs from the command that starts it.
+// Options configures a prompt.
 type Options struct {
 	// Cluster is the address to which the variable c connects. If it is empty, c is an in-process cluster.
 	Cluster string
@@ -85,22 +85,22 @@ func Run(ctx context.Context, t Terminal, o Options) error {
 		return err
 	}
 	r.session = session
-	r.tell(a)
+	r.printMessages(a)
 	if session == nil {
 		return ErrFailed
 	}
 	defer session.Close()
 	if !r.term.Plain {
-		p, ok := tui.NewPrompt(tui.PromptOptions{Whole: program.Whole, Complete: r.complete, Typed: r.before()})
+		p, ok := tui.NewPrompt(tui.PromptOptions{Whole: program.Whole, Complete: r.complete, Typed: r.loadHistory()})
 		if ok {
 			return r.prompt(ctx, p)
 		}
 	}
-	return r.lines(ctx, t.In)
+	return r.runLines(ctx, t.In)
 }
 
-// The method "until" runs an input, and interrupts it if a signal arrives. It reports whether the input succeeded.
-func (r *repl) until(ctx context.Context, keys <-chan os.Signal, text string) (ok bool, err error) {
+// runInterruptible runs an input, and interrupts it if a signal arrives. It reports whether the input succeeded.
+func (r *repl) runInterruptible(ctx context.Context, keys <-chan os.Signal, text string) (ok bool, err error) {
 	running, stop := context.WithCancel(ctx)
 	watched := make(chan struct{})
 	go func() {
@@ -112,25 +112,25 @@ func (r *repl) until(ctx context.Context, keys <-chan os.Signal, text string) (o
 		case <-running.Done():
 		}
 	}()
-	ok, err = r.do(running, text)
+	ok, err = r.runInput(running, text)
 	stop()
 	<-watched
 	return ok, err
 }
 
-// do runs an input and reports whether it succeeded.
-func (r *repl) do(ctx context.Context, text string) (ok bool, err error) {
+// runInput runs an input and reports whether it succeeded.
+func (r *repl) runInput(ctx context.Context, text string) (ok bool, err error) {
 	if a, err := r.reread(ctx); err != nil {
 		return false, err
 	} else if a != nil {
-		r.tell(a)
+		r.printMessages(a)
 	}
 	a, err := r.session.Run(ctx, text)
 	if err != nil {
 		return false, err
 	}
 	r.out.end()
-	r.tell(a)
+	r.printMessages(a)
 	return len(a.Mistakes) == 0, nil
 }
 
@@ -139,27 +139,29 @@ func (r *repl) show(v program.Shown) {
 	r.out.end()
 	if v.Value != nil {
 		if x, err := value.Decode(v.Value); err == nil {
-			_ = tui.PrintValue(r.out.w, x, false) // the prompt exits anyway if its output fails
+			// Ignore the error, because the prompt exits anyway if it cannot write its output.
+			_ = tui.PrintValue(r.out.w, x, false)
 			return
 		}
 	}
 	for _, m := range v.Errors {
-		fmt.Fprintln(r.out, value.EscapeLines(r.placed(m)))
+		fmt.Fprintln(r.out, value.EscapeLines(r.formatMistake(m)))
 	}
 	if len(v.Errors) == 0 {
 		fmt.Fprintln(r.out, value.EscapeLines(v.Text))
 	}
 }
 
-// tell prints the errors, warnings and notes of an answer.
-func (r *repl) tell(a *program.Answer) {
-	for _, l := range append(r.wrong(a), a.Notes...) {
+// printMessages prints the errors, warnings and notes that an input produced.
+func (r *repl) printMessages(a *program.Answer) {
+	for _, l := range append(r.formatProblems(a), a.Notes...) {
 		fmt.Fprintln(r.err, l)
 	}
 }
 
-// follow runs a prompt command. The stepper reads its commands from lines, if that is not nil.
-func (r *repl) follow(ctx context.Context, word, text string, lines <-chan line) error {
+// runCommand runs a prompt command such as step or help. If lines is not nil, the stepper reads its commands from that
+// channel.
+func (r *repl) runCommand(ctx context.Context, word, text string, lines <-chan line) error {
 	if word == stepWord {
 		return r.step(ctx, lines)
 	}
@@ -175,7 +177,7 @@ func (r *repl) follow(ctx context.Context, word, text string, lines <-chan line)
 	return err
 }
 
-// step opens the stepper on the last call. It reads commands from lines, if that is not nil.
+// step opens the stepper on the last call. If lines is not nil, the stepper reads its commands from that channel.
 func (r *repl) step(ctx context.Context, lines <-chan line) error {
 	o, why, err := r.steps()
 	if err != nil || why != "" {
