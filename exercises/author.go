@@ -78,23 +78,24 @@ func (e *Exercise) HasTemplateStart() bool {
 // numeric prefix is not part of the ID.
 func checkIDUnused(dir string) error {
 	course, id := filepath.Dir(filepath.Dir(dir)), lessons.Name(filepath.Base(dir))
-	// The exercise's own lesson may already exist. That is not a conflict.
+	// Do not count the exercise's own lesson as a conflict. The author may have written the lesson first.
 	own := path.Join(filepath.Base(filepath.Dir(dir)), filepath.Base(dir)+".md")
 	files := os.DirFS(course)
 	chapters, err := lessons.ChapterDirs(files)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	var there []string
+	var existing []string
 	for _, chapter := range chapters {
 		dirs, err := lessons.ExerciseDirs(files, chapter)
 		if err != nil {
 			return err
 		}
-		texts, _ := fs.Glob(files, chapter+"/*.md") // fails only for a name that New rejects
-		there = append(append(there, dirs...), texts...)
+		// Ignore the error, because Glob fails only for a chapter name that New rejects.
+		texts, _ := fs.Glob(files, chapter+"/*.md")
+		existing = append(append(existing, dirs...), texts...)
 	}
-	for _, file := range there {
+	for _, file := range existing {
 		name, isText := strings.CutSuffix(path.Base(file), ".md")
 		if file == own || !isText && path.Ext(name) != "" || lessons.Name(name) != id {
 			continue
@@ -105,22 +106,22 @@ func checkIDUnused(dir string) error {
 	return nil
 }
 
-// Loose returns the loose ends of a course: missing or broken references between lessons and exercises, and parts that
-// an exercise lacks.
+// Loose lists the unfinished parts of a course: missing or broken links between lessons and exercises, and missing
+// parts of exercises.
 func (c *Catalog) Loose(chapters []*lessons.Chapter) []string {
 	var out []string
-	led := map[string]bool{}
+	linked := map[string]bool{}
 	for _, ch := range chapters {
 		for _, l := range ch.Lessons {
 			for _, id := range l.Exercises {
-				if led[id] = true; c.Find(id) == nil {
+				if linked[id] = true; c.Find(id) == nil {
 					out = append(out, fmt.Sprintf("lesson %s refers to exercise %s, which does not exist", l.ID, id))
 				}
 			}
 		}
 	}
 	for _, e := range c.Exercises {
-		if !led[e.ID] {
+		if !linked[e.ID] {
 			out = append(out, fmt.Sprintf("no lesson refers to exercise %s: add <!-- exercises: %s --> below the title of a "+
 				"lesson", e.ID, e.ID))
 		}

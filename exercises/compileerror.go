@@ -20,8 +20,9 @@ func (e *CompileError) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// The of method returns the errors in the learner's files: main.go and the files in the beside argument. If those files
-// have no errors, it reports the errors in the grader as missing or mismatched declarations in main.go.
+// The of method returns the errors to show to the learner. These are the errors in main.go and in the learner's other
+// files (beside). If those files have none, each error in the grader is reported as a missing or mismatched declaration
+// in main.go.
 func (e *CompileError) of(beside []File) []dataflow.Mistake {
 	var own, missing []dataflow.Mistake
 	for _, m := range e.Mistakes {
@@ -72,18 +73,18 @@ var positionedLine = regexp.MustCompile(`^(?:\./)?([^:\s]+\.go)(:\d+(?::\d+)?): 
 // otherwise a ToolError. A line that starts with a tab continues the previous message.
 func compileError(output string, files map[string][]byte) error {
 	var out []dataflow.Mistake
-	goesOn := false
+	inMessage := false
 	for _, line := range strings.Split(output, "\n") {
 		line = strings.TrimRight(line, "\r")
 		m := positionedLine.FindStringSubmatch(line)
 		switch {
 		case m != nil && files[m[1]] != nil:
 			out = append(out, dataflow.Mistake{At: m[1] + m[2], Text: m[3]})
-			goesOn = true
-		case goesOn && strings.HasPrefix(line, "\t"):
+			inMessage = true
+		case inMessage && strings.HasPrefix(line, "\t"):
 			out[len(out)-1].Text += "; " + strings.TrimSpace(line)
 		default:
-			goesOn = false
+			inMessage = false
 		}
 	}
 	if len(out) == 0 {

@@ -13,10 +13,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// workloadFile defines func Workload(w *grade.Workload), the scenario of an exercise's cost report.
+// workloadFile is the file in which an exercise defines func Workload(w *grade.Workload), the scenario that its cost
+// report measures.
 const workloadFile = "workload.go"
 
-// withWorkload returns the files that the exercise's grader can use: those of the chapter, and its workload.
+// withWorkload returns the chapter's shared grader files, plus the exercise's workload file if it has one.
 func (e *Exercise) withWorkload(chapter []File) []File {
 	if e.Workload == nil {
 		return chapter
@@ -24,9 +25,9 @@ func (e *Exercise) withWorkload(chapter []File) []File {
 	return append(slices.Clip(chapter), File{unused(workloadFile, chapter), e.Workload})
 }
 
-// The measuring method returns a copy of e whose grader consists of the given statement. A measurement runs as a grader
-// so that it uses the same sandbox, limits and compiler.
-func (e *Exercise) measuring(statement string) *Exercise {
+// withGraderBody returns a copy of e whose Grade function consists of the given statement. Cost measurements run as
+// graders, so that they use the same sandbox, limits and compiler.
+func (e *Exercise) withGraderBody(statement string) *Exercise {
 	m := &Exercise{ID: e.ID, Chapter: e.Chapter, Dir: e.Dir, Grader: fmt.Appendf(nil, `package main
 
 import "github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -37,15 +38,15 @@ func Grade(t *grade.T) { %s }
 	return m
 }
 
-// referenceCost caches the figures of an exercise's solution.
+// referenceCost caches the cost report of an exercise's solution.
 type referenceCost struct {
 	sync.Mutex
 	report *cost.Report
 }
 
-// Cost measures an answer that has passed, and compares it with the solution. It returns nil if the exercise has no
-// workload, or if the answer cannot run the workload. An error indicates a problem with the machine, not with the
-// answer.
+// Cost measures the cost of a passing answer, and compares it with the cost of the solution. It returns nil if the
+// exercise has no workload, or if the workload fails with this answer. An error indicates a problem with the machine,
+// not with the answer.
 func (e *Exercise) Cost(ctx context.Context, g Grader, file []byte, o Options) (*cost.Report, error) {
 	if e.Workload == nil {
 		return nil, nil
@@ -63,7 +64,7 @@ func (e *Exercise) hasBudget() bool { return bytes.Contains(e.Grader, []byte(".B
 // measure runs the workload on an answer, and returns a verdict whose Cost is the report. If Cost is nil, the verdict's
 // checks explain why.
 func (e *Exercise) measure(ctx context.Context, g Grader, file []byte, o Options) (*Verdict, error) {
-	m := e.measuring("t.ReportCost(Workload)")
+	m := e.withGraderBody("t.ReportCost(Workload)")
 	var reference *cost.Report
 	var referenceErr error
 	var measuring sync.WaitGroup
@@ -76,9 +77,9 @@ func (e *Exercise) measure(ctx context.Context, g Grader, file []byte, o Options
 	case referenceErr != nil:
 		return nil, referenceErr
 	case v.Cost == nil:
-		v.Cost = exhausted(v)
+		v.Cost = limitExceededReport(v)
 	case v.Cost.Scale != nil && reference != nil && reference.Scale != nil:
-		// An exercise with a budget gets no notes, because any trade-off within the budget is reasonable.
+		// Drop the cost notes if the exercise has a budget, because any trade-off within the budget is acceptable.
 		if v.Cost.Compare(reference); e.hasBudget() {
 			v.Cost.Notes = []cost.Note{}
 		}
@@ -90,7 +91,7 @@ func (e *Exercise) referenceCost(
 	ctx context.Context, g Grader, measuring *Exercise, limit time.Duration,
 ) (*cost.Report, error) {
 	r := e.reference
-	if r == nil { // the exercise does not come from a catalog
+	if r == nil { // only an exercise that was loaded by a catalog has a cache
 		r = &referenceCost{}
 	}
 	r.Lock()
@@ -105,9 +106,9 @@ func (e *Exercise) referenceCost(
 	return r.report, nil
 }
 
-// exhausted returns the report of a measurement that ran out of time or memory, or nil if the measurement ended for
-// another reason.
-func exhausted(v *Verdict) *cost.Report {
+// limitExceededReport returns the cost report for a measurement that ran out of time or memory. It returns nil if the
+// measurement ended for another reason.
+func limitExceededReport(v *Verdict) *cost.Report {
 	for _, c := range v.Checks {
 		if c.Code == string(sandbox.Deadline) || c.Code == string(sandbox.Memory) {
 			n := cost.Note{Code: cost.TooExpensive, At: c.At, Text: "This design is too expensive to measure: " + c.Finding}
@@ -119,12 +120,13 @@ func exhausted(v *Verdict) *cost.Report {
 	return nil
 }
 
-// CostEvent repeats the run that produced a cost note, and records a journal this time. It returns the journal and the
-// ID of the expensive event's entry. The ID is 0 if the journal ends before that event.
+// CostEvent finds the expensive event that the note n describes, by repeating the measurement with a journal. It
+// returns the journal and the ID of the event's entry. The ID is 0 if the journal ends before that event.
 func (e *Exercise) CostEvent(
 	ctx context.Context, g Grader, file []byte, o Options, n cost.Note,
 ) (entries []*journal.Entry, event int64, err error) {
-	v, err := g.Grade(ctx, e.measuring(fmt.Sprintf("t.RecordCost(Workload, %q)", n.Run)), file, Options{Beside: o.Beside})
+	v, err := g.Grade(ctx, e.withGraderBody(fmt.Sprintf("t.RecordCost(Workload, %q)", n.Run)), file,
+		Options{Beside: o.Beside})
 	if err != nil || v.Cost == nil {
 		return nil, 0, err
 	}

@@ -16,7 +16,7 @@ func (e *Exercise) Helpers() []File {
 	return e.helpers()
 }
 
-// The needed function returns the shared files that a grader uses, directly or indirectly. The others must be left out,
+// needed returns the shared files that a grader uses, directly or indirectly. Unused files must be left out,
 // because they may refer to types that only other exercises declare.
 func needed(grader []byte, helpers []File) []File {
 	uses, _ := namesIn(grader)
@@ -47,7 +47,7 @@ func needed(grader []byte, helpers []File) []File {
 // declaration of its receiver type.
 func namesIn(text []byte) (uses map[string]bool, declares []string) {
 	uses = map[string]bool{}
-	// Syntax errors are reported elsewhere.
+	// Ignore syntax errors, because they are reported elsewhere.
 	f, _ := parser.ParseFile(token.NewFileSet(), "", text, parser.SkipObjectResolution)
 	if f == nil {
 		return uses, nil
@@ -65,7 +65,9 @@ func namesIn(text []byte) (uses map[string]bool, declares []string) {
 				declares = append(declares, d.Name.Name)
 				continue
 			}
-			ast.Inspect(d.Recv.List[0].Type, func(n ast.Node) bool { // using a type also requires its methods
+			// Count a method as a declaration of its receiver type, so that a grader that uses the type also gets this
+			// file.
+			ast.Inspect(d.Recv.List[0].Type, func(n ast.Node) bool {
 				if id, ok := n.(*ast.Ident); ok {
 					declares = append(declares, id.Name)
 				}

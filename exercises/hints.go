@@ -22,7 +22,7 @@ import (
 var hintHeading = regexp.MustCompile(
 	`(?im)^ {0,3}#{2,6}[\t\p{Zs}]*hints?[\t\p{Zs}#\d]*(?:[:.]|[\t\p{Zs}][-–—]|$)`)
 
-// readText splits exercise.md into the task and the hints.
+// readText splits exercise.md into the task description and the hints.
 func (e *Exercise) readText(text string) error {
 	text = strings.ReplaceAll(text, "\r\n", "\n")
 	d, err := lessons.ParseDocument(text)
@@ -31,7 +31,7 @@ func (e *Exercise) readText(text string) error {
 		e.Continues = ids[0]
 	}
 	headings := func(s string) [][]int {
-		return hintHeading.FindAllStringIndex(blanked(lessons.MaskCode(s), lessons.Comments(s)), -1)
+		return hintHeading.FindAllStringIndex(blankRanges(lessons.MaskCode(s), lessons.Comments(s)), -1)
 	}
 	// section returns s from the given offset up to heading i+1, or up to the end if heading i is the last.
 	section := func(s string, at [][]int, i, from int) string {
@@ -41,7 +41,8 @@ func (e *Exercise) readText(text string) error {
 		return s[from:]
 	}
 	shown := headings(d.Text)
-	var written [][]int // the same headings in the text that still has its comments
+	// Find the headings in the original text too, because d.Text lacks the <!-- for: ... --> comments.
+	var written [][]int
 	if strings.Contains(text, "<!--") {
 		written = headings(text)
 	}
@@ -53,7 +54,8 @@ func (e *Exercise) readText(text string) error {
 		}
 		var targets []string
 		if i < len(written) {
-			part, _ := lessons.ParseDocument(section(text, written, i, written[i][0])) // a hint has no title
+			// Ignore the error about a missing title, because a hint has no title.
+			part, _ := lessons.ParseDocument(section(text, written, i, written[i][0]))
 			targets = part.Directive("for")
 		}
 		e.Hints, e.hintTargets = append(e.Hints, hint), append(e.hintTargets, targets)
@@ -61,15 +63,15 @@ func (e *Exercise) readText(text string) error {
 	return err
 }
 
-// NextHint returns the index of the hint to show after the hints in seen, or -1 if none is left. checks are those of
-// the latest verdict. Hints for a failing check come first, and hints for a check that passes come last. Within each
-// group, the order is that of exercise.md.
+// NextHint returns the index of the next hint to show, or -1 if seen already lists all hints. The checks argument comes
+// from the latest verdict. Hints for a failing check come first, and hints for a passing check come last. Within each
+// group, hints keep their order in exercise.md.
 func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
 	rank := func(i int) int {
 		switch {
-		case e.isFor(i, checks, grade.NotYet):
+		case e.hintMatches(i, checks, grade.NotYet):
 			return 0
-		case e.isFor(i, checks, grade.Passed):
+		case e.hintMatches(i, checks, grade.Passed):
 			return 2
 		}
 		return 1
@@ -83,23 +85,24 @@ func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
 	return next
 }
 
-// isFor reports whether a hint names one of the checks that have the given status.
-func (e *Exercise) isFor(hint int, checks []grade.Check, status grade.Status) bool {
+// hintMatches reports whether the hint's "for" directive refers to a check that has the given status.
+func (e *Exercise) hintMatches(hint int, checks []grade.Check, status grade.Status) bool {
 	return hint < len(e.hintTargets) && slices.ContainsFunc(e.hintTargets[hint], func(target string) bool {
-		return slices.ContainsFunc(checks, func(c grade.Check) bool { return c.Status == status && names(target, c) })
+		return slices.ContainsFunc(checks, func(c grade.Check) bool {
+			return c.Status == status && matchesCheck(target, c)
+		})
 	})
 }
 
-// The names function reports whether target is the finding code of a check, its name, or the first words of its name.
-func names(target string, c grade.Check) bool {
+// matchesCheck reports whether target equals c.Code, c.Name, or the first words of c.Name.
+func matchesCheck(target string, c grade.Check) bool {
 	rest, ok := strings.CutPrefix(c.Name, target)
 	next, _ := utf8.DecodeRuneInString(rest)
 	return target == c.Code || ok && !unicode.IsLetter(next) && !unicode.IsDigit(next)
 }
 
-// CheckHints returns an error if a hint is for a check or a finding code that the exercise does not have. The checks
-// argument comes from the solution's verdict. Further check names and codes are taken from the wrong answers and from
-// the grader's source.
+// CheckHints returns an error if a hint refers to an unknown check or finding code. The checks argument comes from the
+// solution's verdict. The names and codes in the wrong answers and in the grader's source also count as known.
 func (e *Exercise) CheckHints(checks []grade.Check) error {
 	if len(slices.Concat(e.hintTargets...)) == 0 {
 		return nil
@@ -118,7 +121,7 @@ func (e *Exercise) CheckHints(checks []grade.Check) error {
 	}
 	for i, targets := range e.hintTargets {
 		for _, target := range targets {
-			if slices.ContainsFunc(known, func(c grade.Check) bool { return names(target, c) }) {
+			if slices.ContainsFunc(known, func(c grade.Check) bool { return matchesCheck(target, c) }) {
 				continue
 			}
 			var all []string
@@ -168,11 +171,11 @@ func declaredChecks(source []byte) (out []grade.Check) {
 	return out
 }
 
-// stringArg returns an argument that is a string literal, or "" for any other argument.
+// stringArg returns the value of argument i if it is a string literal, and otherwise "".
 func stringArg(call *ast.CallExpr, i int) string {
 	if i < len(call.Args) {
 		if lit, ok := call.Args[i].(*ast.BasicLit); ok && lit.Kind == token.STRING {
-			s, _ := strconv.Unquote(lit.Value) // the parser has accepted it
+			s, _ := strconv.Unquote(lit.Value) // cannot fail, because the parser has validated the literal
 			return s
 		}
 	}

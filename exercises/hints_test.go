@@ -46,8 +46,8 @@ func TestProofreadChecksOnlyVisibleText(t *testing.T) {
 	}
 }
 
-// steps returns an exercise that has a general hint, hints for two steps, and a hint for one finding.
-func steps(t *testing.T, lastTarget string) *exercises.Exercise {
+// exerciseWithHints returns an exercise that has a general hint, hints for two steps, and a hint for one finding.
+func exerciseWithHints(t *testing.T, lastTarget string) *exercises.Exercise {
 	t.Helper()
 	c, err := exercises.Load(folder(map[string]string{
 		"01-basics/02-add/exercise.md": "# Add\n\n## Hint\ngeneral `<!-- for: x -->`\n\n## Hint\n<!-- for: step 1 -->\none\n" +
@@ -62,7 +62,7 @@ func steps(t *testing.T, lastTarget string) *exercises.Exercise {
 }
 
 func TestHintsStartAtTheFailingCheck(t *testing.T) {
-	e := steps(t, "off-by-one")
+	e := exerciseWithHints(t, "off-by-one")
 	if want := []string{"general `<!-- for: x -->`", "one", "two", "three"}; !slices.Equal(e.Hints, want) {
 		t.Fatalf("hints %q, want %q", e.Hints, want)
 	}
@@ -94,7 +94,7 @@ func TestHintsMustNameChecksThatExist(t *testing.T) {
 		"off-by-one": "", "step 1: adds": "", "off-by-on": `did you mean "off-by-one"?`,
 		"text": `02-add/exercise.md: hint 4 is for "text"`, "step 3": "no such check", "su": "no such check",
 	} {
-		err := steps(t, target).CheckHints(solution)
+		err := exerciseWithHints(t, target).CheckHints(solution)
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", target, err, want)
 		}

@@ -10,9 +10,10 @@ import (
 	"strings"
 )
 
-// Instrument connects a learner's files to grade.Hooks, so that every grader can examine their variables and limits. It
-// returns the edited files, which keep their line numbers, and the grader's files plus one generated file. ok is false
-// if there is nothing to connect. If the result does not compile, report the errors of the original files.
+// Instrument adds calls of grade.Hooks to a learner's files, so that graders can examine the learner's variables and
+// constants. It returns the edited files, with unchanged line numbers, and the grader's files plus one generated file.
+// ok is false if there is nothing to instrument. If the result does not compile, the caller should report the errors of
+// the original files.
 func Instrument(own, grader []File) (editedOwn, extendedGrader []File, ok bool) {
 	in := &instrumenter{fset: token.NewFileSet(), grader: grader}
 	for _, f := range own {
@@ -23,8 +24,8 @@ func Instrument(own, grader []File) (editedOwn, extendedGrader []File, ok bool) 
 		in.files = append(in.files, p)
 	}
 	for i, f := range in.files {
-		edits := in.file(f)
-		editedOwn, ok = append(editedOwn, File{own[i].Name, insert(own[i].Text, edits)}), ok || len(edits) > 0
+		edits := in.instrumentFile(f)
+		editedOwn, ok = append(editedOwn, File{own[i].Name, applyEdits(own[i].Text, edits)}), ok || len(edits) > 0
 	}
 	hooks := File{
 		unused("hooks.go", slices.Concat(own, grader)),
@@ -34,12 +35,12 @@ func Instrument(own, grader []File) (editedOwn, extendedGrader []File, ok bool) 
 }
 
 const (
-	hooksVar  = "gradeHooks" + mark
+	hooksVar  = "gradeHooks" + clashSuffix
 	hooksFile = `package %s
 
-import grade` + mark + ` "github.com/ramaworkshop/ramaworkshop/exercises/grade"
+import grade` + clashSuffix + ` "github.com/ramaworkshop/ramaworkshop/exercises/grade"
 
-var ` + hooksVar + ` grade` + mark + `.Hooks
+var ` + hooksVar + ` grade` + clashSuffix + `.Hooks
 
 func init() {
 %s
@@ -52,21 +53,21 @@ type instrumenter struct {
 	files  []*ast.File
 	grader []File
 	calls  []string        // the statements of the generated init function
-	client map[string]bool // see usedByClient
+	client map[string]bool // caches the results of usedByClient
 }
 
-// hook returns the source text that begins a call of a Hooks method. The text includes the first argument, which is the
-// position of n.
-func (in *instrumenter) hook(method string, n ast.Node) string {
+// hookCallPrefix returns the source text of a call of a Hooks method, up to and including the first argument. That
+// argument is the position of n.
+func (in *instrumenter) hookCallPrefix(method string, n ast.Node) string {
 	return fmt.Sprintf("%s.%s(%q, ", hooksVar, method, in.fset.Position(n.Pos()))
 }
 
 func (in *instrumenter) watch(id *ast.Ident) string {
-	return in.hook("Variable", id) + fmt.Sprintf("%q, &%s)", id.Name, id.Name)
+	return in.hookCallPrefix("Variable", id) + fmt.Sprintf("%q, &%s)", id.Name, id.Name)
 }
 
-// file collects the hook calls for a source file, and returns the edits to apply to that file.
-func (in *instrumenter) file(f *ast.File) (edits []edit) {
+// instrumentFile collects the hook calls for a source file, and returns the edits to apply to that file.
+func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 	add := func(at token.Pos, text string) { edits = append(edits, edit{in.fset.Position(at).Offset, text}) }
 	locals := func(signature *ast.FuncType, body *ast.BlockStmt) {
 		if body == nil || !definesModule(signature) {
@@ -88,12 +89,12 @@ func (in *instrumenter) file(f *ast.File) (edits []edit) {
 		case *ast.CallExpr:
 			switch name := lastName(n.Fun); {
 			case name == "DeclareBoundedSets" && len(n.Args) > 4:
-				add(n.Args[4].Pos(), in.hook("SetLimit", n))
+				add(n.Args[4].Pos(), in.hookCallPrefix("SetLimit", n))
 				add(n.Args[4].End(), ")")
 			case name == "DeclareTaskGlobal" && len(n.Args) > 0:
 				hasGlobals = true
 				if lit, ok := n.Args[0].(*ast.BasicLit); ok {
-					in.calls = append(in.calls, in.hook("TaskGlobal", n)+lit.Value+")")
+					in.calls = append(in.calls, in.hookCallPrefix("TaskGlobal", n)+lit.Value+")")
 				}
 			}
 		}
@@ -104,27 +105,29 @@ func (in *instrumenter) file(f *ast.File) (edits []edit) {
 				in.calls = append(in.calls, in.watch(id))
 			}
 		}
-		// Skip Main. In a file with task globals, also skip the functions that do not define the module, because their
-		// numbers are most likely the sizes of caches.
+		// Register the integer constants outside Main. If the file has task globals, also skip the functions that do
+		// not define the module, because their constants are most likely cache sizes.
 		if fn, ok := d.(*ast.FuncDecl); !ok || fn.Name.Name != "Main" && (!hasGlobals || definesModule(fn.Type)) {
-			in.numbers(d)
+			in.registerNumbers(d)
 		}
 	}
 	return edits
 }
 
-// numbers reports the integer constants in a declaration that could limit the size of a collection.
-func (in *instrumenter) numbers(d ast.Decl) {
+// registerNumbers generates a call of Hooks.Number for each integer constant in d that could limit the size of a
+// collection.
+func (in *instrumenter) registerNumbers(d ast.Decl) {
 	ast.Inspect(d, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.GenDecl:
-			return n.Tok != token.CONST // a constant counts where it is used
+			// Skip const declarations, because a named constant is registered where it is used.
+			return n.Tok != token.CONST
 		case *ast.CallExpr:
 			return !slices.Contains([]string{"make", "DeclareBoundedSets", "DeclareTaskGlobal"}, lastName(n.Fun))
 		case ast.Expr:
-			v, ok := constant.Int64Val(integer(n, 0))
+			v, ok := constant.Int64Val(evalInt(n, 0))
 			if ok && v > 2 {
-				in.calls = append(in.calls, in.hook("Number", n)+fmt.Sprint(v, ")"))
+				in.calls = append(in.calls, in.hookCallPrefix("Number", n)+fmt.Sprint(v, ")"))
 			}
 			return !ok
 		}
@@ -132,9 +135,11 @@ func (in *instrumenter) numbers(d ast.Decl) {
 	})
 }
 
-// integer evaluates literals, named constants, products and left shifts. Any other expression is unknown.
-func integer(e ast.Expr, depth int) constant.Value {
-	if depth > 8 { // constants can be cyclic in a file that does not compile
+// evalInt evaluates literals, named constants, products and left shifts. It returns an unknown value for any other
+// expression.
+func evalInt(e ast.Expr, depth int) constant.Value {
+	// Limit the recursion, because constants can be cyclic in a file that does not compile.
+	if depth > 8 {
 		return constant.MakeUnknown()
 	}
 	switch e := ast.Unparen(e).(type) {
@@ -149,12 +154,12 @@ func integer(e ast.Expr, depth int) constant.Value {
 		if spec, ok := e.Obj.Decl.(*ast.ValueSpec); ok {
 			for i, id := range spec.Names {
 				if id.Name == e.Name && i < len(spec.Values) {
-					return integer(spec.Values[i], depth+1)
+					return evalInt(spec.Values[i], depth+1)
 				}
 			}
 		}
 	case *ast.BinaryExpr:
-		x, y := integer(e.X, depth+1), integer(e.Y, depth+1)
+		x, y := evalInt(e.X, depth+1), evalInt(e.Y, depth+1)
 		if e.Op == token.MUL {
 			return constant.BinaryOp(x, e.Op, y)
 		}
@@ -165,8 +170,8 @@ func integer(e ast.Expr, depth int) constant.Value {
 	return constant.MakeUnknown()
 }
 
-// usedByClient reports whether the grader uses a package-level name, directly or through the learner's functions that
-// the grader calls, such as Main. Such a variable belongs to the client, so it survives the crash of a worker.
+// usedByClient reports whether the grader uses a package-level name, either directly or through a learner's function
+// such as Main. Such a variable is client state, so it must survive the simulated crash of a worker.
 func (in *instrumenter) usedByClient(name string) bool {
 	if in.client != nil {
 		return in.client[name]
@@ -200,7 +205,7 @@ func (in *instrumenter) usedByClient(name string) bool {
 	return in.client[name]
 }
 
-// definesModule reports whether a function has a parameter with which it declares parts of a module.
+// definesModule reports whether a function takes a parameter, such as *Setup, that is used to define a module.
 func definesModule(f *ast.FuncType) bool {
 	return slices.ContainsFunc(f.Params.List, func(p *ast.Field) bool {
 		pointer, ok := p.Type.(*ast.StarExpr)

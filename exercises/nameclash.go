@@ -11,23 +11,23 @@ import (
 	"strings"
 )
 
-// GraderFor returns the grader's files, grader.go first, adapted to a learner's main.go and the
-// files beside it. They all form one package, and the learner may use any name that the exercise
-// does not reserve. GraderFor therefore renames the grader's declarations and files that clash with
-// the learner's.
+// GraderFor returns the grader's files, with grader.go first. It renames the declarations and files that clash with the
+// learner's main.go (file) or other files (beside). Clashes are possible because all the files form one package, and
+// the learner may use any name that the exercise does not reserve.
 func (e *Exercise) GraderFor(file []byte, beside ...File) []File {
 	files := append([]File{{"grader.go", e.Grader}}, e.Helpers()...)
 	for i := range files {
 		files[i].Name = unused(files[i].Name, beside)
 	}
 	fset := token.NewFileSet()
-	taken, own := map[string]bool{}, map[string]bool{} // own has only the package-level names
+	// Both sets contain the learner's package-level names. The set taken also contains the names of imports.
+	taken, own := map[string]bool{}, map[string]bool{}
 	for _, f := range append([]File{{"main.go", file}}, beside...) {
 		p, _ := parser.ParseFile(fset, f.Name, f.Text, 0) // syntax errors are reported elsewhere
-		for name := range declared(p) {
+		for name := range declaredNames(p) {
 			taken[name], own[name] = true, true
 		}
-		for name := range imported(p) {
+		for name := range importsByName(p) {
 			taken[name] = true
 		}
 	}
@@ -39,23 +39,23 @@ func (e *Exercise) GraderFor(file []byte, beside ...File) []File {
 			return files
 		}
 		parsed = append(parsed, p)
-		for name := range declared(p) {
+		for name := range declaredNames(p) {
 			clash = clash || taken[name]
 		}
-		for name := range imported(p) {
+		for name := range importsByName(p) {
 			clash = clash || own[name]
 		}
 	}
 	if !clash {
 		return files
 	}
-	for i, f := range renamed(fset, parsed, taken) {
-		files[i].Text = insert(files[i].Text, f)
+	for i, f := range renameEdits(fset, parsed, taken) {
+		files[i].Text = applyEdits(files[i].Text, f)
 	}
 	return files
 }
 
-// The unused function returns a file name that none of the files has, by adding prefixes to name.
+// The unused function adds prefixes to name until it differs from the names of all the files.
 func unused(name string, files []File) string {
 	for slices.ContainsFunc(files, func(f File) bool { return f.Name == name }) {
 		name = "its_" + name
@@ -63,8 +63,8 @@ func unused(name string, files []File) string {
 	return name
 }
 
-// declared returns the package-level names that a file declares.
-func declared(f *ast.File) map[string]bool {
+// declaredNames returns the package-level names that a file declares.
+func declaredNames(f *ast.File) map[string]bool {
 	out := map[string]bool{}
 	if f == nil {
 		return out
@@ -93,8 +93,8 @@ func declared(f *ast.File) map[string]bool {
 	return out
 }
 
-// imported returns a file's imports by their local names.
-func imported(f *ast.File) map[string]*ast.ImportSpec {
+// importsByName returns a file's imports, keyed by their local names.
+func importsByName(f *ast.File) map[string]*ast.ImportSpec {
 	out := map[string]*ast.ImportSpec{}
 	if f == nil {
 		return out
@@ -117,26 +117,26 @@ type edit struct {
 	text string
 }
 
-// mark is the suffix for grader names that clash with the learner's.
-const mark = "ʹ" // a letter that learners are unlikely to type
+// clashSuffix is appended to the grader's names that clash with the learner's names.
+const clashSuffix = "ʹ" // a letter that learners are unlikely to type
 
-// The renamed function returns, for each file, the edits that add the suffix mark to every name in the taken set.
-func renamed(fset *token.FileSet, files []*ast.File, taken map[string]bool) [][]edit {
+// renameEdits returns, for each file, the edits that append clashSuffix to every name in the taken set.
+func renameEdits(fset *token.FileSet, files []*ast.File, taken map[string]bool) [][]edit {
 	info := &types.Info{Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}}
-	// Only name resolution is needed, so imports are empty and type errors are ignored.
+	// Use empty imports and ignore type errors, because only name resolution is needed.
 	conf := types.Config{Importer: emptyImporter{}, Error: func(error) {}}
 	pkg, _ := conf.Check("main", fset, files, info)
 	out := make([][]edit, len(files))
 	for i, f := range files {
-		for _, s := range imported(f) {
+		for _, s := range importsByName(f) {
 			if name := path.Base(strings.Trim(s.Path.Value, `"`)); s.Name == nil && taken[name] {
-				out[i] = append(out[i], edit{fset.Position(s.Pos()).Offset, name + mark + " "})
+				out[i] = append(out[i], edit{fset.Position(s.Pos()).Offset, name + clashSuffix + " "})
 			}
 		}
 		ast.Inspect(f, func(n ast.Node) bool {
-			// The type checker does not resolve the keys of a literal whose type is imported, such as M{desk: 1},
-			// because they might be field names. An unexported key cannot name a field of an imported type, so resolve
-			// it here.
+			// Resolve unexported keys in literals of imported types, such as desk in M{desk: 1}. The type checker skips
+			// these keys because they might be field names, but an unexported key cannot name a field of an imported
+			// type.
 			if pair, ok := n.(*ast.KeyValueExpr); ok {
 				if key, ok := pair.Key.(*ast.Ident); ok && !key.IsExported() && info.Uses[key] == nil {
 					_, info.Uses[key] = pkg.Scope().Innermost(key.Pos()).LookupParent(key.Name, key.Pos())
@@ -150,8 +150,8 @@ func renamed(fset *token.FileSet, files []*ast.File, taken map[string]bool) [][]
 			if o == nil {
 				o = info.Uses[id]
 			}
-			if o != nil && ofFile(o, pkg) {
-				out[i] = append(out[i], edit{fset.Position(id.End()).Offset, mark})
+			if o != nil && isTopLevel(o, pkg) {
+				out[i] = append(out[i], edit{fset.Position(id.End()).Offset, clashSuffix})
 			}
 			return true
 		})
@@ -159,9 +159,9 @@ func renamed(fset *token.FileSet, files []*ast.File, taken map[string]bool) [][]
 	return out
 }
 
-// ofFile reports whether o is a package-level object or an imported package name. An embedded field
-// counts as its type.
-func ofFile(o types.Object, pkg *types.Package) bool {
+// isTopLevel reports whether o is a package-level object or the name of an import. For an embedded field, it examines
+// the field's type.
+func isTopLevel(o types.Object, pkg *types.Package) bool {
 	switch o := o.(type) {
 	case *types.PkgName:
 		return true
@@ -172,14 +172,14 @@ func ofFile(o types.Object, pkg *types.Package) bool {
 				t = p.Elem()
 			}
 			n, ok := t.(*types.Named)
-			return ok && ofFile(n.Obj(), pkg)
+			return ok && isTopLevel(n.Obj(), pkg)
 		}
 	}
 	return o.Parent() == pkg.Scope()
 }
 
-// insert applies edits, whose offsets refer to the original text.
-func insert(text []byte, edits []edit) []byte {
+// applyEdits returns text with the edits inserted. Their offsets refer to the original text.
+func applyEdits(text []byte, edits []edit) []byte {
 	slices.SortFunc(edits, func(a, b edit) int { return a.at - b.at })
 	var out bytes.Buffer
 	done := 0

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 )
 
-// Errors are mapped to the learner's file, regardless of where the module and the temporary files
-// are.
+// TestPlacesOfTheCompiler checks that compiler errors are mapped to the learner's file, regardless of where the Go
+// module and the temporary files are.
 func TestPlacesOfTheCompiler(t *testing.T) {
 	for _, said := range []string{"/tmp/r-1/main.go", "../r-1/main.go", "/tmp/module/internal/compiled_r-1/main.go",
 		"internal/compiled_r-1/main.go", "./main.go"} {

@@ -56,11 +56,12 @@ func Beside(path string) ([]File, error) {
 }
 
 func isDir(dir string, d os.DirEntry) bool {
-	st, err := os.Stat(filepath.Join(dir, d.Name())) // follows symbolic links
+	// Use os.Stat in order to follow symbolic links.
+	st, err := os.Stat(filepath.Join(dir, d.Name()))
 	return err == nil && st.IsDir()
 }
 
-// packageOf returns the name in a file's package clause, "" when it has none.
+// packageOf returns the name in a file's package clause, or "" if the clause is missing.
 func packageOf(text []byte) string {
 	f, err := parser.ParseFile(token.NewFileSet(), "", text, parser.PackageClauseOnly)
 	if err != nil {
@@ -69,8 +70,7 @@ func packageOf(text []byte) string {
 	return f.Name.Name
 }
 
-// Strangers returns an error for each of the accompanying files (see Beside) whose package name differs from that of
-// the learner's file.
+// Strangers returns an error for each file in beside that declares a different package than the learner's file does.
 func Strangers(own string, text []byte, beside []File) []dataflow.Mistake {
 	want := packageOf(text)
 	var out []dataflow.Mistake

@@ -8,10 +8,12 @@ import (
 	"unicode"
 )
 
-// The changed function applies a unified diff to the solution and returns the resulting answer. Text before the first
-// "@@" line is ignored, and so are line numbers: the context lines and removed lines of a hunk must occur exactly once
-// in the solution. Neither the solution nor the answer has the build tag, but a hunk may include it, as the output of
-// "diff -u" does for a change near the top of the file.
+// The changed function applies a unified diff to the solution, and returns the resulting answer. It ignores line
+// numbers and any text before the first "@@" line. Each hunk is located by its context lines and removed lines, which
+// must occur exactly once in the solution.
+//
+// The solution and the result have no build tag. A hunk may still contain the tag, because "diff -u" includes it as
+// context for a change near the top of the file.
 func changed(solution, changes string) (string, error) {
 	solution = buildTag + "\n\n" + solution
 	old := strings.Split(solution, "\n")
@@ -33,17 +35,18 @@ func changed(solution, changes string) (string, error) {
 			return "", fmt.Errorf("hunk %d contains no line from the solution: add a context line, prefixed with a space", n+1)
 		}
 		lines := old
-		if find(old, from) < 0 { // editors add and remove trailing white space
+		// If there is no exact match, try again without trailing white space, which editors often add or remove.
+		if indexLines(old, from) < 0 {
 			if f, t, err := splitHunk(trimLineEnds(strings.TrimRight(c, " \t\n"))); err == nil && len(f) > 0 {
 				lines, from, to = strings.Split(trimLineEnds(solution), "\n"), f, t
 			}
 		}
-		i := find(lines, from)
+		i := indexLines(lines, from)
 		switch {
 		case i < 0:
 			return "", fmt.Errorf("hunk %d does not apply: its lines, starting with %q, are not in the solution; "+
 				"edit the hunk to match solution.go, or regenerate the diff", n+1, from[0])
-		case find(lines[i+1:], from) >= 0:
+		case indexLines(lines[i+1:], from) >= 0:
 			return "", fmt.Errorf("hunk %d is ambiguous: its lines, starting with %q, occur more than once in the solution; "+
 				"add context lines, prefixed with a space", n+1, from[0])
 		case i < at:
@@ -64,8 +67,8 @@ func trimLineEnds(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// find returns the index at which the second slice first occurs within lines, or -1.
-func find(lines, some []string) int {
+// indexLines returns the index at which the second slice first occurs within lines, or -1.
+func indexLines(lines, some []string) int {
 	for i := range len(lines) - len(some) + 1 {
 		if slices.Equal(lines[i:i+len(some)], some) {
 			return i
@@ -80,7 +83,8 @@ func splitHunk(change string) (from, to []string, err error) {
 	_, change, _ = strings.Cut(change, "\n")
 	for line := range strings.SplitSeq(change, "\n") {
 		sign, text := " ", ""
-		if strings.TrimSpace(line) != "" || strings.HasPrefix(line, " ") { // an empty line may have lost its space
+		// Treat an empty line as context, because an editor may have removed its leading space.
+		if strings.TrimSpace(line) != "" || strings.HasPrefix(line, " ") {
 			sign, text = line[:1], line[1:]
 		}
 		switch sign {

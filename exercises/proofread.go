@@ -19,24 +19,24 @@ import (
 const WordsFile = "words.txt"
 
 // Proofread returns the problems in a course's texts, with their positions: likely misspellings, broken links and
-// references, and the overlong lines that the wide callback returns.
+// references, and overlong lines. It calls wide to find the overlong lines of each text.
 func Proofread(files fs.FS, wide func(text string) []string) ([]string, error) {
 	p := &proofreader{files: files, names: map[string]bool{}}
 	if err := p.read(); err != nil {
 		return nil, err
 	}
-	if err := p.learn(); err != nil {
+	if err := p.extendDictionary(); err != nil {
 		return nil, err
 	}
 	for _, t := range p.texts {
-		p.encoding(t)
-		p.spelling(t)
-		t.text = blanked(t.text, lessons.Comments(t.text))
-		p.links(t)
-		p.fences(t)
+		p.checkEncoding(t)
+		p.checkSpelling(t)
+		t.text = blankRanges(t.text, lessons.Comments(t.text))
+		p.checkLinks(t)
+		p.checkFences(t)
 		for _, l := range wide(t.text) {
 			l = strings.TrimSpace(l)
-			p.add(t, max(0, strings.Index(t.text, l)), "this line is wider than the screen: %.60s…", l)
+			p.addProblem(t, max(0, strings.Index(t.text, l)), "this line is wider than the screen: %.60s…", l)
 		}
 	}
 	return p.found, nil
@@ -79,15 +79,16 @@ func (p *proofreader) read() error {
 	return nil
 }
 
-// The encoding method reports a file that was saved in a legacy encoding, such as Windows-1252.
-func (p *proofreader) encoding(t courseText) {
+// checkEncoding reports a file that was saved in a legacy encoding, such as Windows-1252.
+func (p *proofreader) checkEncoding(t courseText) {
 	if !utf8.ValidString(t.text) {
-		p.add(t, strings.IndexRune(t.text, utf8.RuneError), "this line is not valid UTF-8: save the file as UTF-8")
+		p.addProblem(t, strings.IndexRune(t.text, utf8.RuneError),
+			"this line is not valid UTF-8: save the file as UTF-8")
 	}
 }
 
-// add records a problem at an offset in a text.
-func (p *proofreader) add(t courseText, at int, format string, args ...any) {
+// addProblem records a problem at an offset in a text.
+func (p *proofreader) addProblem(t courseText, at int, format string, args ...any) {
 	line := strings.Count(t.text[:at], "\n") + 1
 	p.found = append(p.found, fmt.Sprintf("%s:%d: %s", t.name, line, fmt.Sprintf(format, args...)))
 }
@@ -106,14 +107,14 @@ const jargon = `async autoscaling backend boolean codec config cron dataflow ded
 	regex repo runtime schemas serialize sharding sharded shards stateful stateless stderr stdin stdout
 	struct structs substring sync timestamp tuple tuples unary unicode upsert upserts uuid varint yaml`
 
-// learn extends the dictionary with the course's code and names, the built-in glossary, and the
-// author's WordsFile.
-func (p *proofreader) learn() error {
+// extendDictionary adds the words from the course's code and names, the built-in glossary, and the author's WordsFile
+// to the dictionary.
+func (p *proofreader) extendDictionary() error {
 	for _, t := range p.texts {
 		for _, code := range noProse.FindAllString(t.text, -1) {
 			p.words.Know(code)
 		}
-		p.words.Names(prose(t.text))
+		p.words.Names(maskNonProse(t.text))
 	}
 	for _, t := range lessons.Terms() {
 		p.words.Know(t.Word)
@@ -127,11 +128,11 @@ func (p *proofreader) learn() error {
 	return nil
 }
 
-// The prose function replaces all text that is not prose with spaces, so that offsets are preserved.
-func prose(text string) string { return blanked(text, noProse.FindAllStringIndex(text, -1)) }
+// maskNonProse replaces everything except prose with spaces, so that offsets are preserved.
+func maskNonProse(text string) string { return blankRanges(text, noProse.FindAllStringIndex(text, -1)) }
 
-// The blanked function overwrites ranges of a text with spaces, except for line breaks.
-func blanked(text string, ranges [][]int) string {
+// blankRanges overwrites ranges of a text with spaces. It keeps line breaks.
+func blankRanges(text string, ranges [][]int) string {
 	b := []byte(text)
 	for _, at := range ranges {
 		for i := at[0]; i < at[1]; i++ {
@@ -143,20 +144,20 @@ func blanked(text string, ranges [][]int) string {
 	return string(b)
 }
 
-func (p *proofreader) spelling(t courseText) {
-	for _, d := range p.words.Check(prose(t.text)) {
-		p.add(t, d.At, "unknown word %q; did you mean %q? If the spelling is correct, add the word to "+
+func (p *proofreader) checkSpelling(t courseText) {
+	for _, d := range p.words.Check(maskNonProse(t.text)) {
+		p.addProblem(t, d.At, "unknown word %q; did you mean %q? If the spelling is correct, add the word to "+
 			"%s", d.Word, d.Meant, WordsFile)
 	}
 }
 
-// links reports broken links within the course. External links are not checked.
-func (p *proofreader) links(t courseText) {
+// checkLinks reports broken links within the course. External links are not checked.
+func (p *proofreader) checkLinks(t courseText) {
 	for _, m := range linkTo.FindAllStringSubmatchIndex(t.text, -1) {
 		to := t.text[m[2]:m[3]]
 		if u, err := url.Parse(to); err == nil && u.Scheme != "" {
 			if u.Host == "" && strings.HasPrefix(u.Scheme, "http") {
-				p.add(t, m[0], "the link %s has no host", to)
+				p.addProblem(t, m[0], "the link %s has no host", to)
 			}
 			continue
 		}
@@ -166,18 +167,19 @@ func (p *proofreader) links(t courseText) {
 		}
 		if _, err := fs.Stat(p.files, path.Join(path.Dir(t.name), file)); err != nil {
 			name := lessons.Name(strings.TrimSuffix(path.Base(file), ".md"))
-			p.add(t, m[0], "broken link %s%s", to, p.suggestName(name))
+			p.addProblem(t, m[0], "broken link %s%s", to, p.suggestName(name))
 		}
 	}
 	for _, m := range typeThis.FindAllStringSubmatchIndex(t.text, -1) {
 		if name := t.text[m[2]:m[3]]; !p.names[name] {
-			p.add(t, m[0], "%q does not refer to a lesson or exercise in this course%s", t.text[m[0]:m[1]], p.suggestName(name))
+			p.addProblem(t, m[0], "%q does not refer to a lesson or exercise in this course%s",
+				t.text[m[0]:m[1]], p.suggestName(name))
 		}
 	}
 }
 
-// fences reports an unclosed code fence, which would turn the rest of the text into code.
-func (p *proofreader) fences(t courseText) {
+// checkFences reports an unclosed code fence, which would turn the rest of the text into code.
+func (p *proofreader) checkFences(t courseText) {
 	open := -1
 	for _, at := range fence.FindAllStringIndex(t.text, -1) {
 		if open < 0 {
@@ -187,7 +189,7 @@ func (p *proofreader) fences(t courseText) {
 		}
 	}
 	if open >= 0 {
-		p.add(t, open, "unclosed code block: add ``` after its last line")
+		p.addProblem(t, open, "unclosed code block: add ``` after its last line")
 	}
 }
 

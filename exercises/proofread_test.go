@@ -47,8 +47,8 @@ func TestProofread(t *testing.T) {
 	}
 }
 
-// Proofread must report nothing in the built-in texts, which are correct. It must detect most long words from which a
-// letter has been removed.
+// TestProofreadWorkshop checks that Proofread finds no problems in the built-in lessons. It also checks that removing a
+// letter from a long word is usually detected.
 func TestProofreadWorkshop(t *testing.T) {
 	found, err := exercises.Proofread(os.DirFS("../lessons/content"), func(string) []string { return nil })
 	if err != nil {
@@ -59,7 +59,8 @@ func TestProofreadWorkshop(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range append(found, tasks...) {
-		if !strings.Contains(f, "does not refer to a lesson or exercise") { // the exercises are in another directory
+		// Ignore unresolved references, because the built-in exercises are outside the checked directory.
+		if !strings.Contains(f, "does not refer to a lesson or exercise") {
 			t.Error(f)
 		}
 	}

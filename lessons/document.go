@@ -46,7 +46,8 @@ func ParseDocument(text string) (Document, error) {
 			}
 		case endsLine:
 			kept = before
-		case !startsLine && before == kept: // the space after the comment is the only one between two words
+		// No space precedes the comment, so keep the space after it to separate the words.
+		case !startsLine && before == kept:
 			after = text[at[1]:]
 		}
 		from = len(text) - len(after)
@@ -86,8 +87,8 @@ func Comments(text string) [][]int {
 	return htmlComment.FindAllStringIndex(MaskCode(text), -1)
 }
 
-// MaskCode overwrites the code blocks, code spans and escaped angle brackets of a Markdown text with letters, so that a
-// search finds no markup in them. Offsets and line breaks are unchanged.
+// MaskCode hides the literal parts of a Markdown text from searches for markup. It overwrites code blocks, code spans
+// and escaped angle brackets with letters. Offsets and line breaks are unchanged.
 func MaskCode(text string) string {
 	masked := []byte(strings.ReplaceAll(text, `\<`, "xx"))
 	mask := func(s gmtext.Segment) {
@@ -98,7 +99,8 @@ func MaskCode(text string) string {
 		}
 	}
 	root := markdownParser().Parse(gmtext.NewReader([]byte(text)))
-	_ = ast.Walk(root, func(n ast.Node, _ bool) (ast.WalkStatus, error) { // the function never fails
+	// Ignore the error, because the callback never fails.
+	_ = ast.Walk(root, func(n ast.Node, _ bool) (ast.WalkStatus, error) {
 		switch n := n.(type) {
 		case *ast.FencedCodeBlock, *ast.CodeBlock:
 			for i := range n.Lines().Len() {

@@ -14,8 +14,8 @@ var (
 	sequenceNumber = regexp.MustCompile(`^\d+([-_. ]|$)`)
 )
 
-// The ordered function lists a directory without its hidden entries. Numbers in names are compared by value, so 2
-// precedes 10.
+// ordered returns the sorted entries of a directory, without hidden entries. Numbers in names are compared by
+// value, so 2 precedes 10.
 func ordered(fsys fs.FS, dir string) ([]fs.DirEntry, error) {
 	entries, err := fs.ReadDir(fsys, dir)
 	entries = slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return strings.HasPrefix(e.Name(), ".") })
@@ -30,16 +30,17 @@ func ordered(fsys fs.FS, dir string) ([]fs.DirEntry, error) {
 }
 
 // ChapterDirs returns the directories of a course's chapters, in order.
-func ChapterDirs(fsys fs.FS) ([]string, error) { return partDirs(fsys, ".", "chapter.md") }
+func ChapterDirs(fsys fs.FS) ([]string, error) { return contentDirs(fsys, ".", "chapter.md") }
 
 // ExerciseDirs returns the paths of the directories of a chapter's exercises, in order.
 func ExerciseDirs(fsys fs.FS, chapter string) ([]string, error) {
-	return partDirs(fsys, chapter, "exercise.md")
+	return contentDirs(fsys, chapter, "exercise.md")
 }
 
-// partDirs returns the subdirectories of parent that contain the marker file. It also returns numbered subdirectories
-// without that file, so that the missing file is reported. Directories that hold only assets are left out.
-func partDirs(fsys fs.FS, parent, marker string) ([]string, error) {
+// contentDirs returns the subdirectories of parent that contain the marker file, such as chapter.md. It also returns
+// numbered subdirectories without that file, so that the caller reports the file as missing. Directories that hold only
+// assets are left out.
+func contentDirs(fsys fs.FS, parent, marker string) ([]string, error) {
 	entries, err := ordered(fsys, parent)
 	var dirs []string
 	for _, e := range entries {
@@ -55,7 +56,7 @@ func partDirs(fsys fs.FS, parent, marker string) ([]string, error) {
 	return dirs, err
 }
 
-// onlyAssets reports whether a directory tree has files, none of which is Markdown or Go source.
+// onlyAssets reports whether a directory tree contains at least one file, but no Markdown or Go files.
 func onlyAssets(fsys fs.FS, dir string) bool {
 	assets := false
 	err := fs.WalkDir(fsys, dir, func(name string, d fs.DirEntry, err error) error {

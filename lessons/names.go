@@ -33,8 +33,8 @@ type NameRow struct {
 	Differs []string // Markdown notes on how Rama behaves differently
 }
 
-// The different suffix marks the rows and notes of features that behave differently in Rama.
-const different = " ≠"
+// differenceMark marks the rows and notes of features that behave differently in Rama.
+const differenceMark = " ≠"
 
 // NameTables returns the tables of the Names page.
 var NameTables = sync.OnceValue(func() []NameTable {
@@ -49,7 +49,7 @@ var NameTables = sync.OnceValue(func() []NameTable {
 func nameTable(title, body string) NameTable {
 	lines := strings.Split(strings.TrimSpace(body), "\n")
 	t := NameTable{Title: title, Columns: rowCells(lines[0])}
-	for _, line := range lines[2:] { // the second line separates the head from the rows
+	for _, line := range lines[2:] { // skip the header row and the separator line
 		t.Rows = append(t.Rows, NameRow{Cells: rowCells(line)})
 	}
 	return t
@@ -136,7 +136,7 @@ func splitWords(text string) string {
 	return " " + text + " "
 }
 
-// AllNames returns every name on the page, of all three languages, in order.
+// AllNames returns every Go, Java and Clojure name on the Names page, in order.
 func AllNames() []string {
 	var out []string
 	for _, t := range NameTables() {
@@ -174,7 +174,7 @@ func NamesText(ts []NameTable) string {
 		for _, r := range t.Rows {
 			cells := slices.Clone(r.Cells)
 			if len(r.Differs) > 0 {
-				cells[0] += different
+				cells[0] += differenceMark
 			}
 			line(cells)
 			for _, says := range r.Differs {
@@ -186,7 +186,7 @@ func NamesText(ts []NameTable) string {
 		}
 		b.WriteString("\n")
 		for _, says := range notes {
-			b.WriteString("- " + strings.TrimSpace(of[says]) + different + " " + says + "\n")
+			b.WriteString("- " + strings.TrimSpace(of[says]) + differenceMark + " " + says + "\n")
 		}
 		b.WriteString("\n")
 	}

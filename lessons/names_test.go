@@ -12,9 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// declared returns the exported names of a DSL package, excluding fields. It reads them from the
-// editor stubs.
-func declared(t *testing.T, file string) map[string]bool {
+// exportedNames returns the exported names of a DSL package, excluding fields. It reads them from the editor stubs.
+func exportedNames(t *testing.T, file string) map[string]bool {
 	t.Helper()
 	f, err := parser.ParseFile(token.NewFileSet(), "../workshop/stubs/"+file, nil, parser.SkipObjectResolution)
 	if err != nil {
@@ -42,10 +41,10 @@ func declared(t *testing.T, file string) map[string]bool {
 	return out
 }
 
-// Every DSL name that a lesson uses is on the Names page.
+// TestNamesOfLessons checks that the Names page lists every DSL name that a lesson uses.
 func TestNamesOfLessons(t *testing.T) {
-	dsl := declared(t, "rama.go.txt")
-	for name := range declared(t, "ops.go.txt") {
+	dsl := exportedNames(t, "rama.go.txt")
+	for name := range exportedNames(t, "ops.go.txt") {
 		dsl[name] = true
 	}
 	named := map[string]bool{}
@@ -63,7 +62,8 @@ func TestNamesOfLessons(t *testing.T) {
 	used := 0
 	for _, c := range lessons.All() {
 		for _, l := range c.Lessons {
-			text := strings.ReplaceAll(pictures.ReplaceAllString(l.Text, ""), "errors.Is", "") // not a DSL name
+			// Remove errors.Is, so that it is not mistaken for a DSL name.
+			text := strings.ReplaceAll(pictures.ReplaceAllString(l.Text, ""), "errors.Is", "")
 			defines := map[string]bool{}
 			for _, m := range own.FindAllStringSubmatch(text, -1) {
 				defines[m[1]] = true
@@ -83,7 +83,7 @@ func TestNamesOfLessons(t *testing.T) {
 	}
 }
 
-// Every row that is marked as different has a note, and every note has a marked row.
+// TestNamesThatDiffer checks that every row marked with ≠ has a note, and that every note has a marked row.
 func TestNamesThatDiffer(t *testing.T) {
 	marked := strings.Count(lessons.Names(), "≠ |")
 	notes := regexp.MustCompile(`(?m)^- .*?≠ (.{20})`).FindAllStringSubmatch(lessons.Names(), -1)
@@ -137,7 +137,7 @@ func TestFindNames(t *testing.T) {
 			t.Errorf("%q: %q, want %q", word, got, want)
 		}
 	}
-	// Punctuation is matched literally.
+	// Check that punctuation is matched literally.
 	if n := len(lessons.FindNames("|")); n != 1 {
 		t.Errorf("| is in %d tables", n)
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// Differences from Rama are marked in one way, so that readers can rely on the mark.
+// TestNotesAboutRama checks that all notes about differences from Rama use the same label.
 func TestNotesAboutRama(t *testing.T) {
 	const label = "> **Difference from Rama.** "
 	texts := map[string]string{}

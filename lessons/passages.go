@@ -5,12 +5,13 @@ import (
 	"slices"
 )
 
-// passage matches text that is shown only on routes that include a chapter, a lesson or an exercise. Each marker is on
-// its own line, and passages do not nest.
-var passage = regexp.MustCompile(`(?ms)^ *<!-- if (chapter|lesson|exercise): (\S+) -->$.*?^ *<!-- end -->\n`)
+// conditionalPassage matches the text from a marker such as <!-- if lesson: ID --> to <!-- end -->. This text is shown
+// only on routes that include the named chapter, lesson or exercise. Each marker is on its own line, and passages do
+// not nest.
+var conditionalPassage = regexp.MustCompile(`(?ms)^ *<!-- if (chapter|lesson|exercise): (\S+) -->$.*?^ *<!-- end -->\n`)
 
-// On returns the version of the lesson for a route. That version omits the exercises that are not on the
-// route, and the passages about anything that is not on it. A lesson that is not on the route is returned unchanged.
+// On returns the lesson as shown on route r. It removes the exercises that r skips, and the passages about skipped
+// material. If r skips the lesson itself, the lesson is returned unchanged.
 func (l *Lesson) On(r *Route) *Lesson {
 	if r == nil || !r.HasLesson(l.Chapter, l.ID) {
 		return l
@@ -23,7 +24,7 @@ func (l *Lesson) On(r *Route) *Lesson {
 	return &out
 }
 
-// IntroOn returns the chapter's introduction as it reads on a route.
+// IntroOn returns the chapter's introduction without the passages about material that route r skips.
 func (c *Chapter) IntroOn(r *Route) string {
 	if r == nil || !r.HasChapter(c.ID) {
 		return c.Intro
@@ -33,11 +34,13 @@ func (c *Chapter) IntroOn(r *Route) string {
 
 // filter returns the text of a Markdown file without the passages that do not apply to the route.
 func (r *Route) filter(source string) string {
-	d, _ := ParseDocument(passage.ReplaceAllStringFunc(source, func(text string) string { // Load has checked the title
-		if m := passage.FindStringSubmatch(text); r.includes(m[1], m[2]) {
+	// Ignore the error, because Load has already checked that the file has a title.
+	d, _ := ParseDocument(conditionalPassage.ReplaceAllStringFunc(source, func(text string) string {
+		if m := conditionalPassage.FindStringSubmatch(text); r.includes(m[1], m[2]) {
 			return text
 		}
-		return "<!-- -->\n" // ParseDocument removes the surplus blank line around a comment
+		// Leave an empty comment, which ParseDocument removes together with the extra blank line.
+		return "<!-- -->\n"
 	}))
 	return d.Text
 }

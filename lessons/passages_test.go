@@ -10,7 +10,7 @@ import (
 func TestPassageMarkersAreValid(t *testing.T) {
 	marker := regexp.MustCompile(`<!--\s*(if|end)\b`)
 	check := func(id, source, text string) {
-		if len(marker.FindAllString(source, -1)) != 2*len(passage.FindAllString(source, -1)) {
+		if len(marker.FindAllString(source, -1)) != 2*len(conditionalPassage.FindAllString(source, -1)) {
 			t.Errorf("%s has a malformed, nested or unpaired marker", id)
 		}
 		if Routes()[0].filter(source) != text {
@@ -63,7 +63,8 @@ func TestRoutesReferToNothingThatTheyOmit(t *testing.T) {
 		omitsChapter := func(i int) bool { return i >= 0 && i < len(All()) && !r.HasChapter(All()[i].ID) }
 		omitsLesson := func(i int) bool { return i >= 0 && i < len(all) && !r.HasLesson(all[i].Chapter, all[i].ID) }
 		omitsExercise := func(i int) bool { return i >= 0 && len(all[i].On(r).Exercises) < len(all[i].Exercises) }
-		// check searches a text for the omitted names, and for each regular expression that patterns maps to true.
+		// check fails the test if text contains an omitted name or matches an enabled pattern. The keys of patterns are
+		// regular expressions, and the value true enables a pattern.
 		check := func(id, text string, patterns map[string]bool) {
 			text = strings.Join(strings.Fields(text), " ")
 			found := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.Contains(text, name) })

@@ -9,8 +9,7 @@ import (
 	"sync"
 )
 
-// Each file of the directory reference is a section of the DSL reference. It starts with "# Title", and has entries of
-// this form:
+// Each file in reference/ is a section of the DSL reference. It starts with "# Title", and has entries of this form:
 //
 //	## Name(arguments)
 //	Clojure: `code`, or (a remark); left out if no equivalent is known
@@ -31,15 +30,14 @@ const noEquivalent = "–"
 
 // Entry documents a public name of the DSL. Its texts are Markdown.
 type Entry struct {
-	// Name is the qualified name, such as Key, ops.Inc, Cluster.Launch or helpers.Sets.Add. It includes the package,
-	// except for package rama. For a method or field, it includes the type. The entry for a package has the package's
-	// name.
+	// Name is the qualified name, such as Key, ops.Inc, Cluster.Launch or helpers.Sets.Add. The prefix "rama." is
+	// omitted. In the entry for a whole package, Name is the package name.
 	Name    string
 	Section string
 	// Usage is Name, followed by any arguments that the Clojure and Java equivalents refer to. It is not Markdown.
 	Usage         string
 	Clojure, Java string
-	// Differs says how Rama behaves differently, or is "".
+	// Differs describes how Rama behaves differently. It is "" if no difference is known.
 	Differs    string
 	Definition string
 	// Example is input for the REPL, with the output in comments. Entries can share an example; ExampleOf names the
@@ -99,8 +97,8 @@ func parseEntry(text string) *Entry {
 	return e
 }
 
-// FindEntries returns the entries that a word may mean: the one with that Name, followed by those whose Name ends in
-// it. For example, Count finds ops.Count and aggs.Count.
+// FindEntries returns the entry whose Name equals word, followed by the entries whose qualified Name ends in word. For
+// example, Count finds ops.Count and aggs.Count.
 func FindEntries(word string) (found []*Entry) {
 	word = strings.TrimSuffix(strings.TrimPrefix(word, "rama."), "()")
 	if e := EntryOf(word); e != nil {
@@ -138,7 +136,7 @@ func (e *Entry) Summary() string {
 	return text
 }
 
-// Equivalents returns the entry's lines about Rama.
+// Equivalents returns lines of Markdown that give the Clojure and Java equivalents and any difference from Rama.
 func (e *Entry) Equivalents() []string {
 	known := func(text string) string {
 		if text == noEquivalent {
@@ -174,7 +172,7 @@ func referenceTables() (tables []NameTable) {
 	return tables
 }
 
-// withEquivalents returns the tables without the rows that say nothing about Rama.
+// withEquivalents removes the rows that have no information about Rama from the tables.
 func withEquivalents(tables []NameTable) []NameTable {
 	for i := range tables {
 		tables[i].Rows = slices.DeleteFunc(tables[i].Rows, func(r NameRow) bool {

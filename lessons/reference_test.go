@@ -72,8 +72,8 @@ func publicNames(t *testing.T) map[string]publicName {
 
 func lastPart(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
 
-// Every public name has a reference entry, and the doc comment of its stub includes that entry. Struct fields need no
-// entry of their own.
+// TestEveryNameHasAnEntry checks that every public name, except for struct fields, has a reference entry. The doc
+// comment of the name's editor stub must include that entry.
 func TestEveryNameHasAnEntry(t *testing.T) {
 	names := publicNames(t)
 	if len(names) < 600 {
@@ -108,7 +108,7 @@ func TestEntriesAreComplete(t *testing.T) {
 		if !strings.Contains(e.Example, "// ") {
 			t.Errorf("%s needs an example that has output", e.Name)
 		}
-		// An example must mention its entry's name. Types are exempt, and so is Format, which fmt calls implicitly.
+		// Check that the example uses the entry's name. Types are exempt, and so is Format, which fmt calls implicitly.
 		if !n.isType && short != "Format" && !regexp.MustCompile(`\b`+short+`\b`).MatchString(e.Example) {
 			t.Errorf("the example of %s does not use it", e.Name)
 		}

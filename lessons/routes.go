@@ -15,10 +15,11 @@ type Route struct {
 // Block is the part of a route that lies in one chapter.
 type Block struct {
 	Chapter string
-	Day     int // from 1; 0 if the route is not divided into days
-	// Minutes is an estimate for reading and solving, without breaks. It was not measured with learners.
+	Day     int // the day of the class, starting at 1; 0 if the route is not divided into days
+	// Minutes is the estimated time to read the lessons and solve the exercises, without breaks. It was not measured
+	// with learners.
 	Minutes int
-	// Lessons and Exercises are the IDs of what is included. A block without lessons includes the whole chapter.
+	// Lessons and Exercises list the included IDs. If Lessons is empty, the block includes the whole chapter.
 	Lessons, Exercises []string
 }
 

@@ -15,10 +15,10 @@ var glossary string
 
 // Term is an entry of the glossary.
 type Term struct {
-	Word    string   // "depot", "hot partition"
-	Aliases []string // other words that find the term
+	Word    string   // the term itself, such as "depot" or "hot partition"
+	Aliases []string // alternative names that FindTerm accepts
 	Text    string   // the definition in Markdown, with Word in bold
-	Lesson  *Lesson  // introduces the term
+	Lesson  *Lesson  // the lesson that introduces the term
 }
 
 // Terms returns the glossary, in the order of the course.
@@ -54,14 +54,14 @@ var termIndex = sync.OnceValue(func() map[string]Term {
 
 var bold = regexp.MustCompile(`\*\*([^*]+)\*\*`)
 
-// emphasis lists words that are not terms even when they are in bold.
-var emphasis = []string{
+// emphasisWords lists words that lessons put in bold for emphasis, and that are not glossary terms.
+var emphasisWords = []string{
 	"as a whole", "class", "every", "exactly once", "fails", "from its beginning", "go on", "later", "leads", "nothing",
 	"row", "stops", "the last", "waits in the client", "what", "where",
 }
 
-// TermsOf returns the terms that a lesson introduces. A built-in lesson has its terms in the glossary. In a lesson
-// of another course they are the words in bold, each defined by the paragraph or list item that contains it.
+// TermsOf returns the terms that a lesson introduces. For a built-in lesson, they come from the glossary. For a lesson
+// of another course, each bold phrase is a term, and the enclosing paragraph or list item is its definition.
 func TermsOf(l *Lesson) []Term {
 	if Find(All(), l.ID) == l {
 		return slices.DeleteFunc(slices.Clone(Terms()), func(t Term) bool { return t.Lesson != l })
@@ -70,10 +70,11 @@ func TermsOf(l *Lesson) []Term {
 	parts := strings.Split(l.Text, "\n\n")
 	for i, p := range parts {
 		if strings.HasSuffix(p, ":") && i+1 < len(parts) {
-			p += "\n\n" + parts[i+1] // a picture
+			// Include the block that the colon introduces, such as a diagram.
+			p += "\n\n" + parts[i+1]
 		}
 		for _, m := range bold.FindAllStringSubmatch(p, -1) {
-			if !strings.ContainsAny(m[1], ".?`\"") && !slices.Contains(emphasis, strings.ToLower(m[1])) {
+			if !strings.ContainsAny(m[1], ".?`\"") && !slices.Contains(emphasisWords, strings.ToLower(m[1])) {
 				out = append(out, Term{Word: m[1], Text: listItem(p, m[0]), Lesson: l})
 			}
 		}

@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// Every entry starts with its definition, is found by all of its words, and follows the order of the course.
+// TestTerms checks that every glossary entry starts with its definition and can be found by its term and aliases. The
+// entries must be in the order of the course.
 func TestTerms(t *testing.T) {
 	var ordered []string
 	for _, c := range lessons.All() {
@@ -32,7 +33,8 @@ func TestTerms(t *testing.T) {
 	}
 }
 
-// A word in bold is a glossary term, and every term is in bold in the lesson that introduces it.
+// TestTermsInBold checks that every bold phrase in a lesson is a glossary term, and that every term is bold in the
+// lesson that introduces it.
 func TestTermsInBold(t *testing.T) {
 	code := regexp.MustCompile("(?s)```.*?```|`[^`\n]+`")
 	bold := regexp.MustCompile(`\*\*([^*]+)\*\*`)
@@ -41,7 +43,7 @@ func TestTermsInBold(t *testing.T) {
 			var marked []string
 			for _, m := range bold.FindAllStringSubmatch(code.ReplaceAllString(l.Text, "`"), -1) {
 				if strings.ContainsAny(m[1], ".?`") {
-					continue // a run-in heading
+					continue // a bold label such as "Note." is not a term
 				}
 				term, ok := lessons.FindTerm(m[1])
 				if !ok {
@@ -58,14 +60,14 @@ func TestTermsInBold(t *testing.T) {
 	}
 }
 
-// The released constant lists the words that earlier releases explain. Looking them up must keep working.
-const released = `depot, topology, PState, module, tasks, task threads, workers, nodes, global, replicated, owns,
+// releasedTerms lists the glossary terms of earlier releases. FindTerm must continue to find them.
+const releasedTerms = `depot, topology, PState, module, tasks, task threads, workers, nodes, global, replicated, owns,
 	variable, offset, depot partitioner, stream topology, path, partitioner, schema, navigators, terminal, dataflow,
 	emits, function, closure, macro, idempotent, microbatch topology, aggregator, template, query topology, combiners,
 	batch, output streams, anchor, tick depots, mirror, proxy, migration, replicas, histories, lags`
 
 func TestFindTerm(t *testing.T) {
-	for word := range strings.SplitSeq(released, ",") {
+	for word := range strings.SplitSeq(releasedTerms, ",") {
 		if _, ok := lessons.FindTerm(word); !ok {
 			t.Errorf("%q is not found", word)
 		}
@@ -81,7 +83,8 @@ func TestFindTerm(t *testing.T) {
 	}
 }
 
-// A lesson of another course defines its terms in bold, even if it has the id of a built-in lesson.
+// TestTermsOfAnotherCourse checks that a custom lesson's terms are its bold phrases, even if the lesson has the ID of a
+// built-in lesson.
 func TestTermsOfAnotherCourse(t *testing.T) {
 	text := "# Queues\n\n**Note.** It loses **nothing**.\n\n- A **queue** is a list.\n- No."
 	l := &lessons.Lesson{ID: "tasks", Text: text}
@@ -99,7 +102,7 @@ func TestTermsIn(t *testing.T) {
 	if want := "PState, stream topology, depot, topology"; strings.Join(got, ", ") != want {
 		t.Errorf("got %v, want %s", got, want)
 	}
-	// An alias counts as its term, and a repeated phrase is not split into shorter terms.
+	// Check that an alias resolves to its term, and that a repeated phrase is not split into shorter terms.
 	got = words(lessons.TermsIn("Replicas, replication, a hot partition and another hot partition"))
 	if want := []string{"replication", "hot partition"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Retried reports whether a topology has started a record or a microbatch more than once since the last launch. Check
-// it before you explain a wrong result with a retry.
+// Retried reports whether a topology has retried a record or a microbatch since the last launch. A grader should call
+// it before blaming a wrong result on a retry.
 func (t *T) Retried() bool {
 	type record struct {
 		topology, source string
@@ -27,10 +27,11 @@ func (t *T) Retried() bool {
 		case e.Kind == journal.Launch:
 			return false
 		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks && e.Partition > 0:
-			// In a microbatch's entry, Partition holds the number of records, so it does not identify the microbatch.
-			// This case excludes empty microbatches, because the clusters of earlier launches keep running them.
+			// Clear the partition, because in a microbatch's entry that field holds the number of records. The case
+			// condition skips empty microbatches, because clusters from earlier launches keep adding them to the
+			// journal.
 			r.partition = 0
-		case e.Kind == journal.Event && e.Offset >= 0 && entry(entries, e.Cause, journal.Hop) == nil:
+		case e.Kind == journal.Event && e.Offset >= 0 && findEntry(entries, e.Cause, journal.Hop) == nil:
 		default:
 			continue
 		}
@@ -42,29 +43,29 @@ func (t *T) Retried() bool {
 	return false
 }
 
-// Reran reports whether the current run of Explore has the fault "rerun". The finding of a check that fails in such a
-// run ends with an explanation of that fault.
+// Reran reports whether the current run of Explore injects the fault "rerun". If a check fails in such a run, Explore
+// appends an explanation of reruns to the finding.
 func (t *T) Reran() bool {
 	return t.trial != nil && slices.ContainsFunc(t.trial.faults, func(f sched.Fault) bool { return f.Kind == sched.Rerun })
 }
 
-// Failing reports whether a record or a microbatch has failed in the learner's code and has not succeeded since. The
-// finding of the next failed check starts with the error.
+// Failing reports whether a record or a microbatch has failed in the learner's code and has not succeeded since. If so,
+// the topology's error is prepended to the finding of the next failed check.
 func (t *T) Failing() bool {
-	_, why := t.reason()
+	_, why := t.unresolvedFailure()
 	return why != ""
 }
 
-// HopTo returns the hop that started the event of a write. In a microbatch topology, Invoke counts as a hop. ok is
-// false if the write happened in the first event of a record, or if the journal does not show a hop.
+// HopTo returns the hop that led to the write w. In a microbatch topology, Invoke counts as a hop. ok is false if w
+// happened before the record's first hop, or if the journal does not show a hop.
 func (t *T) HopTo(w Write) (h Hop, ok bool) {
 	entries := t.recorded()
-	e := entry(entries, w.Event, journal.Write)
+	e := findEntry(entries, w.Event, journal.Write)
 	if e != nil {
-		e = entry(entries, e.Event, journal.Event)
+		e = findEntry(entries, e.Event, journal.Event)
 	}
 	if e != nil {
-		e = entry(entries, e.Cause, journal.Hop)
+		e = findEntry(entries, e.Cause, journal.Hop)
 	}
 	if e == nil {
 		return Hop{}, false
@@ -72,8 +73,8 @@ func (t *T) HopTo(w Write) (h Hop, ok bool) {
 	return Hop{e.ID, e.Task, e.To, e.At, e.Why, value.ToGo(e.Key)}, true
 }
 
-// entry returns the journal entry with the given ID and kind, or nil if there is none.
-func entry(entries []*journal.Entry, id int64, kind journal.Kind) *journal.Entry {
+// findEntry returns the journal entry with the given ID and kind, or nil if there is none.
+func findEntry(entries []*journal.Entry, id int64, kind journal.Kind) *journal.Entry {
 	if id < 1 || id > int64(len(entries)) || entries[id-1].Kind != kind {
 		return nil
 	}

@@ -27,7 +27,7 @@ func mustPass(t *testing.T, grader func(g *grade.T)) {
 	}
 }
 
-func launched(g *grade.T, m *ModuleDef, opts ...ClusterOption) *Cluster {
+func mustLaunch(g *grade.T, m *ModuleDef, opts ...ClusterOption) *Cluster {
 	c := g.ClusterWith(opts...)
 	g.NoError("launch", c.Launch(g.Context(), m, Launch{Tasks: 4, Threads: 2}))
 	return c
@@ -40,9 +40,10 @@ func TestRetried(t *testing.T) {
 				faults  string
 				retried bool
 			}{{"lose hop 1", true}, {"delay hop 1", false}} {
-				c := launched(g, m, Faults(run.faults))
+				c := mustLaunch(g, m, Faults(run.faults))
 				for range 2 {
-					_, _ = g.Deliver(c.Depot("M", "*in"), M{"k": "a", "l": "b"}) // a lost hop fails the append
+					// Ignore the error, because a lost hop makes the append fail.
+					_, _ = g.Deliver(c.Depot("M", "*in"), M{"k": "a", "l": "b"})
 				}
 				g.Pass(2 * time.Minute)
 				g.Check(run.faults, func(k *grade.C) { k.Equal(g.Retried(), run.retried, "Retried") })
@@ -53,7 +54,7 @@ func TestRetried(t *testing.T) {
 
 func TestFailing(t *testing.T) {
 	mustPass(t, func(g *grade.T) {
-		in := launched(g, increments(), Faults("lose hop 1")).Depot("M", "*in")
+		in := mustLaunch(g, incrementModule(), Faults("lose hop 1")).Depot("M", "*in")
 		for _, record := range []any{1, "not a number"} {
 			_, err := g.Deliver(in, record)
 			g.Pass(2 * time.Minute)
@@ -67,7 +68,7 @@ func TestFailing(t *testing.T) {
 
 func TestHopTo(t *testing.T) {
 	mustPass(t, func(g *grade.T) {
-		_, err := launched(g, twoPlaces).Depot("M", "*in").Append(g.Context(), M{"k": "a", "l": "b"})
+		_, err := mustLaunch(g, twoPlaces).Depot("M", "*in").Append(g.Context(), M{"k": "a", "l": "b"})
 		g.NoError("append", err)
 		writes := g.Writes("$$n")
 		_, first := g.HopTo(writes[0])
@@ -78,7 +79,7 @@ func TestHopTo(t *testing.T) {
 
 func TestTogether(t *testing.T) {
 	mustPass(t, func(g *grade.T) {
-		c := launched(g, batchedCounts)
+		c := mustLaunch(g, batchedCounts)
 		g.Together(c, batchedCounts, func() {
 			for range 3 {
 				_, err := c.Depot("M", "*in").Append(g.Context(), M{"k": "a"})
@@ -95,8 +96,8 @@ func TestTogether(t *testing.T) {
 	})
 }
 
-// The increments module is defined as if it were in the learner's file.
-func increments() *ModuleDef {
+// incrementModule returns a test module. The line directive makes its code appear to be in the learner's main.go.
+func incrementModule() *ModuleDef {
 //line main.go:1
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)

@@ -8,11 +8,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Shares checks that the load is spread across the tasks. Call it last, after the other checks have
-// passed. It detects two mistakes that still give correct results: a depot that hashes a key that
-// no record has, which sends everything to one task, and a write after AllPartition, which is
-// repeated on every task. tasks is the module's task count, and pstates are the PStates that should
-// store each item only once.
+// Shares checks that the load is spread across the tasks. Call it last, after the other checks have passed. tasks is
+// the module's task count, and pstates are the PStates that should store each item only once.
+//
+// Shares detects two mistakes that still give correct results. If a depot is partitioned by a key that the records
+// lack, all records go to one task. If a write follows AllPartition, every task repeats the write.
 func (t *T) Shares(tasks int, pstates ...string) (held bool) {
 	t.Check("the load is spread across the tasks", func(c *C) {
 		t.checkDepotKeys(c)
@@ -63,22 +63,22 @@ func (t *T) onlyOnTask0(pstate string, tasks int) (last Write, ok bool) {
 	return last, len(homes) > 1
 }
 
-// checkDepotKeys fails a check when a depot hashes a key that none of its records has.
+// checkDepotKeys fails c if a depot's HashBy key is missing from all of the depot's records.
 func (t *T) checkDepotKeys(c *C) {
 	first, keyed := map[string]*journal.Entry{}, map[string]bool{}
 	t.entries(journal.Append, func(e *journal.Entry) {
 		if first[e.Object] == nil {
 			first[e.Object] = e
 		}
-		keyed[e.Object] = keyed[e.Object] || Field(e.New, hashed(e)) != nil
+		keyed[e.Object] = keyed[e.Object] || Field(e.New, hashByKey(e)) != nil
 	})
 	t.entries(journal.Append, func(e *journal.Entry) {
-		key := hashed(e)
+		key := hashByKey(e)
 		if first[e.Object] != e || key == "" || keyed[e.Object] {
 			return
 		}
 		help := "Which field of the record should determine its partition?"
-		if name := unsigned(e.New, key); name != "" {
+		if name := keyWithoutSigil(e.New, key); name != "" {
 			help = fmt.Sprintf("Did you mean HashBy(%q)? HashBy takes a field name, and only dataflow variables have a prefix "+
 				"such as *.", name)
 		}
@@ -87,8 +87,8 @@ func (t *T) checkDepotKeys(c *C) {
 	})
 }
 
-// The hashed function returns the name of the key by which a depot partitioned a record, or "" if there is none.
-func hashed(e *journal.Entry) (key string) {
+// hashByKey returns the argument of the HashBy partitioner that routed the append e, or "" for other partitioners.
+func hashByKey(e *journal.Entry) (key string) {
 	if _, err := fmt.Sscanf(e.Why, "HashBy(%q)", &key); err != nil {
 		return ""
 	}

@@ -8,8 +8,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Shares reports work that is concentrated on one task or repeated on all, unless the single task
-// is intentional.
+// TestShares checks that Shares reports work that is concentrated on one task or repeated on every task. It must accept
+// a module that uses a single task on purpose.
 func TestShares(t *testing.T) {
 	for name, c := range map[string]struct {
 		depot      []any
@@ -51,13 +51,13 @@ func TestShares(t *testing.T) {
 	}
 }
 
-// Spread reports a PState that is stored on a single task although its keys hash to several tasks.
+// TestSpread checks that Spread reports a PState that is stored on one task although its keys hash to several tasks.
 func TestSpread(t *testing.T) {
 	for name, c := range map[string]struct {
 		global bool
 		hop    Stmt
 		keys   []string
-		says   string // "" if the data is spread correctly
+		says   string // the expected finding, or "" if the check passes
 	}{
 		"each on its task":      {false, HashPartition("*k"), HashingKeys("k", 4), ""},
 		"Global":                {true, GlobalPartition(), HashingKeys("k", 4), "all of $$last is stored on task 0"},

@@ -9,7 +9,7 @@ import (
 type Choice struct {
 	// Name and Text are the name and value of the constant.
 	Name, Text string
-	// Code and Why are the finding for a wrong choice. They are empty for the correct one.
+	// Code and Why are the code and text of the finding for a wrong choice. Both are empty for the correct choice.
 	Code, Why string
 }
 
@@ -25,7 +25,8 @@ func (c *C) Choose(variable, answer string, choices []Choice) {
 			}
 			return
 		}
-		if o.Text != "" { // "" means not answered yet
+		// Do not list the choice with the empty text, which means "not answered yet".
+		if o.Text != "" {
 			names = append(names, o.Name)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Choose accepts the correct constant or its quoted name, and explains every other answer.
+// TestChoose checks that Choose accepts the correct constant or its quoted name, and explains every other answer.
 func TestChoose(t *testing.T) {
 	choices := []Choice{
 		{"NotAnswered", "", "unanswered", "Choose."},

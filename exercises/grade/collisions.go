@@ -11,8 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// explainCollision explains a failure that is caused by a key collision: the module joins fields of a record into a
-// string key, and two different records on the last cluster get the same key.
+// explainCollision replaces the finding of a failed run if the cause is a key collision. A collision occurs when the
+// module concatenates record fields into a string key, and two different records produce the same key. Only the records
+// since the last launch are examined.
 //
 // The writes alone may not show the collision, because the module often treats the second record as a duplicate and
 // writes nothing. The function therefore infers the key's format from the writes, and applies it to all records.
@@ -20,7 +21,7 @@ func explainCollision(o outcome) outcome {
 	var records []keyedRecord
 	var sites []writeSite
 	paths := map[writeSite][][]string{}
-	before := map[writeSite]int{} // the number of records before the first write
+	before := map[writeSite]int{} // the number of records appended before each site's first write
 	for _, e := range o.entries {
 		switch e.Kind {
 		case journal.Launch:
@@ -65,14 +66,16 @@ func explainCollision(o outcome) outcome {
 
 var decrementOfNil = regexp.MustCompile(`(\bDec\b.*); if the value can be missing, default it to 0:.* an expression`)
 
-// withoutDefaultAdvice replaces the engine's advice to use a default value when nil is decremented. That advice
-// misleads once a module has passed the simpler checks: a default would only turn the error into a count of -1.
+// withoutDefaultAdvice rewrites the engine's error for decrementing nil, which advises a default of 0. For a module
+// that has passed the simpler checks, that advice is misleading: the default would only turn the error into a count of
+// -1.
 func withoutDefaultAdvice(finding string) string {
 	return decrementOfNil.ReplaceAllString(finding, "$1; no count is stored at this key, so check why your code "+
 		"expects one: for example, two different records may share a key in another PState")
 }
 
-// writeSite identifies a statement that writes to a PState, and a prefix of its paths. The prefix has depth keys.
+// writeSite identifies one key position in the paths that a statement writes to a PState. For example, depth 2 is the
+// second key of each path.
 type writeSite struct {
 	pstate, at string
 	depth      int
@@ -83,7 +86,8 @@ type keyedRecord struct {
 	fields []keyPart
 }
 
-// keyPart is a field of a record and its value, or literal text if field is empty.
+// keyPart is one piece of a concatenated key. text is the value of the named record field, or a literal such as a
+// separator if field is empty.
 type keyPart struct{ field, text string }
 
 type (
@@ -121,18 +125,20 @@ func (r keyedRecord) field(name string) string {
 	return ""
 }
 
-// maxFormats bounds the formats that are tried for one writeSite.
+// maxFormats is the maximum number of candidate formats that inferFormat tries for one writeSite.
 const maxFormats = 20
 
-// inferFormat infers how the given paths were built from records. The format must produce all the paths from the
-// records of one depot, and its last key must join several fields. inferFormat returns the format and that depot's
-// records, or no records if there is no such format.
+// inferFormat infers how the module built paths from record fields, for example as room + ":" + id. A format is
+// accepted if it reproduces all the paths from the records of one depot, and if its last key joins several fields.
+// inferFormat returns the format and that depot's records, or nil if no format is accepted.
 //
-// The first path was written for one of records[:before]. In a stream topology, it is usually the last of them.
+// The record that produced paths[0] is in records[:before]. The last of these records is tried first, because in a
+// stream topology it is the most likely source.
 func inferFormat(paths [][]string, records []keyedRecord, before int) (pathFormat, []keyedRecord) {
 	tried := 0
 	for _, r := range slices.Concat(records[max(0, before-1):before], records[:before]) {
-		for shift := range r.fields { // fields can have the same value, so give each one precedence once
+		// Try each rotation of the fields, because splitKey picks the first field if several have the same value.
+		for shift := range r.fields {
 			var format pathFormat
 			for _, key := range paths[0] {
 				format = append(format, splitKey(key, slices.Concat(r.fields[shift:], r.fields[:shift])))
@@ -200,7 +206,7 @@ func (f keyFormat) fields() (names []string) {
 	return names
 }
 
-// describe shows the fields of a record that the key contains.
+// describe formats the fields of r that are part of the key, as in {"room": "a", "id": "b"}.
 func (f keyFormat) describe(r keyedRecord) string {
 	var parts []string
 	for _, name := range f.fields() {

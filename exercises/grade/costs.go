@@ -12,14 +12,14 @@ import (
 
 const workloadRuns = "the module handles the workload"
 
-// ReportCost performs the three runs of a scenario (see Workload), and puts the figures in Result.Cost. The workshop
-// calls it with an exercise's Workload after a pass; a grader does not need to.
+// ReportCost runs a scenario at three scales (see Workload), and stores the measurements in Result.Cost. Graders need
+// not call it: the workshop does so after an answer has passed.
 func (t *T) ReportCost(scenario func(w *Workload)) {
 	var runs []*Workload
 	for _, run := range []cost.Run{cost.Base, cost.MoreData, cost.MoreTasks} {
 		w := t.measure(scenario, run, nil)
 		if errors.Is(w.err, errTooExpensive) {
-			t.cost = &cost.Report{Operations: []cost.Operation{}, Notes: []cost.Note{w.tooExpensive()}}
+			t.cost = &cost.Report{Operations: []cost.Operation{}, Notes: []cost.Note{w.tooExpensiveNote()}}
 			t.cost.TaskLoad, w.err = []int64{}, nil
 		}
 		if t.NoError(workloadRuns, w.err); t.cost != nil {
@@ -34,8 +34,9 @@ func (t *T) ReportCost(scenario func(w *Workload)) {
 	t.cost = combine(runs[0], runs[1], runs[2])
 }
 
-// RecordCost performs one run of a scenario, and makes the run's journal the journal of the result. The run argument is
-// the Run field of a cost note. Afterward, Result.Cost identifies the journal entries of the expensive events.
+// RecordCost runs a scenario once and records the run as the result's journal. The run argument selects the scale, and
+// comes from the Run field of a cost note. Afterward, Result.Cost identifies the journal entries of the expensive
+// events.
 func (t *T) RecordCost(scenario func(w *Workload), run string) {
 	t.cost = &t.recordRun(scenario, cost.Run(run)).report
 	t.NoError(workloadRuns, nil)
@@ -52,8 +53,9 @@ func combine(base, moreData, moreTasks *Workload) *cost.Report {
 	return cost.Combine(s, &base.report, &moreData.report, &moreTasks.report)
 }
 
-// tooExpensive describes a run that has reached maxWork, with the statement that had cost the most.
-func (w *Workload) tooExpensive() cost.Note {
+// tooExpensiveNote returns the cost note for a run that was aborted at maxWork. The note names the most expensive
+// statement.
+func (w *Workload) tooExpensiveNote() cost.Note {
 	n := cost.Note{Code: cost.TooExpensive, Text: fmt.Sprintf("This design is too expensive to measure with %d %s on "+
 		"%d tasks. The run was stopped after %d rows, hops and kilobytes.", w.Size, w.items, w.Tasks, maxWork)}
 	var most float64
@@ -71,9 +73,9 @@ func (w *Workload) tooExpensive() cost.Note {
 	return n
 }
 
-// Limit is the most that a probe of a Workload may cost, on average. A limit of 0 is not checked.
+// Limit is the maximum average cost of an operation that Workload.Probe measures. Fields that are 0 are not checked.
 type Limit struct {
-	// Operation is the name of the probe.
+	// Operation is the name that was passed to Workload.Probe.
 	Operation string
 	// Advice, if not empty, replaces the general advice in the finding.
 	Advice string
@@ -102,18 +104,19 @@ func BudgetCodes() []string {
 	return codes
 }
 
-// Budget checks that a scenario stays within its limits, with 800 items and with 64 tasks. busiestShare is the largest
-// fraction of the work of Workload.Spread that one task may do; 0 means no limit. Call Budget last: it does nothing
-// after a failed check.
+// Budget checks that a scenario stays within the limits, both in a run with 800 items and in a run with 64 tasks.
+// busiestShare is the largest fraction of the work that one task may do during Workload.Spread; 0 means no limit. Call
+// Budget last, because it does nothing after a failed check.
 //
-// The finding explains the first limit that is exceeded. Its code is "over-budget-" and the counter, such as
-// "over-budget-rows-read", "over-budget-balance", or "too-expensive".
+// The finding explains the first limit that is exceeded. Its code names that limit, as in "over-budget-rows-read" or
+// "over-budget-balance". The code is "too-expensive" if the run had to be aborted.
 func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...Limit) {
 	if statusOf(t.checks) != Passed || t.memory.isBrief() {
 		return
 	}
 	const check = "the design stays within the budget"
-	// Unlike Check, this function does not add the failures and warnings of earlier runs with faults to the finding.
+	// Record the failure directly. T.Check would add unrelated errors and warnings from earlier fault runs to the
+	// finding.
 	exceeded := func(n cost.Note, event int64) {
 		c := Check{Name: check, Status: NotYet, Code: n.Code, Event: event}
 		c.Finding, c.At = placed(n.Text, n.At)
@@ -126,7 +129,7 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 		case t.ctx.Err() != nil:
 			t.stop("the budget could not be checked within the time limit")
 		case errors.Is(w.err, errTooExpensive):
-			exceeded(w.tooExpensive(), 0)
+			exceeded(w.tooExpensiveNote(), 0)
 		case w.err != nil:
 			t.NoError(workloadRuns, w.err)
 		}
@@ -139,8 +142,8 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 		n.Code, n.Text = budgetCode(what), "The results are correct. "+n.Text
 		exceeded(n, n.Event(&t.recordRun(scenario, n.Run).report))
 	}
-	// Check causes before their effects. For example, a scan of many rows also reads many bytes and lengthens its
-	// event.
+	// Order the counters so that a cause is reported before its effects. For example, reading many rows also increases
+	// the bytes read and the length of the event.
 	order := []cost.Counter{
 		cost.RowsWritten, cost.BytesWritten, cost.RowsRead, cost.BytesRead, cost.Hops, cost.Tasks, cost.BytesSent,
 		cost.LongestEvent,

@@ -24,8 +24,8 @@ type Deployed struct {
 	Nodes   []Node
 	Modules []DeployedModule // sorted by name
 	Log     []Operation      // oldest first
-	// Elsewhere is the address of another cluster if the environment directs commands to one, and
-	// otherwise "".
+	// Elsewhere is set if the environment directs the learner's commands to a different cluster. It holds that
+	// cluster's address.
 	Elsewhere string
 
 	ctx     context.Context
@@ -67,13 +67,13 @@ type Operation struct {
 	Failed string // the reason, if it failed
 }
 
-// The answers constant is the timeout for requests about the cluster's state.
-const answers = 3 * time.Second
+// requestTimeout is the timeout for requests about the cluster's state.
+const requestTimeout = 3 * time.Second
 
-// Deployed inspects the cluster of the learner's folder. If no cluster responds, it fails a check
-// that names the command to run, and ends the grader.
+// Deployed inspects the cluster of the learner's folder. If no cluster responds, it fails a check and stops the grader.
+// The finding tells the learner which command to run.
 func (t *T) Deployed() *Deployed {
-	d, code, why := t.lookAt(t.folder)
+	d, code, why := t.inspectCluster(t.folder)
 	t.Check("your cluster responds", func(c *C) {
 		if why != "" {
 			c.Fail(code, "%s", why)
@@ -85,8 +85,8 @@ func (t *T) Deployed() *Deployed {
 	return d
 }
 
-// lookAt returns a snapshot of a folder's cluster, or a finding code and message.
-func (t *T) lookAt(folder string) (d *Deployed, code, why string) {
+// inspectCluster returns a snapshot of a folder's cluster. On failure, it returns the code and text of a finding.
+func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 	if folder == "" {
 		return nil, "no-folder", "This exercise runs on your workshop folder's cluster, but you are not using a workshop " +
 			"folder."
@@ -110,7 +110,7 @@ func (t *T) lookAt(folder string) (d *Deployed, code, why string) {
 	}
 	const nobodyLeads = "The cluster has no quorum, because too many of its conductors are unavailable. To restart the " +
 		"stopped nodes, run:\n  ramaworkshop cluster up"
-	if tooFew(nodes) {
+	if lacksQuorum(nodes) {
 		return nil, "nobody-leads", nobodyLeads
 	}
 	asked, err := api.Dial(address, nil)
@@ -118,7 +118,7 @@ func (t *T) lookAt(folder string) (d *Deployed, code, why string) {
 		return nil, "cluster-silent", err.Error()
 	}
 	defer asked.Close()
-	ctx, cancel := context.WithTimeout(t.ctx, answers)
+	ctx, cancel := context.WithTimeout(t.ctx, requestTimeout)
 	defer cancel()
 	seen, err := asked.Nodes(ctx)
 	if err != nil {
@@ -128,7 +128,7 @@ func (t *T) lookAt(folder string) (d *Deployed, code, why string) {
 	if err != nil {
 		return nil, "nobody-leads", nobodyLeads
 	}
-	d = deployed(nodes, seen, now.State)
+	d = newDeployed(nodes, seen, now.State)
 	d.ctx, d.address, d.folder = t.ctx, address, at.Folder()
 	if d.faults, err = at.Faults(); err != nil {
 		return nil, "cluster-unread", err.Error()
@@ -144,20 +144,20 @@ func (t *T) lookAt(folder string) (d *Deployed, code, why string) {
 	return d, "", ""
 }
 
-// tooFew reports whether too few nodes are reachable to elect a leader. It uses only local information. It returns
-// false for a cluster of more than five nodes, in which not every node votes.
-func tooFew(nodes []*local.Node) bool {
-	there := 0
+// lacksQuorum reports whether too few nodes are reachable to elect a leader, without contacting the cluster. With more
+// than five nodes it always returns false, because only some of the nodes vote.
+func lacksQuorum(nodes []*local.Node) bool {
+	reachable := 0
 	for _, n := range nodes {
 		if n.PID != 0 && !n.Paused && !n.Cut {
-			there++
+			reachable++
 		}
 	}
-	return len(nodes) <= 5 && 2*there <= len(nodes)
+	return len(nodes) <= 5 && 2*reachable <= len(nodes)
 }
 
-// The deployed function builds a snapshot from the local processes, the cluster's membership and its metadata.
-func deployed(nodes []*local.Node, seen []api.Node, now *meta.State) *Deployed {
+// newDeployed builds a snapshot from the local processes, the cluster's membership and its metadata.
+func newDeployed(nodes []*local.Node, seen []api.Node, now *meta.State) *Deployed {
 	d := &Deployed{state: now}
 	for _, n := range nodes {
 		node := Node{Name: n.Name, State: "failed", Runs: n.PID != 0, Paused: n.Paused, Cut: n.Cut}
@@ -187,8 +187,8 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 	for _, w := range i.Workers {
 		out.Workers = append(out.Workers, Worker{w.Node, string(w.State), w.Reason})
 	}
-	// The epoch increases by one when an instance is created, and each time one of its workers
-	// starts.
+	// Derive the number of restarts from the highest epoch. The epoch increases when an instance is created and
+	// whenever a worker starts, so subtract 2 for each launch, restore, update and scaling.
 	epochs := 0
 	for _, g := range i.Assignments {
 		epochs = max(epochs, int(g.Epoch))
@@ -211,7 +211,7 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 // Objects returns the names of a module's PStates and of the depots that clients append to. Use it
 // for a module that the learner designed.
 func (d *Deployed) Objects(module string) (depots, pstates []string, err error) {
-	ctx, cancel := context.WithTimeout(d.ctx, answers)
+	ctx, cancel := context.WithTimeout(d.ctx, requestTimeout)
 	defer cancel()
 	o, err := client.Open(ctx, d.address, nil)
 	if err != nil {

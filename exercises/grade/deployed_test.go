@@ -10,12 +10,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// A node's state combines its local process with the cluster's view. A node that the cluster does not list counts as
-// failed.
+// TestDeployedNodes checks that a Node combines the state of the local process with the cluster's membership. A node
+// that the cluster does not list counts as failed.
 func TestDeployedNodes(t *testing.T) {
 	nodes := []*local.Node{{Name: "node1", PID: 7}, {Name: "node2", PID: 8, Paused: true}, {Name: "node3"}}
 	seen := []api.Node{{Name: "node1", State: "alive", Leader: true}, {Name: "node2", State: "alive"}}
-	d := deployed(nodes, seen, &meta.State{})
+	d := newDeployed(nodes, seen, &meta.State{})
 	got := fmt.Sprintf("%+v", d.Nodes)
 	want := "[{Name:node1 State:alive Leads:true Runs:true Paused:false Cut:false} " +
 		"{Name:node2 State:alive Leads:false Runs:true Paused:true Cut:false} " +
@@ -23,12 +23,12 @@ func TestDeployedNodes(t *testing.T) {
 	if got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
-	if !tooFew(nodes) || tooFew(nodes[:1]) {
+	if !lacksQuorum(nodes) || lacksQuorum(nodes[:1]) {
 		t.Error("one of three nodes can lead, or one alone cannot")
 	}
 }
 
-// Restarts are derived from the epochs, excluding those caused by launches, updates and scaling.
+// TestReturned checks that the restart count excludes the worker starts caused by launches, updates and scaling.
 func TestReturned(t *testing.T) {
 	ended := time.Now()
 	done := func(what ...string) (out []meta.Operation) {
@@ -57,7 +57,7 @@ func TestReturned(t *testing.T) {
 			i.Assignments = append(i.Assignments, meta.Assignment{Epoch: e})
 		}
 		m := &meta.Module{Name: "M", State: meta.Running, Instances: []*meta.Instance{i}}
-		d := deployed(nil, nil, &meta.State{Modules: map[string]*meta.Module{"M": m}, Log: c.log})
+		d := newDeployed(nil, nil, &meta.State{Modules: map[string]*meta.Module{"M": m}, Log: c.log})
 		if got := d.Module("M"); got == nil || got.Returned != c.want {
 			t.Errorf("epochs %v after %v: %+v, want %d", c.epochs, c.log, got, c.want)
 		}

@@ -24,9 +24,9 @@ func (t *T) ReadFile(name string) (string, error) {
 	return string(text), err
 }
 
-// RunsSource reports whether a module runs the code that is now in a directory of the learner's folder, such as
-// "10-deploy/places". It ignores comments, formatting, and declarations that the module does not depend on, such as
-// Main. A compiled module never matches.
+// RunsSource reports whether a deployed module matches the current source in dir. dir is relative to the learner's
+// folder, as in "10-deploy/places". The comparison ignores comments, formatting, and declarations that the module does
+// not use, such as Main. A compiled module never matches.
 func (d *Deployed) RunsSource(module, dir string) (bool, error) {
 	i := d.instance(module)
 	if i == nil || i.Binary != nil {
@@ -63,13 +63,13 @@ func (d *Deployed) source(hash string) (texts []string, err error) {
 		return nil, err
 	}
 	defer node.Close()
-	ctx, cancel := context.WithTimeout(d.ctx, answers)
+	ctx, cancel := context.WithTimeout(d.ctx, requestTimeout)
 	defer cancel()
 	packed, err := node.Source(ctx, api.SourceQuery{Hash: hash})
 	if err != nil {
 		return nil, err
 	}
-	// This mirrors bundle.Source, which cannot be imported because it belongs to a higher layer.
+	// Redeclare the needed fields of bundle.Source, because package bundle is in a higher layer and cannot be imported.
 	var source struct{ Files []struct{ Text string } }
 	err = json.Unmarshal(packed, &source)
 	for _, f := range source.Files {
@@ -83,11 +83,12 @@ type declaration struct {
 	names, tokens []string
 }
 
-// moduleCode returns the declarations that a module depends on, each in a normal form, sorted.
+// moduleCode returns the declarations that a module depends on. They are normalized and sorted, so that two versions of
+// the source can be compared.
 func moduleCode(module string, texts []string) (code []string) {
 	var rest []declaration
 	for _, text := range texts {
-		rest = append(rest, declarations(text)...)
+		rest = append(rest, parseDeclarations(text)...)
 	}
 	used := map[string]bool{"init": true}
 	for more := true; more; {
@@ -109,8 +110,8 @@ func moduleCode(module string, texts []string) (code []string) {
 	return code
 }
 
-// declarations returns the declarations of a file. If the file has syntax errors, some are missing.
-func declarations(text string) (out []declaration) {
+// parseDeclarations returns the declarations of a file. The result may be incomplete if the file has syntax errors.
+func parseDeclarations(text string) (out []declaration) {
 	files := token.NewFileSet()
 	file, _ := parser.ParseFile(files, "", text, parser.SkipObjectResolution)
 	add := func(n ast.Node, names ...*ast.Ident) {

@@ -36,7 +36,7 @@ func (d *Deployed) Backlog(module string) (records int64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	ctx, cancel := context.WithTimeout(d.ctx, answers)
+	ctx, cancel := context.WithTimeout(d.ctx, requestTimeout)
 	defer cancel()
 	o, err := client.Open(ctx, d.address, nil)
 	if err != nil {

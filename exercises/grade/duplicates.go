@@ -11,15 +11,18 @@ import (
 )
 
 const (
-	maxWindow    = 20_000 // LateDuplicates ignores larger numbers in the learner's source
-	cappedSet    = 20     // the limit of every bounded set in LateDuplicates
+	// maxWindow is the largest constant in the learner's source that LateDuplicates tests as a possible limit.
+	maxWindow = 20_000
+	// cappedSet is the capacity to which LateDuplicates reduces bounded sets, so that they overflow quickly.
+	cappedSet    = 20
 	windowMargin = 5
 	// windowTime limits the time spent on appending records. Without it, a correct answer that slows down as its data
 	// grows could exceed the grader's time limit.
 	windowTime = 3 * time.Second
 )
 
-// Duplicates describes a depot whose records must take effect once, however late they are repeated.
+// Duplicates configures LateDuplicates. It describes a depot whose records must take effect only once, even if a
+// duplicate arrives much later.
 type Duplicates struct {
 	Module *rama.ModuleDef
 	Depot  string
@@ -31,12 +34,13 @@ type Duplicates struct {
 	Read func(c *rama.Cluster) (any, error)
 }
 
-// LateDuplicates fails a check with the code "old-duplicate" if a module remembers only a limited number of IDs. Any
-// number n up to 20,000 in the learner's source could be that limit, so LateDuplicates repeats a record after more than
-// n other records. It also lowers the limits of bounded sets, so that they overflow too. An answer without such limits
-// is not run at all.
+// LateDuplicates fails a check with the code "old-duplicate" if a module remembers only a limited number of IDs. It
+// treats each constant n up to 20,000 in the learner's source as a possible limit, and resends a record after more than
+// n other records. It also shrinks bounded sets so that they overflow. If the source has no such constants or sets, the
+// module is not run.
 //
-// Call it after checking an immediate duplicate. A failed check ends the grader, so the result is always true.
+// Call LateDuplicates after checking that the module ignores an immediate duplicate. It always returns true, because a
+// failed check stops the grader.
 func (t *T) LateDuplicates(check string, d Duplicates) bool {
 	if statusOf(t.checks) != Passed {
 		t.stop("")
@@ -54,7 +58,7 @@ func (t *T) LateDuplicates(check string, d Duplicates) bool {
 		t.stop("")
 	}
 	if limit := answer.setLimit; limit.n > 0 {
-		if _, forgot := t.exceed(d, []number{{n: cappedSet}}, true); forgot {
+		if _, forgot := t.findDedupLimit(d, []number{{n: cappedSet}}, true); forgot {
 			report(limit, fmt.Sprintf("A bounded set keeps only its last %d elements, so your module forgets older "+
 				"records. The grader ran it with a limit of %d and repeated an older record in %s, which took effect twice.",
 				limit.n, min(limit.n, cappedSet), d.Depot))
@@ -62,7 +66,7 @@ func (t *T) LateDuplicates(check string, d Duplicates) bool {
 	}
 	limits := slices.SortedStableFunc(slices.Values(answer.numbers), func(a, b number) int { return a.n - b.n })
 	if limits = slices.CompactFunc(limits, func(a, b number) bool { return a.n == b.n }); len(limits) > 0 {
-		if limit, forgot := t.exceed(d, limits, false); forgot {
+		if limit, forgot := t.findDedupLimit(d, limits, false); forgot {
 			report(limit, fmt.Sprintf("A record in %s was repeated after more than %d other records, and it took effect "+
 				"twice: your module had forgotten it.", d.Depot, limit.n))
 		}
@@ -70,10 +74,10 @@ func (t *T) LateDuplicates(check string, d Duplicates) bool {
 	return true
 }
 
-// exceed tests each of the limits, which must be in ascending order. It appends more records than the limit, and then
-// repeats an earlier record. It returns the first limit at which the repetition changes the result. Errors are ignored,
-// because the grader's other checks explain them.
-func (t *T) exceed(d Duplicates, limits []number, capSets bool) (limit number, forgot bool) {
+// findDedupLimit returns the first of the limits beyond which the module fails to recognize a duplicate. For each
+// limit, it appends more than that many records, resends an earlier record, and checks whether the result changes. The
+// limits must be in ascending order. Errors are ignored, because the grader's other checks explain them.
+func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit number, forgot bool) {
 	run := &T{ctx: t.ctx, seed: t.seed}
 	env := runenv.Get()
 	env.Journal, env.Scheduler, env.Fail, env.Stdout = nil, run.simulate, nil, io.Discard

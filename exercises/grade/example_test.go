@@ -23,7 +23,8 @@ var clicksModule = rama.Module("Clicks", func(setup *rama.Setup, topologies *ram
 func gradeClicks(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), clicksModule, rama.Launch{Tasks: 2, Threads: 2}))
-	_, _ = t.Deliver(c.Depot("Clicks", "*clicks"), "home") // after a fault, the topology retries the record
+	// Ignore the error, because the topology retries the record after a fault.
+	_, _ = t.Deliver(c.Depot("Clicks", "*clicks"), "home")
 	t.Settle()
 	t.Check("a click is counted once", func(k *grade.C) {
 		n, err := c.PState("Clicks", "$$counts").SelectOne(t.Context(), rama.Key("home"))

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// Explore runs a scenario without faults, and then once for every placement of up to k faults, fewest first. faults
-// lists their kinds, as in "stop; lose". It returns the number of runs.
+// Explore runs a scenario without faults, and then once for every way to inject up to k faults. Runs with fewer faults
+// come first. The faults argument lists the kinds to inject, as in "stop; lose". Explore returns the number of runs.
 //
 //	t.Explore("stop; lose", 1, func(t *grade.T) {
 //		c := t.Cluster()
@@ -27,9 +27,9 @@ import (
 //
 // The scenario gets a new T for each run, with its own clusters and journal, and must behave the same each time.
 //
-// The first run in which a check fails ends the grader. The result then has the journal of that run, and each failed
-// check names the faults and points to the first of them. If a check has failed before the call, Explore ends the
-// grader at once. If the search runs out of time, the result is CouldNotJudge.
+// Explore stops the grader after the first run in which a check fails. The result then contains that run's journal.
+// Each failed check lists the injected faults and links to the first fault. If a check has already failed before the
+// call, Explore stops the grader immediately. If the search runs out of time, the result is CouldNotJudge.
 //
 // Runs are faster if the scenario reads the journal (Writes, Hops and so on) only after it has found a wrong result.
 func (t *T) Explore(faults string, k int, scenario func(t *T)) (runs int) {
@@ -46,7 +46,7 @@ func (t *T) Explore(faults string, k int, scenario func(t *T)) (runs int) {
 	if err != nil {
 		t.stop("the grader failed: Explore: " + err.Error())
 	}
-	ctx, cancel := withReserve(t.ctx)
+	ctx, cancel := withEarlierDeadline(t.ctx)
 	defer cancel()
 	x := &exploration{parent: t, ctx: ctx, scenario: scenario}
 	r := sched.Search{Seed: t.seed, Faults: kinds, Depth: k}.Run(ctx, x.run)
@@ -66,7 +66,7 @@ func (t *T) Explore(faults string, k int, scenario func(t *T)) (runs int) {
 				"its value between runs.", r.Err),
 		})
 	case sched.Counterexample:
-		t.adopt(x.failed, r)
+		t.adoptFailedRun(x.failed, r)
 	}
 	t.stop("")
 	return 0
@@ -74,15 +74,17 @@ func (t *T) Explore(faults string, k int, scenario func(t *T)) (runs int) {
 
 const notDeterministic = "not-deterministic"
 
-// Separately runs a scenario once, without faults and with its own clusters. It records a journal only if the scenario
-// fails or reads it, so large scenarios are cheap. A failed check ends the grader, so the result is always true.
+// Separately runs a scenario once, without faults and with its own clusters. To keep large scenarios cheap, it records
+// a journal only if the scenario fails or reads the journal. It always returns true, because a failed check stops the
+// grader.
 func (t *T) Separately(scenario func(t *T)) bool {
 	t.Explore("stop", 0, scenario)
 	return true
 }
 
-// withReserve returns a context that ends early enough to leave time for reporting an incomplete search.
-func withReserve(ctx context.Context) (context.Context, context.CancelFunc) {
+// withEarlierDeadline returns a context that expires after 90% of the time left in ctx. The remaining time is reserved
+// for reporting an incomplete search.
+func withEarlierDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
 	if end, ok := ctx.Deadline(); ok {
 		return context.WithTimeout(ctx, time.Until(end)*9/10)
 	}
@@ -116,17 +118,17 @@ func (t *T) Settle() bool {
 	return done
 }
 
-// trial holds the state of a T that belongs to one run of Explore.
+// trial holds the additional state that a T has during one run of Explore.
 type trial struct {
 	plan   *sched.Plan
 	faults []sched.Fault
 	// wantedJournal is set when the scenario asks for the journal.
 	wantedJournal bool
-	// reason is why the scenario could not judge, or "".
+	// reason explains why the scenario could not judge the answer. It is "" if the scenario reached a verdict.
 	reason string
 }
 
-// recorded returns the entries of the journal so far.
+// recorded returns the journal's entries so far. During Explore, it also notes that the scenario needs a journal.
 func (t *T) recorded() []*journal.Entry {
 	if t.trial != nil {
 		t.trial.wantedJournal = true
@@ -134,26 +136,27 @@ func (t *T) recorded() []*journal.Entry {
 	return t.journal.Entries()
 }
 
-// exploration is one call of Explore.
+// exploration holds the state of one call of Explore.
 type exploration struct {
 	parent   *T
 	ctx      context.Context
 	scenario func(t *T)
-	// journals is set once a run that passed has asked for its journal.
-	journals bool
-	failed   *T // the last run that failed
+	// alwaysRecord makes all further runs record a journal. It is set once a passing run has read its journal.
+	alwaysRecord bool
+	failed       *T // the last run that failed
 }
 
 var errCheckFailed = errors.New("a check failed")
 
-// run runs the scenario for a search.
+// run runs the scenario with the faults of tr. If the scenario reads the journal but none was recorded, run repeats the
+// scenario with a journal.
 func (x *exploration) run(tr *sched.Trial) error {
 	if progress := x.parent.options.Progress; progress != nil {
 		progress(tr.Covered)
 	}
-	t := x.once(tr, x.journals || tr.Repeat)
+	t := x.runOnce(tr, x.alwaysRecord || tr.Repeat)
 	if t.journal == nil && t.trial.wantedJournal {
-		t = x.once(tr, true)
+		t = x.runOnce(tr, true)
 	}
 	if t.trial.reason != "" || statusOf(t.checks) != Passed || t.trial.plan.Abandoned() {
 		if x.ctx.Err() == nil {
@@ -161,14 +164,14 @@ func (x *exploration) run(tr *sched.Trial) error {
 		}
 		return errCheckFailed
 	}
-	x.journals = x.journals || t.trial.wantedJournal
+	x.alwaysRecord = x.alwaysRecord || t.trial.wantedJournal
 	for _, c := range t.checks {
 		x.parent.record(c)
 	}
 	return nil
 }
 
-func (x *exploration) once(tr *sched.Trial, record bool) *T {
+func (x *exploration) runOnce(tr *sched.Trial, record bool) *T {
 	p := x.parent
 	t := &T{ctx: x.ctx, seed: p.seed, folder: p.folder, explain: p.explain, options: p.options, slips: p.slips}
 	t.memory = p.memory
@@ -192,16 +195,17 @@ func (x *exploration) once(tr *sched.Trial, record bool) *T {
 	return t
 }
 
-// aboutRerun is appended to the finding of a check that failed in a run with the fault "rerun".
-const aboutRerun = "In a rerun, a stream topology processes records again that it had already finished. Rama can do " +
-	"this after a failover, even to a record with only one event, because it saves a stream's progress separately from " +
-	"its writes."
+// rerunExplanation is appended to the finding of a check that failed in a run with the fault "rerun".
+const rerunExplanation = "In a rerun, a stream topology processes records again that it had already finished. " +
+	"Rama can do this after a failover, even to a record with only one event, because it saves a stream's progress " +
+	"separately from its writes."
 
-// adopt makes the failed run of a search the result of the grader.
-func (t *T) adopt(failed *T, r sched.SearchResult) {
+// adoptFailedRun reports the failed run of a search as the grader's own result.
+func (t *T) adoptFailedRun(failed *T, r sched.SearchResult) {
 	checks, passedBefore := failed.checks, len(t.checks) > 0
 	switch {
-	case errors.Is(r.Err, sched.ErrAbandoned): // the checks saw a cluster that had been shut down
+	// The run's checks are meaningless, because its cluster was shut down while they ran.
+	case errors.Is(r.Err, sched.ErrAbandoned):
 		checks = []Check{{
 			Name: "it runs to completion", Status: NotYet, Code: "endless",
 			Finding: "The module never became idle. It was stopped after many times its usual amount of work.",
@@ -224,7 +228,7 @@ func (t *T) adopt(failed *T, r sched.SearchResult) {
 			c.Finding += "\nFaults injected: " + c.Faults + "."
 		}
 		if failed.Reran() {
-			c.Finding += "\n" + aboutRerun
+			c.Finding += "\n" + rerunExplanation
 		}
 		if first >= 0 {
 			c.Event = entries[first].ID

@@ -32,8 +32,8 @@ func Extend(m *rama.ModuleDef, pstate string, add func(setup *rama.Setup, s *ram
 	return &extended
 }
 
-// Variables returns the names with the prefix * that occur in a statement or in the definitions that it calls, sorted.
-// Unlike Binds, it includes names that look as if GenVar had generated them.
+// Variables returns the sorted names of the dataflow variables, such as "*x", in a statement and in the definitions
+// that it calls. Unlike Binds, it includes names that look as if GenVar had generated them.
 func Variables(s rama.Stmt) []string {
 	names, visited := map[string]bool{}, map[uintptr]bool{}
 	var walk func(v reflect.Value)

@@ -9,7 +9,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// An added source can write to the module's PState, and Balanced sees where it writes.
+// TestExtendAndBalanced checks that a source added by Extend can write to the module's PState, and that Balanced counts
+// those writes.
 func TestExtendAndBalanced(t *testing.T) {
 	m := Module("M", func(_ *Setup, topologies *Topologies) {
 		topologies.Stream("other")

@@ -7,11 +7,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// withReason prefixes a finding with its likely cause, if a topology of the last launch is failing
-// in the learner's code or has abandoned a record. The position defaults to that of the failing
-// statement.
+// withReason prepends the latest unresolved topology failure, if any, to a finding, because that failure is the likely
+// cause. It returns the finding and its source position. If the given position is empty, it uses the position of the
+// failing statement.
 func (t *T) withReason(finding, at string) (string, string) {
-	e, why := t.reason()
+	e, why := t.unresolvedFailure()
 	if why == "" || strings.Contains(finding, e.Text) || strings.Contains(finding, why) {
 		return finding, at
 	}
@@ -24,14 +24,15 @@ func (t *T) withReason(finding, at string) (string, string) {
 	return why + "\n" + finding, at
 }
 
-// reason returns the latest unresolved failure since the last launch.
-func (t *T) reason() (e *journal.Entry, why string) {
+// unresolvedFailure returns the journal entry and a description of the latest topology failure since the last launch.
+// It considers errors in the learner's code and abandoned records, and skips failures that were retried successfully.
+func (t *T) unresolvedFailure() (e *journal.Entry, why string) {
 	type record struct {
 		depot     string
 		partition int
 		offset    int64
 	}
-	rested := map[string]bool{} // microbatch topologies for which a later attempt has been seen
+	superseded := map[string]bool{} // microbatch topologies for which a later attempt has been seen
 	done := map[record]bool{}
 	entries := t.recorded()
 	for i := len(entries) - 1; i >= 0; i-- {
@@ -41,10 +42,10 @@ func (t *T) reason() (e *journal.Entry, why string) {
 		case e.Kind == journal.Launch:
 			return nil, ""
 		case e.Kind == journal.Phase && (e.Why == journal.PhaseDone || e.Why == journal.PhaseFailed):
-			if e.Why == journal.PhaseFailed && own(e.At) && !rested[e.Topology] {
+			if e.Why == journal.PhaseFailed && own(e.At) && !superseded[e.Topology] {
 				return e, fmt.Sprintf("The topology %s keeps failing and retrying its microbatch: %s", e.Topology, e.Text)
 			}
-			rested[e.Topology] = true
+			superseded[e.Topology] = true
 		case e.Kind == journal.Ack && e.Text == "":
 			done[r] = true
 		case e.Kind == journal.Fail && done[r]:

@@ -20,13 +20,12 @@ type History struct {
 	Seed uint64
 	// Faults lists the faults to inject, in the syntax of rama.Faults. It may be empty.
 	Faults string
-	// Forgets, if set, makes all PStates discard their writes. A program that still succeeds does not check its
-	// results.
+	// Forgets makes all PStates discard their writes. Use it to detect a program that never checks its results, because
+	// such a program still succeeds.
 	Forgets bool
 }
 
-// forgetTimeout is the time limit of a run with Forgets, in which a program may wait forever for a
-// discarded write.
+// forgetTimeout limits a run with History.Forgets, because the program may wait forever for a discarded write.
 const forgetTimeout = 2 * time.Second
 
 // seedsTimeLimit is the time after which Histories starts no more runs.
@@ -44,9 +43,9 @@ func (h History) Options() string {
 	return text
 }
 
-// In runs a program in the simulation that h configures, and returns the program's error. The run replaces
-// the journal and the verdict's output. If h.Forgets is set, the run is not recorded, because its PStates would be
-// empty in the stepper.
+// In runs a program in the simulation that h configures, and returns the program's error. The run's journal and output
+// replace those recorded so far. If h.Forgets is set, the run is not recorded, because the stepper would show only
+// empty PStates.
 func (t *T) In(h History, program func(ctx context.Context) error) error {
 	var faults []sched.Fault
 	if h.Faults != "" {
@@ -58,7 +57,7 @@ func (t *T) In(h History, program func(ctx context.Context) error) error {
 	if !h.Forgets {
 		t.resetJournal()
 	}
-	_, err := t.history(h, faults, !h.Forgets, program)
+	_, err := t.runHistory(h, faults, !h.Forgets, program)
 	return err
 }
 
@@ -72,8 +71,9 @@ func (t *T) resetJournal() {
 	runenv.Set(env)
 }
 
-// Histories runs a program with n different seeds, or as many as time allows. It returns the first failing run, with
-// its faults minimized, and its error. The result named happened is the total number of faults injected.
+// Histories runs a program with n different seeds, or as many as time allows. It returns the first failing run, the
+// total number of faults injected, and the failing run's error. The returned History keeps only the faults that are
+// needed to reproduce the failure.
 func (t *T) Histories(
 	n int, faults string, program func(ctx context.Context) error,
 ) (failed History, happened int, err error) {
@@ -87,7 +87,7 @@ func (t *T) Histories(
 			break
 		}
 		h := History{Seed: (t.seed-1)*uint64(n) + i + 1}
-		fs, err := t.history(h, wrong, false, program)
+		fs, err := t.runHistory(h, wrong, false, program)
 		if happened += len(fs); err == nil {
 			continue
 		}
@@ -99,7 +99,7 @@ func (t *T) Histories(
 			if time.Now().After(end) {
 				return false
 			}
-			_, err := t.history(h, with, false, program)
+			_, err := t.runHistory(h, with, false, program)
 			return err != nil && t.ctx.Err() == nil
 		})
 		h.Faults = sched.FaultWords(sched.ReproducingFaults(fs, wrong))
@@ -108,8 +108,8 @@ func (t *T) Histories(
 	return History{}, happened, nil
 }
 
-// history runs a program in a seeded simulation, as "ramaworkshop run --seed" does.
-func (t *T) history(
+// runHistory runs a program in a seeded simulation, as "ramaworkshop run --seed" does.
+func (t *T) runHistory(
 	h History, faults []sched.Fault, recorded bool, program func(ctx context.Context) error,
 ) (happened []sched.Fault, err error) {
 	ctx, cancel := context.WithCancel(t.ctx)
@@ -161,22 +161,22 @@ func (t *T) Written() []string {
 	return out
 }
 
-// Deliver appends a record exactly once, even if a fault crashes the receiving thread. A client
-// would not know whether the record was stored, but Deliver checks the journal before it retries.
-// If a topology fails, Deliver returns the error, and the topology retries the record as time
-// passes.
+// Deliver appends a record exactly once, even if a fault crashes the receiving thread. Unlike a real client, it can see
+// whether the record was stored, and resends the record only if it was not. If a topology fails, Deliver returns the
+// error, and the topology retries the record when simulated time advances.
 func (t *T) Deliver(d *rama.Depot, record any) (rama.Acks, error) {
 	for {
-		before := t.appends()
+		before := t.appendCount()
 		acks, err := d.Append(t.ctx, record)
-		if !errors.Is(err, rama.ErrUnanswered) || t.appends() > before {
+		if !errors.Is(err, rama.ErrUnanswered) || t.appendCount() > before {
 			return acks, err
 		}
 	}
 }
 
-func (t *T) appends() (n int) {
-	if t.trial != nil { // a run of Explore may have no journal
+func (t *T) appendCount() (n int) {
+	// Use the fault plan's count, because a run of Explore may have no journal.
+	if t.trial != nil {
 		return t.trial.plan.Appends()
 	}
 	t.entries(journal.Append, func(*journal.Entry) { n++ })

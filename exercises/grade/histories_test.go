@@ -13,9 +13,9 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// The twice program appends two records to the twoPlaces module, with retries. It expects the first event of each
-// record to be counted exactly once, which a stream topology does not guarantee.
-func twice(ctx context.Context) error {
+// expectExactlyOnce is a program that can fail under faults. It appends two records to the twoPlaces module and expects
+// each to be counted exactly once, which a stream topology does not guarantee.
+func expectExactlyOnce(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()
 	if err := c.Launch(ctx, twoPlaces, Launch{Tasks: 4, Threads: 2}); err != nil {
@@ -44,30 +44,30 @@ func twice(ctx context.Context) error {
 func TestHistories(t *testing.T) {
 	r := grade.Run(t.Context(), func(g *grade.T) {
 		g.Check("a program in a history", func(k *grade.C) {
-			k.NoError(g.In(grade.History{Seed: 1}, twice))
+			k.NoError(g.In(grade.History{Seed: 1}, expectExactlyOnce))
 			k.True(slices.Equal(g.Written(), []string{"$$n"}), "%v", g.Written())
 			first := len(g.Records("*in"))
-			g.In(grade.History{Seed: 1, Forgets: true}, twice)
+			g.In(grade.History{Seed: 1, Forgets: true}, expectExactlyOnce)
 			k.True(len(g.Records("*in")) == first, "the journal has a run that forgets")
-			k.NoError(g.In(grade.History{Seed: 1}, twice))
+			k.NoError(g.In(grade.History{Seed: 1}, expectExactlyOnce))
 			k.True(len(g.Records("*in")) == first, "the journal has another run, too")
-			err := g.In(grade.History{Seed: 1, Forgets: true}, twice)
+			err := g.In(grade.History{Seed: 1, Forgets: true}, expectExactlyOnce)
 			k.True(err != nil && err.Error() == "a has <nil>", "%v when all is forgotten", err)
 			err = g.In(grade.History{Seed: 1}, func(context.Context) error { panic("at the disco") })
 			k.True(err != nil && err.Error() == "panic: at the disco", "%v", err)
-			err = g.In(grade.History{Faults: "hail"}, twice)
+			err = g.In(grade.History{Faults: "hail"}, expectExactlyOnce)
 			k.True(err != nil && strings.Contains(err.Error(), "invalid fault"), "%v", err)
 		})
 		g.Check("delays break nothing", func(k *grade.C) {
-			_, happened, err := g.Histories(10, "delay", twice)
+			_, happened, err := g.Histories(10, "delay", expectExactlyOnce)
 			k.NoError(err)
 			k.True(happened > 0, "nothing went wrong")
 		})
 		g.Check("what is lost is done again", func(k *grade.C) {
-			h, _, err := g.Histories(100, "lose; delay; double", twice)
+			h, _, err := g.Histories(100, "lose; delay; double", expectExactlyOnce)
 			k.True(err != nil && err.Error() == "a has 3", "%v", err)
 			k.True(strings.HasPrefix(h.Faults, "lose hop ") && !strings.Contains(h.Faults, ";"), "%s", h.Options())
-			k.True(fmt.Sprint(g.In(h, twice)) == err.Error(), "%s brings another error", h.Options())
+			k.True(fmt.Sprint(g.In(h, expectExactlyOnce)) == err.Error(), "%s brings another error", h.Options())
 		})
 	}, grade.Options{})
 	if r.Status != grade.Passed {
@@ -75,7 +75,7 @@ func TestHistories(t *testing.T) {
 	}
 }
 
-// Each record is stored exactly once, although threads crash frequently.
+// TestDeliver checks that each record is stored exactly once, even when threads crash frequently.
 func TestDeliver(t *testing.T) {
 	seeds := []uint64{1, 2, 3, 4, 5}
 	r := grade.Run(t.Context(), func(g *grade.T) {

@@ -5,26 +5,25 @@ import (
 	"sync"
 )
 
-// Hooks receives facts about the learner's source, for the current or next call of Run. The code that
-// exercises.Instrument generates calls its methods; graders do not. In each method, the parameter named at is a
-// position in the source.
+// Hooks registers the variables and constants of the learner's source for the current or next call of Run. Only the
+// code that exercises.Instrument generates should call its methods. Their first argument is a source position.
 type Hooks struct{}
 
-// answerFacts is what Hooks has received.
+// answerFacts holds the variables and constants that were registered through Hooks.
 type answerFacts struct {
 	running   bool
 	variables []*variable // the package-level variables
-	locals    []*variable // the local variables of module functions, once per call in the current run
+	locals    []*variable // the local variables of module functions; each call adds its own
 	globals   map[string]string
 	numbers   []number
 	setLimit  number // the limit of the largest bounded set
 	capSets   bool
 }
 
-// answer describes the file that is being graded. Like runenv, it assumes one Run at a time.
+// answer describes the file that is being graded. It is global, like runenv, so only one Run may be active at a time.
 var (
 	answer  answerFacts
-	hooksMu sync.Mutex // a learner's Main can define modules concurrently
+	hooksMu sync.Mutex // guards answer, because a learner's Main can define modules concurrently
 )
 
 type number struct {
@@ -32,11 +31,11 @@ type number struct {
 	n  int
 }
 
-// variable is a Go variable of the learner.
+// variable is a Go variable in the learner's source.
 type variable struct {
 	name, at string
 	value    reflect.Value
-	// initial is the state after initialization, and launched the state after the latest launch of a module.
+	// These snapshots hold the variable's value after its initialization and after the latest module launch.
 	initial, launched *snapshot
 }
 
@@ -44,7 +43,7 @@ type variable struct {
 // thousands of times, and each call has its own variables.
 const maxLocals = 1000
 
-// Reset discards the facts about an earlier file that failed before Run.
+// Reset discards all registrations. Some may be left over from an earlier file that failed before it reached Run.
 func (Hooks) Reset() { answer = answerFacts{} }
 
 // Variable registers a pointer to a package variable, or to a local variable of a module's function.

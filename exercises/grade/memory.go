@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// memory controls what happens to the learner's task globals and Go variables during one run of a grader. The zero
-// value only observes. Names that start with * are those of task globals.
+// memory configures which of the learner's task globals and Go variables are reset during one run of a grader. The zero
+// value resets nothing. In the lists of names, a leading * marks a task global.
 type memory struct {
 	// isolate lists the variables that are reset to their initial state for each new cluster.
 	isolate []string
@@ -49,16 +49,17 @@ func (m *memory) attach(s *sched.Sim) {
 		}
 		if !slices.Contains(modules, module) {
 			modules = append(modules, module)
-			m.launched(module)
+			m.onLaunch(module)
 		} else if len(m.lose) > 0 {
 			m.restart(idle())
 		}
 	}
 }
 
-// The launched method records a module's task globals after its launch, and takes a snapshot of the variables that will
-// be reset. A restart runs the module's function again, so the values that this function stores are not lost.
-func (m *memory) launched(module *task.Program) {
+// onLaunch records the names of a newly launched module's task globals, and takes a snapshot of the variables in
+// m.lose. A simulated restart restores this snapshot instead of the initial values, because a real restart would run
+// the module's function again.
+func (m *memory) onLaunch(module *task.Program) {
 	for _, g := range module.Globals {
 		if !slices.Contains(m.globals, g.Name) {
 			m.globals = append(m.globals, g.Name)
@@ -92,14 +93,14 @@ func (m *memory) lostVariables(yield func(*variable) bool) {
 	}
 }
 
-// outcome is one run of a grader.
+// outcome holds the result and the journal of one run of a grader.
 type outcome struct {
 	Result
 	entries []*journal.Entry
 	memory  *memory
 }
 
-// failure returns the first check that failed.
+// failure returns the first failed check, or the zero Check if none failed.
 func (o outcome) failure() Check {
 	for _, c := range o.Checks {
 		if c.Status == NotYet {
@@ -109,18 +110,19 @@ func (o outcome) failure() Check {
 	return Check{}
 }
 
-// failsBefore reports whether o fails at a point that the other run gets past.
+// failsBefore reports whether o failed, and the other run either passed or failed later in a different way.
 func (o outcome) failsBefore(other outcome) bool {
 	a, b := o.failure(), other.failure()
 	return o.Status == NotYet && (other.Status == Passed ||
 		other.Status == NotYet && o.memory.requests < other.memory.requests && (a.Finding != b.Finding || a.Got != b.Got))
 }
 
-// withCause keeps only the first of the failed checks, and replaces its finding with the given cause. The grader's
-// description of the compared values is kept. The grader's advice is dropped, because it assumes a different cause.
+// withCause returns o with only its first failed check, whose finding now states the given cause. From the original
+// finding, it keeps the description of the compared values but drops the advice, which assumes a different cause.
 func (o outcome) withCause(code, at, text string) outcome {
 	c := o.failure()
-	if c.Code == "differs-from-model" && !strings.Contains(c.Finding, "\n") { // these findings have no advice
+	// Keep the whole finding of a model comparison, because it contains no advice.
+	if c.Code == "differs-from-model" && !strings.Contains(c.Finding, "\n") {
 		text += "\n" + c.Finding
 	} else if first := firstSentence.FindString(c.Finding); c.Want != "" && first != "" {
 		text += "\n" + strings.TrimSpace(first)
@@ -132,10 +134,10 @@ func (o outcome) withCause(code, at, text string) outcome {
 
 var firstSentence = regexp.MustCompile(`^[^;\n]*?\.(\s|$)`)
 
-// checkMemory tests whether an answer depends on state that a crash loses. If the answer has a task global or has
-// modified a Go variable, checkMemory runs the grader again and resets that state between requests. State that is only
-// a cache passes this test. The function returns the outcome to report, and whether such state is the cause of a
-// failure.
+// checkMemory tests whether an answer depends on in-memory state, which a crash would lose. If the answer has a task
+// global or has modified a Go variable, checkMemory runs the grader again and resets that state between requests. An
+// answer that uses the state only as a cache still passes. The results are the outcome to report, and whether in-memory
+// state caused a failure.
 func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outcome) (outcome, bool) {
 	if graded.memory.requests == 0 || graded.Status == CouldNotJudge {
 		return graded, false
@@ -165,7 +167,7 @@ func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outco
 		return runSeed(ctx, grader, graded.Seed, o, &memory{isolate: variables, lose: names, brief: true})
 	}
 	if lost := losing(suspects, quick); lost.Status == NotYet && lost.failsBefore(losing(nil, quick)) {
-		names := culprits(suspects, func(others []string) bool { return lost.failsBefore(losing(others, quick)) })
+		names := narrowSuspects(suspects, func(others []string) bool { return lost.failsBefore(losing(others, quick)) })
 		if recorded := losing(suspects, o); recorded.Status == NotYet {
 			lost = recorded
 		}
@@ -184,9 +186,10 @@ func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outco
 	return graded, false
 }
 
-// culprits narrows down which lost state causes a failure. If the answer works when all suspects but one are lost, it
-// returns that one. Otherwise it returns all suspects.
-func culprits(suspects []string, survivesLossOf func(others []string) bool) []string {
+// narrowSuspects finds the variable or task global whose loss causes a failure. It preserves each suspect in turn while
+// the others are reset, and returns the first suspect whose preservation avoids the failure. If no single suspect does,
+// it returns all suspects.
+func narrowSuspects(suspects []string, survivesLossOf func(others []string) bool) []string {
 	for i := range suspects {
 		if len(suspects) > 1 && survivesLossOf(slices.Concat(suspects[:i], suspects[i+1:])) {
 			return suspects[i : i+1]

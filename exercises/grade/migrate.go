@@ -8,15 +8,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Migrate applies the module's migration for the values of a map PState to old, and returns the
-// result. This lets a grader check a migration before it is deployed. ok is false if there is no
-// such migration, which can be correct because a completed migration may be removed.
+// Migrate applies a migration to the value old, so that a grader can test the migration before it is deployed. It uses
+// the migration that m declares for the values of the named map PState. ok is false if there is no such migration. That
+// is not necessarily a mistake, because a completed migration may be removed.
 func (t *T) Migrate(m *rama.ModuleDef, name string, old any) (made any, ok bool, err error) {
 	def, err := ramabridge.Module(m)
 	if err != nil {
 		return nil, false, err
 	}
-	g := migration(def, name)
+	g := findMigration(def, name)
 	if g == nil {
 		return nil, false, nil
 	}
@@ -30,8 +30,8 @@ func (t *T) Migrate(m *rama.ModuleDef, name string, old any) (made any, ok bool,
 	return value.ToGo(v), true, nil
 }
 
-// migration returns the migration for the values of a map PState, or nil if it has no usable one.
-func migration(m *engine.Module, name string) *pstate.Migration {
+// findMigration returns the migration for the values of a map PState, or nil if the PState has no usable migration.
+func findMigration(m *engine.Module, name string) *pstate.Migration {
 	for _, topologies := range [][]*engine.Topology{m.Streams, m.Microbatches} {
 		for _, s := range topologies {
 			for _, p := range s.PStates {

@@ -18,7 +18,7 @@ var shop = rama.Module("Shop", func(_ *rama.Setup, topologies *rama.Topologies) 
 	s.DeclarePState("$$names", rama.MapSchema(rama.String, rama.String))
 })
 
-// Migrate returns the result or the error of a migration.
+// TestMigrate checks that Migrate returns the result or the error of a migration function.
 func TestMigrate(t *testing.T) {
 	for _, c := range []struct {
 		pstate        string

@@ -15,7 +15,7 @@ import (
 type Replica struct {
 	Worker int
 	Node   string
-	// Ready is set if the replica is running, has its data and votes, and is not being replaced.
+	// Ready is set if the replica is running, has received its data, is a voting member, and is not being replaced.
 	Ready bool
 }
 
@@ -59,14 +59,14 @@ func (d *Deployed) Replicas(module string) (factor int, replicas []Replica) {
 	return i.Replication, replicas
 }
 
-// Leaders asks the leaders of a replicated module when they took over. It returns an error if a worker has no leader
-// that responds, which is also the case for a few seconds after a failover.
+// Leaders returns the current leader of each worker of a replicated module. It returns an error if a worker has no
+// responding leader, which is normal for a few seconds after a failover.
 func (d *Deployed) Leaders(module string) ([]Leader, error) {
 	i := d.instance(module)
 	if i == nil || !i.Replicated() {
 		return nil, fmt.Errorf("module %s has no replicas", module)
 	}
-	ctx, cancel := context.WithTimeout(d.ctx, answers)
+	ctx, cancel := context.WithTimeout(d.ctx, requestTimeout)
 	defer cancel()
 	o, err := client.Open(ctx, d.address, nil)
 	if err != nil {
@@ -100,7 +100,8 @@ func (d *Deployed) Changes(module string) (changes []Change) {
 
 // PartitionedAt returns when "cluster partition" isolated a node, or the zero time if the node is not partitioned.
 func (d *Deployed) PartitionedAt(node string) time.Time {
-	info, err := os.Stat(filepath.Join(d.folder, ".cluster", "cut", node)) // see package netfault
+	// Package netfault marks a partitioned node with this file.
+	info, err := os.Stat(filepath.Join(d.folder, ".cluster", "cut", node))
 	if err != nil {
 		return time.Time{}
 	}

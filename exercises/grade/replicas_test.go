@@ -14,7 +14,7 @@ func TestReplicas(t *testing.T) {
 		{{Worker: on("a", meta.Serving)}, {Worker: on("b", meta.Lost)}, {Worker: on("c", meta.Serving), Damaged: true}},
 		{{Worker: on("a", meta.Serving), Joining: true}, {Worker: on("b", meta.Serving), Leaving: true}},
 	}}
-	d := deployed(nil, nil, &meta.State{Modules: map[string]*meta.Module{
+	d := newDeployed(nil, nil, &meta.State{Modules: map[string]*meta.Module{
 		"M": {Name: "M", Instances: []*meta.Instance{i}}, "Failed": {Name: "Failed"},
 	}})
 	want := []Replica{{0, "a", true}, {0, "b", false}, {0, "c", false}, {1, "a", false}, {1, "b", false}}
@@ -31,13 +31,13 @@ func TestReplicas(t *testing.T) {
 	}
 }
 
-// Changes omits the operations on an earlier module of the same name that was destroyed.
+// TestChanges checks that Changes omits the operations on a destroyed module that had the same name.
 func TestChanges(t *testing.T) {
 	at := time.Unix(7, 0)
 	done := func(module, what, failed string) meta.Operation {
 		return meta.Operation{What: what, Module: module, At: at, Ended: &at, Failed: failed}
 	}
-	d := deployed(nil, nil, &meta.State{Log: []meta.Operation{
+	d := newDeployed(nil, nil, &meta.State{Log: []meta.Operation{
 		done("M", "launch", ""), done("M", "destroy", ""), done("M", "restore", ""), done("Other", "launch", ""),
 		done("M", "update", "no disk"), done("M", "move replicas off node a", ""), {What: "update", Module: "M"},
 	}})

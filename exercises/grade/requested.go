@@ -11,7 +11,8 @@ import (
 // leader", whether or not they occurred.
 func (t *T) RequestedFaults(h History, program func(ctx context.Context) error) (faults []string, err error) {
 	err = t.In(h, func(ctx context.Context) error {
-		plan := runenv.Get().Scheduler(h.Seed).(*sched.Sim).Plan // all simulations of a history share it
+		// All simulations of a run share one fault plan, so get the plan from a new simulation.
+		plan := runenv.Get().Scheduler(h.Seed).(*sched.Sim).Plan
 		err := program(ctx)
 		for _, f := range plan.Requested() {
 			faults = append(faults, f.String())

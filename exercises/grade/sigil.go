@@ -9,13 +9,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// DiagnoseSign diagnoses a variable name without its sigil, the most common mistake:
-// HashPartition("k1") hashes the string "k1" instead of the variable "*k1". It reports whether it
-// found one.
+// DiagnoseSign diagnoses a variable name that lacks its sigil, and reports whether it found this common mistake. For
+// example, HashPartition("k1") hashes the string "k1" instead of the variable "*k1".
 //
-// It searches partition keys, written paths and values, and results for a string that equals a
-// variable's name but is not one of its values. It then looks for a depot that hashes a key with a
-// sigil. fields lists strings that are intended literally, such as the keys of FixedKeys.
+// It searches partition keys, written paths, written values and results for a string that equals a variable's name. It
+// ignores the string if the variable ever had that string as its value. It also detects the opposite mistake, a sigil
+// in a depot's HashBy key. fields lists strings that are meant literally, such as the keys of FixedKeys.
 func (t *T) DiagnoseSign(fields ...string) bool {
 	entries := t.recorded()
 	values := map[string][]any{}
@@ -37,7 +36,7 @@ func (t *T) DiagnoseSign(fields ...string) bool {
 			used = []any{e.New}
 		}
 		for _, u := range used {
-			for text := range texts(u) {
+			for text := range stringsIn(u) {
 				vs, bound := values["*"+text]
 				if !bound || slices.Contains(fields, text) || slices.Contains(vs, any(text)) {
 					continue
@@ -51,15 +50,15 @@ func (t *T) DiagnoseSign(fields ...string) bool {
 	return t.diagnoseHashBy(entries)
 }
 
-// diagnoseHashBy diagnoses the opposite mistake: a depot hashes a key with a sigil, but the records
-// have the key without one.
+// diagnoseHashBy diagnoses a superfluous sigil in a depot's partitioner, such as HashBy("*k") for records that have the
+// key "k".
 func (t *T) diagnoseHashBy(entries []*journal.Entry) bool {
 	for _, e := range entries {
 		if e.Kind != journal.Append {
 			continue
 		}
-		key := hashed(e)
-		if name := unsigned(e.New, key); name != "" {
+		key := hashByKey(e)
+		if name := keyWithoutSigil(e.New, key); name != "" {
 			t.DiagnoseAt("", e.ID, "sign-in-key", "All records in %s go to task %d. HashBy(%q) looks for a field that none of "+
 				"the records has, so it always hashes nil. Did you mean HashBy(%q)? HashBy takes a field name, and only "+
 				"dataflow variables have a prefix such as *.", e.Object, e.Task, key, name)
@@ -69,38 +68,38 @@ func (t *T) diagnoseHashBy(entries []*journal.Entry) bool {
 	return false
 }
 
-// The unsigned function returns key without its sigil if the record has only that form of the key, and otherwise "".
-func unsigned(record any, key string) string {
+// keyWithoutSigil returns "k" for the key "*k" if the record has the field "k" but not "*k". Otherwise it returns "".
+func keyWithoutSigil(record any, key string) string {
 	if name := strings.TrimLeft(key, "*$"); name != key && Field(record, name) != nil && Field(record, key) == nil {
 		return name
 	}
 	return ""
 }
 
-// texts iterates over the strings in a value.
-func texts(v any) iter.Seq[string] {
-	return func(yield func(string) bool) { eachText(v, yield) }
+// stringsIn iterates over the strings in a value.
+func stringsIn(v any) iter.Seq[string] {
+	return func(yield func(string) bool) { eachString(v, yield) }
 }
 
-func eachText(v any, yield func(string) bool) bool {
+func eachString(v any, yield func(string) bool) bool {
 	switch v := v.(type) {
 	case string:
 		return yield(v)
 	case *value.List:
 		for e := range v.All() {
-			if !eachText(e, yield) {
+			if !eachString(e, yield) {
 				return false
 			}
 		}
 	case *value.Set:
 		for e := range v.All() {
-			if !eachText(e, yield) {
+			if !eachString(e, yield) {
 				return false
 			}
 		}
 	case *value.Map:
 		for k, e := range v.All() {
-			if !eachText(k, yield) || !eachText(e, yield) {
+			if !eachString(k, yield) || !eachString(e, yield) {
 				return false
 			}
 		}

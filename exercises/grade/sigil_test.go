@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A variable name without its sigil is diagnosed wherever it had an effect. Intended strings, and
-// values that happen to equal a name, are not.
+// TestDiagnoseSign checks that a variable name without its sigil is diagnosed wherever it had an effect. Intentional
+// string literals, and values that happen to equal a name, must not be reported.
 func TestDiagnoseSign(t *testing.T) {
 	names := MapSchema(String, FixedKeys{"n": Long, "last": String})
 	count := func(key any) Stmt { return LocalTransform("$$n", Key(key, "n"), NilToVal(0), Term(ops.Inc)) }
@@ -51,7 +51,7 @@ func TestDiagnoseSign(t *testing.T) {
 	}
 }
 
-// A depot's partition key must be written without a sigil, as in the records.
+// TestDiagnoseSignOfDepot checks that HashBy("*k") is diagnosed if the records have the key "k".
 func TestDiagnoseSignOfDepot(t *testing.T) {
 	for key, want := range map[string]bool{"k": false, "*k": true, "x": false, "*x": false} {
 		m := Module("M", func(setup *Setup, _ *Topologies) { setup.DeclareDepot("*in", HashBy(key)) })

@@ -7,15 +7,15 @@ import (
 	"unsafe"
 )
 
-// snapshot is the state of a variable and of the data that it refers to. It is restored in place, so that other
-// references to the same data see the restored state too.
+// snapshot is a saved copy of a variable and of all data reachable from it. The data is restored in place, so that
+// other references to it also see the restored state.
 type snapshot struct {
 	blocks  []savedBlock
 	maps    []savedMap
 	visited map[reference]bool
 }
 
-// savedBlock is a slice and a shallow copy of it. A single value is a slice of length 1.
+// savedBlock holds a live slice and a shallow copy of it. A single value is represented as a slice of length 1.
 type savedBlock struct{ live, saved reflect.Value }
 
 type savedMap struct {
@@ -29,30 +29,32 @@ type reference struct {
 	length  int
 }
 
-// transparent lists the packages whose structs a snapshot looks into. The structs of other packages, such as the DSL or
-// regexp, can refer to data that does not belong to the learner.
-var transparent = []string{"", "main", "bytes", "container/list", "container/ring", "strings", "sync", "sync/atomic"}
+// traversedPackages lists the packages whose structs a snapshot traverses. Structs of other packages, such as the DSL
+// or regexp, are skipped because they can refer to data that does not belong to the learner.
+var traversedPackages = []string{
+	"", "main", "bytes", "container/list", "container/ring", "strings", "sync", "sync/atomic",
+}
 
 func opaque(t reflect.Type) bool {
-	return t.Kind() == reflect.Struct && !slices.Contains(transparent, t.PkgPath())
+	return t.Kind() == reflect.Struct && !slices.Contains(traversedPackages, t.PkgPath())
 }
 
 // takeSnapshot saves an addressable value.
 func takeSnapshot(v reflect.Value) *snapshot {
 	s := &snapshot{visited: map[reference]bool{}}
-	s.follow(asSlice(v))
+	s.saveReachable(asSlice(v))
 	s.visited = nil
 	return s
 }
 
-// follow saves the data that v refers to.
-func (s *snapshot) follow(v reflect.Value) {
+// saveReachable saves all data that is reachable from v.
+func (s *snapshot) saveReachable(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Interface:
-		s.follow(v.Elem())
+		s.saveReachable(v.Elem())
 	case reflect.Pointer:
 		if !v.IsNil() && !opaque(v.Type().Elem()) {
-			s.follow(asSlice(v.Elem()))
+			s.saveReachable(asSlice(v.Elem()))
 		}
 	case reflect.Struct:
 		if opaque(v.Type()) {
@@ -60,7 +62,8 @@ func (s *snapshot) follow(v reflect.Value) {
 		}
 		v = addressable(v)
 		for i := range v.NumField() {
-			s.follow(asSlice(v.Field(i)).Index(0)) // makes an unexported field writable
+			// Access the field through asSlice, so that it is writable even if it is unexported.
+			s.saveReachable(asSlice(v.Field(i)).Index(0))
 		}
 	case reflect.Slice:
 		if !s.firstVisit(v) {
@@ -72,7 +75,7 @@ func (s *snapshot) follow(v reflect.Value) {
 		fallthrough
 	case reflect.Array:
 		for i := range v.Len() {
-			s.follow(v.Index(i))
+			s.saveReachable(v.Index(i))
 		}
 	case reflect.Map:
 		if !s.firstVisit(v) {
@@ -81,7 +84,7 @@ func (s *snapshot) follow(v reflect.Value) {
 		m := savedMap{live: addressable(v)}
 		for key, value := range v.Seq2() {
 			m.keys, m.values = append(m.keys, key), append(m.values, addressable(value))
-			s.follow(value)
+			s.saveReachable(value)
 		}
 		s.maps = append(s.maps, m)
 	}

@@ -10,16 +10,17 @@ import (
 	"time"
 )
 
-// SourceOf finds the file in the learner's folder that defines a module. source is the argument for
-// "deploy --source": the directory for a main.go, and otherwise the file. If several files match,
-// it picks the most recently modified. source is "" if none does.
+// SourceOf finds the file in the learner's folder that defines a module. If several files match, it picks the most
+// recently modified. source is the argument for "deploy --source": the file's directory if the file is main.go, and
+// otherwise the file itself. source is "" if no file matches.
 func (t *T) SourceOf(module string) (source, text string) {
 	if t.folder == "" {
 		return "", ""
 	}
 	defines := regexp.MustCompile(`\bModule\(\s*"` + regexp.QuoteMeta(module) + `"`)
 	var latest time.Time
-	for _, depth := range []string{"*.go", "*/*.go", "*/*/*.go"} { // includes programs outside the chapters
+	// Search three levels, because the learner may keep a program outside the chapter directories.
+	for _, depth := range []string{"*.go", "*/*.go", "*/*/*.go"} {
 		files, _ := fs.Glob(os.DirFS(t.folder), depth) // use DirFS, so that the folder's name is not read as a pattern
 		for _, file := range files {
 			file = filepath.Join(t.folder, file)
@@ -50,9 +51,8 @@ var (
 	oneValue  = regexp.MustCompile(`^"\*\w+"`)
 )
 
-// RecordFor returns a template of the record that a module's source code expects from a depot, for
-// use with "ramaworkshop append": {"user": ..., "friend": ...}. It returns "" if the code does not
-// show the fields.
+// RecordFor infers from a module's source text which fields a depot's records need. It returns a template for
+// "ramaworkshop append", such as {"user": ..., "friend": ...}, or "" if it cannot infer the fields.
 func RecordFor(text, depot string) string {
 	name := regexp.QuoteMeta(`"` + depot + `"`)
 	found := regexp.MustCompile(`\bSource(?:With\(SourceOptions\{Depot: ` + name + `[^}\n]*\}|\(` + name + `),\s*`)
@@ -61,7 +61,8 @@ func RecordFor(text, depot string) string {
 		return ""
 	}
 	takes := text[at[1]:]
-	if strings.HasPrefix(takes, `"%`) { // for a microbatch, use the binding of its Invoke
+	// In a microbatch topology, Invoke(...).Out(...) binds the record, so skip ahead to that Out.
+	if strings.HasPrefix(takes, `"%`) {
 		_, rest, ok := strings.Cut(takes, ").Out(")
 		if !ok {
 			return ""

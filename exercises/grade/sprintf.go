@@ -13,14 +13,14 @@ func sprintf(format string, args ...any) string {
 	shown := slices.Clone(args)
 	for i, arg := range shown {
 		if arg == nil {
-			shown[i] = missing("nil")
+			shown[i] = verbatim("nil")
 		}
 	}
 	return fmt.Sprintf(format, shown...)
 }
 
-// The missing type is a string that fmt prints verbatim with every verb except %T.
-type missing string
+// verbatim is a string that fmt prints unchanged with every verb except %T.
+type verbatim string
 
 // Format implements fmt.Formatter.
-func (m missing) Format(f fmt.State, _ rune) { fmt.Fprint(f, string(m)) }
+func (m verbatim) Format(f fmt.State, _ rune) { fmt.Fprint(f, string(m)) }

@@ -23,13 +23,15 @@ func (d *Deployed) SourceChanged(module string) (changed bool) {
 type Fault struct {
 	Node string
 	At   time.Time
-	// Restarted is when the node next rejoined the cluster after a start. It is zero until then.
+	// Restarted is the time at which the node was started again and rejoined the cluster, or the zero time if it has
+	// not.
 	Restarted time.Time
 	// Served is set if the node ran a worker of the module, or the leader of a replicated worker.
 	Served bool
 }
 
-// Faults returns the faults of a kind, "kill" or "partition", since a module was last launched or restored.
+// Faults returns the faults that the learner has caused since the module was last launched or restored. kind is "kill"
+// or "partition".
 func (d *Deployed) Faults(module, kind string) (faults []Fault) {
 	changes := d.Changes(module)
 	for _, f := range d.faults {
@@ -50,8 +52,8 @@ func (d *Deployed) DestroyedAt(module string) (at time.Time) {
 	return at
 }
 
-// UpdatedAt returns when the latest update that changed a module's source began, or the zero time if there has been
-// none since the launch.
+// UpdatedAt returns the start time of the latest update that changed a module's source. It returns the zero time if
+// there has been no such update since the launch.
 func (d *Deployed) UpdatedAt(module string) (at time.Time) {
 	for _, o := range d.state.Log {
 		switch {

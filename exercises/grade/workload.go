@@ -13,7 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Workload is one run of the scenario that measures the cost of an answer. An exercise defines it in workload.go:
+// Workload is passed to the scenario that measures the cost of an answer. An exercise defines the scenario in
+// workload.go:
 //
 //	func Workload(w *grade.Workload) {
 //		w.Launch(Chat, "messages in the room")
@@ -23,8 +24,9 @@ import (
 //		w.Spread(func(i int) { say(fmt.Sprint("room ", i), i) })
 //	}
 //
-// The scenario runs three times, without faults: with 100 items on 8 tasks, with 800 items, and with 64 tasks. Only the
-// probes are compared. If a call fails, the run ends and the answer gets no report.
+// The scenario runs three times without faults. The base run has 100 items and 8 tasks, the second run has 800 items,
+// and the third has 64 tasks. Only the operations measured with Probe are compared. If a call fails, the run ends and
+// the answer gets no cost report.
 type Workload struct {
 	// Size is the number of items to load, and Tasks is the number of tasks.
 	Size, Tasks int
@@ -53,8 +55,8 @@ const (
 
 var errTooExpensive = errors.New("the run is too expensive")
 
-// Launch launches a module, to which the other methods then refer. The items argument is a plural phrase for what Size
-// counts, such as "messages in the room". The modules of one run share a cluster.
+// Launch launches a module. Later calls of Append, Query and Select use this module. items describes the things that
+// Size counts, such as "messages in the room". All modules of one run share a cluster.
 func (w *Workload) Launch(m *rama.ModuleDef, items string) {
 	if w.cluster == nil {
 		w.cluster = w.t.Cluster()
@@ -63,8 +65,8 @@ func (w *Workload) Launch(m *rama.ModuleDef, items string) {
 	w.check(w.cluster.Launch(w.t.ctx, m, rama.Launch{Tasks: w.Tasks}))
 }
 
-// T returns the run's T, for its context and its clusters. A scenario that does not call Launch runs only once, and its
-// report lists the operations of the clusters that it creates.
+// T returns the run's T, which provides a context and creates clusters. A scenario may create its own clusters instead
+// of calling Launch. It then runs only once, and its report lists the operations on those clusters.
 func (w *Workload) T() *T { return w.t }
 
 // Cluster returns the cluster on which Launch has launched the modules.
@@ -117,9 +119,9 @@ func (w *Workload) Load(n int, f func(i int)) {
 	w.settle()
 }
 
-// Probe measures an operation. It calls f with 0 to Probes-1, and counts all the work that one call causes as one
-// operation. name is a depot, "query NAME" or "select $$name". noun names the operation in cost notes, for example
-// "message" in "Each message ...".
+// Probe measures the cost of an operation. It calls f(0) to f(Probes-1), and counts all the work caused by each call as
+// one operation. name is a depot's name, "query NAME" or "select $$name". noun is the word that cost notes use for the
+// operation, such as "message" in "Each message ...".
 func (w *Workload) Probe(name, noun string, f func(i int)) {
 	m := w.meters[0]
 	m.Reset()
@@ -134,8 +136,9 @@ func (w *Workload) Probe(name, noun string, f func(i int)) {
 	w.report.Operations = append(w.report.Operations, *op)
 }
 
-// Spread measures the balance of the tasks, and must be the scenario's last call. It calls Load(SpreadKeys, f) for each
-// function f in phases. Each call of f should use a different key. Spread does nothing except in the run with 64 tasks.
+// Spread measures how evenly the work is distributed across the tasks. It must be the scenario's last call. It calls
+// Load(SpreadKeys, f) for each function f in phases, and each call of f should use a different key. Spread has an
+// effect only in the run with 64 tasks.
 func (w *Workload) Spread(phases ...func(i int)) {
 	if w.run != cost.MoreTasks {
 		return

@@ -1,6 +1,7 @@
 // Package mutate tests graders by mutation. A mutant is an exercise's solution with one small mechanical change, such
-// as a dropped partitioner. A grader kills a mutant by rejecting it. A mutant that passes is a survivor: either the
-// grader has a gap, or the task allows the change and the author records the mutant as equivalent.
+// as a dropped partitioner. A grader kills a mutant by rejecting it. A mutant that passes is a survivor. A survivor
+// reveals a gap in the grader, unless the exercise allows the change. In that case, the author records the mutant as
+// equivalent.
 //
 // [Mutants] generates mutants from syntax alone, and only in the code that the learner writes. A [Tester] grades them
 // and compares the outcomes with the exercise's [EquivalentFile].

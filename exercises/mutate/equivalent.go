@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// EquivalentFile is the optional file in an exercise's folder that lists the mutants that the task allows. An entry is
-// one or more "mutant: KEY" lines followed by a "reason: TEXT" line. Indented lines continue the reason. Blank lines
-// and lines that start with # are ignored.
+// EquivalentFile is the name of an optional file in an exercise's folder. The file lists the mutants that are correct
+// answers. An entry is one or more "mutant: KEY" lines followed by a "reason: TEXT" line. Indented lines continue the
+// reason. Blank lines and lines that start with # are ignored.
 const EquivalentFile = "equivalent.txt"
 
 // equivalent is a mutant in an EquivalentFile.
@@ -16,7 +16,7 @@ type equivalent struct {
 	line        int
 }
 
-// parseEquivalents returns the mutants that have a reason, and a problem for each malformed line.
+// parseEquivalents parses an EquivalentFile. It returns the complete entries, and a message for each malformed line.
 func parseEquivalents(name, text string) (entries []equivalent, problems []string) {
 	problem := func(line int, format string, args ...any) {
 		problems = append(problems, fmt.Sprintf("%s:%d: ", name, line)+fmt.Sprintf(format, args...))

@@ -28,8 +28,8 @@ type Mutant struct {
 	Text []byte
 }
 
-// Mutants returns the mutants of a solution in source order. It changes only lines that differ from the start file, and
-// never the function Main. If those lines have no mutants, it changes the Go statements that contain them.
+// Mutants returns the mutants of a solution in source order. It mutates only the lines that differ from the start file,
+// and never the function Main. If those lines yield no mutants, it mutates the enclosing Go statements instead.
 func Mutants(start, solution []byte) ([]Mutant, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, "solution.go", solution, parser.SkipObjectResolution)
@@ -37,12 +37,12 @@ func Mutants(start, solution []byte) ([]Mutant, error) {
 		return nil, err
 	}
 	s := &source{
-		text: solution, file: file, lines: fset.File(file.Pos()), written: writtenLines(start, solution),
+		text: solution, file: file, lines: fset.File(file.Pos()), learnerLines: changedLines(start, solution),
 		packages: map[string]string{}, seen: map[string]int{},
 	}
 	s.readImports()
 	if s.walk(s.mutate); len(s.mutants) == 0 {
-		s.walk(s.widen)
+		s.walk(s.markWholeStatement)
 		clear(s.seen)
 		s.walk(s.mutate)
 	}
@@ -62,36 +62,36 @@ func (s *source) walk(visit func(n ast.Node)) {
 	})
 }
 
-// widen marks every line of a call statement as written by the learner, if the learner writes its first line. An
-// example is a Source call with its body.
-func (s *source) widen(n ast.Node) {
-	if _, ok := n.(*ast.ExprStmt); ok && s.written[s.line(n.Pos())] {
+// markWholeStatement adds all lines of a call statement to s.learnerLines if the first line is already included. For
+// example, a change to the first line of a Source call makes its whole body eligible for mutation.
+func (s *source) markWholeStatement(n ast.Node) {
+	if _, ok := n.(*ast.ExprStmt); ok && s.learnerLines[s.line(n.Pos())] {
 		for line := s.line(n.Pos()); line <= s.line(n.End()); line++ {
-			s.written[line] = true
+			s.learnerLines[line] = true
 		}
 	}
 }
 
 // source holds a parsed solution and the state for generating its mutants.
 type source struct {
-	text    []byte
-	file    *ast.File
-	lines   *token.File
-	written []bool // by line number: whether the learner writes the line
+	text         []byte
+	file         *ast.File
+	lines        *token.File
+	learnerLines []bool // true for each line number that differs from the start file
 	// packages maps the local name of an imported DSL package to the prefix of its names: "", "ops." or "aggs.".
 	packages map[string]string
 	rama     string // the qualifier of package rama in the file, "" for a dot import
 	// trailer is extra code that uses each DSL import, so that a mutant still compiles if it drops an import's last
 	// use.
 	trailer string
-	stack   []ast.Node // from the file to the current node
+	stack   []ast.Node // the path from the root of the syntax tree to the current node
 	seen    map[string]int
 	mutants []Mutant
 }
 
 func (s *source) readImports() {
 	for _, im := range s.file.Imports {
-		path, _ := strconv.Unquote(im.Path.Value) // the parser has checked the literal
+		path, _ := strconv.Unquote(im.Path.Value) // cannot fail, because the parser has validated the literal
 		pkg, ok := map[string]struct{ name, prefix, member string }{
 			ramaPath: {"rama", "", "Key"}, ramaPath + "/ops": {"ops", "ops.", "Inc"},
 			ramaPath + "/aggs": {"aggs", "aggs.", "Sum"},
@@ -111,8 +111,8 @@ func (s *source) readImports() {
 	}
 }
 
-// name returns the name that an expression refers to, as the manual writes it ("Key", "ops.Lt"), or ".Out" for a method
-// or field. It returns "" for other expressions.
+// name returns the name that e refers to, regardless of import aliases: "Key", "ops.Lt", or ".Out" for a method or
+// field. It returns "" for other expressions.
 func (s *source) name(e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.Ident:
@@ -143,14 +143,14 @@ func (s *source) between(from, to token.Pos) string {
 // code returns a node's source on one line.
 func (s *source) code(n ast.Node) string { return oneLine(s.between(n.Pos(), n.End())) }
 
-// brief abbreviates a statement to its function and first argument: LocalSelect("$$lists", ...).
-func (s *source) brief(n ast.Node) string {
+// abbreviate shortens a statement to its function and first argument, as in LocalSelect("$$lists", ...).
+func (s *source) abbreviate(n ast.Node) string {
 	call, ok := n.(*ast.CallExpr)
 	if !ok {
 		return s.code(n)
 	}
 	if method, ok := call.Fun.(*ast.SelectorExpr); ok && s.callee(method.X) != "" {
-		return s.brief(method.X)
+		return s.abbreviate(method.X)
 	}
 	if len(call.Args) < 2 {
 		return s.code(n)
@@ -209,9 +209,9 @@ type edit struct {
 	with     string
 	// imports is an import declaration that the new code needs.
 	imports string
-	// The also field is an optional second position. The edit applies if the learner writes either the line at this
-	// position or the line on which the edit starts.
-	also token.Pos
+	// relatedPos is optional. An edit normally applies only if it starts on a line that the learner writes, but it also
+	// applies if relatedPos is on such a line.
+	relatedPos token.Pos
 }
 
 // add records a mutant, unless the edit is in code that the start file already provides.
@@ -221,7 +221,7 @@ func (s *source) add(operator, change string, e edit) {
 		key += fmt.Sprintf(" #%d", s.seen[key])
 	}
 	line := s.line(e.from)
-	if !s.written[line] && !s.written[s.line(e.also)] {
+	if !s.learnerLines[line] && !s.learnerLines[s.line(e.relatedPos)] {
 		return
 	}
 	header, from, to := s.lines.Offset(s.file.Name.End()), s.lines.Offset(e.from), s.lines.Offset(e.to)
@@ -242,16 +242,16 @@ func (s *source) add(operator, change string, e edit) {
 // line returns the line of a position, or 0 for token.NoPos.
 func (s *source) line(p token.Pos) int { return s.lines.PositionFor(p, false).Line }
 
-// replace records a mutant in which the text between two positions is replaced. The key shows the change in the context
-// of a node that contains it.
+// replace records a mutant that replaces the text between two positions. context is an enclosing node, whose source
+// appears in the mutant's key.
 func (s *source) replace(operator string, context ast.Node, from, to token.Pos, with string) {
 	changed := oneLine(s.between(context.Pos(), from) + with + s.between(to, context.End()))
 	s.add(operator, s.code(context)+" -> "+changed, edit{from: from, to: to, with: with})
 }
 
-// writtenLines reports, by line number, which lines of the solution are not in its longest common subsequence with the
-// start file. Indentation is ignored.
-func writtenLines(start, solution []byte) []bool {
+// changedLines reports, by line number, which lines of the solution the learner has to write. These are the lines
+// outside the longest common subsequence (LCS) of the two files. Indentation is ignored.
+func changedLines(start, solution []byte) []bool {
 	split := func(text []byte) []string {
 		lines := strings.Split(string(text), "\n")
 		for i, line := range lines {
@@ -260,7 +260,8 @@ func writtenLines(start, solution []byte) []bool {
 		return lines
 	}
 	given, lines := split(start), split(solution)
-	common := make([][]int, len(given)+1) // common[i][j] is the length for given[i:] and lines[j:]
+	// common[i][j] is the length of the LCS of given[i:] and lines[j:].
+	common := make([][]int, len(given)+1)
 	common[len(given)] = make([]int, len(lines)+1)
 	for i := range slices.Backward(given) {
 		common[i] = make([]int, len(lines)+1)

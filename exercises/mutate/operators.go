@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// swaps maps a name to the name that a mutant uses in its place, and to the mutation operator.
+// swaps maps a DSL name to its replacement in a mutant and to the name of the mutation operator.
 var swaps = map[string]struct{ operator, with string }{
 	"Key": {"swap-must-key", "Must"}, "Must": {"swap-must-key", "Key"},
 	"ops.Lt": {"shift-bound", "Le"}, "ops.Le": {"shift-bound", "Lt"},
@@ -38,17 +38,18 @@ func (s *source) mutate(n ast.Node) {
 			s.replace("shift-bound", n, n.OpPos, n.OpPos+token.Pos(len(n.Op.String())), op.String())
 		}
 		if n.Op == token.LAND && !s.isErrorCheck(n) {
-			s.force(n.X, true)
-			s.force(n.Y, true)
+			s.forceCondition(n.X, true)
+			s.forceCondition(n.Y, true)
 		}
 	case *ast.IfStmt:
 		if !s.isErrorCheck(n.Cond) {
-			s.force(n.Cond, true)
-			s.force(n.Cond, false)
+			s.forceCondition(n.Cond, true)
+			s.forceCondition(n.Cond, false)
 		}
 	case *ast.AssignStmt:
 		if element, ok := n.Lhs[0].(*ast.IndexExpr); ok && len(n.Lhs) == 1 {
-			discard := "_, _, _ = " + s.code(element.X) + ", " + s.code(element.Index) + ", " // the variables remain used
+			// Assign the operands to blanks, so that the mutant has no unused variables.
+			discard := "_, _, _ = " + s.code(element.X) + ", " + s.code(element.Index) + ", "
 			s.add("drop-write", s.code(n), edit{from: n.Pos(), to: n.Rhs[0].Pos(), with: discard})
 		}
 	}
@@ -86,14 +87,15 @@ func (s *source) mutateCall(call *ast.CallExpr) {
 			s.replace("remove-guard", cond, cond.Pos(), cond.End(), "true")
 		}
 	}
-	if slices.Contains(blocks, name) {
+	if slices.Contains(blockFuncs, name) {
 		s.dropStatements(call)
 		s.insertHops(call)
 	}
 }
 
-// force makes a Go condition constant. The condition remains in the code, so that its variables are still used.
-func (s *source) force(cond ast.Expr, to bool) {
+// forceCondition records a mutant in which a Go condition is always true or always false. The original condition stays
+// in the code, so that the mutant has no unused variables.
+func (s *source) forceCondition(cond ast.Expr, to bool) {
 	with := "(false && (" + s.code(cond) + "))"
 	if to {
 		with = "(true || (" + s.code(cond) + "))"
@@ -101,14 +103,14 @@ func (s *source) force(cond ast.Expr, to bool) {
 	s.add("remove-guard", s.code(cond)+" -> "+strconv.FormatBool(to), edit{from: cond.Pos(), to: cond.End(), with: with})
 }
 
-// isErrorCheck reports whether a condition is "err != nil" or "err == nil". Passing errors on is not what an exercise
-// is about, and a grader can rarely make a call fail.
+// isErrorCheck reports whether a condition is "err != nil" or "err == nil". Such conditions are not mutated, because
+// the exercises do not teach error propagation and a grader can rarely make a call fail.
 func (s *source) isErrorCheck(cond ast.Expr) bool {
 	b, ok := cond.(*ast.BinaryExpr)
 	return ok && s.name(b.Y) == "nil" && strings.HasSuffix(strings.ToLower(s.name(b.X)), "err")
 }
 
-// shiftConstant changes an integer by one, in both directions.
+// shiftConstant records the mutants that change an integer literal by +1 and by -1.
 func (s *source) shiftConstant(lit *ast.BasicLit) {
 	n, err := strconv.ParseInt(lit.Value, 0, 64)
 	if lit.Kind != token.INT || err != nil {
@@ -119,7 +121,8 @@ func (s *source) shiftConstant(lit *ast.BasicLit) {
 		n, target, context = -n, sign, s.stack[len(s.stack)-3]
 	}
 	if r, ok := context.(*ast.ReturnStmt); ok && s.name(r.Results[len(r.Results)-1]) == "err" {
-		return // callers ignore a value that is returned with an error
+		// Do not mutate a value that is returned with an error, because callers ignore it.
+		return
 	}
 	if s.line(context.Pos()) != s.line(context.End()) {
 		context = target
@@ -127,13 +130,14 @@ func (s *source) shiftConstant(lit *ast.BasicLit) {
 	for _, shifted := range []int64{n - 1, n + 1} {
 		with := strconv.FormatInt(shifted, 10)
 		if _, operand := s.stack[len(s.stack)-2].(*ast.BinaryExpr); operand && shifted < 0 {
-			with = "(" + with + ")" // x-0 must not become x--1
+			// Parenthesize a negative number, so that x-0 does not become the invalid x--1.
+			with = "(" + with + ")"
 		}
 		s.replace("shift-bound", context, target.Pos(), target.End(), with)
 	}
 }
 
-// mutateOption changes a field of RangeOptions or SourceOptions.
+// mutateOption records the mutants that change a field of RangeOptions or SourceOptions.
 func (s *source) mutateOption(kv *ast.KeyValueExpr) {
 	key, value := s.name(kv.Key), s.name(kv.Value)
 	switch {

@@ -6,27 +6,27 @@ import (
 	"strings"
 )
 
-// blocks are the functions and methods whose arguments include dataflow statements.
-var blocks = strings.Fields(`.Source .SourceWith .Query .Else If Case Default On Loop RamaFn RamaOp LocalFn LocalOp Do
-	Atomic Branch Batch SubBatch GroupBy Run`)
+// blockFuncs lists the functions and methods whose arguments include dataflow statements.
+var blockFuncs = strings.Fields(`.Source .SourceWith .Query .Else If Case Default On Loop RamaFn RamaOp LocalFn LocalOp
+	Do Atomic Branch Batch SubBatch GroupBy Run`)
 
-// writes are the statements that change a PState or a depot.
-var writes = strings.Fields("LocalTransform LocalClear DepotAppend .Into Compound aggs.Compound")
+// writeFuncs lists the statements that change a PState or a depot.
+var writeFuncs = strings.Fields("LocalTransform LocalClear DepotAppend .Into Compound aggs.Compound")
 
 func isPartitioner(name string) bool {
 	return !strings.HasPrefix(name, ".") && strings.HasSuffix(strings.TrimSuffix(name, "Of"), "Partition")
 }
 
-// dropStatements removes each partitioner, write and filter of a block.
+// dropStatements records a mutant for each partitioner, write and filter in a block. Each mutant omits that statement.
 func (s *source) dropStatements(block *ast.CallExpr) {
 	for _, stmt := range block.Args {
 		operator := ""
 		switch name := s.callee(stmt); {
 		case isPartitioner(name):
 			operator = "drop-partitioner"
-		case slices.Contains(writes, name), name == "AckReturn":
+		case slices.Contains(writeFuncs, name), name == "AckReturn":
 			operator = "drop-write"
-		case name == "Filter", name == "LocalSelect": // without Out, a select only filters
+		case name == "Filter", name == "LocalSelect": // a LocalSelect without Out acts as a filter
 			operator = "remove-guard"
 		default:
 			continue
@@ -35,29 +35,29 @@ func (s *source) dropStatements(block *ast.CallExpr) {
 		if strings.HasPrefix(s.between(to, block.End()), ",") {
 			to++
 		}
-		s.add(operator, s.brief(stmt), edit{from: stmt.Pos(), to: to})
+		s.add(operator, s.abbreviate(stmt), edit{from: stmt.Pos(), to: to})
 	}
 }
 
-// access describes what a statement does with the PStates of its task.
+// access records whether a statement reads or writes the PStates of its task.
 type access struct{ reads, writes bool }
 
-// accessOf returns what a statement accesses before its first partitioner, and whether it has a partitioner.
+// accessOf reports how a statement accesses PStates before its first partitioner, and whether it has a partitioner.
 func (s *source) accessOf(stmt ast.Node) (a access, hops bool) {
 	ast.Inspect(stmt, func(n ast.Node) bool {
 		name := s.callee(n)
 		if hops = hops || isPartitioner(name) || name == "Select"; !hops {
 			a.reads = a.reads || name == "LocalSelect"
-			a.writes = a.writes || slices.Contains(writes, name)
+			a.writes = a.writes || slices.Contains(writeFuncs, name)
 		}
 		return !hops
 	})
 	return a, hops
 }
 
-// insertHops splits an event between two statements that access PStates. The hop leads to the same task, so all data
-// stays in place, but the two statements are no longer atomic. A microbatch commits all of its writes together, so in a
-// microbatch topology a hop is inserted only between a read and a later write.
+// insertHops records mutants that insert a hop between two statements that access PStates. The hop leads to the same
+// task, so the data stays in place, but the two statements are no longer atomic. In a microbatch topology, a hop is
+// inserted only between a read and a later write, because a microbatch commits all its writes together.
 func (s *source) insertHops(block *ast.CallExpr) {
 	var before access
 	var previous ast.Expr
@@ -65,8 +65,8 @@ func (s *source) insertHops(block *ast.CallExpr) {
 		a, hops := s.accessOf(stmt)
 		splits := before.reads && a.writes || before.writes && a != access{} && !s.inMicrobatch()
 		if splits {
-			s.add("insert-hop", "before "+s.brief(stmt), edit{
-				from: stmt.Pos(), to: stmt.Pos(), also: previous.Pos(),
+			s.add("insert-hop", "before "+s.abbreviate(stmt), edit{
+				from: stmt.Pos(), to: stmt.Pos(), relatedPos: previous.Pos(),
 				with:    s.rama + "DirectPartition(taskops.CurrentTaskID()), ",
 				imports: `; import taskops "` + ramaPath + `/ops"`,
 			})

@@ -59,7 +59,8 @@ func (r *Report) Failed() bool {
 
 // Tester tests the graders of a course.
 type Tester struct {
-	// Grader must report a module that does not launch with the code "definition", as program.BulkGrader does.
+	// Grader grades the mutants. If a module fails to launch, it must report the finding code "definition", as
+	// program.BulkGrader does.
 	Grader exercises.Grader
 	// Files are the course's files.
 	Files fs.FS
@@ -94,7 +95,7 @@ func (t *Tester) Test(ctx context.Context, e *exercises.Exercise) (*Report, erro
 	}
 	if v.Status != grade.Passed {
 		r.Problems = append(r.Problems, fmt.Sprintf("%s: no mutants were graded, because the solution does not pass: %s",
-			solution, judge(v).Detail))
+			solution, classifyVerdict(v).Detail))
 		return r, nil
 	}
 	timeout := slowdown*time.Duration(v.DurationMS)*time.Millisecond + timeoutMargin
@@ -126,7 +127,7 @@ func (t *Tester) Test(ctx context.Context, e *exercises.Exercise) (*Report, erro
 		if v, err = t.Grader.Grade(ctx, e, m.Text, o); err != nil {
 			return nil, err
 		}
-		result := judge(v)
+		result := classifyVerdict(v)
 		result.Key, result.Diff = m.Key, m.Diff
 		result.At = fmt.Sprintf("%s:%d", solution, m.Line+exercises.Above(stored))
 		if result.Outcome == Survived && entry >= 0 {
@@ -134,12 +135,13 @@ func (t *Tester) Test(ctx context.Context, e *exercises.Exercise) (*Report, erro
 		}
 		r.Mutants = append(r.Mutants, result)
 	}
-	r.findStale(list, allowed)
+	r.reportStaleEntries(list, allowed)
 	return r, nil
 }
 
-// findStale reports the entries that no longer describe a mutant that passes.
-func (r *Report) findStale(list string, allowed []equivalent) {
+// reportStaleEntries adds a problem for each entry of the EquivalentFile whose mutant no longer exists or no longer
+// passes.
+func (r *Report) reportStaleEntries(list string, allowed []equivalent) {
 	for _, a := range allowed {
 		why := "the solution has no such mutant; remove the entry or update its key"
 		if i := slices.IndexFunc(r.Mutants, func(m Result) bool { return m.Key == a.key }); i >= 0 {
@@ -153,8 +155,8 @@ func (r *Report) findStale(list string, allowed []equivalent) {
 	}
 }
 
-// judge classifies a verdict.
-func judge(v *exercises.Verdict) Result {
+// classifyVerdict converts the grader's verdict on a mutant to a Result.
+func classifyVerdict(v *exercises.Verdict) Result {
 	if v.Status == grade.Passed {
 		return Result{Outcome: Survived}
 	}

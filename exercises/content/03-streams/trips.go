@@ -8,15 +8,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// trip is the processing of one record: its append, its hops and its writes, in order.
+// trip holds the journal entries of one record: its append, its hops and its writes, in order.
 type trip struct {
 	record grade.Record
 	hops   []grade.Hop
 	writes []grade.Write
 }
 
-// tripsOf returns a trip for each record of a depot. The appends are sequential, so all entries between two appends
-// belong to the earlier record.
+// tripsOf returns a trip for each record of a depot. The grader appends one record at a time, so each journal entry
+// belongs to the most recently appended record.
 func tripsOf(t *grade.T, depot, pstate string) []trip {
 	var out []trip
 	for _, r := range t.Records(depot) {
@@ -41,7 +41,7 @@ func tripsOf(t *grade.T, depot, pstate string) []trip {
 	return out
 }
 
-// The counted method returns the write of a key's count.
+// The counted method returns the trip's first write under the given top-level key.
 func (p trip) counted(key any) (w grade.Write, ok bool) {
 	for _, w := range p.writes {
 		if Equal(w.Path[0], key) {

@@ -19,8 +19,8 @@ func shown(v any) any {
 
 var textForNumber = regexp.MustCompile(`got a String: "(\w+)"`)
 
-// signMissing explains the error of an operation that got a string instead of a number, which is
-// usually a variable name without its sigil. It returns "" for other errors.
+// signMissing explains the error of an operation that got a string instead of a number. The usual cause is a variable
+// name without its sigil, such as "n" for "*n". It returns "" for other errors.
 func signMissing(err string) string {
 	m := textForNumber.FindStringSubmatch(err)
 	if m == nil {

@@ -36,7 +36,8 @@ func checkEdges(t *grade.T, level int) {
 	}
 }
 
-// removeLists handles RemoveList for a module whose own handler is not written yet.
+// removeLists adds the grader's own RemoveList handler to a module, for the exercises in which the learner has not yet
+// written that handler.
 func removeLists(setup *Setup, s *StreamTopology) {
 	setup.DeclareDepot("*graderDepot", HashBy("listID"))
 	s.Source("*graderDepot", Keys("*listID", "*username"),
@@ -48,10 +49,11 @@ func removeLists(setup *Setup, s *StreamTopology) {
 	)
 }
 
-// The edges method uses zero values, equal contents, keys that differ only in case, and resends after the data has
-// changed.
+// The edges method tests zero values, items with equal contents, and keys that differ only in case. It also resends
+// commands after their data has changed.
 func (r *run) edges() {
-	r.t.Pass(1234 * time.Millisecond) // so that a rounded time is wrong
+	// Advance the clock by an uneven amount, to detect a module that rounds timestamps.
+	r.t.Pass(1234 * time.Millisecond)
 	r.signUp("alice's", "alice", "")
 	r.signUp("Alice's", "Alice", "")
 	r.signUp("bob's", "bob", "alice")
@@ -102,7 +104,7 @@ func (r *run) itemEdges(home, twin UUIDValue) {
 	}
 }
 
-// The large method gives a list many owners and items, and a user many lists.
+// The large method tests a list with many owners and items, and a user with many lists.
 func (r *run) large(list UUIDValue) {
 	item := func(i int) UUIDValue { return r.id(fmt.Sprint("item ", i)) }
 	r.way = unchecked
@@ -146,7 +148,7 @@ func (r *run) overlaps() {
 	}
 }
 
-// sharesWhileRemoved lets the only owner of a list share it and remove it at almost the same time.
+// sharesWhileRemoved tests a race between ShareList and RemoveList, both sent by a list's only owner.
 func (r *run) sharesWhileRemoved() {
 	for i := range 12 {
 		list := r.id(fmt.Sprint("list ", i))
@@ -156,7 +158,8 @@ func (r *run) sharesWhileRemoved() {
 	}
 }
 
-// eitherOrder appends two commands for one list, the second after a gap, and accepts the result of either order.
+// eitherOrder appends command a, waits for gap, and appends command b for the same list. The module may apply the two
+// commands in either order.
 func (r *run) eitherOrder(gap time.Duration, a, b any) {
 	if !r.describeAll(a, b) {
 		return
@@ -182,7 +185,8 @@ func (r *run) eitherOrder(gap time.Duration, a, b any) {
 	r.compareConcurrent()
 }
 
-// listLoader stores lists as they are given. It sets up states that the handlers written so far cannot produce.
+// listLoader is a module that stores complete lists unchanged. The grader uses it to set up states that the learner's
+// handlers cannot produce yet.
 var listLoader = Module("TodoAppModule", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*listDepot", HashBy("listID"))
 	s := topologies.Stream("core")
@@ -194,8 +198,9 @@ var listLoader = Module("TodoAppModule", func(setup *Setup, topologies *Topologi
 	s.Source("*listDepot", Keys("*listID", "*list"), LocalTransform("$$lists", Key("*listID"), TermVal("*list")))
 })
 
-// existingLists resends commands after other commands have changed their list. Those other commands may have no handler
-// yet, so it loads the changed lists with listLoader, and then updates that module to the learner's.
+// existingLists tests commands that are resent after their list has changed. The learner may not have written the
+// handlers for those changes yet. The function therefore stores the changed lists with listLoader, and then replaces
+// listLoader with the learner's module in an update.
 func existingLists(t *grade.T, level int) {
 	const loading = "the grader can store lists"
 	r := newRun(t, 4, level, unchecked)
@@ -220,7 +225,8 @@ func existingLists(t *grade.T, level int) {
 	}
 	shared, left := load("shared", "alice", "bob"), load("left", "bob")
 	if r.c.Update(t.Context(), TodoAppModule) != nil {
-		return // the learner has changed the schema of $$lists, which the task allows
+		// Skip this scenario, because the learner has changed the schema of $$lists. The exercise allows that.
+		return
 	}
 	r.signUp("alice's", "alice", "Alice")
 	r.signUp("bob's", "bob", "Bob")
@@ -239,7 +245,7 @@ func existingLists(t *grade.T, level int) {
 	r.do(AddTodo{shared, milk, "milk"})
 }
 
-// details returns the data of a command that describe leaves out.
+// details formats a command's name, content or value for a finding. The describe function omits these fields.
 func details(command any) string {
 	for _, field := range []string{"name", "content", "value"} {
 		if v := grade.Field(command, field); v != nil {

@@ -8,15 +8,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// searchFaults checks each handler against every single fault, starting with the newest handler.
+// searchFaults tests each handler with one fault at every possible place. It starts with the newest handler.
 func searchFaults(t *grade.T, level int) {
 	for i := level - 1; i >= 0; i-- {
 		searchHandler(t, level, handlers[i], "stop; lose; double; delay")
 	}
 }
 
-// searchReruns checks the newest handler against reruns, which also repeat the commands that prepare its data. This
-// search runs last, because the other checks have more specific findings for most mistakes.
+// searchReruns tests the newest handler with the fault "rerun", which repeats finished records, including the setup
+// commands. This search runs last, because the other checks have more specific findings for most mistakes.
 func searchReruns(t *grade.T, level int) { searchHandler(t, level, handlers[level-1], "rerun") }
 
 func searchHandler(t *grade.T, level int, handler, faults string) {
@@ -84,7 +84,8 @@ func (r *run) prepare(handler string, shared bool) any {
 	return DeleteTodo{home, milk}
 }
 
-// underFault delivers a record in a run of the fault search, and compares the PStates once all retries are done.
+// underFault appends a record while T.Explore injects a fault. It waits for all retries, and then compares the PStates
+// with the model.
 func (r *run) underFault(record any) {
 	const how = "after a crash"
 	acks, err := r.t.Deliver(r.c.Depot("TodoAppModule", r.depot), record)
@@ -92,7 +93,8 @@ func (r *run) underFault(record any) {
 		r.check(how, func(k *grade.C) { k.True(false, "%s is still not processed three minutes after the fault.", r.what) })
 		return
 	}
-	// Check the response only if the registration has an ID. Without one, a retry looks like a second registration.
+	// Check the response only if the registration has an ID. Without an ID, the module cannot distinguish a retry from
+	// a second registration.
 	if err == nil && r.want.registration != "" {
 		r.settle(acks, nil, how)
 		return

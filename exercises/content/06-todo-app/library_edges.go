@@ -19,8 +19,8 @@ func checkLibraryEdges(t *grade.T) {
 	}
 }
 
-// The contested method lets all readers borrow the same books concurrently. Then each book is returned twice, as if the
-// Return were resent, while other readers ask for it one after another.
+// The contested method has all readers try to borrow the same books concurrently. It then sends each book's Return
+// twice, as a retrying client would, while other readers try to borrow the book.
 func (d *desk) contested() (ok bool) {
 	const name = "books and readers are consistent when commands overlap"
 	var books []string
@@ -61,7 +61,8 @@ func (d *desk) contested() (ok bool) {
 	return wrong == ""
 }
 
-// atOnce appends commands at intervals of gap over a slow network, and returns their responses.
+// atOnce appends commands concurrently over a slow network, and returns their responses. gap is the delay between two
+// appends.
 func (d *desk) atOnce(gap time.Duration, commands ...any) (responses []Acks) {
 	d.t.Slow(time.Second)
 	var futures []*Future
@@ -81,13 +82,13 @@ func (d *desk) atOnce(gap time.Duration, commands ...any) (responses []Acks) {
 	return responses
 }
 
-// lateRetries interrupts a command, and lets the book change hands before the command is retried.
+// lateRetries interrupts a command with a crash, and sends further commands for the same book before the retry.
 func (d *desk) lateRetries() (ok bool) {
 	for i := range 6 {
 		book := fmt.Sprint("Volume ", i)
 		commands := []any{Borrow{book, "carol"}, Return{book, "carol"}, Borrow{book, "bob"}}
 		for j, command := range commands {
-			// The append fails if its record is interrupted or waits for a retry.
+			// Ignore the error. The append is expected to fail if its record is interrupted or waits for a retry.
 			deliver := func() { d.c.Depot("Library", "*desk").Append(d.t.Context(), command) }
 			if j == i%2 {
 				d.t.Interrupted(2+i/2, deliver)

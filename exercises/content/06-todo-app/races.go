@@ -14,8 +14,8 @@ import (
 const atomicity = "Other events can run at every partitioner, even one that leads to the same task. A read and the " +
 	"write that depends on it must be in the same event."
 
-// The races method appends commands concurrently. Except for the registrations, each group has the same result in any
-// order.
+// The races method appends groups of concurrent commands. The expected result of a group does not depend on the order
+// of its commands, except when two registrations compete for a username.
 func (r *run) races() {
 	for _, user := range []string{"alice", "bob", "carol"} {
 		r.registerTwice(user)
@@ -55,7 +55,8 @@ func (r *run) appendAll(records ...any) []any {
 	return responses
 }
 
-// The together method appends commands concurrently, if all their handlers are written, and compares the PStates.
+// The together method appends commands concurrently, and compares the PStates with the model. It does nothing if a
+// command's handler belongs to a later exercise.
 func (r *run) together(commands ...any) {
 	if !r.describeAll(commands...) {
 		return

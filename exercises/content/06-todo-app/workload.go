@@ -10,13 +10,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// numberedID returns the same UUID in every run.
+// numberedID returns a UUID that depends only on n, so that measurements are reproducible.
 func numberedID(n int) UUIDValue {
 	return UUIDValue{0: 1, 6: 0x70, 8: 0x80, 14: byte(n >> 8), 15: byte(n)}
 }
 
-// todoWorkload measures the app's first handlers, in the order of the exercises. The user "user 0" has many lists, and
-// the first of them has many owners and items.
+// todoWorkload measures the cost of the app's handlers. The handlers argument is the number of handlers to measure, in
+// the order of the exercises. In the test data, "user 0" has many lists, and the first list has many owners and items.
 func todoWorkload(w *grade.Workload, handlers int) {
 	items := "users"
 	if handlers >= 5 {
@@ -52,7 +52,8 @@ func todoWorkload(w *grade.Workload, handlers int) {
 		{"*listDepot", "RemoveList", func(i int) any { return RemoveList{ListID: list, Username: user(i)} }},
 	}[:handlers]
 	for _, c := range commands {
-		// The app stores a list's items as one value, so loading them takes quadratic time.
+		// Load fewer records for AddTodo. The app stores a list's items as one value, so adding them takes quadratic
+		// time.
 		n := map[string]int{"CreateUser": w.Size, "CreateList": w.Size, "ShareList": w.Size, "AddTodo": w.Size / 4}[c.name]
 		w.Load(n, func(i int) { w.Append(c.depot, c.command(i)) })
 	}

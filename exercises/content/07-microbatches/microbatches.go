@@ -8,21 +8,22 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// notDropped is the finding of a count that is right until a microbatch fails.
+// notDropped is the finding for a count that becomes wrong only after a microbatch has failed and been retried.
 const notDropped = "A count is wrong after a microbatch failed and was retried. A failure rolls back the topology's " +
 	"own PStates. It does not roll back Go variables or the PStates of other topologies. A count that depends on such " +
 	"a variable or PState loses the exactly-once guarantee."
 
-// everyFault runs a scenario with every single fault. Lost messages come first, because they are the easiest to follow
-// in the stepper.
+// everyFault runs a scenario once for each place at which a single fault can occur. It tries lost messages first,
+// because they are the easiest faults to follow in the stepper.
 func everyFault(t *grade.T, scenario func(t *grade.T)) {
 	for _, faults := range []string{"lose", "stop", "double; delay; rerun"} {
 		t.Explore(faults, 1, scenario)
 	}
 }
 
-// invokedInside finds the first hop of an Invoke that is nested in another, in the microbatches after the given journal
-// entry. An Invoke normally reaches each task once, but a nested one does so for every record.
+// invokedInside detects an Invoke that is nested in another Invoke. A normal Invoke hops to each task once per
+// microbatch, but a nested Invoke does so for every record. The function counts the hops after the given journal ID,
+// and returns the source position and ID of the first excess hop.
 func invokedInside(t *grade.T, since int64, microbatches int) (at string, event int64) {
 	times := map[string]int{}
 	for _, h := range t.Hops() {

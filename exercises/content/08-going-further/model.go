@@ -15,8 +15,10 @@ import (
 )
 
 const (
-	plenty = 110       // more items than a module with a fixed limit is likely to keep
-	huge   = 1<<53 + 1 // fits neither an int32 nor a float64
+	// plenty is an item count that should exceed any fixed limit in an answer.
+	plenty = 110
+	// huge is an integer that neither int32 nor float64 can represent exactly.
+	huge = 1<<53 + 1
 )
 
 // lookalikes are distinct strings that collide if they are normalized, parsed or truncated.
@@ -27,11 +29,12 @@ var lookalikes = []string{
 // picker returns a function that picks a number below n. The sequence depends only on the seed.
 func picker(t *grade.T) func(n int) int { return rand.New(rand.NewSource(t.Seed())).Intn }
 
-// comparison is a check against a model. It shows the first difference and does not name a cause.
+// comparison checks a module's results against a model. Its finding shows the first difference, without diagnosing a
+// cause.
 type comparison struct {
 	t     *grade.T
 	check string
-	after string // describes the scenario
+	after string // describes the scenario in a finding
 }
 
 func (c comparison) equal(got, want any, what string, args ...any) bool {
@@ -45,7 +48,7 @@ func (c comparison) equal(got, want any, what string, args ...any) bool {
 	return ok
 }
 
-// The stored method compares the value at a key of a PState.
+// The stored method checks that the value at key in a PState equals want.
 func (c comparison) stored(p *PState, name string, key, want any) bool {
 	got, err := p.SelectOne(c.t.Context(), Key(key))
 	c.t.NoError(name+" can be read", err)

@@ -9,8 +9,8 @@ import (
 
 var emitted = regexp.MustCompile(`the query emitted (\d+) results`)
 
-// severalResults reports whether a query failed because it emitted more than one result, as opposed
-// to none.
+// severalResults reports whether err says that a query emitted more than one result. It returns false if the query
+// emitted no result.
 func severalResults(err error) bool {
 	if err == nil {
 		return false

@@ -14,8 +14,9 @@ import (
 
 const tasks = 4
 
-// everyFault runs a scenario with every single fault. A failed check ends the grader, so the result is always true.
-// Lost messages come first, because they are the easiest to follow in the stepper.
+// everyFault runs a scenario once for each place at which a single fault can occur. It tries lost messages first,
+// because they are the easiest faults to follow in the stepper. It always returns true, because a failed check stops
+// the grader.
 func everyFault(t *grade.T, scenario func(t *grade.T)) bool {
 	for _, faults := range []string{"lose", "stop", "double; delay; rerun"} {
 		t.Explore(faults, 1, scenario)
@@ -23,7 +24,7 @@ func everyFault(t *grade.T, scenario func(t *grade.T)) bool {
 	return true
 }
 
-// The named function adds a suffix to the name of a check in a run with a fault.
+// The named function returns the name of a check, with a suffix if the current run injects a fault.
 func named(t *grade.T, check string) string {
 	if t.Faults() == "" {
 		return check
@@ -37,8 +38,8 @@ func launch(t *grade.T, m *ModuleDef) *Cluster {
 	return c
 }
 
-// nameOn returns a name with the given prefix that hashes to a chosen task. distance is the offset of that task from
-// the task of key, so 0 selects the same task.
+// nameOn returns a name that starts with prefix and hashes to task (TaskOf(key) + distance) % tasks. With distance 0,
+// the name and key share a task.
 func nameOn(prefix, key string, distance int) string {
 	return HashingKeys(prefix+"-", tasks)[(grade.TaskOf(key, tasks)+distance)%tasks]
 }
@@ -81,8 +82,8 @@ func selectAll(t *grade.T, c *Cluster, module, pstate string, path ...Nav) (got 
 	return got
 }
 
-// The strayed function finds a write of key to a PState on the wrong task. The right task is the one that served the
-// latest read of that PState.
+// The strayed function searches the journal for a write that stored key on the wrong task. It assumes that the latest
+// read of the PState went to the correct task.
 func strayed(t *grade.T, pstate, key string) (w grade.Write, ok bool) {
 	reads := t.Reads(pstate)
 	if len(reads) == 0 {
@@ -96,7 +97,8 @@ func strayed(t *grade.T, pstate, key string) (w grade.Write, ok bool) {
 	return w, false
 }
 
-// The scattered function reports whether the depot's records in which field equals value went to several partitions.
+// The scattered function reports whether records with the given field value were appended to more than one partition of
+// the depot.
 func scattered(t *grade.T, depot, field, value string) bool {
 	partitions := map[int]bool{}
 	for _, r := range t.Records(depot) {

@@ -16,8 +16,10 @@ import (
 )
 
 const (
-	plenty = 110       // more items than a module with a fixed limit is likely to keep
-	huge   = 1<<53 + 1 // fits neither an int32 nor a float64
+	// plenty is an item count that should exceed any fixed limit in an answer.
+	plenty = 110
+	// huge is an integer that neither int32 nor float64 can represent exactly.
+	huge = 1<<53 + 1
 )
 
 // lookalikes are distinct strings that collide if they are normalized, parsed or truncated.
@@ -28,11 +30,12 @@ var lookalikes = []string{
 // picker returns a function that picks a number below n. The sequence depends only on the seed.
 func picker(t *grade.T) func(n int) int { return rand.New(rand.NewSource(t.Seed())).Intn }
 
-// comparison is a check against a model. It shows the first difference and does not name a cause.
+// comparison checks a module's results against a model. Its finding shows the first difference, without diagnosing a
+// cause.
 type comparison struct {
 	t     *grade.T
 	check string
-	after string // describes the scenario
+	after string // describes the scenario in a finding
 }
 
 func (c comparison) equal(got, want any, what string, args ...any) bool {
@@ -46,7 +49,7 @@ func (c comparison) equal(got, want any, what string, args ...any) bool {
 	return ok
 }
 
-// The stored method compares the value at a key of a PState.
+// The stored method checks that the value at key in a PState equals want.
 func (c comparison) stored(p *PState, name string, key, want any) bool {
 	got, err := p.SelectOne(c.t.Context(), Key(key))
 	c.t.NoError(name+" can be read", err)
@@ -86,9 +89,9 @@ func quoted(key any) any {
 	return Value(key)
 }
 
-// The ambiguous function returns pairs of strings that collide if their parts are joined, in either order, with or
-// without a separator. No two pairs have the same second part. Use them on a single task, where all keys share a
-// partition.
+// The ambiguous function returns pairs of strings that expose keys built by concatenation. For example, ("a:b", "c")
+// and ("a", "b:c") both give "a:b:c". The pairs cover both orders and common separators, including none. Each pair's
+// second string is unique. Use a single task, so that all keys share a partition.
 func ambiguous() (pairs [][2]string) {
 	for i, sep := range []string{"", ":", "/", "-", "|", " ", ".", "_", ",", "#"} {
 		a, b, c := "a"+strconv.Itoa(i), "b", "c"+strconv.Itoa(i)
@@ -105,7 +108,8 @@ func singleTask(t *grade.T, m *ModuleDef) *Cluster {
 	return c
 }
 
-// The idle function lets 40 days pass. Microbatch topologies are paused, because they would run once a minute.
+// The idle function advances the clock by 40 days. To save time, it pauses the microbatch topologies, which would
+// otherwise run once per simulated minute.
 func idle(t *grade.T, c *Cluster, m *ModuleDef) {
 	t.Settle()
 	t.Together(c, m, func() { t.Pass(40 * 24 * time.Hour) })

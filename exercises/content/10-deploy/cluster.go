@@ -17,7 +17,7 @@ import (
 // app is the module that this chapter deploys.
 const app = "TodoAppModule"
 
-// Commands for the learner, wrapped to fit in a verdict.
+// These are the commands that findings suggest, wrapped to fit the width of a verdict.
 const (
 	launch = `
   ramaworkshop deploy --action launch --source 06-todo-app/remove-list \
@@ -42,8 +42,7 @@ type deployed struct {
 	app *grade.DeployedModule
 }
 
-// look inspects the cluster and checks that the app is deployed. If ok is false, no further checks
-// are meaningful.
+// look inspects the cluster and checks that the app is deployed. If ok is false, the caller should skip its checks.
 func look(t *grade.T) (d deployed, ok bool) {
 	d = deployed{t: t, Deployed: t.Deployed()}
 	d.app = d.Module(app)
@@ -83,7 +82,7 @@ func (d deployed) away() *grade.Worker {
 	return nil
 }
 
-// The answers constant is the timeout for reads. A task on a dead node never responds.
+// The answers constant is the timeout for reads. Reads need a timeout because a task on a dead node never responds.
 const answers = 2 * time.Second
 
 // The one method reads one value from the app. A timeout fails a check and ends the grader.
@@ -170,7 +169,7 @@ func (d deployed) noUser(k *grade.C, name string) {
 			return
 		}
 	}
-	var about any // a record that needs the profile
+	var about any // a command for this user other than CreateUser
 	for _, r := range users {
 		who, _ := grade.Field(r, "username").(string)
 		switch {
@@ -243,7 +242,8 @@ func (d deployed) users() []user {
 	return out
 }
 
-// The updated method reports whether the app was updated since its launch, and why the last attempt failed, if it did.
+// The updated method reports whether the app has been updated since its launch. If the latest update failed, the second
+// result is the reason.
 func (d deployed) updated() (ok bool, failed string) {
 	for _, o := range d.Log {
 		if o.Module != d.app.Name {
@@ -303,7 +303,7 @@ func (d deployed) keptAlice() bool {
 	return name != nil
 }
 
-// runsFile checks that the deployed module is the one in an exercise's directory.
+// runsFile checks that the cluster runs the source code in the given exercise directory.
 func (d deployed) runsFile(dir string) bool {
 	same, err := d.RunsSource(d.app.Name, dir)
 	d.t.Check("the cluster runs the code in "+dir, func(k *grade.C) {

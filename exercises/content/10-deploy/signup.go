@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// stillSignsUp checks that a change to the CreateUser handler has not broken what it did before.
+// stillSignsUp checks that the CreateUser handler still registers users correctly after the learner's change.
 func stillSignsUp(t *grade.T) (ok bool) {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))

@@ -15,7 +15,7 @@ import (
 // app is the module that this chapter replicates.
 const app = "TodoAppModule"
 
-// Commands, in lines that fit in a verdict.
+// These are the commands that findings suggest, wrapped to fit the width of a verdict.
 const (
 	launch = `
   ramaworkshop deploy --action launch --source 06-todo-app/remove-list \
@@ -83,7 +83,7 @@ func (p production) replicated() bool {
 	})
 }
 
-// The absent function returns a finding about a node that is not in contact with the others, or "".
+// The absent function returns a finding if n is out of contact with the other nodes, and otherwise empty strings.
 func absent(n grade.Node) (code, why string) {
 	switch {
 	case !n.Runs:
@@ -117,7 +117,7 @@ func (p production) complete(module string) bool {
 	})
 }
 
-// read ends the run if a read of the app has failed.
+// read handles the error from reading a depot or PState. If err is not nil, it reports a finding and stops the grader.
 func (p production) read(object string, err error) {
 	if err != nil {
 		p.t.Diagnose("unreadable", "The grader could not read %s: %v\nTo see the state of the workers, run:%s", object,
@@ -138,7 +138,8 @@ func (p production) aliceSince() time.Time {
 	return time.Time{}
 }
 
-// keptAlice checks that alice's profile is older than an event, and so has survived it.
+// keptAlice checks that alice's profile has survived the named event. The profile must exist, and must have been
+// created before the given time.
 func (p production) keptAlice(event string, at time.Time) bool {
 	since := p.aliceSince()
 	return p.check("alice's profile has survived "+event, func() (code, why string) {

@@ -24,7 +24,8 @@ type observed struct {
 
 func (o observed) during(at time.Time) bool { return at.After(o.start) && at.Before(o.end) }
 
-// records returns the records of a type in a depot of the app. It reads at most the latest 5,000 of a partition.
+// records returns the depot's records whose type name is kind. It reads only the latest 5,000 records of each
+// partition.
 func (p production) records(depot, kind string) (out []any) {
 	ctx, cancel := context.WithTimeout(p.t.Context(), readLimit)
 	defer cancel()
@@ -66,8 +67,8 @@ func (p production) lastLoad() (o observed, ok bool) {
 	}, true
 }
 
-// failedOver checks that a fault of a kind, "kill" or "partition", hit a leader's node during the load. The again
-// argument tells the learner how to repeat the attempt.
+// failedOver checks that the learner killed or partitioned a leader's node while the load generator ran. kind is "kill"
+// or "partition". The again argument holds the instructions for repeating the attempt.
 func (p production) failedOver(o observed, kind, again string) bool {
 	return p.check("a new leader took over during the load", func() (code, why string) {
 		code, why = "no-failover", fmt.Sprintf(`The last complete load ran from %s to %s, and no "ramaworkshop cluster %s" `+
@@ -86,7 +87,8 @@ func (p production) failedOver(o observed, kind, again string) bool {
 	})
 }
 
-// The served method checks what the client observed, and compares it with the depot.
+// The served method checks that the load generator saw no failed calls or stale reads, and compares its report with the
+// depot.
 func (p production) served(o observed, again string) bool {
 	if !p.check("no call failed, and no read was stale", func() (code, why string) {
 		if o.failed > 0 || o.stale > 0 || o.acknowledged == 0 {

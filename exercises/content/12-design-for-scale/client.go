@@ -10,7 +10,7 @@ import (
 
 const tasks = 4
 
-// client drives a module on a cluster of its own.
+// client sends requests to a module that runs on its own test cluster.
 type client struct {
 	t *grade.T
 	c *Cluster
@@ -23,7 +23,7 @@ func launch(t *grade.T, m *ModuleDef) client {
 	return client{t, c, m}
 }
 
-// everyFault runs a scenario with every single fault. A failed check ends the grader.
+// everyFault runs a scenario once for each place at which a single fault can occur. A failed check stops the grader.
 func everyFault(t *grade.T, scenario func(t *grade.T)) {
 	for _, faults := range []string{"lose", "stop", "double; delay; rerun"} {
 		t.Explore(faults, 1, scenario)
@@ -34,7 +34,8 @@ func everyFault(t *grade.T, scenario func(t *grade.T)) {
 func (c client) send(depot string, records ...any) {
 	c.t.Together(c.c, c.m, func() {
 		for _, r := range records {
-			// After a fault, the record is stored even if the append fails, and the topology retries it.
+			// Check the error only in a run without faults. A fault can make Deliver fail, but the record is still
+			// stored and the topology retries it.
 			if _, err := c.t.Deliver(c.c.Depot(c.m.Name, depot), r); c.t.Faults() == "" {
 				c.t.NoError("records can be appended", err)
 			}

@@ -51,17 +51,18 @@ func awaitBatches(t *grade.T) {
 	}
 }
 
-// change is the opening or closing of a connection.
+// change is an event in which a connection opens or closes.
 type change struct{ depot, server string }
 
-// run is one launch of the module, with the expected numbers of open connections. A retried record
-// may count twice.
+// run holds one launch of the module and the expected number of open connections of each server. Each expected number
+// is a range, because a retried record may count twice.
 type run struct {
-	t           *grade.T
-	c           *Cluster
-	tasks       int
-	what        string
-	stops       int // crash before this event of each record; 0 for no crash
+	t     *grade.T
+	c     *Cluster
+	tasks int
+	what  string
+	// stops is the number of the event before which a crash interrupts each record, or 0 for no crash.
+	stops       int
 	slow        bool
 	written     int // the number of writes in earlier runs
 	least, most map[string]int
@@ -69,8 +70,8 @@ type run struct {
 
 var servers = []string{"web-1", "web-2", "db"}
 
-// closedFirst checks the count when a connection's closing is processed before its opening. A crash delays the record
-// in *opened until the record in *closed has been processed.
+// closedFirst checks the count when a connection's *closed record is processed before its *opened record. To force this
+// order, it delays the *opened record with a crash.
 func (r *run) closedFirst() (ok bool) {
 	const server = "cache"
 	ctx := r.t.Context()
@@ -91,7 +92,7 @@ func (r *run) closedFirst() (ok bool) {
 	return ok
 }
 
-// The happens method appends a change and checks the counts.
+// The happens method appends the record for e, and checks the connection counts.
 func (r *run) happens(e change) bool {
 	var err error
 	deliver := func() { _, err = r.c.Depot("Connections", e.depot).Append(r.t.Context(), e.server) }
@@ -147,7 +148,8 @@ func (r *run) together() bool {
 	return r.look("After 9 connections were opened and 3 were closed concurrently", change{})
 }
 
-// similarNames counts up and back to 0 for servers with similar names, and reads all their counts after each step.
+// similarNames checks that servers with similar names have separate counts. It opens and closes connections, and reads
+// all the counts after each step.
 func (r *run) similarNames() {
 	names, open := []string{"app-1", "APP-1", "app-10"}, map[string]int{}
 	for _, step := range []struct{ server, by int }{{0, 20}, {1, 1}, {2, 2}, {1, -1}, {0, -20}, {0, 1}} {
@@ -176,7 +178,7 @@ func (r *run) similarNames() {
 	}
 }
 
-// look compares all counts with the expected ones.
+// look checks the connection count of every server.
 func (r *run) look(what string, e change) bool {
 	awaitBatches(r.t)
 	for _, server := range servers {
@@ -236,7 +238,7 @@ func (r *run) miscounted(what, server string, got any, e change) {
 	})
 }
 
-// The strayed method finds a write of a server's count on the wrong task.
+// The strayed method searches the journal for a write that stored the server's count on the wrong task.
 func (r *run) strayed(server string) (at string, event int64, task int) {
 	for _, w := range r.t.Writes("$$open")[r.written:] {
 		if len(w.Path) > 0 && Equal(w.Path[0], server) && w.Task != grade.TaskOf(server, r.tasks) {

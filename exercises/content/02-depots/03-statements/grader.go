@@ -27,8 +27,8 @@ func Grade(t *grade.T) {
 	t.Separately(manyAccounts)
 }
 
-// The unusual method tests a long statement, a late duplicate, an amount of 0, and IDs and accounts that differ only in
-// case.
+// The unusual method tests edge cases: an account with many transfers, a late duplicate, an amount of 0, and IDs and
+// accounts that differ only in case.
 func (b *bank) unusual() {
 	send := func(r M) {
 		_, err := b.c.Depot("Bank", "*transfers").Append(b.t.Context(), r)
@@ -63,12 +63,13 @@ func (b *bank) unusual() {
 	}
 }
 
-// bank is one launch of the module, with the transfers appended for each account, in order.
+// bank holds one launch of the module, and each account's transfers in the order in which they were appended.
 type bank struct {
 	t     *grade.T
 	c     *Cluster
 	tasks int
-	again bool // some appends are resent, as after a lost ack
+	// again makes the grader resend some transfers, as a client does after a lost ack.
+	again bool
 	sent  map[string]L
 }
 
@@ -80,7 +81,8 @@ var accounts = []string{
 func (b *bank) transfers() bool {
 	b.sent = map[string]L{}
 	depot := b.c.Depot("Bank", "*transfers")
-	amounts := []int{-20, 100, -20, -20} // per account, in order; some transfers differ only in their IDs
+	// Each account gets these amounts in order. An amount repeats, so that some transfers differ only in their IDs.
+	amounts := []int{-20, 100, -20, -20}
 	for i := 0; i < len(amounts)*len(accounts); i++ {
 		account := accounts[(5*i+int(b.t.Seed()))%len(accounts)]
 		r := M{"id": fmt.Sprint("t", i), "account": account, "amount": amounts[i/len(accounts)]}
@@ -132,7 +134,7 @@ func (b *bank) read(account, what string) bool {
 	return false
 }
 
-// The mistake method diagnoses a wrong statement.
+// The mistake method returns the finding for an incorrect account statement.
 func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	times := map[string]int{}
 	for _, r := range got {
@@ -185,9 +187,9 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	return "", ""
 }
 
-// The alike function detects a transfer r that was mistaken for a duplicate. It returns the ID of a transfer in the
-// statement that has the same amount as r. It returns "" if the statement already has two equal amounts, because r must
-// then be missing for another reason.
+// The alike function detects a module that deduplicates transfers by amount instead of by ID. Given the missing
+// transfer r, it returns the ID of a stored transfer with the same amount, or "". It also returns "" if the statement
+// contains any amount twice, because that rules out this mistake.
 func alike(r any, statement []any) (id string) {
 	seen := map[string]bool{}
 	for _, s := range statement {

@@ -31,7 +31,8 @@ func Grade(t *grade.T) {
 			}
 			continue
 		}
-		for _, o := range []order{ // the last shop has the same name as a customer
+		// The last shop has the same name as a customer, to detect a module that mixes up their keys.
+		for _, o := range []order{
 			{"north", "alice"}, {"south", "bob"}, {"east", "alice"}, {"north", "bob"}, {"north", "alice"}, {"south", "carol"},
 			{"north", "carol"}, {"south", "alice"}, {"north", "bob"}, {"east", "carol"}, {"carol", "alice"}, {"carol", "bob"},
 		} {
@@ -48,7 +49,7 @@ func Grade(t *grade.T) {
 	t.Separately(manyShops)
 }
 
-// similarOrders tests identical orders in a row, and names that differ only in case.
+// similarOrders tests consecutive identical orders, and names that differ only in case.
 func similarOrders(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Invoices, Launch{Tasks: 1, Threads: 1}))
@@ -77,7 +78,7 @@ func similarOrders(t *grade.T) {
 	}
 }
 
-// numberIn returns the value that a topology returned, or nil.
+// numberIn returns the invoice number in an append's response, or nil. Any topology may have returned the number.
 func numberIn(acks Acks) (number any) {
 	for _, topology := range slices.Sorted(maps.Keys(acks)) {
 		if v := acks[topology]; v != nil {
@@ -87,7 +88,7 @@ func numberIn(acks Acks) (number any) {
 	return number
 }
 
-// underFault places an order in a run of the fault search, between two orders without faults.
+// underFault is a scenario for T.Explore. It places three orders, and allows faults only during the second.
 func underFault(t *grade.T) {
 	m := &market{t: t, tasks: 4, what: ", after a crash"}
 	m.given, m.least, m.most = map[string]L{}, map[string]int{}, map[string]int{}
@@ -102,7 +103,8 @@ func underFault(t *grade.T) {
 	t.Settle()
 	m.failed, m.least["bob"], m.most["bob"] = true, 1, 2
 	if strings.Contains(t.Faults(), "double") {
-		m.most["bob"]++ // a duplicated hop counts the order twice, and can also cause a retry
+		// Allow one more count, because a duplicated hop counts the order twice and can also cause a retry.
+		m.most["bob"]++
 	}
 	if (err != nil || m.numbered(what, o, acks)) && m.counted(what) {
 		t.WithoutFaults(func() { m.takes(order{"north", "carol"}) })
@@ -120,22 +122,23 @@ type order struct{ shop, customer string }
 
 func (o order) record() M { return M{"shop": o.shop, "customer": o.customer} }
 
-// market is one launch of the module, with the numbers that each shop has issued and each
-// customer's order count. A retried record may count twice.
+// market holds one launch of the module, the invoice numbers that each shop has issued, and each customer's expected
+// order count. The expected count is a range, because a retried record may count twice.
 type market struct {
-	t           *grade.T
-	c           *Cluster
-	tasks       int
-	what        string
-	rush        bool
-	stops       int // crash before this event of an order; 0 for no crash
+	t     *grade.T
+	c     *Cluster
+	tasks int
+	what  string
+	rush  bool
+	// stops is the number of the event before which a crash interrupts an order, or 0 for no crash.
+	stops       int
 	failed      bool
 	written     int // the number of writes in earlier runs
 	given       map[string]L
 	least, most map[string]int
 }
 
-// The takes method places an order, and checks its number and the customers' counts.
+// The takes method places an order, and checks its invoice number and every customer's order count.
 func (m *market) takes(o order) bool {
 	var acks Acks
 	var err error
@@ -143,7 +146,8 @@ func (m *market) takes(o order) bool {
 	what := fmt.Sprintf("After %s ordered from the shop %s", o.customer, o.shop)
 	m.least[o.customer]++
 	m.most[o.customer]++
-	// Interrupt only every second order of a shop, so that there are numbers to compare.
+	// Interrupt only every second order of a shop. An interrupted order may return no invoice number, and the checks
+	// need some numbers to compare.
 	if m.stops > 0 && len(m.given[o.shop])%2 == 1 {
 		m.failed = m.t.Interrupted(m.stops, deliver) || m.failed
 	} else {
@@ -153,7 +157,8 @@ func (m *market) takes(o order) bool {
 		m.t.Pass(time.Second)
 		what += " and a machine crashed during processing"
 		m.most[o.customer]++
-		m.given[o.shop] = append(m.given[o.shop], nil) // its sender got an error
+		// Record the invoice number as unknown, because the append returned an error.
+		m.given[o.shop] = append(m.given[o.shop], nil)
 		return m.counted(what)
 	}
 	m.explain(err)
@@ -175,7 +180,7 @@ func (m *market) spread() bool {
 	return info.Partitions > 1
 }
 
-// The numbered method checks the number that an order received.
+// The numbered method checks the invoice number that an order received.
 func (m *market) numbered(what string, o order, acks Acks) bool {
 	got := numberIn(acks)
 	before := m.given[o.shop]
@@ -225,7 +230,8 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 			"placed across all shops. Invoices must be numbered per shop.", what, got, o.customer)
 	}
 	m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
-		if m.failed { // after a failure, several numbers are correct
+		// A failure can leave a gap in the invoice numbers, so there is no single expected number.
+		if m.failed {
 			k.True(false, "%s, an order got number %v. An invoice number must be a positive integer that is unique within the "+
 				"shop.",
 				what, got)
@@ -248,8 +254,8 @@ func (m *market) together() bool {
 	return false
 }
 
-// countedPerTask reports whether an invoice number comes from a counter that all shops on the order's task share. Such
-// a counter is stored under neither the shop's name nor the customer's.
+// countedPerTask reports whether the module numbers invoices per task instead of per shop. In that case, number equals
+// the order count of all shops on the task, and its PState path contains neither the shop nor the customer.
 func (m *market) countedPerTask(o order, number any) bool {
 	orders := 0
 	for shop, given := range m.given {
@@ -267,7 +273,7 @@ func (m *market) wroteFor(key string) bool {
 	return slices.ContainsFunc(m.t.Writes(""), func(w grade.Write) bool { return contains(w.Path, key) })
 }
 
-// readNil returns the position of the last statement that bound nil.
+// readNil returns the source position of the last statement that bound a variable to nil.
 func (m *market) readNil() (at string) {
 	for _, b := range m.t.Binds() {
 		if contains(b.Values, nil) {
@@ -289,7 +295,8 @@ func (m *market) rushes() bool {
 		m.least[o.customer]++
 		m.most[o.customer]++
 	}
-	m.failed = true // they may get their numbers in any order
+	// Relax the checks as after a failure, because concurrent orders may be numbered in any order.
+	m.failed = true
 	for i, f := range waiting {
 		acks, err := f.Wait(m.t.Context())
 		m.t.NoError("orders can be appended", err)
@@ -309,7 +316,8 @@ func (m *market) rushes() bool {
 	m.t.Slow(0)
 	for _, shop := range []string{"north", "south"} {
 		for n := range len(m.given[shop]) {
-			// Report a gap only if the numbers start at 1. A later run explains a wrong first number.
+			// Report a gap only if the numbers start at 1. If they start elsewhere, a later scenario gives a more
+			// specific finding.
 			if contains(m.given[shop], 1) && !contains(m.given[shop], n+1) {
 				m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
 					k.Fail("number-skipped", "After 24 concurrent orders without any failure, the shop %s has skipped the "+

@@ -45,8 +45,8 @@ func Grade(t *grade.T) {
 	t.Separately(manyProducts)
 }
 
-// unusualPrices tests zero values, equal prices, corrections in both directions, many shops, and names that differ only
-// in case or that are equal when concatenated.
+// unusualPrices tests edge cases: zero values, equal prices, corrections that raise or lower a price, and many shops.
+// It also uses names that collide if they are lowercased or concatenated.
 func unusualPrices(t *grade.T) {
 	s := &site{t: t, c: t.Cluster(), tasks: 4}
 	s.prices = map[string]map[string]map[int]int{"tea": {}, "Tea": {}, "te": {}}
@@ -79,7 +79,7 @@ func unusualPrices(t *grade.T) {
 	}
 }
 
-// underFault sets a price and corrects it in a run of the fault search.
+// underFault is a scenario for T.Explore that sets a price and then corrects it.
 func underFault(t *grade.T) {
 	s := &site{t: t, tasks: 4, stops: 1, prices: map[string]map[string]map[int]int{"tea": {}}}
 	t.WithoutFaults(func() {
@@ -112,13 +112,15 @@ func (p price) String() string {
 
 // site holds one launch of the module, and the expected prices by product, shop and day.
 type site struct {
-	t      *grade.T
-	c      *Cluster
-	tasks  int
-	stops  int // crash before this event; 0 for no crash
+	t     *grade.T
+	c     *Cluster
+	tasks int
+	// stops is the number of the event before which a crash is injected, or 0 for no crash.
+	stops  int
 	prices map[string]map[string]map[int]int
 
-	written, set int // the numbers of writes and of prices in earlier runs
+	// written and set count the PState writes and the price records of earlier runs.
+	written, set int
 }
 
 // The sets method appends a price.
@@ -139,7 +141,8 @@ func (s *site) sets(p price) bool {
 	return true
 }
 
-// The corrections method injects a crash before a price is stored, and corrects the price before the retry.
+// The corrections method checks that a retried price does not overwrite its correction. It injects a crash before the
+// price is stored, and appends the correction before the retry.
 func (s *site) corrections() bool {
 	for day := 1; day <= 6; day++ {
 		old, now := price{"tea", "north", day, 100 * day}, price{"tea", "north", day, 100*day + 50}
@@ -213,7 +216,7 @@ func numbers(v any) int {
 	return n
 }
 
-// The on method returns the prices that apply on a day, in ascending order.
+// The on method returns a product's expected prices on the given day, in ascending order.
 func (s *site) on(product string, day int) L {
 	var all []int
 	for _, days := range s.prices[product] {
@@ -229,8 +232,8 @@ func (s *site) on(product string, day int) L {
 	return out
 }
 
-// latest returns the last day with a price, up to and including the given day. day is -1 if there
-// is none.
+// latest returns the most recent price that was set on or before the given day, and the day on which it was set. The
+// returned day is -1 if there is no such price.
 func latest(days map[int]int, to int) (day, price int) {
 	day = -1
 	for d, p := range days {
@@ -241,7 +244,7 @@ func latest(days map[int]int, to int) (day, price int) {
 	return day, price
 }
 
-// look checks the prices for the days around p.
+// look checks the prices of p's product on p.day, on the adjacent days, and on days 1 and 100.
 func (s *site) look(what string, p price) bool {
 	awaitBatches(s.t)
 	for _, day := range []int{p.day, p.day + 1, p.day - 1, 100, 1} {
@@ -285,8 +288,8 @@ func sameElements(got []any, want L) bool {
 	return len(left) == 0
 }
 
-// The mistake method diagnoses wrong prices for a day. It uses the latest price, p, to probe how the learner's path
-// treats days.
+// The mistake method diagnoses wrong prices for a day. To find out how the learner's path selects days, it tests on
+// which days the most recently appended price, p, is returned.
 func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	has := func(day int) bool {
 		vs, err := s.c.PState("Prices", "$$prices").Select(s.t.Context(), PricesOn(p.product, day)...)
@@ -314,7 +317,8 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	case event != 0:
 		d("written-elsewhere", "the price was written on task %d. The path starts with the product, so clients read from "+
 			"the task that the product hashes to.", task)
-	case s.stops > 0 && !s.t.Retried(): // the findings below do not apply
+	// Give no diagnosis if the crash caused no retry, because the findings below do not apply.
+	case s.stops > 0 && !s.t.Retried():
 	case s.stops > 0 && !on && len(landed) > 1:
 		d("no-order", "the old price is back. The record with the old price was retried after the correction had been "+
 			"processed. The two records were in different partitions, and there is no ordering across partitions. If records "+
@@ -355,7 +359,7 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	}
 }
 
-// shopBelowDay reports whether a price was stored under its day first and its shop second.
+// shopBelowDay reports whether the module nests its keys as day, then shop, instead of shop, then day.
 func (s *site) shopBelowDay(p price) bool {
 	for _, w := range s.t.Writes("$$prices")[s.written:] {
 		for i, k := range w.Path {

@@ -24,7 +24,8 @@ func Grade(t *grade.T) {
 		o.written, o.put, o.sent = len(t.Writes("$$inbox")), len(t.Records("*members")), len(t.Records("*mails"))
 		o.members, o.mails = map[string][]string{}, map[string]L{}
 		someone := "carol"
-		// Later runs use a different person, to expose state that an earlier run left outside the module.
+		// Use a different member in later runs. This exposes a module that keeps the members from an earlier run
+		// outside its PStates.
 		if o.written > 0 {
 			someone = "erin"
 		}
@@ -51,13 +52,15 @@ func awaitBatches(t *grade.T) {
 	}
 }
 
-// joinUnderFault adds a member in a run of the fault search, and then sends a message to the group.
+// joinUnderFault is a scenario for T.Explore. It adds a member to a group while faults are injected, and then checks
+// that the member receives the group's mail.
 func joinUnderFault(t *grade.T) {
 	c := t.Cluster()
 	t.WithoutFaults(func() {
 		t.NoError("the module launches", c.Launch(t.Context(), Mail, Launch{Tasks: 4, Threads: 2}))
 	})
-	t.Deliver(c.Depot("Mail", "*members"), M{"group": "all", "member": "alice"}) // a fault can fail the append
+	// Ignore the error, because an injected fault can make the append fail.
+	t.Deliver(c.Depot("Mail", "*members"), M{"group": "all", "member": "alice"})
 	t.Settle()
 	t.WithoutFaults(func() {
 		_, err := c.Depot("Mail", "*mails").Append(t.Context(), M{"to": "all", "text": "hello"})
@@ -146,7 +149,7 @@ func unusualMail(t *grade.T) {
 	}
 }
 
-// underFault sends a message to nested groups in a run of the fault search.
+// underFault is a scenario for T.Explore that sends a message to nested groups.
 func underFault(t *grade.T) {
 	const text = "mail to all"
 	o := &office{t: t, tasks: 8, what: ", after a crash", members: map[string][]string{}}
@@ -159,13 +162,13 @@ func underFault(t *grade.T) {
 		t.Pass(time.Second)
 	})
 	o.mails = map[string]L{"alice": {text}, "bob": {text}}
-	t.Deliver(o.c.Depot("Mail", "*mails"), M{"to": "all", "text": text}) // a fault can fail the append
+	// Ignore the error, because an injected fault can make the append fail.
+	t.Deliver(o.c.Depot("Mail", "*mails"), M{"to": "all", "text": text})
 	t.Settle()
 	o.look("After a message was sent to all", text)
 }
 
-// office is one launch of the module, with the members of each group and each person's expected
-// mail.
+// office holds one launch of the module, the members of each group, and each person's expected mail.
 type office struct {
 	t       *grade.T
 	c       *Cluster
@@ -176,7 +179,8 @@ type office struct {
 	mails   map[string]L
 	nested  bool // the groups are deeply nested
 
-	// Counts from earlier runs: writes to $$inbox, and records in *members and *mails.
+	// These fields count the journal entries of earlier runs: the writes to $$inbox, the records in *members, and the
+	// records in *mails, respectively.
 	written, put, sent int
 }
 
@@ -231,8 +235,8 @@ func (o *office) spreads() bool {
 	return len(tasks) != 1 && o.t.Spread(o.tasks, "$$inbox") && o.t.Shares(o.tasks, names...)
 }
 
-// ofGroup reports whether a write is for a group, even if it is nested under another key such as a
-// company.
+// ofGroup reports whether a write stores data under a group's name. The name may be anywhere in the path, or a key of
+// the written map, because a module may nest its groups under another key.
 func (o *office) ofGroup(w grade.Write) bool {
 	keys := w.Path
 	below, _ := w.New.(map[any]any)
@@ -280,7 +284,7 @@ func (o *office) delivers() bool {
 	return o.look("After 7 messages were sent concurrently", "")
 }
 
-// The behind method returns the recipients that a name expands to.
+// The behind method returns the people who receive mail addressed to name. It expands groups recursively.
 func (o *office) behind(name string) map[string]bool {
 	if len(o.members[name]) == 0 {
 		return map[string]bool{name: true}
@@ -355,7 +359,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	if o.t.DiagnoseSign() {
 		return
 	}
-	if o.nested { // the checks without deep nesting have passed
+	// The checks with shallow groups have passed, so the nesting depth must be the cause.
+	if o.nested {
 		o.t.Diagnose("fixed-depth", "%s, erin did not receive the message, because the topology expands nested groups only "+
 			"to a fixed depth. Groups can be nested to any depth, so treat each member as a possible group. Use a RamaOp "+
 			"that calls Self, or a Loop.", what)
@@ -387,7 +392,7 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 			return
 		}
 	}
-	// Point to the last write for this person or, if there is none, to the message.
+	// Link the finding to the last write for this person or, if there is no such write, to the append of the message.
 	mails := o.t.Records("*mails")
 	last := grade.Write{Event: mails[len(mails)-1].Event}
 	replaced := len(got) == 1 && len(want) > 1 && Equal(got[0], text)
@@ -431,7 +436,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	}
 }
 
-// The landed method returns the task of a *members record that never reached its group's task, or -1 if there is none.
+// The landed method looks for a *members record of the group that arrived on the wrong task and never hopped to the
+// group's task. It returns the task on which the record arrived, or -1.
 func (o *office) landed(group string) int {
 	members, mail := o.t.Records("*members")[o.put:], o.t.Records("*mails")[o.sent]
 	for _, h := range o.t.Hops() {

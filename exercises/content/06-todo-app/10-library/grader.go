@@ -13,7 +13,7 @@ import (
 
 const (
 	libraryTasks = 8
-	// quiet is the time after which all processing, including retries, has finished.
+	// quiet is long enough for all processing to finish, including retries.
 	quiet = 2 * time.Minute
 )
 
@@ -35,7 +35,8 @@ func Grade(t *grade.T) {
 	if !openLibrary(t, "").hurried() || !openLibrary(t, "").neverLent() {
 		return
 	}
-	underEachFault(t, func(d *desk) { // a retry can come after later commands
+	// Send several commands in a row, so that a failed command can be retried after later commands.
+	underEachFault(t, func(d *desk) {
 		for _, command := range []any{Borrow{"Emma", "carol"}, Return{"Emma", "carol"}, Borrow{"Emma", "bob"}} {
 			d.takes(command)
 		}
@@ -58,7 +59,8 @@ func lentAgain(t *grade.T) {
 		d.takes(command)
 		t.Settle()
 	}
-	d.consistent("Emma") // the task allows a rerun to lend the book to carol again
+	// Check only consistency, because the exercise allows a rerun to lend the book to carol again.
+	d.consistent("Emma")
 }
 
 // apply applies a command to the model.
@@ -71,7 +73,7 @@ func (d *desk) apply(book, reader string, borrows bool) {
 	}
 }
 
-// underEachFault runs a scenario under every single fault.
+// underEachFault runs a scenario once for each place at which a single fault can occur.
 func underEachFault(t *grade.T, scenario func(d *desk)) {
 	t.Explore("stop; lose; double; delay", 1, func(t *grade.T) {
 		var d *desk
@@ -87,7 +89,7 @@ type visit struct {
 	answer  string
 }
 
-// desk is a cluster and a model of who has borrowed each book.
+// desk holds a test cluster and a model of who has borrowed each book.
 type desk struct {
 	t       *grade.T
 	c       *Cluster
@@ -177,12 +179,14 @@ func (d *desk) rightBook(what, book, reader, had string, borrows bool) (ok bool)
 
 func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool) {
 	var told any = ""
-	for _, a := range acks { // the topology may have any name
+	// Look at every ack, because the learner chooses the topology's name.
+	for _, a := range acks {
 		told = a
 	}
 	d.t.Check("the response says whether a book is already lent", func(k *grade.C) {
 		switch {
-		case saysLent(acks) == (v.answer == "lent"): // only the response "lent" is specified; any other is accepted
+		// The exercise specifies only the response "lent", so treat all other responses as equal.
+		case saysLent(acks) == (v.answer == "lent"):
 			ok = true
 		case told == "":
 			k.Fail("not-told", "%s. The append returned nothing, so the client assumes that the book was borrowed "+
@@ -231,7 +235,8 @@ func (d *desk) rightReaders(what string) (ok bool) {
 	return ok
 }
 
-// The interrupted method checks one command in a run of the fault search. For a Return, the book is lent first.
+// The interrupted method checks the result of one command while T.Explore injects a fault. If the command is a Return,
+// the method first lends the book without faults.
 func (d *desk) interrupted(command any) {
 	_, borrows := command.(Borrow)
 	if !borrows {
@@ -267,8 +272,8 @@ func (d *desk) interrupted(command any) {
 	})
 }
 
-// neverLent has one reader borrow and return books concurrently. No one else has these books, so the response must
-// never be "lent", whichever command runs first.
+// neverLent appends concurrent Borrow and Return commands of a single reader. It checks that no response is "lent",
+// because no other reader ever has these books.
 func (d *desk) neverLent() (ok bool) {
 	d.t.Slow(time.Second)
 	var futures []*Future
@@ -302,7 +307,7 @@ func saysLent(acks Acks) (lent bool) {
 	return lent
 }
 
-// The hurried method has readers return books before their Borrow commands have finished.
+// The hurried method appends Return commands while the matching Borrow commands are still being processed.
 func (d *desk) hurried() (ok bool) {
 	type both struct{ book, reader string }
 	var all []both
@@ -338,7 +343,8 @@ func (d *desk) hurried() (ok bool) {
 	return ok
 }
 
-// inStep appends many commands under faults. Any order is accepted, but both PStates must agree.
+// inStep appends many commands while faults are injected, and checks that $$books and $$readers agree. The commands may
+// take effect in any order.
 func (d *desk) inStep() (ok bool) {
 	books := []string{"Dune", "Emma", "Ulysses"}
 	for i := range 24 {
@@ -352,11 +358,12 @@ func (d *desk) inStep() (ok bool) {
 	return d.consistent(books...)
 }
 
-// The consistent method checks that $$books and $$readers agree about some books once all retries are done.
+// The consistent method waits for all retries, and checks that $$books and $$readers agree about the given books.
 func (d *desk) consistent(books ...string) (ok bool) {
 	wrong := ""
 	for tries := 0; tries < 20 && (tries == 0 || wrong != ""); tries++ {
-		d.t.Pass(quiet) // a lost message times out after a minute, and the retry may be lost too
+		// Wait repeatedly, because a lost message times out only after a minute, and its retry may also be lost.
+		d.t.Pass(quiet)
 		wrong = d.disagreement(books...)
 	}
 	d.t.Check("books and readers are consistent under faults", func(k *grade.C) {
@@ -368,7 +375,7 @@ func (d *desk) consistent(books ...string) (ok bool) {
 	return ok
 }
 
-// disagreement describes where $$books and $$readers contradict each other about some books, or returns "".
+// disagreement describes a contradiction between $$books and $$readers for the given books, or returns "".
 func (d *desk) disagreement(books ...string) (wrong string) {
 	for _, book := range books {
 		for _, reader := range d.readers {
@@ -385,7 +392,7 @@ func (d *desk) disagreement(books ...string) (wrong string) {
 	return wrong
 }
 
-// The strayed method finds a write of a key on the wrong task.
+// The strayed method searches the journal for a write that stored key on the wrong task.
 func (d *desk) strayed(pstate, key string) (at string, event int64, task int) {
 	for _, w := range d.t.Writes(pstate) {
 		if len(w.Path) > 0 && Equal(w.Path[0], key) && w.Task != grade.TaskOf(key, libraryTasks) {

@@ -20,7 +20,8 @@ func Grade(t *grade.T) {
 	r.play(plays...)
 	r.kind()
 	if !r.failed {
-		r.play(plays[2:]...) // another microbatch adds to what the first one has counted
+		// Check that a second microbatch adds to the counts of the first.
+		r.play(plays[2:]...)
 	}
 	if !r.failed {
 		r = launch(t)
@@ -62,22 +63,24 @@ func ask(t *grade.T) {
 	})
 }
 
-// plays contains one play twice. That play's song and listener each occur once more, so their correct count is 3. A
-// module that drops duplicates counts 2, and a module that always writes 1 counts 1.
+// plays is the test data. The record {"Waterloo", "bob"} occurs twice, so that different mistakes give different
+// counts. The correct count for both "Waterloo" and "bob" is 3. A module that drops duplicates counts 2, and a module
+// that always writes 1 counts 1.
 var plays = []Play{
 	{"Waterloo", "bob"}, {"Yesterday", "alice"}, {"Waterloo", "carol"}, {"Waterloo", "bob"}, {"Hallelujah", "dave"},
 	{"Yesterday", "bob"},
 }
 
-// radio is a cluster, and what has been played on it.
+// radio holds a test cluster and the expected play counts.
 type radio struct {
 	t      *grade.T
 	c      *Cluster
-	want   map[string]map[string]int // by PState and key
+	want   map[string]map[string]int // the expected counts, by PState and key
 	all    int
 	loads  int // the number of calls of play
 	failed bool
-	anew   bool // the checks on the first cluster have passed
+	// anew is set on later clusters, which run only after the first cluster has passed its checks.
+	anew bool
 }
 
 func launch(t *grade.T) *radio {
@@ -113,7 +116,7 @@ func (r *radio) play(ps ...Play) {
 	r.look(r.t.Faults() != "")
 }
 
-// look compares all counts with what was played.
+// look compares the stored counts with the expected counts.
 func (r *radio) look(stopped bool) {
 	name, when := "each play is counted once", "After playing %d of the test songs"
 	if stopped {
@@ -152,7 +155,8 @@ func (r *radio) look(stopped bool) {
 	r.t.Check(name, func(*grade.C) {})
 }
 
-// The kind method diagnoses a topology of the wrong kind or name, after all counts were correct.
+// The kind method diagnoses a topology that has the wrong name or is not a microbatch topology. It is called once all
+// counts are correct.
 func (r *radio) kind() {
 	songs, listeners := r.t.Batched(Plays, "$$songs"), r.t.Batched(Plays, "$$listeners")
 	code, text := "", ""
@@ -273,7 +277,7 @@ func (r *radio) onceForEachPair() bool {
 	return true
 }
 
-// The strayed method diagnoses a count that was written on a different task than clients read it from.
+// The strayed method diagnoses a count that was written on one task but is read by clients from another.
 func (r *radio) strayed(pstate, key string, w grade.Write) {
 	var invoke grade.Bind
 	for _, b := range r.t.Binds() {

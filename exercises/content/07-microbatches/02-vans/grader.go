@@ -69,17 +69,17 @@ func ask(t *grade.T, leavesEmpty bool) {
 	})
 }
 
-// office is a cluster that runs the module, with the state of the current load of parcels.
+// office holds a test cluster and the state of the current load, which is the parcels of one microbatch.
 type office struct {
 	t      *grade.T
 	c      *Cluster
-	begun  int64 // the last hop before the current load
+	begun  int64 // the journal ID of the last hop before the current load
 	van    int64 // the number of the current load's van
 	slow   bool  // hops take several seconds
 	again  bool  // the current load is being retried after a crash
 	failed bool
 
-	launched int64 // in milliseconds
+	launched int64 // the launch time, in milliseconds
 }
 
 func launch(t *grade.T) *office {
@@ -95,11 +95,13 @@ func launch(t *grade.T) *office {
 	return o
 }
 
-// send appends a load of parcels in one microbatch. If stop is not 0, it injects a crash before
-// that event.
+// send appends a load of parcels in one microbatch. If stop is not 0, it is the number of the event before which a
+// crash is injected.
 func (o *office) send(stop int, load []string) {
 	ctx := o.t.Context()
-	o.t.Pass(time.Second) // so that the van's time differs from the launch and from the previous van's
+	// Advance the clock, so that this van's departure time differs from the launch time and from the previous
+	// departure.
+	o.t.Pass(time.Second)
 	o.t.NoError("the topology can be paused", o.c.PauseMicrobatch(ctx, "Parcels", "vans"))
 	info, err := o.c.MicrobatchInfo(ctx, "Parcels", "vans")
 	o.t.NoError("the topology can be paused", err)
@@ -110,7 +112,8 @@ func (o *office) send(stop int, load []string) {
 	if hops := o.t.Hops(); len(hops) > 0 {
 		o.begun = hops[len(hops)-1].Event
 	}
-	// Start from the topology's own count, because a topology with two sources counts each record twice.
+	// Compute the record count to wait for from the topology's own count. The number of appends could be too low,
+	// because a topology with two sources counts each record twice.
 	processed := int(info.Records) + len(load)
 	o.van = info.ID + 1
 	leave := func() {
@@ -135,7 +138,7 @@ func (o *office) send(stop int, load []string) {
 	o.look(what, load, info.ID+1, from, NowMillis())
 }
 
-// look compares the PStates with a load, whose van must have left within the given time range.
+// look checks the PState entries for a load of parcels. The van's departure time must be in the range [from, to].
 func (o *office) look(what string, load []string, van, from, to int64) {
 	for _, id := range load {
 		got, err := o.c.PState("Parcels", "$$parcels").SelectOne(o.t.Context(), Key(id))
@@ -197,8 +200,8 @@ func (o *office) anotherTime(k *grade.C, at, now int64, made []grade.Write) {
 		"ops.NowMillis(), which returns the current time whenever the statement runs.", at, now)
 }
 
-// laterTime returns the second write that changed a van's departure time. One change, after
-// loading, is acceptable.
+// laterTime returns the second write that changed a van's departure time, or the zero Write. The first change is
+// allowed, because a module may update the time once after loading the van.
 func (o *office) laterTime(ws []grade.Write) grade.Write {
 	changed := false
 	for _, w := range ws {
@@ -306,7 +309,7 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 	}
 }
 
-// The invoked method reports whether a write comes after Invoke.
+// The invoked method reports whether w happened after the current microbatch emitted its records with Invoke.
 func (o *office) invoked(w grade.Write) bool {
 	for _, h := range o.t.Hops() {
 		if h.Event > o.begun && h.Event < w.Event && strings.HasPrefix(h.Why, "records of") {

@@ -23,8 +23,9 @@ func Grade(t *grade.T) {
 			"tell whether to add it, count it or store it.")
 	}
 	t.NoError("the module launches", err)
-	// Ordering is guaranteed only between microbatches, so each customer orders once in each of the
-	// first three. The amounts differ, and the largest is neither the first nor the last.
+	// In the first three microbatches, each customer orders only once, because the order of records is guaranteed only
+	// between microbatches. A customer's first, largest and last amounts all differ, so that a wrong aggregator is
+	// detected.
 	for _, orders := range [][]Order{
 		{{"NO", "alice", 500}, {"DE", "bob", 300}, {"SE", "carol", 400 + int(t.Seed()%100)}},
 		{{"DE", "alice", 900}, {"NO", "bob", 700}, {"NO", "carol", 800}},
@@ -67,20 +68,20 @@ func ask(t *grade.T) {
 	})
 }
 
-// shop is a cluster and its expected statistics.
+// shop holds a test cluster and the expected statistics.
 type shop struct {
 	t         *grade.T
 	c         *Cluster
-	countries map[string][]int // orders and cents
+	countries map[string][]int // each country's order count and total cents
 	customers map[string]*customer
 	orders    int
 	cents     int
 	each      Set   // the cents of each order
 	latest    int   // the total cents of the latest orders
 	size      int   // the number of those orders
-	stop      int   // crash before this event of the first attempt; 0 for no crash
-	again     bool  // the crash occurred
-	begun     int64 // the last hop before the latest orders
+	stop      int   // the event before which the first attempt crashes; 0 for no crash
+	again     bool  // whether the injected crash occurred
+	begun     int64 // the journal ID of the last hop before the latest orders
 	failed    bool
 }
 
@@ -165,7 +166,8 @@ func (s *shop) read(pstate, key string) any {
 	got, err := s.c.PState("Shop", pstate).SelectOne(s.t.Context(), Key(key))
 	s.t.NoError(pstate+" can be read", err)
 	ws := s.t.Writes(pstate)
-	tooLate := false // the event was sent to task 0 before anything was written
+	// tooLate is set if GlobalPartition moved the computation to task 0 before the first write to this PState.
+	tooLate := false
 	for _, h := range s.t.Hops() {
 		tooLate = tooLate || h.Why == "GlobalPartition" && len(ws) > 0 && h.Event < ws[0].Event
 	}
@@ -189,7 +191,7 @@ func (s *shop) read(pstate, key string) any {
 	return got
 }
 
-// ofOne reports whether a number is the cents of a single order.
+// ofOne reports whether got equals the amount of any single order.
 func (s *shop) ofOne(got any) bool {
 	return slices.ContainsFunc(s.each, func(cents any) bool { return Equal(cents, got) })
 }
@@ -275,7 +277,8 @@ func (s *shop) ofCustomers() bool {
 	return s.check("customers", nil, nil, "")
 }
 
-// The incomplete method diagnoses the missing statistics of a customer whose largest order is correct.
+// The incomplete method diagnoses a customer's entry in which the largest order is correct but other statistics are
+// missing.
 func (s *shop) incomplete(name string, got any, c *customer) {
 	for _, of := range []struct{ key, aggregator string }{
 		{"orders", "aggs.Count()"}, {"largest", "aggs.Max(\"*cents\")"}, {"countries", "aggs.SetAgg(\"*country\")"},
@@ -320,7 +323,7 @@ func (s *shop) ofAll() {
 	s.check("total of all orders", got, s.cents, "$$cents should be the total of all orders in cents.")
 }
 
-// returnsToTask0 reports whether the latest orders took at least two global hops each.
+// returnsToTask0 reports whether the latest microbatch made at least two GlobalPartition hops per order.
 func (s *shop) returnsToTask0() bool {
 	hops := 0
 	for _, h := range s.t.Hops() {

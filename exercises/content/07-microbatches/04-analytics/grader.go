@@ -35,9 +35,11 @@ func Grade(t *grade.T) {
 		a.users(CreateUser{id(6), "alice", "Alice"}, CreateUser{id(7), "bob", "Bob"})
 		a.lists(stop, CreateList{home, "alice", "home"}, CreateList{work, "bob", "work"}, AddTodo{home, milk, "milk"},
 			AddTodo{home, eggs, "eggs"}, MoveTodo{home, eggs, 0}, AddTodo{work, bread, "bread"}, MoveTodo{home, milk, 0})
-		a.lists(stop, AddTodo{work, id(9), "tea"}, MoveTodo{home, milk, 1}) // another microbatch in the same minute
+		// Check that a second microbatch in the same minute adds to the counts.
+		a.lists(stop, AddTodo{work, id(9), "tea"}, MoveTodo{home, milk, 1})
 		a.users(ShareList{"alice", home, "bob"})
-		t.Pass(5*time.Minute - time.Duration(NowMillis()%minute-50_000)*time.Millisecond) // near the end of a minute
+		// Advance the clock to ten seconds before the end of a minute.
+		t.Pass(5*time.Minute - time.Duration(NowMillis()%minute-50_000)*time.Millisecond)
 		a.lists(stop, MoveTodo{home, milk, 1}, EditTodo{home, milk, "completed", true}, DeleteTodo{home, milk},
 			EditTodo{work, bread, "content", "rye bread"}, MoveTodo{home, eggs, 0}, RemoveList{home, "bob"},
 			RemoveList{home, "alice"}, CreateList{id(8), "bob", "later"}, RemoveList{work, "bob"})
@@ -51,7 +53,9 @@ func Grade(t *grade.T) {
 			t.Pass(time.Duration(2*minute-NowMillis()%minute+offset) * time.Millisecond)
 			a.lists(0, CreateList{id(10 + int(offset%2)), "alice", "on time"})
 		}
-		a.slow = true // repeated, so that a minute almost certainly changes during some hop
+		// Slow down the hops and run several microbatches near the end of a minute. The minute then almost certainly
+		// changes during one of the hops.
+		a.slow = true
 		for i := range 6 {
 			t.Pass(2*time.Minute - time.Duration(NowMillis()%minute)*time.Millisecond - slowest)
 			var commands []any
@@ -86,7 +90,7 @@ func ask(t *grade.T) {
 	})
 }
 
-// The listens method reports whether "analytics" is a microbatch topology that gets the commands about lists.
+// The listens method reports whether "analytics" is a microbatch topology that consumes *listDepot.
 func (a *app) listens() bool {
 	info, err := a.c.MicrobatchInfo(a.t.Context(), module, "analytics")
 	listens := false
@@ -108,14 +112,14 @@ func (a *app) listens() bool {
 
 func id(n int) UUIDValue { return UUIDValue{15: byte(n)} }
 
-// app is a cluster with the app.
+// app holds a test cluster that runs the to-do app, and the expected counts.
 type app struct {
 	t      *grade.T
 	c      *Cluster
-	begun  int64          // the last hop before analytics processes the current commands
+	begun  int64          // the journal ID of the last hop before the current microbatch
 	until  int64          // the minute in which the latest commands were counted
 	want   map[string]int // the expected counts of the latest commands
-	slow   bool           // hops take up to slowest, so the minute can change during one
+	slow   bool           // whether each hop is delayed, by at most the constant slowest
 	failed bool
 
 	launched int64 // the minute of the launch
@@ -132,7 +136,8 @@ func (a *app) users(commands ...any) {
 	}
 }
 
-// The lists method appends commands in one microbatch. If stop is not 0, it injects a crash before that event.
+// The lists method appends commands to *listDepot in one microbatch. If stop is not 0, it is the number of the event
+// before which a crash is injected.
 func (a *app) lists(stop int, commands ...any) {
 	if a.failed {
 		return
@@ -148,7 +153,8 @@ func (a *app) lists(stop int, commands ...any) {
 		a.append("*listDepot", command)
 		want[TypeName(command)]++
 	}
-	hops := a.t.Hops() // the hops of the topology core, which has processed the commands
+	// Remember the last hop of the topology "core", so that diagnoses examine only the hops of "analytics".
+	hops := a.t.Hops()
 	a.begun = hops[len(hops)-1].Event
 	from = NowMillis() / minute
 	count := func() {
@@ -303,9 +309,11 @@ func sorted(m map[string]int) []string {
 	return out
 }
 
-// The strayed method diagnoses a count on the wrong task, using the last hop to that task.
+// The strayed method diagnoses a count that was written on the wrong task. It infers the mistake from the last hop to
+// that task.
 func (a *app) strayed(w grade.Write, home int) {
-	var last, above grade.Hop // the second is the hop of a partitioner that precedes Invoke
+	// last is the last hop to the task of the write. The variable above is the last hop before Invoke, if any.
+	var last, above grade.Hop
 	invoked := false
 	for _, h := range a.t.Hops() {
 		if h.Event <= a.begun || h.Event > w.Event {

@@ -46,7 +46,7 @@ type money struct {
 	cents    int
 }
 
-// bank is a cluster and the state that it should have.
+// bank holds a test cluster and the expected state of its PStates.
 type bank struct {
 	t        *grade.T
 	c        *Cluster
@@ -164,7 +164,7 @@ func (b *bank) right(what string) (ok bool) {
 	return ok
 }
 
-// onAnotherTask finds an account that was written on one task, but that a client has read from a different task.
+// onAnotherTask finds an account that the module wrote on one task and a client read from another.
 func (b *bank) onAnotherTask() (at string, event int64, who string, task int) {
 	for _, w := range b.t.Writes("$$balances") {
 		if len(w.Path) == 0 {

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// things lists the contents of the carts. Alice and dave share a task at any task count, and carol
-// has no cart.
+// things lists the contents of the carts. The keys "alice" and "dave" hash to the same task at any task count, and
+// "carol" has no cart.
 var things = []Item{
 	{"alice", "soup", 300, 2}, {"alice", "bread", 250, 1}, {"dave", "lamp", 900, 1},
 	{"bob", "tea", 400, 3}, {"bob", "cups", 300, 4}, {"bob", "soup", 300, 2}, {"alice", "tea", 400, 4},
@@ -23,7 +23,8 @@ var customers = []string{"alice", "dave", "bob", "carol"}
 
 func Grade(t *grade.T) {
 	if !(&shop{t: t, tasks: 1}).right() {
-		return // partitioning cannot be wrong on one task, so the mistake is in the sum
+		// With a single task, the partitioning cannot be wrong, so the mistake is in the sum.
+		return
 	}
 	s := &shop{t: t, tasks: 16}
 	if !s.right() || !t.Spread(s.tasks, "$$carts") || !t.Separately(largeCarts) {
@@ -34,7 +35,9 @@ func Grade(t *grade.T) {
 		Why: `The query does not start on an arbitrary task. Its first statement is HashPartition("*customer"), and ` +
 			"*customer is a parameter of the query. The client can therefore send the request directly to the cart's task."}
 	for customer, task := range s.begins() {
-		if task != grade.TaskOf(customer, s.tasks) { // for example, if the answer uses Select
+		// The correct choice depends on where the learner's query starts. For example, a query that uses Select can
+		// start on any task.
+		if task != grade.TaskOf(customer, s.tasks) {
 			onAnyTask.Code = ""
 			atTheCart.Code, atTheCart.Why = "hops-to-the-cart", "The query would start on the cart's task only if its first "+
 				"statement were HashPartition or PathPartition. A Select chooses its task only when the Select runs, and by "+
@@ -53,7 +56,7 @@ func Grade(t *grade.T) {
 	})
 }
 
-// shop is a cluster with carts.
+// shop holds a test cluster that runs the Shop module.
 type shop struct {
 	t     *grade.T
 	c     *Cluster
@@ -126,7 +129,7 @@ func (s *shop) right() bool {
 	return !everywhere
 }
 
-// The begins method asks for all totals again, and returns on which task the query began for each customer.
+// The begins method queries every customer's total again, and returns the task on which each query started.
 func (s *shop) begins() map[string]int {
 	out := map[string]int{}
 	for _, customer := range customers {
@@ -166,7 +169,8 @@ type mistake struct {
 
 func mistakes(customer string) []mistake {
 	count, cents, amounts, largest, all := 0, 0, 0, 0, 0
-	once, seen := 0, map[int]bool{} // counts equal costs only once
+	// Compute the total that a module returns if it counts equal costs only once.
+	once, seen := 0, map[int]bool{}
 	for _, i := range things {
 		all += i.Cents * i.Amount
 		if i.Customer == customer {
@@ -200,7 +204,7 @@ func mistakes(customer string) []mistake {
 	}
 }
 
-// The elsewhere method diagnoses a total that is correct on one task but wrong on several.
+// The elsewhere method diagnoses a total that is correct when the module has one task, but wrong when it has several.
 func (s *shop) elsewhere(customer string) {
 	begun := s.begins()
 	home := grade.TaskOf(customer, s.tasks)
@@ -245,7 +249,7 @@ func (s *shop) refused(text string) {
 	}
 }
 
-// largeCarts compares the totals of a large cart and of customers with similar names with a model.
+// largeCarts tests a large cart and customers with similar names. It compares their totals with a model.
 func largeCarts(t *grade.T) {
 	c, pick, names := t.Cluster(), picker(t), append([]string{""}, lookalikes...)
 	t.NoError("the module launches", c.Launch(t.Context(), Shop, Launch{Tasks: 2, Threads: 1}))

@@ -87,7 +87,7 @@ func edges(t *grade.T) (ok bool) {
 	return true
 }
 
-// The ranked method reports whether got differs from want at most in the choice and order of songs with equal counts.
+// The ranked method reports whether got is a valid ranking. It may differ from want only in how ties are broken.
 func (r *radio) ranked(got any, want L) bool {
 	list, isList := got.([]any)
 	seen := map[string]bool{}
@@ -105,7 +105,7 @@ func (r *radio) ranked(got any, want L) bool {
 	return (isList || got == nil) && len(seen) == len(want)
 }
 
-// radio is a cluster, and what was played on it.
+// radio holds a test cluster and the expected play counts.
 type radio struct {
 	t      *grade.T
 	c      *Cluster
@@ -141,7 +141,8 @@ func (r *radio) right() bool {
 	var got any
 	want := r.ranking()[:3]
 	on0, everywhere, wrong := true, false, false
-	for range 5 { // the query starts on a random task
+	// Repeat the query, because it starts on a random task.
+	for range 5 {
 		before := len(t.Hops())
 		result, err := r.c.Query("Radio", "top").Invoke(t.Context())
 		if !wrong { // keep the first wrong result
@@ -166,8 +167,8 @@ func (r *radio) right() bool {
 	return Equal(got, want)
 }
 
-// diagnose says why a ranking is wrong. on0 reports whether the query always began on task 0, and the last argument
-// reports whether the query went to all tasks.
+// diagnose explains a wrong ranking. on0 is true if the query always started on task 0. The everywhere argument is true
+// if the query visited all tasks.
 func (r *radio) diagnose(got any, on0, everywhere bool) {
 	t := r.t
 	if r.before != nil && Equal(got, r.before) {
@@ -245,7 +246,7 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	case len(list) > 3:
 		t.Diagnose("all-songs", "Your result contains %d songs, and they are not sorted by play count. Use "+
 			"aggs.TopMonotonic to sort them and keep only the top three.", len(list))
-	case Equal(names, L{"Waterloo", "Lola", "Jolene"}): // the last names in alphabetical order
+	case Equal(names, L{"Waterloo", "Lola", "Jolene"}): // the three songs that come last alphabetically
 		t.Diagnose("no-sort", "Your query sorts the songs by name instead of by play count. Set the Sort option of "+
 			`aggs.TopMonotonic to a function that returns an element's sort key. For L{"*song", "*plays"}, ops.Last returns `+
 			"the play count.")
@@ -258,7 +259,8 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	}
 }
 
-// manySongs ranks many songs on one task. The three most played songs come first, in the middle and last in key order.
+// manySongs ranks many songs on a single task. The keys of the top three songs are at the start, in the middle and at
+// the end of the key order.
 func manySongs(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Radio, Launch{Tasks: 1, Threads: 1}))

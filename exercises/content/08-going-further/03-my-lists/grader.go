@@ -17,7 +17,7 @@ import (
 const module = "TodoAppModule"
 
 func Grade(t *grade.T) {
-	// Start with one task, which tests the page's contents independently of partitioning.
+	// Start with a single task, to test the query's result independently of partitioning.
 	for _, tasks := range []int{1, 16} {
 		if !(&app{t: t, tasks: tasks}).right() {
 			return
@@ -44,7 +44,7 @@ func Grade(t *grade.T) {
 	})
 }
 
-// app is a cluster with lists.
+// app holds a test cluster that runs the to-do app.
 type app struct {
 	t     *grade.T
 	c     *Cluster
@@ -52,7 +52,7 @@ type app struct {
 	ids   map[string]UUIDValue
 }
 
-// The right method creates lists and reports whether the pages of all their owners are correct.
+// The right method creates lists, and reports whether the myLists query returns the correct result for each owner.
 func (a *app) right() bool {
 	a.c, a.ids = a.t.Cluster(), map[string]UUIDValue{}
 	err := a.c.Launch(a.t.Context(), TodoAppModule, Launch{Tasks: a.tasks, Threads: 1})
@@ -88,12 +88,13 @@ func (a *app) right() bool {
 		!a.page("carol", nil) {
 		return false
 	}
-	// Between two events of RemoveList, a profile refers to a list that no longer exists.
+	// Give carol's profile a reference to a list that does not exist. A query can see this state while a RemoveList is
+	// in progress.
 	a.do("*userDepot", ShareList{"bob", done, "carol"}, EditProfileField{"carol", "lists", Set{gone, done}})
 	if !a.page("carol", M{done: allDone}) || !a.page("nobody", nil) {
 		return false
 	}
-	// An item is reopened, another is deleted, and an owner leaves a shared list.
+	// Reopen one item, delete another, and remove an owner from a shared list.
 	a.do("*listDepot", EditTodo{done, a.id("tea"), "completed", false}, AddTodo{done, a.id("more tea"), "tea"},
 		DeleteTodo{home, a.id("eggs")})
 	reopened := M{"name": "Done", "open": 2}
@@ -141,7 +142,7 @@ func (a *app) do(depot string, commands ...any) {
 	}
 }
 
-// page compares a user's page with the expected one.
+// page checks the user's page, which is the result of the myLists query.
 func (a *app) page(user string, want any) bool {
 	before, binds := len(a.t.Hops()), len(a.t.Binds())
 	got, err := a.c.Query(module, "myLists").Invoke(a.t.Context(), user)
@@ -167,7 +168,7 @@ func (a *app) page(user string, want any) bool {
 	return false
 }
 
-// The incomplete method diagnoses a wrong page on a single task.
+// The incomplete method diagnoses a query result that is wrong even when the module has only one task.
 func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 	page, isMap := got.(map[any]any)
 	if !isMap && got != nil {
@@ -237,7 +238,9 @@ func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 		return
 	}
 	text, isText := open("home").(string)
-	switch { // "home" has three items, one of them done, and "trip" has two
+	// Infer the mistake from the counts. The list "home" has three items, of which one is done, and "trip" has two
+	// items.
+	switch {
 	case Equal(open("home"), 2) && Equal(open("trip"), 2) && Equal(open("work"), 0):
 	case Equal(open("home"), 3) && Equal(open("trip"), 2):
 		a.t.Diagnose("counts-all-items", `In your result, "open" counts all items, including completed ones. Add `+
@@ -254,12 +257,13 @@ func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 	}
 }
 
-// isList reports whether an id is that of a list.
+// isList reports whether id identifies one of the test lists.
 func (a *app) isList(id any) bool {
 	return Equal(id, a.id("home")) || Equal(id, a.id("work")) || Equal(id, a.id("done")) || Equal(id, a.id("trip"))
 }
 
-// The elsewhere method diagnoses a page that is correct on one task but wrong on several.
+// The elsewhere method diagnoses a query result that is correct when the module has one task, but wrong when it has
+// several.
 func (a *app) elsewhere(user string, hops []grade.Hop) {
 	home := grade.TaskOf(user, a.tasks)
 	if hops[0].To != home {
@@ -282,7 +286,7 @@ func (a *app) elsewhere(user string, hops []grade.Hop) {
 		"partitioned by list ID, so hop to each list's task before you read that list.", home, user)
 }
 
-// manyLists checks a page with many lists, a list with many items, and empty or similar names.
+// manyLists tests a user with many lists, a list with many items, and empty or similar names.
 func manyLists(t *grade.T) {
 	a := &app{t: t, c: t.Cluster()}
 	t.NoError("the module launches", a.c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 2, Threads: 1}))

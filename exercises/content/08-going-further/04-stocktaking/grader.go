@@ -15,7 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// Soup is ordered and in stock, hats are only ordered, lamps only in stock.
+// The test data covers each case of the join: soup has both orders and stock, hats have only orders, and lamps have
+// only stock.
 var (
 	orders = []Order{
 		{"alice", "soup", 2}, {"bob", "soup", 4}, {"bob", "hats", 3},
@@ -142,7 +143,8 @@ func right(t *grade.T, tasks int) bool {
 
 // The reports function invokes the query and returns whether the result is correct.
 func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
-	for range 5 { // the query starts on a random task
+	// Repeat the query, because it starts on a random task.
+	for range 5 {
 		got, err := c.Query("Shop", "report").Invoke(t.Context())
 		switch {
 		case err == nil:
@@ -164,7 +166,7 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 		if Equal(got, want) {
 			t.Diagnose("always-the-same", "The report did not change after a new order for lamps and a delivery of hats. The "+
 				"query must read $$orders and $$stock each time it is invoked.")
-		} else if Equal(now, want) && tasks == 1 { // these diagnoses apply only to the data of the first report
+		} else if Equal(now, want) && tasks == 1 { // the diagnoses below assume the initial test data
 			incomplete(t, got)
 		} else if Equal(now, want) {
 			ofOneTask(t, got)
@@ -179,7 +181,7 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 	return true
 }
 
-// The incomplete function diagnoses a wrong report on a single task.
+// The incomplete function diagnoses a report that is wrong even when the module has only one task.
 func incomplete(t *grade.T, got any) {
 	soup, hats, lamp := grade.Field(got, "soup"), grade.Field(got, "hats"), grade.Field(got, "lamp")
 	ordered, inStock := grade.Field(soup, "ordered"), grade.Field(soup, "inStock")
@@ -223,7 +225,7 @@ func incomplete(t *grade.T, got any) {
 	}
 }
 
-// ofOneTask diagnoses a report that is correct on one task but wrong on several.
+// ofOneTask diagnoses a report that is correct when the module has one task, but wrong when it has several.
 func ofOneTask(t *grade.T, got any) {
 	for _, product := range slices.SortedFunc(maps.Keys(want), Compare) {
 		w := want[product]

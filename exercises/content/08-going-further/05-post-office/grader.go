@@ -156,7 +156,7 @@ func refused(t *grade.T, text string) {
 	}
 }
 
-// manyItems mails items of every price twice, and then checks all of them.
+// manyItems mails items in every price class twice, and then checks all the stored prices.
 func manyItems(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Post, Launch{Tasks: 1, Threads: 1}))

@@ -14,7 +14,7 @@ import (
 
 const tasks = 4
 
-// cars has two cars per task: the fifth shares a task with the first, and so on.
+// cars lists two cars for each task: cars[i] and cars[i+tasks] hash to the same task.
 var cars = append(HashingKeys("car ", tasks), HashingKeys("van ", tasks)...)
 
 func Grade(t *grade.T) {
@@ -23,7 +23,8 @@ func Grade(t *grade.T) {
 	if !p.right(3*time.Minute, "after 3 minutes, when no ticket has expired", 0, 0, 0, 0, 0, 0, 0, 0) {
 		return
 	}
-	t.Quiet() // the ticks continue for hours
+	// Discard the module's output, because it may print on every tick for hours of simulated time.
+	t.Quiet()
 	if !p.right(4*time.Minute, "after 7 minutes, when three 5-minute tickets have expired", 1, 1, 0, 0, 0, 0, 1, 0) ||
 		!p.right(10*time.Minute, "after 17 minutes, when three 5-minute tickets have expired", 1, 1, 0, 0, 0, 0, 1, 0) {
 		return
@@ -59,9 +60,11 @@ func Grade(t *grade.T) {
 
 var lastSerial int
 
-// newTicket returns a ticket with the next serial number. It sets Serial through JSON, because Ticket has no such field
-// in a learner's file from an earlier release. For such a file, the grader also cannot expect the provided source of
-// *tickets to survive a rerun.
+// newTicket returns a ticket with the next serial number.
+//
+// In a learner's file from an earlier release, Ticket has no Serial field. The field is set through JSON so that the
+// grader still compiles with such a file. The *tickets handler in such a file also cannot be expected to survive a
+// rerun.
 func newTicket(car string, minutes int) Ticket {
 	lastSerial++
 	ticket := Ticket{Car: car, Minutes: minutes}
@@ -71,7 +74,7 @@ func newTicket(car string, minutes int) Ticket {
 	return ticket
 }
 
-// parking is a cluster that runs the module.
+// parking holds a test cluster that runs the Parking module.
 type parking struct {
 	t *grade.T
 	c *Cluster
@@ -83,7 +86,7 @@ func launch(t *grade.T) *parking {
 	return p
 }
 
-// park buys a ticket for car i that is valid for minutes[i].
+// park buys one ticket for each argument. The ticket of cars[i] is valid for minutes[i] minutes.
 func (p *parking) park(minutes ...int) {
 	for i, m := range minutes {
 		_, err := p.c.Depot("Parking", "*tickets").Append(p.t.Context(), newTicket(cars[i], m))
@@ -173,8 +176,8 @@ func (p *parking) renewed() bool {
 	return Equal(got, L{0, 1})
 }
 
-// The survives method checks that a car is fined exactly once if a fault hits the tick after its ticket expires. The
-// fine may come from a later tick.
+// The survives method checks that a car is fined exactly once, even if a fault interrupts the first tick after the
+// ticket expires. The fine may come from a later tick.
 func (p *parking) survives() {
 	p.t.WithoutFaults(func() {
 		p.t.Pass(30 * time.Second)
@@ -305,7 +308,7 @@ func (p *parking) diagnose(got, want []int) {
 	}
 }
 
-// The nobody method diagnoses a module that fines no car in time.
+// The nobody method diagnoses a module that has issued no fines by the expected time.
 func (p *parking) nobody() {
 	before := len(p.t.Hops())
 	if p.fines(2 * time.Hour)[0] > 0 {
@@ -318,7 +321,7 @@ func (p *parking) nobody() {
 		}
 		return
 	}
-	// These tickets expired before the module was launched.
+	// Try again on a new cluster, with tickets that expired before the launch.
 	late := launch(p.t)
 	late.park(-5, -5, -5, -5, -5, -5, -5, -5)
 	binds := len(p.t.Binds())
@@ -336,7 +339,8 @@ func (p *parking) nobody() {
 			}
 		}
 	}
-	one := false // the tick reached only one of a task's two cars
+	// Find out whether the tick handler processed only one of the two cars on some task.
+	one := false
 	for i := range tasks {
 		one = one || seen[cars[i]] != seen[cars[i+tasks]]
 	}
@@ -368,7 +372,8 @@ func (p *parking) everywhere(before int) int {
 	return n
 }
 
-// manyCars lets one tick find many expired tickets on one task. Some expired long ago, as after an outage.
+// manyCars checks that a single tick handles many expired tickets on one task. Some of the tickets expired long ago, as
+// they would after an outage.
 func manyCars(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Parking, Launch{Tasks: 1, Threads: 1}))

@@ -27,19 +27,21 @@ func Grade(t *grade.T) {
 			t.NoError("users can be appended", err)
 		}
 	}
-	register("alice", "bob") // Users already has data when Shop is launched
+	// Register two users now, so that the module Users already has data when Shop is launched.
+	register("alice", "bob")
 	err := c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 1})
 	if err != nil {
 		refused(t, err.Error())
 	}
 	t.NoError("the module Shop launches", err)
 	register("carol", "dave")
-	t.Pass(2 * time.Second) // lets a module that mirrors the depot of Users catch up
+	// Give Shop time to catch up, in case the answer mirrors the depot of Users.
+	t.Pass(2 * time.Second)
 	want := map[string]int{}
 	if !sells(t, c, want) {
 		return
 	}
-	// After a user moves, new orders count for the new country.
+	// Check that after a user moves to another country, new orders count for the new country.
 	_, err = c.Depot("Users", "*users").Append(t.Context(), User{"alice", "DE"})
 	t.NoError("users can be appended", err)
 	t.Pass(2 * time.Second)
@@ -56,13 +58,14 @@ func Grade(t *grade.T) {
 		}
 		k.Equal(got, want["DE"], "$$sales should contain the total in cents of all orders from DE.")
 	})
-	if Equal(got, want["DE"]) && t.Spread(8, "$$countries") && // Users must stay as it is
+	// The Spread check rejects an answer that changes how the module Users partitions $$countries.
+	if Equal(got, want["DE"]) && t.Spread(8, "$$countries") &&
 		t.Shares(tasks, "$$sales") && unknown(t, c, want) && concurrent(t, c, want["SE"]) && t.Separately(manyOrders) {
 		ask(t)
 	}
 }
 
-// The unknown function appends an order of a customer who has no country, and checks that $$sales contains only want.
+// The unknown function appends an order from a customer who has no country, and checks that $$sales still equals want.
 func unknown(t *grade.T, c *Cluster, want map[string]int) (ok bool) {
 	_, err := t.Deliver(c.Depot("Shop", "*orders"), Order{"mallory", 9})
 	t.Pass(time.Second)
@@ -90,7 +93,8 @@ func sells(t *grade.T, c *Cluster, want map[string]int) bool {
 		t.NoError("orders can be appended", err)
 		want[homes[o.Customer]] += o.Cents
 	}
-	t.Settle() // a microbatch topology processes orders after their appends return
+	// Wait for the orders to be processed, because an append does not wait for a microbatch topology.
+	t.Settle()
 	for _, country := range []string{"NO", "DE", "SE"} {
 		got, err := c.PState("Shop", "$$sales").SelectOne(t.Context(), Key(country))
 		t.NoError("$$sales can be read", err)
@@ -208,7 +212,8 @@ func concurrent(t *grade.T, c *Cluster, before int) bool {
 	return m.stored(c.PState("Shop", "$$sales"), "$$sales", "SE", before+12)
 }
 
-// manyOrders compares the sales with a model, while customers with similar names register and move.
+// manyOrders appends orders while customers with similar names register and change countries. It compares the sales
+// with a model.
 func manyOrders(t *grade.T) {
 	c, pick, countries := t.Cluster(), picker(t), []string{"NO", "no", "NO ", "", "ann"}
 	t.NoError("the module Users launches", c.Launch(t.Context(), Users, Launch{Tasks: 2, Threads: 1}))
@@ -223,7 +228,7 @@ func manyOrders(t *grade.T) {
 	}
 	for round := range 3 {
 		for i, name := range append([]string{""}, lookalikes...) {
-			order(name, 1+pick(3)) // in the first round, the customer is unknown
+			order(name, 1+pick(3)) // in the first round, the customer has not registered yet
 			homes[name] = countries[(i+round)%len(countries)]
 			feed(t, c.Depot("Users", "*users"), User{name, homes[name]})
 			t.Pass(2 * time.Second)

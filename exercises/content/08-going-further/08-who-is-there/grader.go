@@ -36,7 +36,7 @@ func Grade(t *grade.T) {
 	})
 }
 
-// The follows function has people join and leave a room, and reports whether the notifications match.
+// The follows function has people join and leave a room, and reports whether Follow sends the expected notifications.
 func follows(t *grade.T, c *Cluster, room string) bool {
 	do := func(changes ...Change) {
 		for _, change := range changes {
@@ -72,7 +72,8 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 	}
 	want := []string{"bob comes", "alice leaves", "carol comes", "bob leaves", "bob comes", "the last one comes"}
 	if len(got) == len(want) && got[1] == want[2] && got[2] == want[1] {
-		got[1], got[2] = want[1], want[2] // the changes of one commit can arrive in any order
+		// Accept either order, because the changes of one commit can arrive in any order.
+		got[1], got[2] = want[1], want[2]
 	}
 	if !Equal(got, want) {
 		diagnose(t, got, want, p != nil, followed)
@@ -84,7 +85,8 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 	return Equal(got, want)
 }
 
-// followsEmpty follows a room that has no entry yet. Its only member leaves, and so does a person who is not a member.
+// followsEmpty calls Follow for a room that is not yet in the PState. It then tests the departures of the room's only
+// member and of a non-member.
 func followsEmpty(t *grade.T, c *Cluster) bool {
 	told := make(chan string, 100)
 	p, err := Follow(t.Context(), c, "attic", func(text string) { told <- text })
@@ -111,7 +113,8 @@ func followsEmpty(t *grade.T, c *Cluster) bool {
 	return Equal(got, want)
 }
 
-// receive returns the messages up to the one about the last member, or until none arrives for 3 seconds.
+// receive collects notifications. It stops at the notification for the member named "the last one", or after 3 seconds
+// without a notification.
 func receive(p *Proxy, told chan string) (got []string) {
 	for p != nil && p.Active() {
 		select {
@@ -127,8 +130,8 @@ func receive(p *Proxy, told chan string) (got []string) {
 	return got
 }
 
-// diagnose explains wrong notifications. proxy is set if Follow returned a proxy, and the followed flag is set if that
-// proxy watches the room.
+// diagnose explains wrong notifications. The proxy argument is true if Follow returned a proxy. The followed argument
+// is true if that proxy watches the room.
 func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 	all := "," + strings.Join(got, ",") + ","
 	has := func(text string) bool { return strings.Contains(all, ","+text+",") }
@@ -181,7 +184,8 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 			"who left is in the diff's Path.")
 	case !has("bob comes") && !strings.Contains(all, "erin"):
 		t.Diagnose("other-text", `Expected the message "bob comes" when Bob joined, but the first message was %q.`, got[0])
-	case !has("bob comes"): // erin never leaves the room
+	// The messages mention erin, who stays in the room throughout, so they must list all members.
+	case !has("bob comes"):
 		t.Diagnose("tells-everybody", "Your messages report the whole value instead of what changed. Use the callback's "+
 			`Diff argument: its Kind is "setAdd" or "setRemove", and its Path contains the member.`)
 	case !has("bob leaves") && len(got) >= len(want):
@@ -208,7 +212,7 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 	}
 }
 
-// followsTwo follows two rooms with similar names at once. One of them gets many members.
+// followsTwo watches two rooms with similar names at the same time, and adds many members to one of the rooms.
 func followsTwo(t *grade.T, c *Cluster) bool {
 	rooms, pick := []string{"Hall", "hall"}, picker(t)
 	names := append([]string{"100%d", "a leaves", "[x y]", "*who"}, lookalikes...)
@@ -231,7 +235,8 @@ func followsTwo(t *grade.T, c *Cluster) bool {
 		feed(t, c.Depot("Chat", "*changes"), change)
 		want[room] = append(want[room], text)
 	}
-	for i := range 20 { // an answer that compares whole sets is slow in a larger room
+	// Keep this number small, because a correct answer that compares whole sets is slow in a large room.
+	for i := range 20 {
 		toggle(0, fmt.Sprint("guest ", i))
 	}
 	for _, name := range slices.Concat(names, names) {

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// Prices before and after the update. In a float64, 100 * 19.99 is slightly below 1999, and 100 * 1.1 is slightly above
-// 110.
+// These are the prices to set before and after the update. Some of them test rounding: in a float64, 100 * 19.99 is
+// slightly below 1999, and 100 * 1.1 is slightly above 110.
 var (
 	old = []Price{
 		{"tea", 2.5}, {"lamp", 19.99}, {"hats", 8}, {"milk", 1.1}, {"villa", 790_000.43}, {"nail", 0.01}, {"air", 0},
@@ -33,7 +33,8 @@ func Grade(t *grade.T) {
 	for _, p := range old {
 		t.NoError("prices can be set", s.set(p))
 	}
-	t.NoError("prices can be set", s.set(Price{"rice", 3.2})) // changed after the update
+	// Change a price after the update.
+	t.NoError("prices can be set", s.set(Price{"rice", 3.2}))
 	got, err := s.c.PState("Shop", "$$prices").SelectOne(t.Context(), Key("tea"))
 	t.NoError("prices can be read", err)
 	t.Check("the module Before is unchanged", func(k *grade.C) {
@@ -80,7 +81,7 @@ func Grade(t *grade.T) {
 	})
 }
 
-// shop is a cluster that runs the module.
+// shop holds a test cluster that runs the Shop module.
 type shop struct {
 	t *grade.T
 	c *Cluster
@@ -114,8 +115,8 @@ func (s *shop) right(when string) bool {
 	return true
 }
 
-// The idempotent method passes prices in cents to the migration, as a read does while a large PState is being
-// rewritten.
+// The idempotent method checks that the migration leaves a price in cents unchanged. While a large PState is being
+// rewritten, a read can apply the migration to a value that is already migrated.
 func (s *shop) idempotent() (ok bool) {
 	s.t.Check("the migration leaves prices in cents unchanged", func(k *grade.C) {
 		for _, price := range []int{320, 1, 0, 79_000_043, huge} {
@@ -199,7 +200,7 @@ func (s *shop) wrong(p Price, got any, want int) {
 	}
 }
 
-// The refused function says why the module cannot be updated.
+// The refused function diagnoses a failed module update.
 func refused(t *grade.T, text string) {
 	switch {
 	case strings.Contains(text, "but is now missing"):

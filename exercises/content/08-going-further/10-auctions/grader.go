@@ -15,7 +15,7 @@ import (
 
 const tasks = 4
 
-// There is an item on each task, and the desk shares the bike's task.
+// The book, bike, chair and lamp each hash to a different task. The desk hashes to the same task as the bike.
 var (
 	names                   = HashingKeys("bike ", tasks)
 	book, bike, chair, lamp = names[0], names[1], names[2], names[3]
@@ -23,7 +23,8 @@ var (
 )
 
 func Grade(t *grade.T) {
-	t.Quiet() // a module with a tick depot may print once a minute
+	// Discard the module's output, because a module with a tick depot may print on every tick.
+	t.Quiet()
 	if !open(t).winners() || !open(t).later() || !open(t).deadline() || !open(t).unknown() || !open(t).burst() {
 		return
 	}
@@ -39,7 +40,7 @@ func Grade(t *grade.T) {
 	_ = t.Separately(manyAuctions) && t.Separately(longAuction)
 }
 
-// hall is a cluster and the bids that it has received.
+// hall holds a test cluster and the items and bids that were appended to it.
 type hall struct {
 	t      *grade.T
 	c      *Cluster
@@ -89,7 +90,7 @@ func (h *hall) bid(item, by string, cents int) {
 // The until method advances the clock to the given time, in milliseconds.
 func (h *hall) until(millis int64) { h.t.Pass(time.Duration(millis-NowMillis()) * time.Millisecond) }
 
-// The winners method runs several auctions at once, with duplicates of their records.
+// The winners method runs several auctions at once, resends some of their records, and checks the winners.
 func (h *hall) winners() bool {
 	for _, item := range []string{bike, chair, desk, book} { // nobody bids for the book
 		h.offer(item, 10)
@@ -149,7 +150,8 @@ func (h *hall) later() (ok bool) {
 func (h *hall) deadline() bool {
 	margin := int64(1) // in milliseconds
 	if h.t.Batched(Auctions, "") {
-		margin = 1000 // a microbatch starts some time after the append
+		// Allow a larger margin, because a microbatch starts some time after the append.
+		margin = 1000
 	}
 	h.t.Pass(20 * time.Second)
 	h.offer(bike, 3)
@@ -161,7 +163,8 @@ func (h *hall) deadline() bool {
 		return false
 	}
 	if margin == 1 && latest == h.ends[bike] {
-		// At the end time itself, the auction may be open or closed. It is closed if it already has a winner.
+		// At exactly the end time, the module may treat the auction as open or as closed. If the module already reports
+		// a winner, check that a higher bid no longer counts.
 		if h.until(latest); !Equal(h.ask(), M{}) {
 			h.bid(bike, "dave", 250)
 		}
@@ -191,7 +194,7 @@ func (h *hall) unknown() (ok bool) {
 	return h.sold(3*time.Minute, "After the auction had ended", M{bike: "bob"})
 }
 
-// burst appends many bids in one microbatch, and then many at the same time.
+// burst appends many bids in one microbatch, and then appends many bids concurrently.
 func (h *hall) burst() bool {
 	t, want := h.t, M{}
 	for _, item := range append(names, desk) {
@@ -217,7 +220,7 @@ func (h *hall) burst() bool {
 	return h.sold(4*time.Minute, "After many bids in quick succession", want)
 }
 
-// ask invokes the query. An aggregator may return nil instead of an empty map.
+// ask returns the result of the query "sold". It treats nil as an empty map, because an aggregator may return either.
 func (h *hall) ask() any {
 	got, err := h.c.Query("Auctions", "sold").Invoke(h.t.Context())
 	h.t.NoError("the query named sold returns a result", err)
@@ -272,7 +275,8 @@ func (h *hall) bidOf(item string, by any) (bid, bool) {
 	return bid{}, false
 }
 
-// wrongWinner explains an entry of the result. winner is nil if the item should not be in the result.
+// wrongWinner explains why the query returned the wrong winner for an item. winner is the expected winner, or nil if
+// the item should not be in the result.
 func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 	what := fmt.Sprintf(`%s, the "sold" query returned %v as the winner of %q`, when, Value(got), item)
 	b, hasBid := h.bidOf(item, got)
@@ -312,7 +316,8 @@ func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 	}
 }
 
-// The elsewhere method recognizes bids that never reached the task of an item whose result is wrong.
+// The elsewhere method fails the check if an item has the wrong result and one of its bids never reached the item's
+// task.
 func (h *hall) elsewhere(k *grade.C, when string, answer map[any]any, want M) {
 	if !h.readsAllTasks() {
 		return
@@ -355,7 +360,8 @@ func (h *hall) missing(k *grade.C, when string, answer map[any]any, want M) {
 	}
 }
 
-// The ties function appends two equal bids in a known order, without waiting for the first one to be processed.
+// The ties function checks that the earlier of two equal bids wins. It appends the second bid without waiting for the
+// first to be processed.
 func ties(t *grade.T) {
 	h, bidders := open(t), HashingKeys("bidder ", tasks)
 	t.WithoutFaults(func() {
@@ -440,8 +446,8 @@ func manyAuctions(t *grade.T) {
 	m.entries(h.ask(), want, `The result of "sold"`)
 }
 
-// longAuction runs an auction for a day, and resends the record of an auction that ended a day earlier.
-// It checks the winners again 40 days later.
+// longAuction tests an auction that lasts more than a day. It also resends an item's record a day after that item's
+// auction has ended, and checks the winners again after 40 days.
 func longAuction(t *grade.T) {
 	h, items, bids := singleHall(t)
 	feed(t, items, M{"item": bike, "minutes": 1}, M{"item": lamp, "minutes": 25*60 + 2}, M{"item": book, "minutes": 1})

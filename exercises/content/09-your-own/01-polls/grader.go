@@ -15,7 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// Two polls share a task, and so do alice and dave. State that omits the poll or the voter from its key collides.
+// The polls lunch and dinner hash to the same task, and so do the voters alice and dave. This causes a collision if a
+// module omits the poll or the voter from a key.
 var lunch, dinner, trip = nameOn("lunch", "alice", 1), nameOn("dinner", "alice", 1), nameOn("trip", "alice", 2)
 
 var options = []string{"soup", "pizza", "rice", "sea"}
@@ -52,14 +53,14 @@ func Grade(t *grade.T) {
 
 type vote struct{ poll, by, choice string }
 
-// polls is a cluster and the state that it should have.
+// polls holds a test cluster and the expected state of its PStates.
 type polls struct {
 	t       *grade.T
 	c       *Cluster
-	choices map[string]map[string]string // by poll and voter
+	choices map[string]map[string]string // the latest choice, by poll and voter
 
 	last   vote   // the latest vote
-	before string // the same voter's previous choice in that poll
+	before string // the choice that the latest vote replaced
 	what   string
 }
 
@@ -67,7 +68,7 @@ func open(t *grade.T) *polls {
 	return &polls{t: t, c: launch(t, Polls), choices: map[string]map[string]string{}}
 }
 
-// expect notes a vote and returns its record.
+// expect adds a vote to the expected state, and returns the record to append.
 func (p *polls) expect(v vote) M {
 	if p.choices[v.poll] == nil {
 		p.choices[v.poll] = map[string]string{}
@@ -118,8 +119,8 @@ func (p *polls) burst(n int, choices ...string) (ok bool) {
 	return ok && p.listed()
 }
 
-// The reordered method explains why a burst of votes was miscounted. firstWon says that only the voters' first votes
-// count.
+// The reordered method explains why a burst of votes was miscounted. firstWon is true if the module counted each
+// voter's first vote instead of the last.
 func (p *polls) reordered(voters []string, firstWon bool) {
 	for _, by := range voters {
 		if scattered(p.t, "*votes", "by", by) {
@@ -225,7 +226,7 @@ func (p *polls) listed() (ok bool) {
 	return ok
 }
 
-// The unlisted method explains a voter's wrong set of polls.
+// The unlisted method explains why a voter's entry in $$voters is wrong.
 func (p *polls) unlisted(by string, got []any, want Set) {
 	code, text := "other-polls", "The voter's entry must list every poll that they voted in, with no duplicates."
 	switch w, stray := strayed(p.t, "$$voters", by); {

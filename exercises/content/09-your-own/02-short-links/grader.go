@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// The short code in docs is on the same task as the code "go". The one in home is on a different task.
+// docs and home are short codes. docs hashes to the same task as the code "go", and home hashes to a different task.
 var docs, home = nameOn("docs", "go", 0), nameOn("home", "go", 1)
 
 func Grade(t *grade.T) {
@@ -33,7 +33,7 @@ func Grade(t *grade.T) {
 		}) && t.Separately(manyLinks)
 }
 
-// links is a cluster and the state that it should have.
+// links holds a test cluster and the expected state of its PStates.
 type links struct {
 	t      *grade.T
 	c      *Cluster
@@ -45,7 +45,7 @@ func open(t *grade.T) *links {
 	return &links{t: t, c: launch(t, Links), urls: map[string]string{}, clicks: map[string]int{}}
 }
 
-// claim requests a code, and checks the link and the response.
+// claim requests a short code for a URL, and checks the stored link and the response.
 func (l *links) claim(code, url string) (ok bool) {
 	t := l.t
 	before := l.urls[code]
@@ -193,7 +193,7 @@ func (l *links) read(pstate, key string) any {
 	return selectAll(l.t, l.c, "Links", pstate, Key(key))[0]
 }
 
-// manyLinks compares many links with a model. Their codes are requested again 40 days later.
+// manyLinks creates many links and compares them with a model. After 40 days, it requests their short codes again.
 func manyLinks(t *grade.T) {
 	const url = "https://go.dev/doc"
 	c, urls, clicks := singleTask(t, Links), map[string]string{}, map[string]int{}

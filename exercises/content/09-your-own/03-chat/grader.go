@@ -13,7 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// Two rooms share a task, and so do alice and dave. State that omits the room or the person from its key collides.
+// The kitchen and the garden hash to the same task, and so do alice and dave. This causes a collision if a module omits
+// the room or the person from a key.
 var (
 	kitchen, garden = nameOn("kitchen", "alice", 1), nameOn("garden", "alice", 1)
 	attic           = nameOn("attic", "alice", 2)
@@ -39,14 +40,14 @@ func lateDuplicates(t *grade.T) bool {
 	})
 }
 
-// chat is a cluster and the state that it should have.
+// chat holds a test cluster and the expected state of its PStates.
 type chat struct {
 	t     *grade.T
 	c     *Cluster
-	said  map[string][]string // the texts, by room
+	said  map[string][]string // the message texts of each room
 	ids   map[string]bool
 	last  string              // the ID in the latest message record
-	rooms map[string][]string // by person
+	rooms map[string][]string // the rooms that each person has joined
 }
 
 func open(t *grade.T) *chat {
@@ -77,7 +78,7 @@ func (c *chat) joins(who, room string) bool {
 	return c.overviews(fmt.Sprintf("%s joined the room %q", who, room))
 }
 
-// The says method sends a message, and checks its room and the overviews.
+// The says method sends a message, and checks the results of the queries "room" and "overview".
 func (c *chat) says(room, id, text string) (ok bool) {
 	c.append("*messages", M{"room": room, "id": id, "text": text})
 	again, adjacent := c.ids[id], c.last == id
@@ -116,7 +117,7 @@ func (c *chat) says(room, id, text string) (ok bool) {
 	return ok && c.overviews(what)
 }
 
-// The silent method asks for a room that has no messages.
+// The silent method queries a room that has no messages.
 func (c *chat) silent() (ok bool) {
 	got, err := c.c.Query("Chat", "room").Invoke(c.t.Context(), "cellar")
 	c.t.Check("the room query accepts a room without messages", func(k *grade.C) {
@@ -130,7 +131,7 @@ func (c *chat) silent() (ok bool) {
 	return ok
 }
 
-// The overviews method checks everybody's overview, including that of a person who has joined no room.
+// The overviews method checks the query "overview" for each person, including a person who has joined no room.
 func (c *chat) overviews(what string) (ok bool) {
 	c.t.Check("the overview query returns the latest text in each room that a user has joined", func(k *grade.C) {
 		for _, who := range people {
@@ -151,7 +152,7 @@ func (c *chat) overviews(what string) (ok bool) {
 	return ok
 }
 
-// explain says what is wrong with an overview.
+// explain diagnoses a wrong result of the query "overview".
 func (c *chat) explain(k *grade.C, what, who string, got any, want map[string]string) {
 	seen, isMap := got.(map[any]any)
 	for _, room := range slices.SortedFunc(maps.Keys(seen), Compare) {
@@ -200,7 +201,8 @@ func (c *chat) burst() (ok bool) {
 	return ok && c.overviews(what)
 }
 
-// The survives method runs a short conversation with a fault. A retry may reorder the two messages.
+// The survives method sends two messages while a fault is injected. It accepts them in either order, because a retry
+// may reorder them.
 func (c *chat) survives() (ok bool) {
 	t := c.t
 	store(t, c.c.Depot("Chat", "*joins"), M{"who": "alice", "room": kitchen})

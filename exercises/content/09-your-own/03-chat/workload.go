@@ -18,7 +18,8 @@ func Workload(w *grade.Workload) {
 	}
 	room := func(i int) string { return fmt.Sprint("room ", i) }
 	person := func(i int) string { return fmt.Sprint("person ", i) }
-	// The room with many messages has only two members, because a valid answer may copy the latest text to each member.
+	// Give the busy room only two members. A valid answer may copy each new message to every member, so more members
+	// would inflate its cost.
 	w.Load(1, func(int) {
 		join("alice", "kitchen")
 		join("bob", "kitchen")

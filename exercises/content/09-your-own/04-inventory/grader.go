@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// Two products share a task, and so do alice and dave. State that omits the product or the customer from its key
-// collides.
+// The products tea and rice hash to the same task, and so do the customers alice and dave. This causes a collision if a
+// module omits the product or the customer from a key.
 var tea, rice, soap = nameOn("tea", "alice", 1), nameOn("rice", "alice", 1), nameOn("soap", "alice", 2)
 
 func Grade(t *grade.T) {
@@ -52,13 +52,13 @@ func lateDuplicates(t *grade.T, depot string) bool {
 	})
 }
 
-// shop is a cluster and the state that it should have.
+// shop holds a test cluster and the expected state of its PStates.
 type shop struct {
 	t         *grade.T
 	c         *Cluster
 	stock     map[string]int
 	arrived   []string        // the IDs in all arrival records
-	filled    map[string]bool // by order ID, for every order that was decided
+	filled    map[string]bool // whether each processed order was filled, by order ID
 	responses map[string]Acks // the first response, by order ID
 	orders    map[string]Set  // the filled orders, by customer
 }
@@ -81,7 +81,7 @@ func (s *shop) ordersOf(by string) L {
 	return selectAll(s.t, s.c, "Inventory", "$$orders", Key(by), All)
 }
 
-// arrive appends an arrival, and checks the stock.
+// arrive appends a delivery of goods to *arrivals, and checks the stock.
 func (s *shop) arrive(id, product string, amount int) (ok bool) {
 	again, adjacent := false, false
 	for _, earlier := range s.arrived {
@@ -245,8 +245,8 @@ func (s *shop) race() (ok bool) {
 	return ok
 }
 
-// The survives method runs an arrival and two orders with a fault. The topology must complete each record that was
-// stored, before any client resends it.
+// The survives method appends an arrival and two orders while a fault is injected. The module must finish processing
+// each stored record without relying on a client to resend it.
 func (s *shop) survives() (ok bool) {
 	t := s.t
 	store(t, s.depot("*arrivals"), M{"id": "a1", "product": tea, "amount": 10})
@@ -345,7 +345,8 @@ func manyOrders(t *grade.T) {
 	for _, pair := range ambiguous() {
 		arrive(pair[1], pair[0], 3)
 	}
-	for _, pair := range ambiguous() { // the same collisions, with other IDs
+	// Test the same key collisions for orders. Use upper case to get IDs and products that are still unused.
+	for _, pair := range ambiguous() {
 		product, id := strings.ToUpper(pair[0]), strings.ToUpper(pair[1])
 		arrive("for "+id, product, 3)
 		order(id, "bob", product, 1)
@@ -361,7 +362,7 @@ func manyOrders(t *grade.T) {
 	order("small", "bob", "sand", 1)
 	trade := func(n int) {
 		for i := range n {
-			order(fmt.Sprint("o", i), "ann", tea, 1) // the first one is rejected
+			order(fmt.Sprint("o", i), "ann", tea, 1) // the first order is rejected, because no tea has arrived
 			arrive(fmt.Sprint("in", i), tea, 2)
 		}
 	}
@@ -379,8 +380,8 @@ func manyOrders(t *grade.T) {
 	}
 }
 
-// resentDuringArrival sends an order, the goods for it and a copy of the order without waiting for responses. The
-// order may be filled or rejected, but every response and the stock must agree.
+// resentDuringArrival appends three records concurrently: an order, an arrival of the ordered product, and a duplicate
+// of the order. The order may be filled or rejected, but the responses must agree with each other and with the stock.
 func resentDuringArrival(t *grade.T) {
 	s := open(t)
 	for i := range 12 {

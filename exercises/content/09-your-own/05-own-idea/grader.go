@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// Every single fault is tried if a run has at most mostSites hops and writes.
+// mostSites limits the exhaustive fault search to programs with at most this many hops and writes.
 const mostSites = 60
 
 // faults are the kinds of faults to inject.
@@ -24,8 +24,8 @@ func again(h grade.History) string {
 	return "\n  ramaworkshop run 09-your-own/own-idea " + strings.Replace(h.Options(), " --faults", " \\\n    --faults", 1)
 }
 
-// comparedAsGo finds a number that Main has read and that also appears in its error. The value may
-// be correct, but compared with == to a value of another type.
+// comparedAsGo detects a likely misuse of ==. It returns a number that Main read from a PState and also printed in its
+// error. Such a number may be correct, but == fails if the types differ, as with int64 and int.
 func comparedAsGo(t *grade.T, err error) (n int64, ok bool) {
 	if err == nil {
 		return 0, false

@@ -17,7 +17,8 @@ func Grade(t *grade.T) {
 				w.Node, w.State, up)
 			return
 		}
-		if d.scaled() && m.Tasks == 4 && m.Threads == 4 && len(m.Workers) == 3 { // the goal of a later exercise
+		// Also accept the configuration to which a later exercise scales the app.
+		if d.scaled() && m.Tasks == 4 && m.Threads == 4 && len(m.Workers) == 3 {
 			ok = true
 			return
 		}
@@ -30,7 +31,8 @@ func Grade(t *grade.T) {
 		}
 		ok = true
 	})
-	// Later exercises update the app from other directories.
+	// Compare the deployed source only if the app has not been updated, because later exercises deploy it from other
+	// directories.
 	if updated, _ := d.updated(); !ok || !updated && !d.runsFile("06-todo-app/remove-list") {
 		return
 	}

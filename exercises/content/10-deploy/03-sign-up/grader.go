@@ -25,12 +25,13 @@ func Grade(t *grade.T) {
 		return
 	}
 	place := d.one("$$profiles", Key("alice", "location"))
-	if city := grade.Field(place, "city"); city != nil { // a later exercise migrates the string to a map
+	// Also accept a map with a city, because a later exercise migrates the location from a string to a map.
+	if city := grade.Field(place, "city"); city != nil {
 		place = city
 	}
 	t.Check("alice lives in Oslo", func(k *grade.C) {
 		if place == nil {
-			// Only an EditProfileField can have changed the profile, or have failed to.
+			// To explain the missing location, look at the EditProfileField records. No other command sets a location.
 			var edits []any
 			var aMap any
 			for _, r := range d.records("*userDepot") {

@@ -74,7 +74,7 @@ func Grade(t *grade.T) {
 	})
 }
 
-// signedUpDuringOutage checks that each of some users sent a CreateUser while a worker's node was down.
+// signedUpDuringOutage checks that each named user sent a CreateUser while a worker's node was down.
 func (d deployed) signedUpDuringOutage(names ...string) (ok bool) {
 	sent := map[any]bool{}
 	for _, r := range d.records("*userDepot") {
@@ -100,7 +100,7 @@ func (d deployed) signedUpDuringOutage(names ...string) (ok bool) {
 	return ok
 }
 
-// createdAt returns the time in milliseconds at the start of an ID from NewUUID.
+// createdAt returns the timestamp, in milliseconds, that NewUUID stores in the first six bytes of an ID.
 func createdAt(id UUIDValue) (millis int64) {
 	for i := range 6 {
 		millis = millis<<8 | int64(id[i])

@@ -32,7 +32,8 @@ func Grade(t *grade.T) {
 	there, greeted, migrated := false, false, false
 	for _, u := range d.users() {
 		there = there || u.name == "dave"
-		// An edit overwrites the initial location. For an edited user, it is enough to have signed up after the update.
+		// Look for a user who got the default location. If the user's location was edited, the default is no longer
+		// visible, so accept any such user who signed up after the update.
 		greeted = greeted || !edited[u.name] && u.place == "somewhere" ||
 			edited[u.name] && d.SourceChanged(app) && u.since.After(d.UpdatedAt(app))
 		migrated = migrated || grade.Field(u.place, "city") != nil // the next exercise migrates locations
@@ -62,7 +63,7 @@ func Grade(t *grade.T) {
 	})
 }
 
-// The handles function tests the learner's file in a separate cluster.
+// The handles function tests the handlers in the learner's file on a simulated cluster.
 func handles(t *grade.T) bool {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))

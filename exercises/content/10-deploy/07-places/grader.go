@@ -67,7 +67,7 @@ func Grade(t *grade.T) {
 	}
 }
 
-// The handles function tests the learner's file in a separate cluster.
+// The handles function tests the handlers in the learner's file on a simulated cluster.
 func handles(t *grade.T) bool {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
@@ -156,7 +156,7 @@ func rejectsOtherKeys(t *grade.T) {
 	users := c.Depot(app, "*userDepot")
 	_, err := users.Append(t.Context(), CreateUser{RegistrationID: NewUUID(), Username: "bob", Name: "Bob"})
 	t.NoError("users can sign up", err)
-	// This append fails, unless the handler drops the key.
+	// Ignore the error, because the handler may either fail or drop the misspelled key.
 	users.Append(t.Context(), EditProfileField{Username: "bob", Field: "location", Value: M{"cty": "Rome"}})
 	got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("bob", "location"))
 	t.Check("your file stores locations as places", func(k *grade.C) {
@@ -167,7 +167,7 @@ func rejectsOtherKeys(t *grade.T) {
 	})
 }
 
-// mapType explains a type assertion that compiles but never succeeds.
+// mapType is the advice for a type assertion to the wrong map type, which compiles but never succeeds.
 const mapType = "A stored map arrives as map[any]any, not as map[string]any or M."
 
 // The migrates function tests the learner's migration function on sample profiles, before an update applies it to real
@@ -181,8 +181,8 @@ func migrates(t *grade.T) bool {
 				old["location"] = location
 			}
 			made, found, err := t.Migrate(TodoAppModule, "$$profiles", old)
-			// Accept a module without a migration, because a completed one may be removed. If the migration is still
-			// needed, the cluster rejects the update.
+			// Accept a module without a migration, because the learner may remove the migration once it has completed.
+			// If the migration is still needed, the cluster rejects the update.
 			if !found {
 				return
 			}

@@ -180,8 +180,8 @@ func (d *deployed) runs(name, launch string) (ok bool) {
 // The some constant is the sample size for measuring the distribution of *reads.
 const some = 500
 
-// shares returns the number of records per task among the earliest and among the latest records.
-// last is the time of the newest record.
+// shares counts the records of *reads on each task, in two samples: the oldest records (first) and the newest records
+// (latest). last is the time of the newest record.
 func (d deployed) shares() (first, latest []int, last time.Time) {
 	type read struct {
 		at   int64

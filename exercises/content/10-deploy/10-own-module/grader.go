@@ -101,7 +101,7 @@ func (d deployed) isUpdated() bool {
 	return ok && failed == "" && d.SourceChanged(d.app.Name)
 }
 
-// The launched method returns the index of the module's last launch in the log.
+// The launched method returns the index in d.Log of the module's latest launch.
 func (d deployed) launched() (at int) {
 	for i, o := range d.Log {
 		if o.Module == d.app.Name && o.What == "launch" {
@@ -126,7 +126,7 @@ func (d deployed) toAppend(depots []string) string {
 	case "":
 		say += " of the type that the source expects, such as a string"
 		record = `"alice"`
-	case "...": // one value
+	case "...": // the source binds the whole record to one variable
 		say += ", for example"
 		record = `"alice"`
 	default:

@@ -33,7 +33,7 @@ func Grade(t *grade.T) {
 				"instead. To start again, run:" + startDrill
 		}
 		return "", ""
-	}) || !p.diagnosed(drill) || !p.complete(drilled) { // diagnosis first: later findings would reveal the fault
+	}) || !p.diagnosed(drill) || !p.complete(drilled) { // diagnosed runs first, as later findings reveal the fault
 		return
 	}
 	if hot := drill.Cause == "hot partition"; hot || p.SourceChanged(drilled) {
@@ -44,8 +44,8 @@ func Grade(t *grade.T) {
 	p.check("the module has its totals and no backlog", p.billed)
 }
 
-// The diagnosed method checks the learner's report. A finding says how the learner can test a wrong diagnosis, but does
-// not reveal the actual fault.
+// The diagnosed method checks the learner's diagnosis of the drill. If the diagnosis is wrong, the finding explains how
+// to rule it out, without revealing the actual fault.
 func (p production) diagnosed(drill grade.Drill) bool {
 	const ask = ` "ramaworkshop nodes --cluster ADDRESS"`
 	symptoms := map[string]string{
@@ -110,7 +110,8 @@ func (p production) spreadsOrders(c *Cluster) bool {
 			"one task. Partition by a field that has many different values."
 		for task := range 4 {
 			info, err := c.Depot(drilled, "*orders").PartitionInfo(p.t.Context(), task)
-			if err == nil && info.End > sampleOrders/2 { // a global depot has only partition 0
+			// Skip partitions that cannot be read, because a global depot has only partition 0.
+			if err == nil && info.End > sampleOrders/2 {
 				return "still-hot", fmt.Sprintf(text, sampleOrders, "the depot's partitioner")
 			}
 		}

@@ -10,7 +10,8 @@ import (
 
 func Grade(t *grade.T) {
 	c := launch(t, Likes)
-	// Query often enough to probably reach every task before the post exists, in case a task caches the missing title.
+	// Query the title before the post exists, to detect a module that caches a missing title. Repeat the query so that
+	// it probably reaches every task.
 	for range 4 * tasks {
 		c.expect("title returns a post's title", c.query("title", "p1"), nil, "title-of-nothing",
 			`The post "p1" does not exist yet, so its title must be nil.`)

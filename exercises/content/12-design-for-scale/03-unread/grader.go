@@ -17,7 +17,7 @@ const (
 	reminds = "a snooze becomes a reminder if messages are unread"
 )
 
-// The room is not on the task of its readers, and the second room shares the first one's task.
+// Both rooms hash to the same task, which differs from the task of their readers.
 var (
 	kitchen = HashingKeys("kitchen ", tasks)[(grade.TaskOf("alice", tasks)+1)%tasks]
 	garden  = HashingKeys("garden ", tasks)[grade.TaskOf(kitchen, tasks)]
@@ -36,7 +36,7 @@ func Grade(t *grade.T) {
 		c.expect(counts, c.query("unread", who, room), want, code, "unread(%s, %q) is wrong. %s", who, room, why)
 	}
 	unread("alice", kitchen, 0, "nil-for-zero", "The room has no messages, so the result must be 0.")
-	// The IDs do not sort in the order of the messages.
+	// Use IDs whose sort order differs from the order of the messages, to detect a module that sorts by ID.
 	c.send("*messages", message(kitchen, "m9"), message(kitchen, "m10"), message(kitchen, "a"), message(kitchen, "m2"))
 	unread("alice", kitchen, 4, "messages-missing", "The room has four messages, and alice has read none.")
 	c.send("*messages", message(kitchen, "m10"))
@@ -53,7 +53,7 @@ func Grade(t *grade.T) {
 	c.send("*messages", message(kitchen, "b"))
 	unread("bob", kitchen, 2, "later-message-missing", "He has read three messages, and the fifth has arrived.")
 
-	// The client does not wait between these messages, and messages between tasks are slow.
+	// Append these messages concurrently over a slow network.
 	t.Slow(2 * time.Second)
 	t.Together(c.c, Unread, func() {
 		for i := range 8 {
@@ -86,7 +86,7 @@ func Grade(t *grade.T) {
 		"bob read all messages before his snooze ended. Count the unread messages when a snooze is due.")
 	c.expect(reminds, c.elements("$$reminders", "carol"), Set{}, "reminder-early", "carol's snooze has not ended yet.")
 
-	// A record that is partitioned incorrectly may reach the right task by chance, so use many rooms.
+	// Use many rooms, because an incorrectly partitioned record can reach the right task by chance.
 	rooms := append(HashingKeys("hall ", tasks), HashingKeys("yard ", tasks)...)
 	for _, room := range rooms {
 		c.send("*messages", message(room, "m1"))

@@ -18,7 +18,7 @@ func person(name string, parents ...any) M {
 	return M{"name": name, "parents": append(L{}, parents...)}
 }
 
-// ancestors returns the result of the query as a sorted list, if it is a collection.
+// ancestors invokes the query "ancestors". If the result is a collection, it is converted to a sorted list.
 func (c client) ancestors(name string) any {
 	var names []any
 	switch got := c.query("ancestors", name).(type) {
