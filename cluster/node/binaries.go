@@ -20,11 +20,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
-// unusedBinaryAge is how long a binary that no module refers to is kept after its upload. It covers the time until
-// the command that refers to the binary is applied.
+// unusedBinaryAge is how long an unreferenced binary is kept after its upload. The delay is needed because a binary is
+// uploaded before the deployment that refers to it is recorded.
 const unusedBinaryAge = 15 * time.Minute
 
-func (f *folder) binaries() binaries.Store {
+func (f *dataDir) binaries() binaries.Store {
 	s := binaries.Store{Dir: filepath.Join(f.dir, "binaries")}
 	if runtime.GOOS == "windows" {
 		s.Suffix = ".exe"
@@ -32,9 +32,9 @@ func (f *folder) binaries() binaries.Store {
 	return s
 }
 
-// accepts returns an error if a caller may not store or run a binary on this node. The binary's protocol is not
+// checkBinary returns an error if a caller may not store or run a binary on this node. The binary's protocol is not
 // checked, because only running the binary reveals it.
-func (n *Node) accepts(ctx context.Context, q *api.BinaryQuery) error {
+func (n *Node) checkBinary(ctx context.Context, q *api.BinaryQuery) error {
 	if err := n.authorize(ctx, q.Proof); err != nil {
 		return err
 	}
@@ -48,11 +48,11 @@ func (n *Node) accepts(ctx context.Context, q *api.BinaryQuery) error {
 
 // Upload implements api.Service.
 func (n *Node) Upload(ctx context.Context, q *api.BinaryQuery) (store func(io.Reader) error, err error) {
-	if err := n.accepts(ctx, q); err != nil || n.folder.binaries().Renew(q.Binary) == nil {
+	if err := n.checkBinary(ctx, q); err != nil || n.data.binaries().Renew(q.Binary) == nil {
 		return nil, err
 	}
 	return func(content io.Reader) error {
-		if err := n.folder.binaries().Put(q.Binary, content); err != nil {
+		if err := n.data.binaries().Put(q.Binary, content); err != nil {
 			return fmt.Errorf("node %s cannot store the binary: %w", n.cfg.Name, err)
 		}
 		n.log.Info("stored a binary", "sha256", q.Binary.Hash, "bytes", q.Binary.Size)
@@ -69,7 +69,7 @@ func (n *Node) Download(ctx context.Context, q *api.BinaryQuery) (io.ReadCloser,
 }
 
 func (n *Node) verifyBinary(b meta.Binary) error {
-	if err := n.folder.binaries().Verify(b); err != nil {
+	if err := n.data.binaries().Verify(b); err != nil {
 		return fmt.Errorf("the copy on node %s %w", n.cfg.Name, err)
 	}
 	return nil
@@ -79,7 +79,7 @@ func (n *Node) openBinary(b meta.Binary) (*os.File, error) {
 	if err := n.verifyBinary(b); err != nil {
 		return nil, err
 	}
-	return os.Open(n.folder.binaries().Path(b))
+	return os.Open(n.data.binaries().Path(b))
 }
 
 // Ship implements api.Service. It needs the same authorization as Download, because shipping also discloses the binary:
@@ -110,7 +110,7 @@ func (n *Node) Ship(ctx context.Context, q *api.Shipment) (api.Empty, error) {
 
 // Inspect implements api.Service.
 func (n *Node) Inspect(ctx context.Context, q *api.Inspection) (*api.Inspected, error) {
-	if err := n.accepts(ctx, &q.BinaryQuery); err != nil {
+	if err := n.checkBinary(ctx, &q.BinaryQuery); err != nil {
 		return nil, err
 	}
 	if err := n.verifyBinary(q.Binary); err != nil {
@@ -122,7 +122,7 @@ func (n *Node) Inspect(ctx context.Context, q *api.Inspection) (*api.Inspected, 
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, api.InspectLimit, fmt.Errorf("no response within %v", api.InspectLimit))
 	defer cancel()
-	command := []string{n.folder.binaries().Path(q.Binary), inspect.Argument}
+	command := []string{n.data.binaries().Path(q.Binary), inspect.Argument}
 	line, output, err := n.workers.RunOnce(ctx, command, input, inspect.ResponsePrefix)
 	if err != nil {
 		return &api.Inspected{Output: output, Failed: err.Error()}, nil
@@ -130,7 +130,8 @@ func (n *Node) Inspect(ctx context.Context, q *api.Inspection) (*api.Inspected, 
 	return &api.Inspected{Output: output, Response: line}, nil
 }
 
-// nativeCommand returns the supervisor.Want.Command of a deployment.
+// nativeCommand returns a function for supervisor.Want.Command that fetches the deployment's binary and returns the
+// worker's command line. The result is nil for an interpreted module.
 func (n *Node) nativeCommand(d meta.Deployment) func(context.Context) ([]string, error) {
 	if d.Binary == nil {
 		return nil
@@ -139,16 +140,16 @@ func (n *Node) nativeCommand(d meta.Deployment) func(context.Context) ([]string,
 		if err := n.canRun(d); err != nil {
 			return nil, err
 		}
-		if err := n.obtain(ctx, *d.Binary); err != nil {
+		if err := n.ensureBinary(ctx, *d.Binary); err != nil {
 			return nil, err
 		}
-		return []string{n.folder.binaries().Path(*d.Binary), supervisor.WorkerArgument}, nil
+		return []string{n.data.binaries().Path(*d.Binary), supervisor.WorkerArgument}, nil
 	}
 }
 
-// obtain makes sure that the node has an intact copy of a binary, and fetches one from another node if it has not.
-func (n *Node) obtain(ctx context.Context, b meta.Binary) error {
-	store := n.folder.binaries()
+// ensureBinary fetches a binary from another node, unless this node already has an intact copy.
+func (n *Node) ensureBinary(ctx context.Context, b meta.Binary) error {
+	store := n.data.binaries()
 	if store.Verify(b) == nil {
 		return nil
 	}
@@ -207,7 +208,7 @@ func (n *Node) collectBinaries(ctx context.Context) {
 func (n *Node) collect(now time.Time) error {
 	// Delete binaries only while there is a leader. Without one, the node may not know of the latest deployments.
 	if v, _ := n.view(); v.ready() && v.confirmed && v.leader.ID != "" {
-		return n.folder.binaries().Collect(v.state.Binaries(), now.Add(-unusedBinaryAge))
+		return n.data.binaries().Collect(v.state.Binaries(), now.Add(-unusedBinaryAge))
 	}
 	return nil
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// callerHeader carries the caller's cluster ID and node ID in every call between nodes. A node of another cluster can
-// take over an address before anyone notices, and the two clusters must not accept each other's state.
+// callerHeader carries the caller's cluster ID and node ID in every call between nodes. The receiver uses them to
+// reject calls from another cluster, which can occur when an address is reused.
 const callerHeader = "ramaworkshop-caller"
 
 // epochHeader carries the caller's identity.Epoch, which changes when the cluster is recovered. It keeps a node that
@@ -35,7 +35,7 @@ var errIsolated = status.Error(codes.Unavailable, "the node is partitioned")
 // identityOptions returns dial options that add this node's identity to outgoing calls.
 func (n *Node) identityOptions() []grpc.DialOption {
 	with := func(ctx context.Context) context.Context {
-		who := n.folder.who()
+		who := n.data.identity()
 		if who.Cluster == "" {
 			return ctx
 		}
@@ -43,7 +43,8 @@ func (n *Node) identityOptions() []grpc.DialOption {
 			epochTag(who.Epoch))
 	}
 	return []grpc.DialOption{
-		// Omit the advice to start a node, because the user has not chosen this address.
+		// Do not advise the user to start a node when a connection is refused. That advice is meant for addresses that
+		// the user has typed.
 		api.IfRefused(""),
 		grpc.WithChainUnaryInterceptor(func(ctx context.Context, method string, q, a any, c *grpc.ClientConn,
 			call grpc.UnaryInvoker, o ...grpc.CallOption) error {
@@ -71,13 +72,13 @@ func (n *Node) dialMember(ctx context.Context, to meta.Member) (context.Context,
 	return metadata.AppendToOutgoingContext(ctx, calleeHeader, to.ID), peer.Conn, nil
 }
 
-// checkCluster refuses calls that are meant for another node, and calls from nodes of another cluster or epoch. A
-// node that belongs to no cluster yet accepts calls from nodes that it has met.
+// checkCluster refuses calls that are meant for another node, and calls from nodes of another cluster or epoch. A node
+// that belongs to no cluster yet accepts calls from any node in its gossip member list.
 func (n *Node) checkCluster(ctx context.Context) error {
 	md, _ := metadata.FromIncomingContext(ctx)
 	header := func(name string) string { return strings.Join(md.Get(name), "") }
 	cluster, caller, _ := strings.Cut(header(callerHeader), " ")
-	who := n.folder.who()
+	who := n.data.identity()
 	met := func(m member) bool { return m.ID == caller }
 	switch callee := header(calleeHeader); {
 	case callee != "" && callee != who.ID:
@@ -98,9 +99,9 @@ func (n *Node) checkCluster(ctx context.Context) error {
 // onlyNodes lists the calls that only nodes may make.
 const onlyNodes = "Vouch Leave Survey " + conductor.ServiceName
 
-// mayCall rejects calls from nodes of other clusters, and node-only calls from clients. Without TLS, any local
+// authorizeCall rejects calls from nodes of other clusters, and node-only calls from clients. Without TLS, any local
 // process may make node-only calls.
-func (n *Node) mayCall(ctx context.Context, method string) error {
+func (n *Node) authorizeCall(ctx context.Context, method string) error {
 	if err := n.checkCluster(ctx); err != nil {
 		return err
 	}

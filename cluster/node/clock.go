@@ -13,7 +13,7 @@ type clock struct {
 	mu         sync.Mutex
 	last       time.Time     // the last accepted system time
 	lastUptime time.Duration // the node's uptime at that moment
-	strays     time.Duration // the uptime when a jump was first seen, or 0
+	jumpSeenAt time.Duration // the uptime when the current jump was first seen; 0 if there is no jump
 }
 
 const (
@@ -39,13 +39,13 @@ func (c *clock) at(wall time.Time, ran time.Duration) time.Time {
 	defer c.mu.Unlock()
 	even := c.last.Add(ran - c.lastUptime)
 	if wall.Sub(even).Abs() > maxClockStep {
-		if c.strays == 0 {
-			c.strays = ran
+		if c.jumpSeenAt == 0 {
+			c.jumpSeenAt = ran
 		}
-		if ran-c.strays < clockSettleTime {
+		if ran-c.jumpSeenAt < clockSettleTime {
 			return even
 		}
 	}
-	c.last, c.lastUptime, c.strays = wall, ran, 0
+	c.last, c.lastUptime, c.jumpSeenAt = wall, ran, 0
 	return wall
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// A brief jump of the system clock is ignored, but a lasting one is adopted.
+// TestClock checks that a brief jump of the system clock is ignored, but a lasting one is adopted.
 func TestClock(t *testing.T) {
 	day := time.Date(2026, 12, 24, 12, 0, 0, 0, time.UTC)
 	c := &clock{last: day}

@@ -27,9 +27,9 @@ type Config struct {
 	// Bind is the gossip address, and RPC is the gRPC address.
 	Bind, RPC string
 	// Advertise is the host name or IP address that other machines use to reach this node and its workers. It is needed
-	// only if it differs from the host that they listen on. A host name is resolved only once.
+	// only if it differs from the host in the listen addresses. A host name is resolved only once.
 	Advertise string
-	// WorkerPorts is the range FROM-TO of the ports that workers listen on, "" for any port.
+	// WorkerPorts is the port range for workers, in the form FROM-TO. If it is empty, workers use any free port.
 	WorkerPorts string
 	ports       [2]int
 	// HTTP is the address of the HTTP server, or "" for none. The server uses TLS if the address is reachable from
@@ -123,7 +123,7 @@ func (c *Config) check() error {
 	c.HTTP, c.https = strings.CutPrefix(c.HTTP, "https://")
 	open := ""
 	for _, a := range []struct{ flag, address string }{{"--bind", c.Bind}, {"--rpc", c.RPC}, {"--http", c.HTTP}} {
-		if a.address == "" { // no HTTP
+		if a.address == "" { // HTTP is disabled
 			continue
 		}
 		switch local, err := isLocal(a.address); {
@@ -168,7 +168,7 @@ func (c *Config) checkAdvertised() error {
 		return fmt.Errorf("--bind %s is reachable from other machines, but --rpc %s is not. Other nodes need both "+
 			"addresses: add --rpc %s", c.Bind, c.RPC, net.JoinHostPort(host, port))
 	case c.Advertise == "" && ip.IsUnspecified() && ip.To4() == nil:
-		// This case excludes 0.0.0.0, for which Serf finds a private address by itself.
+		// Only the IPv6 wildcard is an error. For 0.0.0.0, Serf finds a private address by itself.
 		return fmt.Errorf("--bind %s: cannot determine the address to advertise to other nodes; add --advertise HOST", c.Bind)
 	case c.Advertise == "":
 		return nil

@@ -18,7 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// folder is the data directory of a node:
+// dataDir is the data directory of a node:
 //
 //	node/                   the store with the node's identity and Raft log; it also locks the directory
 //	identity                a spare copy of the identity, used to replace a damaged store
@@ -30,42 +30,45 @@ import (
 //	started-ID              the marker by which a copy of the directory is detected
 //	disk-probe              rewritten every second to measure the disk
 //	logs/MODULE-WORKER.log  the worker's output
-type folder struct {
+type dataDir struct {
 	dir string
 	db  *storage.DB
 	log *slog.Logger
 
-	mu      sync.Mutex
-	identMu sync.Mutex // guards only the identity; never held during a write, which could hang
+	mu sync.Mutex
+	// identMu guards ident. It is never held during a disk write, so that a hung disk does not block readers.
+	identMu sync.Mutex
 	ident   identity
-	// vouched is when the node last promised to join a new cluster (see vouch). Until then, it is the node's start
+	// vouchedAt is when the node last promised to join a new cluster (see vouch). It is initialized to the node's start
 	// time.
-	vouched time.Time
-	// counter is the sequence number of the latest worker incarnation. The opened field is the counter's value when the
-	// directory was opened.
-	counter, opened uint64
+	vouchedAt time.Time
+	// counter counts the worker processes that have been started from this directory. counterAtOpen is its value when
+	// the directory was opened.
+	counter, counterAtOpen uint64
 }
 
 // identity is the node's persistent identity, together with the addresses of its peers.
 type identity struct {
-	Name    string   `json:"name"`
-	ID      string   `json:"id"`
-	Cluster string   `json:"cluster,omitempty"`
-	Vouched string   `json:"vouched,omitempty"` // the ID of the founder that the node vouched for
-	Others  []string `json:"others,omitempty"`  // used by earlier releases instead of Peers
-	Bind    string   `json:"bind,omitempty"`    // the last gossip address, to reuse its port if possible
+	Name    string `json:"name"`
+	ID      string `json:"id"`
+	Cluster string `json:"cluster,omitempty"`
+	// Vouched is the ID of the bootstrapping node whose cluster this node has promised to join.
+	Vouched string   `json:"vouched,omitempty"`
+	Others  []string `json:"others,omitempty"` // used by earlier releases instead of Peers
+	Bind    string   `json:"bind,omitempty"`   // the last gossip address, to reuse its port if possible
 	RPC     string   `json:"rpc,omitempty"`
 
-	// Peers are the gossip addresses of the other nodes by name. The map is replaced, never changed.
+	// Peers maps the names of the other nodes to their gossip addresses. The map is copy-on-write.
 	Peers map[string]string `json:"peers,omitempty"`
-	// Epoch identifies the last recovery of the cluster, and grows with each. It is 0 before the first.
+	// Epoch increases each time the cluster is recovered (see Recovery). It is 0 if there has been no recovery.
 	Epoch int64 `json:"epoch,omitempty"`
-	// Unconfirmed lists the stores that existed at the last recovery and have not appeared in a leader's state since.
-	// They may belong to launches that the recovery lost, so they are moved aside instead of deleted.
+	// Unconfirmed lists the module stores that existed at the last recovery and have not appeared in a leader's state
+	// since. The recovery may have lost their modules' metadata, so cleanup moves these stores aside instead of
+	// deleting them.
 	Unconfirmed []uint64 `json:"unconfirmed,omitempty"`
 	// Drained is set while the node takes no new workers.
 	Drained bool `json:"drained,omitempty"`
-	// Marker is the name of the marker file, and MarkerTime its changeTime.
+	// Marker and MarkerTime are the name and the changeTime of the file that detectCopy checks.
 	Marker     string `json:"marker,omitempty"`
 	MarkerTime int64  `json:"marker_time,omitempty"`
 	// Restored is set when the directory is found to be a copy, and cleared once its Raft state is safe to use.
@@ -83,14 +86,14 @@ func HasData(dir string) bool {
 	return len(entries) > 0
 }
 
-// openFolder opens or creates the data directory of the named node, and replaces its store if it is damaged. If name
-// is "", it opens any node's directory and repairs nothing.
-func openFolder(dir, name string, log *slog.Logger) (*folder, error) {
+// openDataDir opens or creates the data directory of the named node, and replaces the node's store if the store is
+// damaged. If name is "", the directory may belong to any node, and nothing is repaired.
+func openDataDir(dir, name string, log *slog.Logger) (*dataDir, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, err
 	}
-	f, s := &folder{dir: dir, log: log, vouched: time.Now()}, readSpare(dir)
+	f, s := &dataDir{dir: dir, log: log, vouchedAt: time.Now()}, readIdentityBackup(dir)
 	if err = f.openStore(); err == nil {
 		if err = f.load(name, s); err != nil {
 			f.db.Close()
@@ -113,7 +116,7 @@ func openFolder(dir, name string, log *slog.Logger) (*folder, error) {
 }
 
 // load reads the identity and the counter from the store, or creates an identity.
-func (f *folder) load(name string, s spare) error {
+func (f *dataDir) load(name string, s identityBackup) error {
 	b, ok, err := f.db.Get(nil, identityKey)
 	switch {
 	case err != nil:
@@ -123,25 +126,27 @@ func (f *folder) load(name string, s spare) error {
 	case !ok && name == "":
 		return fmt.Errorf("%s contains no node data", f.dir)
 	case !ok:
-		// Any existing stores were left by a node whose identity is lost. Mark them as unconfirmed, so that they are
-		// not deleted like the data of destroyed modules.
+		// Create a new identity. If module stores exist, they were left by a node whose identity is lost. Mark them as
+		// unconfirmed, so that cleanup does not mistake them for the data of destroyed modules and delete them.
 		stores, err := f.stores()
 		if err != nil {
 			return err
 		}
-		return f.change(func(i *identity) { *i = identity{Name: name, ID: uuid.NewString(), Unconfirmed: stores} })
+		return f.updateIdentity(func(i *identity) {
+			*i = identity{Name: name, ID: uuid.NewString(), Unconfirmed: stores}
+		})
 	}
 	if err := json.Unmarshal(b, &f.ident); err != nil {
 		return lostStore{err}
 	}
 	if b, _, err = f.db.Get(nil, incarnationKey); len(b) == 8 {
-		f.opened = binary.BigEndian.Uint64(b)
-		f.counter = f.opened
+		f.counterAtOpen = binary.BigEndian.Uint64(b)
+		f.counter = f.counterAtOpen
 	}
 	return cmp.Or(err, f.checkName(f.ident, name))
 }
 
-func (f *folder) checkName(owner identity, name string) error {
+func (f *dataDir) checkName(owner identity, name string) error {
 	if name == "" || owner.Name == name {
 		return nil
 	}
@@ -149,22 +154,22 @@ func (f *folder) checkName(owner identity, name string) error {
 		"directory", f.dir, owner.Name, name)
 }
 
-// inUse is the error for a folder that a running node has locked.
-type inUse struct{ dir string }
+// inUseError means that a running node has locked the data directory.
+type inUseError struct{ dir string }
 
-func (e *inUse) Error() string {
+func (e *inUseError) Error() string {
 	return "the data directory " + e.dir + " is in use by another node: stop that node, or specify a different " +
 		"directory with --data"
 }
 
-func (f *folder) who() identity {
+func (f *dataDir) identity() identity {
 	f.identMu.Lock()
 	defer f.identMu.Unlock()
 	return f.ident
 }
 
-// change updates the identity and stores it durably.
-func (f *folder) change(do func(*identity)) error {
+// updateIdentity updates the identity and stores it durably.
+func (f *dataDir) updateIdentity(do func(*identity)) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	next := f.ident
@@ -179,40 +184,41 @@ func (f *folder) change(do func(*identity)) error {
 	f.identMu.Lock()
 	f.ident = next
 	f.identMu.Unlock()
-	f.writeSpare()
+	f.writeIdentityBackup()
 	return nil
 }
 
-// vouch promises to join the cluster of the founder with the given ID, unless a promise to another founder is still
-// in effect.
-func (f *folder) vouch(id string, lasts time.Duration) (ok bool, err error) {
-	err = f.change(func(i *identity) {
-		if ok = i.Vouched == "" || i.Vouched == id || time.Since(f.vouched) > lasts; ok {
-			i.Vouched, f.vouched = id, time.Now()
+// vouch promises to join the cluster that the node with the given ID is bootstrapping. It returns false if a promise to
+// a different node is still in effect.
+func (f *dataDir) vouch(id string, lasts time.Duration) (ok bool, err error) {
+	err = f.updateIdentity(func(i *identity) {
+		if ok = i.Vouched == "" || i.Vouched == id || time.Since(f.vouchedAt) > lasts; ok {
+			i.Vouched, f.vouchedAt = id, time.Now()
 		}
 	})
 	return ok, err
 }
 
-// incarnation returns a new incarnation number, which exceeds all previous ones of this instance and of earlier
-// instances.
-func (f *folder) incarnation(instance uint64) (uint64, error) {
+// nextIncarnation returns the number that identifies the next start of a worker process. The number is higher than all
+// previous numbers for this module instance and for earlier instances.
+func (f *dataDir) nextIncarnation(instance uint64) (uint64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.counter++
-	f.writeSpare()
+	f.writeIdentityBackup()
 	return instance<<32 | f.counter&counterMask, f.saveCounter()
 }
 
-func (f *folder) saveCounter() error {
+func (f *dataDir) saveCounter() error {
 	return f.put(incarnationKey, binary.BigEndian.AppendUint64(nil, f.counter))
 }
 
 // counterMask selects the part of an incarnation that counts the starts of workers on a node.
 const counterMask = 1<<32 - 1
 
-// exceed makes future incarnations higher than the given one. A restored data directory may have an outdated counter.
-func (f *folder) exceed(incarnation uint64) {
+// advanceCounter ensures that future incarnation numbers are higher than the given one. This is needed after the data
+// directory was restored from a backup, which has an outdated counter.
+func (f *dataDir) advanceCounter(incarnation uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.counter = max(f.counter, incarnation&counterMask)
@@ -222,7 +228,7 @@ func (f *folder) exceed(incarnation uint64) {
 // of failed and destroyed modules remain useful.
 const maxLogFiles = 200
 
-func (f *folder) keepLogs(most int) error {
+func (f *dataDir) keepLogs(most int) error {
 	dir := filepath.Join(f.dir, "logs")
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, os.ErrNotExist) {

@@ -13,20 +13,20 @@ import (
 
 func TestFolder(t *testing.T) {
 	dir := t.TempDir()
-	f, err := openFolder(dir, "node1", slog.Default())
+	f, err := openDataDir(dir, "node1", slog.Default())
 	if err != nil {
 		t.Fatal(err)
 	}
-	was := f.who()
+	was := f.identity()
 	last := uint64(0)
 	for i, instance := range []uint64{1, 1, 2, 1 << 20} {
-		if i == 2 { // as after a restart
+		if i == 2 { // simulate a restart
 			f.db.Close()
-			if f, err = openFolder(dir, "node1", slog.Default()); err != nil || f.who().ID != was.ID {
+			if f, err = openDataDir(dir, "node1", slog.Default()); err != nil || f.identity().ID != was.ID {
 				t.Fatal(f, err)
 			}
 		}
-		n, err := f.incarnation(instance)
+		n, err := f.nextIncarnation(instance)
 		if err != nil || n <= last {
 			t.Errorf("after incarnation %d came %d, %v", last, n, err)
 		}

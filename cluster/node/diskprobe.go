@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// probeEvery is the pause between two probes of the disk, and between two probes of another node.
+	// probeEvery is the interval at which the node probes its disk and its peers.
 	probeEvery = time.Second
 	// probeJitter randomizes the interval between probes, so that the probes do not synchronize with periodic pauses of
 	// the disk.
@@ -19,12 +19,13 @@ const (
 	// probeTick is the unit in which the duration of a probe is measured. Counting ticks instead of elapsed time means
 	// that a pause of the whole process adds only one tick.
 	probeTick = 250 * time.Millisecond
-	// A disk is slow as soon as a probe has taken slowTicks, and stalled after stalledTicks. The gap between the two is
-	// more than twice probeEvery. Nodes that share a disk therefore learn that the other nodes' disks are slow before
-	// they consider their own disk stalled.
+	// A disk counts as slow once a probe has taken slowTicks, and as stalled after stalledTicks. The difference is more
+	// than twice probeEvery, so that if several nodes share a disk, each learns that its peers are slow too before it
+	// declares its own disk stalled.
 	slowTicks, stalledTicks = 6, 16
-	// A probe that takes a tick or more adds 2 to a score, and a faster one subtracts 1. The disk is slow from when the
-	// score reaches slowScore until it is 0 again.
+	// slowScore is the threshold for detecting repeated short delays. A probe that takes a tick or more adds 2 to a
+	// score, and a faster probe subtracts 1. Once the score reaches slowScore, the disk counts as slow until the score
+	// returns to 0.
 	slowScore = 6
 )
 
@@ -94,7 +95,7 @@ func (n *Node) probeDisk() {
 	if n.cfg.beforeProbe != nil {
 		n.cfg.beforeProbe()
 	}
-	f, err := os.OpenFile(filepath.Join(n.folder.dir, "disk-probe"), os.O_CREATE|os.O_WRONLY, 0o644)
+	f, err := os.OpenFile(filepath.Join(n.data.dir, "disk-probe"), os.O_CREATE|os.O_WRONLY, 0o644)
 	if err != nil {
 		return
 	}

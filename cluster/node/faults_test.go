@@ -21,9 +21,9 @@ var (
 	faultSeeds = flag.Uint64("fault-seeds", suite.Size[uint64](2, 12), "how many seeds TestRandomFaults runs")
 )
 
-// Conductors crash, stop, lose their disks, are restored from backups, change addresses and are partitioned, in a seeded
-// random order, while commands are written. No acknowledged command is lost, and no two nodes ever have different states
-// at the same log index. The seed fixes the faults; timing is left to the machine.
+// TestRandomFaults submits commands while conductors crash, stop, lose their disks, are restored from backups, change
+// addresses and are partitioned. It checks that no acknowledged command is lost, and that all nodes have the same state
+// at the same log index. The seed determines the order of the faults, but not their timing.
 func TestRandomFaults(t *testing.T) {
 	t.Parallel()
 	for seed := *faultSeed; seed < *faultSeed+*faultSeeds; seed++ {
@@ -49,13 +49,13 @@ type history struct {
 	backups []func()
 
 	written      int
-	acknowledged []string          // hashes of tokens
-	states       map[uint64]string // by version
-	versions     map[uint64]uint64 // by log index
+	acknowledged []string          // the token hash of each acknowledged command
+	states       map[uint64]string // the state seen at each version
+	versions     map[uint64]uint64 // the version seen at each log index
 }
 
-// round injects faults and then repairs everything. One disk is lost or restored per round, which three conductors
-// must survive; all other faults hit any number of them.
+// round injects faults and then repairs everything. Only one conductor per round has its disk lost or restored, because
+// three conductors can tolerate that. Other faults can affect any number of conductors.
 func (h *history) round() {
 	disk := h.random.IntN(len(h.rack))
 	for range 6 {
@@ -114,13 +114,13 @@ func (h *history) round() {
 		}
 		return ok
 	})
-	h.whole()
+	h.awaitStable()
 	for _, m := range h.rack {
 		seen := must[*api.Seen](h.T)(dialed(h.T, m.Node).State(h.Context(), api.StateQuery{Fresh: true, Tokens: true}))
-		h.complete(m, seen.State, len(h.acknowledged))
+		h.checkComplete(m, seen.State, len(h.acknowledged))
 		suite.Eventually(h.T, "the conductor catches up", func() bool { return m.conductor().State().Version >= seen.State.Version })
 	}
-	h.compare()
+	h.checkConsistent()
 }
 
 // startAll starts the machines that are down. Like a service manager, it also restarts those that have exited with an
@@ -137,7 +137,7 @@ func (h *history) startAll() {
 	}
 }
 
-// write sends a command to each running node, until one is acknowledged or the time is over.
+// write sends a command to each running node, and waits until one is acknowledged or the limit expires.
 func (h *history) write(limit time.Duration) (acknowledged bool) {
 	ctx, cancel := context.WithTimeout(h.Context(), limit)
 	defer cancel()
@@ -159,18 +159,18 @@ func (h *history) write(limit time.Duration) (acknowledged bool) {
 			mu.Lock()
 			defer mu.Unlock()
 			if h.acknowledged, acknowledged = append(h.acknowledged, hash), true; err == nil {
-				h.complete(m, seen.State, earlier)
+				h.checkComplete(m, seen.State, earlier)
 				cancel()
 			}
 		})
 	}
 	writers.Wait()
-	h.compare()
+	h.checkConsistent()
 	return acknowledged
 }
 
-// complete checks that the state s includes the commands in h.acknowledged[:first].
-func (h *history) complete(m *machine, s *meta.State, first int) {
+// checkComplete checks that the state s includes the commands in h.acknowledged[:first].
+func (h *history) checkComplete(m *machine, s *meta.State, first int) {
 	for i, hash := range h.acknowledged[:first] {
 		if _, ok := s.Tokens[hash]; !ok {
 			h.Errorf("%s has lost acknowledged command %d in version %d", m.cfg.Name, i, s.Version)
@@ -178,8 +178,8 @@ func (h *history) complete(m *machine, s *meta.State, first int) {
 	}
 }
 
-// compare checks the conductors' states against all that were seen before.
-func (h *history) compare() {
+// checkConsistent checks that each conductor's state agrees with the states recorded so far.
+func (h *history) checkConsistent() {
 	for _, m := range h.rack {
 		if m.Node == nil || m.conductor() == nil {
 			continue

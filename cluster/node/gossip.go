@@ -55,19 +55,18 @@ type members struct {
 	events chan serf.Event
 	log    *slog.Logger
 
-	spreads   sync.WaitGroup
-	spreading sync.Mutex // serializes tag updates
+	tagUpdates sync.WaitGroup
+	spreading  sync.Mutex // serializes tag updates
 
 	mu   sync.Mutex
 	tags map[string]string // copy-on-write
 	// address is a copy of this node's gossip address. Reading memberlist's LocalNode instead would be a data race,
 	// because memberlist writes to it whenever a tag changes.
 	address string
-	// foreign holds the names of members whose address now belongs to a node of another cluster. That node answers
-	// the probes, so gossip reports the members as alive.
+	// foreign is the set of members whose addresses have been taken over by nodes of another cluster. Serf wrongly
+	// reports these members as alive, because the new nodes answer its probes.
 	foreign map[string]bool
-	// The closed flag keeps the set method from starting more goroutines. The close method sets the flag before it
-	// waits for the goroutines in the spreads group.
+	// closed prevents new goroutines from being added to tagUpdates once close has begun to wait for that group.
 	closed bool
 }
 
@@ -140,7 +139,8 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	ml.AdvertiseAddr, ml.AdvertisePort = c.Advertise, ml.BindPort
 	ml.SecretKey = key
 	ml.DeadNodeReclaimTime = time.Millisecond // a restarted node may have a new address
-	ml.Merge, ml.Alive, ml.Ping = m, m, m     // Serf uses Ping only for coordinates
+	// Setting Ping is safe, because Serf needs that hook only for network coordinates, which are disabled.
+	ml.Merge, ml.Alive, ml.Ping = m, m, m
 	ml.MsgpackUseNewTimeFormat = true
 	logger := log.New(serfLog{c.Log}, "", 0)
 	if netfault.Self() != nil || c.isolated != nil {
@@ -189,10 +189,10 @@ func explainBind(flag, address string, err error) error {
 	return fmt.Errorf("%s %s: %w", flag, address, err)
 }
 
-// refusal is a permanent error that keeps two nodes from being in the same cluster.
-type refusal struct{ text string }
+// A joinRefusal is a permanent error from joining a cluster, such as a name conflict.
+type joinRefusal struct{ text string }
 
-func (r *refusal) Error() string { return r.text }
+func (r *joinRefusal) Error() string { return r.text }
 
 // errRejoinTooSoon is a temporary error: the node should retry joining.
 var errRejoinTooSoon = errors.New(
@@ -215,8 +215,9 @@ func (m *members) NotifyMerge(nodes []*memberlist.Node) error {
 		case tags[tagID] == m.id:
 			return errRejoinTooSoon
 		default:
-			return &refusal{fmt.Sprintf("the name %s is already used by the node at %s: choose a different name with "+
-				"--name", n.Name,
+			return &joinRefusal{fmt.Sprintf(
+				"the name %s is already used by the node at %s: choose a different name with "+
+					"--name", n.Name,
 				netAddress(n.Addr, n.Port))}
 		}
 	}
@@ -226,7 +227,7 @@ func (m *members) NotifyMerge(nodes []*memberlist.Node) error {
 // NotifyAlive implements memberlist.AliveDelegate. It can veto each node that gossip reports.
 func (m *members) NotifyAlive(n *memberlist.Node) error { return m.refuse(n.Name, decodeTags(n.Meta)) }
 
-// AckPayload implements memberlist.PingDelegate: the answer to a probe names the cluster.
+// AckPayload implements memberlist.PingDelegate. It adds the cluster ID to each probe response.
 func (m *members) AckPayload() []byte {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -259,12 +260,14 @@ func (m *members) refuse(name string, tags map[string]string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if mine, theirs := m.tags[tagCluster], tags[tagCluster]; mine != "" && theirs != "" && mine != theirs {
-		return &refusal{fmt.Sprintf("%s belongs to another cluster and cannot join %s: to move the joining node to a "+
-			"different cluster, start it with an empty data directory (--data)", m.name, name)}
+		return &joinRefusal{fmt.Sprintf(
+			"%s belongs to another cluster and cannot join %s: to move the joining node to a "+
+				"different cluster, start it with an empty data directory (--data)", m.name, name)}
 	}
 	if mine, theirs := m.tags[tagFormat], tags[tagFormat]; mine != theirs {
-		return &refusal{fmt.Sprintf("%s runs ramaworkshop %s and %s runs %s. These releases are incompatible: run the same "+
-			"release on all nodes",
+		return &joinRefusal{fmt.Sprintf(
+			"%s runs ramaworkshop %s and %s runs %s. These releases are incompatible: run the same "+
+				"release on all nodes",
 			m.name, m.tags[tagVersion], name, tags[tagVersion])}
 	}
 	return nil
@@ -285,7 +288,7 @@ func (m *members) remove(name string) error {
 	if err := m.serf.UserEvent(forgetEvent, []byte(name), false); err != nil {
 		return err
 	}
-	// The error only says that the broadcast has not finished yet.
+	// Do not fail on an error here, which means only that the broadcast has not finished yet.
 	if err := m.serf.RemoveFailedNodePrune(name); err != nil {
 		m.log.Debug("the removal has not reached all nodes yet", "reason", err)
 	}
@@ -306,7 +309,7 @@ func (m *members) all() []member {
 				state = "failed"
 			}
 		}
-		epoch, _ := strconv.ParseInt(s.Tags[tagEpoch], 10, 64) // 0 without the tag
+		epoch, _ := strconv.ParseInt(s.Tags[tagEpoch], 10, 64) // 0 if the tag is missing
 		out = append(out, member{
 			Name: s.Name, ID: s.Tags[tagID], RPC: s.Tags[tagRPC], Gossip: netAddress(s.Addr, s.Port),
 			Cluster: s.Tags[tagCluster], Version: s.Tags[tagVersion], Roles: strings.Split(s.Tags[tagRoles], ","),
@@ -364,18 +367,18 @@ func (s serfLog) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// set changes one of this node's tags and gossips the change asynchronously.
-func (m *members) set(tag, value string) {
+// setTag changes one of this node's tags and gossips the change asynchronously.
+func (m *members) setTag(tag, value string) {
 	m.mu.Lock()
 	same := m.tags[tag] == value
 	m.mu.Unlock()
 	if !same {
-		m.announce(tag, value)
+		m.announceTag(tag, value)
 	}
 }
 
-// announce is like the set method, but gossips the tag even if its value is unchanged.
-func (m *members) announce(tag, value string) {
+// announceTag is like setTag, but gossips the tag even if its value is unchanged.
+func (m *members) announceTag(tag, value string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.closed {
@@ -383,7 +386,7 @@ func (m *members) announce(tag, value string) {
 	}
 	m.tags = maps.Clone(m.tags)
 	m.tags[tag] = value
-	m.spreads.Go(func() {
+	m.tagUpdates.Go(func() {
 		m.spreading.Lock()
 		defer m.spreading.Unlock()
 		m.mu.Lock()
@@ -401,6 +404,6 @@ func (m *members) close() error {
 	m.closed = true
 	m.mu.Unlock()
 	err := m.serf.Shutdown()
-	m.spreads.Wait()
+	m.tagUpdates.Wait()
 	return err
 }

@@ -91,8 +91,8 @@ func (c *gossipTransport) DialAddressTimeout(a memberlist.Address, timeout time.
 	return c.NetTransport.DialAddressTimeout(a, timeout)
 }
 
-// Shutdown implements memberlist.Transport. The listeners stop only if the carry goroutine keeps draining their
-// channels.
+// Shutdown implements memberlist.Transport. It stops the forwarding goroutine last, because the listeners cannot exit
+// while they are blocked sending to their channels.
 func (c *gossipTransport) Shutdown() error {
 	defer close(c.over)
 	return c.NetTransport.Shutdown()

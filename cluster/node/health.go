@@ -14,27 +14,27 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Gossip routes around a cut link and never touches the disk, so it reports an impaired node as alive. Each node
-// therefore probes its own disk, and asks every other node for its api.Health once per round. These rounds neither
-// write to the disk nor wait for the log, which may be on that disk.
+// Gossip cannot detect a slow disk or a broken link between two nodes, because it never touches the disk and routes
+// around such links. Each node therefore probes its own disk, and periodically asks all other nodes for their
+// api.Health. One such poll is called a round. A round neither writes to the disk nor waits for the Raft log, so it
+// works even if the disk has stalled.
 
 const (
-	// cutRounds is how many rounds a peer must be unreachable from this node, but reachable from a third one, before
-	// the link counts as cut. It must exceed two, because the third node can report a crashed peer as reachable for
-	// two rounds.
+	// cutRounds is the number of rounds after which a link counts as cut, if the peer responds to other nodes but not
+	// to this one. It must exceed two, because other nodes can report a crashed peer as reachable for two rounds.
 	cutRounds = 4
-	// keptRounds is the number of rounds for which the last answer of a silent node stays in use.
+	// keptRounds is the number of rounds for which a peer's last response is used after the peer stops responding.
 	keptRounds = 2
 )
 
-// peerHealth is what a node remembers about another one.
+// peerHealth holds the results of probing one peer.
 type peerHealth struct {
 	last api.Health
-	// The silent field counts the rounds since the peer's last answer. The suspected field increases in each round in
-	// which the peer answers a third node but not this one, and decreases otherwise.
-	silent, suspected int
-	// missed counts the answers in a row in which the peer has reported that it cannot reach this node.
-	missed int
+	// silentRounds counts the rounds since the peer's last response. suspicion increases in each round in which the
+	// peer responds to another node but not to this one, and decreases otherwise.
+	silentRounds, suspicion int
+	// inboundMisses counts the peer's consecutive reports that it cannot reach this node.
+	inboundMisses int
 }
 
 // peersHealth holds a peerHealth for each other node, by name.
@@ -53,15 +53,15 @@ func (before peersHealth) next(self string, asked []string, answers map[string]a
 		p := before[name]
 		if a, ok := answers[name]; ok {
 			if p = (peerHealth{last: a}); slices.Contains(a.Misses, self) {
-				p.missed = before[name].missed + 1
+				p.inboundMisses = before[name].inboundMisses + 1
 			}
-		} else if p.silent++; witnessed[name] {
-			p.suspected = min(p.suspected+1, cutRounds+keptRounds)
+		} else if p.silentRounds++; witnessed[name] {
+			p.suspicion = min(p.suspicion+1, cutRounds+keptRounds)
 		} else {
-			p.suspected = max(p.suspected-1, 0)
+			p.suspicion = max(p.suspicion-1, 0)
 		}
-		if p.silent > keptRounds {
-			p.last, p.missed = api.Health{}, 0
+		if p.silentRounds > keptRounds {
+			p.last, p.inboundMisses = api.Health{}, 0
 		}
 		all[name] = p
 	}
@@ -72,11 +72,11 @@ func (before peersHealth) next(self string, asked []string, answers map[string]a
 func (all peersHealth) own() (h api.Health) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		p := all[name]
-		if p.silent == 0 {
+		if p.silentRounds == 0 {
 			h.Reaches = append(h.Reaches, name)
 			continue
 		}
-		if h.Misses = append(h.Misses, name); p.suspected >= cutRounds {
+		if h.Misses = append(h.Misses, name); p.suspicion >= cutRounds {
 			h.CutFrom = append(h.CutFrom, name)
 		}
 	}
@@ -88,7 +88,7 @@ func (all peersHealth) own() (h api.Health) {
 // calls still work.
 func (all peersHealth) unreachable(voters []string) bool {
 	missing := slices.DeleteFunc(slices.Clone(voters), func(name string) bool {
-		return all[name].missed < cutRounds || all[name].last.Disk == meta.DiskStalled
+		return all[name].inboundMisses < cutRounds || all[name].last.Disk == meta.DiskStalled
 	})
 	return slices.ContainsFunc(missing, func(candidate string) bool {
 		votes := 0
@@ -101,7 +101,7 @@ func (all peersHealth) unreachable(voters []string) bool {
 	})
 }
 
-// impairments combines the reports of all nodes. A link is cut if either end says so.
+// impairments combines the reports of all nodes. A link counts as cut if the node at either end reports it.
 func (all peersHealth) impairments(self string, own api.Health) meta.Impairments {
 	reports := map[string]api.Health{self: own}
 	for name, p := range all {

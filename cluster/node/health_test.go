@@ -39,7 +39,8 @@ func TestDiskCondition(t *testing.T) {
 	}
 }
 
-// Node a probes nodes b and c.
+// TestCutLinkIsToldFromCrash checks that node a, which probes nodes b and c, distinguishes a cut link from a crashed
+// peer.
 func TestCutLinkIsToldFromCrash(t *testing.T) {
 	var peers peersHealth
 	rounds := func(count int, answers map[string]api.Health) (faults string) {
@@ -71,7 +72,8 @@ func TestCutLinkIsToldFromCrash(t *testing.T) {
 	}
 }
 
-// Node a probes nodes b and c, which are the other voters.
+// TestUnreachableNodeYieldsOnlyToMajority checks that node a considers itself unreachable only if the other voters, b
+// and c, can elect a leader without it.
 func TestUnreachableNodeYieldsOnlyToMajority(t *testing.T) {
 	misses := func(reaches ...string) api.Health { return api.Health{Misses: []string{"a"}, Reaches: reaches} }
 	for _, c := range []struct {
@@ -128,7 +130,8 @@ func TestConductorWithStalledDiskGivesWay(t *testing.T) {
 		shows(t, other, "/", "The disk of "+stalled.cfg.Name+" has stalled.")
 		suite.Eventually(t, "another conductor leads", func() bool { return leader(t, nodes) != at })
 
-		// The node's view stays current although its conductor is suspended. The node takes no new workers.
+		// Check that the node's view stays current while its conductor is suspended, and that the node gets no new
+		// workers.
 		c := dialed(t, stalled)
 		free := must[[]string](t)(c.Supervisors(t.Context()))
 		if _, err := settled(t, c, "todo", &meta.Launch{Module: "todo", Source: []byte("one"), Tasks: 1, Nodes: free}); err != nil {
@@ -145,7 +148,8 @@ func TestConductorWithStalledDiskGivesWay(t *testing.T) {
 	suite.Eventually(t, "the conductor has caught up", func() bool { return stalled.conductor().State().Modules["todo"] != nil })
 }
 
-// The leader cannot call one of the other nodes, although that node can call the leader.
+// TestLeadershipLeavesCutLink checks that the leadership moves if the leader cannot call one node, even though that
+// node can call the leader.
 func TestLeadershipLeavesCutLink(t *testing.T) {
 	t.Parallel()
 	nodes := three(t, func(c *Config) { c.HTTP = "127.0.0.1:0" })
@@ -168,7 +172,8 @@ func TestLeadershipLeavesCutLink(t *testing.T) {
 	}
 }
 
-// No node can call the leader, although the leader can call them.
+// TestUnreachableLeaderGivesWay checks that a leader is replaced if no node can call it, even though its outgoing calls
+// work.
 func TestUnreachableLeaderGivesWay(t *testing.T) {
 	t.Parallel()
 	nodes := three(t, func(c *Config) { c.HTTP = "127.0.0.1:0" })
@@ -207,8 +212,9 @@ func TestUpdateDoesNotWaitForStuckReplica(t *testing.T) {
 	suite.Eventually(t, "the third replica runs", func() bool {
 		return slices.ContainsFunc(*stuck.observed.Load(), func(r meta.Report) bool { return r.State == meta.Serving })
 	})
-	stuck.folder.mu.Lock() // as if a write hung: the node neither stops the replica nor reports on it
-	defer stuck.folder.mu.Unlock()
+	// Simulate a hung disk write, which keeps the node from stopping the replica or reporting its status.
+	stuck.data.mu.Lock()
+	defer stuck.data.mu.Unlock()
 	if m := must[*meta.Module](t)(settled(t, c, "todo", &meta.Update{Module: "todo", Source: []byte("two")})); !m.Now().Serves() {
 		t.Errorf("the workers are %+v", m.Now().Workers)
 	}

@@ -29,7 +29,9 @@ func (n *Node) serveHTTP(l net.Listener) {
 	via := proxyOf(n.cfg.HTTPPrefix)
 	var d *auth.Authorizer
 	if n.secure != nil {
-		d = &auth.Authorizer{Tokens: n.tokens, Cluster: func() string { return n.folder.who().Cluster }, Prefix: via.path}
+		d = &auth.Authorizer{
+			Tokens: n.tokens, Cluster: func() string { return n.data.identity().Cluster }, Prefix: via.path,
+		}
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { writeProbeResult(w, n.Err()) })
@@ -100,7 +102,8 @@ func (n *Node) serveHTTP(l net.Listener) {
 	})
 }
 
-// drainHTTP refuses new requests and returns when the running ones have finished, so that the workers can stop.
+// drainHTTP refuses new requests and waits for the running ones to finish. It is called before the workers are stopped,
+// because the requests may need them.
 func (n *Node) drainHTTP(s *webServer) {
 	if !s.drain() {
 		n.log.Warn("canceled HTTP requests that did not finish before shutdown", "waited", s.limit)
@@ -145,7 +148,7 @@ func (n *Node) checkOrigin(via proxy, next http.Handler) http.Handler {
 		scheme = "https"
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		why := n.misnamed(hostOf(r.Host))
+		why := n.hostRejection(hostOf(r.Host))
 		if why != "" && !via.hasHost(hostOf(r.Host)) {
 			refuseRequest(w, r, why+via.advice(), http.StatusForbidden)
 			return
@@ -157,15 +160,16 @@ func (n *Node) checkOrigin(via proxy, next http.Handler) http.Handler {
 				return
 			}
 			r = r.WithContext(r.Context())
-			_, r.Host, _ = strings.Cut(from, "://") // for the web UI's own cross-origin check
+			// Set Host to match Origin, so that the request also passes the web UI's cross-origin check.
+			_, r.Host, _ = strings.Cut(from, "://")
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
-// misnamed returns the reason why the node rejects a Host header, or "". With TLS, any IP address is accepted,
-// because only names are subject to DNS rebinding.
-func (n *Node) misnamed(host string) string {
+// hostRejection returns the reason for rejecting a Host header, or "" if the host is allowed. With TLS, any IP address
+// is allowed, because only names are subject to DNS rebinding.
+func (n *Node) hostRejection(host string) string {
 	local, err := isLocal(net.JoinHostPort(host, "0"))
 	if local && err == nil {
 		return ""

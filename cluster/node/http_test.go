@@ -23,8 +23,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// guarded starts a node with certificates. It also returns an HTTP client that trusts those certificates.
-func guarded(t *testing.T, http string) (*Node, *http.Client) {
+// openSecure starts a node with certificates. It also returns an HTTP client that trusts those certificates.
+func openSecure(t *testing.T, http string) (*Node, *http.Client) {
 	t.Helper()
 	cfg := config(t, "node1")
 	cfg.HTTP, cfg.TLSDir = http, filepath.Join(t.TempDir(), "tls")
@@ -32,7 +32,7 @@ func guarded(t *testing.T, http string) (*Node, *http.Client) {
 		t.Fatal(err)
 	}
 	n := open(t, cfg)
-	suite.Eventually(t, "it has a cluster", func() bool { return n.folder.who().Cluster != "" })
+	suite.Eventually(t, "it has a cluster", func() bool { return n.data.identity().Cluster != "" })
 	return n, trusting(t, cfg.TLSDir)
 }
 
@@ -46,8 +46,8 @@ func trusting(t *testing.T, dir string) *http.Client {
 	return &http.Client{Transport: with, Jar: must[*cookiejar.Jar](t)(cookiejar.New(nil))}
 }
 
-// made creates a token with the given role, and returns the token's text.
-func made(t *testing.T, c *api.Client, role meta.Role) string {
+// createToken creates a token with the given role, and returns the token's text.
+func createToken(t *testing.T, c *api.Client, role meta.Role) string {
 	t.Helper()
 	text, hash := auth.NewToken()
 	must[meta.Answer](t)(c.Do(t.Context(), &meta.CreateToken{Hash: hash, Name: string(role), Role: role}))
@@ -64,14 +64,14 @@ func answer(t *testing.T, c *http.Client, r *http.Request) string {
 	return a.Status + " " + string(must[[]byte](t)(io.ReadAll(a.Body)))
 }
 
-// On a node with certificates, a token permits what its role allows. Without a token, only the health probes are
-// available.
+// TestTokens checks that a node with certificates authorizes requests by the role of their token, and that only the
+// health probes work without a token.
 func TestTokens(t *testing.T) {
-	n, c := guarded(t, "127.0.0.1:0")
+	n, c := openSecure(t, "127.0.0.1:0")
 	node := dialed(t, n)
 	tokens := map[string]string{"": "", "wrong": "rama_x"}
 	for _, role := range meta.Roles {
-		tokens[string(role)] = made(t, node, role)
+		tokens[string(role)] = createToken(t, node, role)
 	}
 	ask := func(who, method, path string) string {
 		r := must[*http.Request](t)(http.NewRequestWithContext(t.Context(), method, n.HTTP()+path, http.NoBody))
@@ -107,7 +107,7 @@ func TestTokens(t *testing.T) {
 		{"append", "POST", "/rest/M/depot/*d/appendBatch", "400 Bad Request"},
 		{"read", "GET", "/openapi.json", "200 OK {"},
 		{"append", "POST", "/modules/M/options", "403 Forbidden <!doctype html>"},
-		{"admin", "POST", "/modules/M/options", "404 Not Found <!doctype html>"}, // there is no M
+		{"admin", "POST", "/modules/M/options", "404 Not Found <!doctype html>"}, // module M does not exist
 		{"append", "POST", "/M/depot/*d/append", `404 Not Found {"error":"unknown route POST /M/depot/*d/append; the routes of modules start with /rest/","requests":["POST /rest/MODULE/depot/*DEPOT/append"`},
 		{"admin", "DELETE", "/M", `404 Not Found {"error":"unknown route DELETE /M;`},
 		{"admin", "GET", "/M", "404 Not Found <!doctype html>"},
@@ -126,13 +126,13 @@ func TestTokens(t *testing.T) {
 	}
 }
 
-// A browser sends the token in a cookie until the user signs out.
+// TestSignIn checks that a browser sends the token in a cookie until the user signs out.
 func TestSignIn(t *testing.T) {
-	n, c := guarded(t, "https://127.0.0.1:0")
+	n, c := openSecure(t, "https://127.0.0.1:0")
 	if !strings.HasPrefix(n.HTTP(), "https://127.0.0.1:") {
 		t.Fatal(n.HTTP())
 	}
-	token := made(t, dialed(t, n), meta.Read)
+	token := createToken(t, dialed(t, n), meta.Read)
 	send := func(path string, form url.Values) string {
 		t.Helper()
 		r := must[*http.Request](t)(http.NewRequestWithContext(t.Context(), "POST", n.HTTP()+path,
@@ -171,9 +171,9 @@ func TestSignIn(t *testing.T) {
 	}
 }
 
-// A token is permanently revoked when it expires.
+// TestTokensEnd checks that a token is permanently revoked when it expires.
 func TestTokensEnd(t *testing.T) {
-	n, _ := guarded(t, "127.0.0.1:0")
+	n, _ := openSecure(t, "127.0.0.1:0")
 	_, hash := auth.NewToken()
 	create := &meta.CreateToken{Hash: hash, Role: meta.Read, For: time.Hour}
 	wrong := time.Unix(0, 0) // the requester's clock must not affect the expiry
@@ -186,13 +186,13 @@ func TestTokensEnd(t *testing.T) {
 	}
 	n.clock.mu.Lock()
 	n.clock.last = n.clock.last.Add(2 * time.Hour) // as if the node had run for two hours
-	n.clock.strays = 1
+	n.clock.jumpSeenAt = 1
 	n.clock.mu.Unlock()
 	suite.Eventually(t, "it has ended", func() bool { return tokens() == 0 })
 }
 
-// With TLS, the node accepts any IP address as the host, and the names in its certificate. It rejects other names,
-// which could come from DNS rebinding.
+// TestNames checks that a node with TLS accepts IP addresses and the names in its certificate as the Host header. Other
+// names must be rejected, because they could come from DNS rebinding.
 func TestNames(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "tls")
 	must[bool](t)(certs.Create(dir, "node1.example.org"))
@@ -202,20 +202,20 @@ func TestNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	n := &Node{}
-	for host, want := range map[string][2]bool{ // without TLS, and with it
+	for host, want := range map[string][2]bool{ // whether the host is allowed {without TLS, with TLS}
 		"localhost": {true, true}, "127.0.0.1": {true, true}, "::1": {true, true}, "10.0.0.1": {false, true},
 		"node1.example.org": {false, true}, "example.org": {false, false}, "": {false, false},
 	} {
 		for i, web := range []*tls.Config{nil, certs.Web(server)} {
 			n.web = web
-			if got := n.misnamed(host) == ""; got != want[i] {
+			if got := n.hostRejection(host) == ""; got != want[i] {
 				t.Errorf("%q, with TLS: %v, is answered: %v", host, i == 1, got)
 			}
 		}
 	}
 }
 
-// /metrics reports whether there is a leader, also when there is none.
+// TestClusterMetrics checks that /metrics works with and without a leader, and reports whether one exists.
 func TestClusterMetrics(t *testing.T) {
 	t.Parallel()
 	for expect, leaders := range map[int]string{1: "1", 3: "0"} {

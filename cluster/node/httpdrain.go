@@ -19,9 +19,8 @@ const (
 	drainTime = 5 * time.Second
 	// replyTime is how long a canceled request may take to send its response.
 	replyTime = time.Second
-	// lingerTime is how long idle connections stay open after the port has closed. A client may be about to reuse one,
-	// and if the server closed the connection at that moment, the client could not tell whether its request was
-	// processed.
+	// lingerTime is how long idle connections stay open after the listener has closed. The delay avoids closing a
+	// connection just as a client reuses it, in which case the client could not tell whether its request was processed.
 	lingerTime = 250 * time.Millisecond
 )
 
@@ -37,7 +36,7 @@ type webServer struct {
 	cancelRequests context.CancelCauseFunc
 	draining       context.Context // done when new requests are refused
 	refuse         context.CancelFunc
-	// mu ensures that running.Add is not called after new requests are refused.
+	// mu prevents calls to running.Add after draining has begun.
 	mu         sync.Mutex
 	running    sync.WaitGroup
 	conns      atomic.Int64
@@ -143,7 +142,8 @@ func (s *webServer) close() {
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), replyTime)
 		defer cancel()
-		_ = s.Shutdown(ctx) // flushes responses; Close handles what remains
+		// Shutdown flushes pending responses. If it times out, Close closes the remaining connections.
+		_ = s.Shutdown(ctx)
 	}
 	s.Close()
 }

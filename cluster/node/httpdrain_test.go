@@ -54,7 +54,8 @@ func ownClient(t *testing.T) *http.Client {
 	return c
 }
 
-// While the server drains, running appends finish, and each later one gets a response or a refused connection.
+// TestDrainAnswersEveryAppend checks that running appends finish while the server drains, and that each later append
+// either gets a response or fails to connect.
 func TestDrainAnswersEveryAppend(t *testing.T) {
 	t.Parallel()
 	const clients = 8
@@ -116,7 +117,8 @@ func TestDrainAnswersEveryAppend(t *testing.T) {
 	appenders.Wait()
 }
 
-// A profile does not delay the shutdown, and no other request delays it beyond the limit.
+// TestDrainIsBounded checks that an interruptible request, such as a profile, does not delay the shutdown, and that
+// other requests delay it only up to the limit.
 func TestDrainIsBounded(t *testing.T) {
 	t.Parallel()
 	for _, interruptible := range []bool{true, false} {
@@ -147,7 +149,7 @@ func TestDrainIsBounded(t *testing.T) {
 	}
 }
 
-// Close waits for a running request, and fails /readyz meanwhile.
+// TestCloseDrainsHTTP checks that Close waits for a running request, and that /readyz fails during the wait.
 func TestCloseDrainsHTTP(t *testing.T) {
 	t.Parallel()
 	cfg := config(t, "node1")
@@ -158,7 +160,8 @@ func TestCloseDrainsHTTP(t *testing.T) {
 	defer conn.Close()
 	fmt.Fprint(conn, "POST /rest/M/depot/*d/append HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"+
 		"Expect: 100-continue\r\nContent-Length: 1\r\n\r\n")
-	must[int](t)(io.ReadFull(conn, make([]byte, len("HTTP/1.1 100 Continue\r\n\r\n")))) // the handler runs
+	// Wait until the handler is running.
+	must[int](t)(io.ReadFull(conn, make([]byte, len("HTTP/1.1 100 Continue\r\n\r\n"))))
 	closed := make(chan error)
 	go func() { closed <- n.Close() }()
 	suite.Eventually(t, "it is not ready", func() bool {

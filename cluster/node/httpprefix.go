@@ -31,7 +31,8 @@ func (c *Config) checkHTTPPrefix() error {
 			u.Host != strings.ToLower(host) {
 			return invalid("expected a path such as /rama, or a URL such as https://ops.example.org/rama")
 		}
-		defaultPort := map[string]string{"http": ":80", "https": ":443"}[u.Scheme] // browsers omit it
+		// Remove the default port, because browsers omit it from the Origin header.
+		defaultPort := map[string]string{"http": ":80", "https": ":443"}[u.Scheme]
 		origin, path = u.Scheme+"://"+strings.TrimSuffix(u.Host, defaultPort), rest[len(host):]
 	}
 	normalized := ""

@@ -17,7 +17,7 @@ type proxy struct {
 func proxyOf(prefix string) proxy {
 	u, err := url.Parse(prefix)
 	if err != nil {
-		panic(err) // it has been validated
+		panic(err) // checkHTTPPrefix has validated the prefix
 	}
 	return proxy{strings.TrimSuffix(prefix, u.Path), u.Path}
 }

@@ -33,7 +33,7 @@ func TestHTTPPrefixValues(t *testing.T) {
 	}
 }
 
-// A prefix admits the proxy's own host and origin, and no others.
+// TestOriginsBehindProxy checks that --http-prefix allows the proxy's host and origin, but not those of other sites.
 func TestOriginsBehindProxy(t *testing.T) {
 	const public, local = "https://ops.example.org", "127.0.0.1:8888"
 	forwarded := "X-Forwarded-Proto https X-Forwarded-Host ops.example.org"
@@ -62,7 +62,7 @@ func TestOriginsBehindProxy(t *testing.T) {
 		for h := strings.Fields(c.headers); len(h) > 0; h = h[2:] {
 			r.Header.Set(h[0], h[1])
 		}
-		inner := http.NewCrossOriginProtection().Handler(http.NotFoundHandler()) // as in the web UI
+		inner := http.NewCrossOriginProtection().Handler(http.NotFoundHandler()) // the web UI applies the same check
 		(&Node{}).checkOrigin(proxyOf(c.prefix), inner).ServeHTTP(w, r)
 		if allowed := w.Code != http.StatusForbidden; allowed != c.allowed {
 			t.Errorf("%+v: %d %s", c, w.Code, w.Body)
@@ -70,19 +70,20 @@ func TestOriginsBehindProxy(t *testing.T) {
 	}
 }
 
-// Routes work with and without the prefix. Redirects and the cookie always have it.
+// TestRoutesWithPrefix checks that routes work with and without the prefix, and that redirects and the cookie always
+// include the prefix.
 func TestRoutesWithPrefix(t *testing.T) {
 	cfg := config(t, "node1")
 	cfg.HTTP, cfg.HTTPPrefix, cfg.TLSDir = "127.0.0.1:0", "ops/rama/", filepath.Join(t.TempDir(), "tls")
 	must[bool](t)(certs.Create(cfg.TLSDir))
 	n, c := open(t, cfg), ownClient(t)
-	suite.Eventually(t, "it has a cluster", func() bool { return n.folder.who().Cluster != "" })
+	suite.Eventually(t, "it has a cluster", func() bool { return n.data.identity().Cluster != "" })
 	c.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	root, ok := strings.CutSuffix(n.HTTP(), "/ops/rama")
 	if !ok {
 		t.Fatal(n.HTTP())
 	}
-	token := made(t, dialed(t, n), meta.Read)
+	token := createToken(t, dialed(t, n), meta.Read)
 	send := func(method, path, back string) (string, *http.Response) {
 		form := url.Values{"token": {token}, "back": {back}}.Encode()
 		r := must[*http.Request](t)(http.NewRequestWithContext(t.Context(), method, root+path, strings.NewReader(form)))

@@ -15,17 +15,17 @@ import (
 // How long the lead conductor tolerates a condition before it acts.
 const (
 	slowLeaderPatience = 2 * time.Second // the leader's own disk is slow
-	stragglerPatience  = 2 * time.Second // replicas that have not stopped with the rest of their groups
-	// These are the limits for a scaling and a launch that an impaired node blocks. The limit for a scaling is shorter,
-	// because a blocked scaling can block the old workers' writes. A blocked launch affects nothing else.
+	stragglerPatience  = 2 * time.Second // some replicas are still running after the rest of their group has stopped
+	// These limits apply while an impaired node blocks a scaling operation or a launch. The limit for scaling is
+	// shorter, because the old workers may be unable to write in the meantime. A blocked launch affects nothing else.
 	scalingPatience, launchPatience = 4 * time.Second, 30 * time.Second
 )
 
 // conditionTimer measures how long conditions have held across consecutive checks.
 type conditionTimer struct{ before, now map[string]time.Time }
 
-// nextLook starts a new check, and forgets the conditions that did not hold in the last one.
-func (l *conditionTimer) nextLook() { l.before, l.now = l.now, map[string]time.Time{} }
+// nextCheck starts a new check, and forgets the conditions that did not hold in the last one.
+func (l *conditionTimer) nextCheck() { l.before, l.now = l.now, map[string]time.Time{} }
 
 // holds records that a condition holds, and reports whether it has held for at least the given duration.
 func (l *conditionTimer) holds(patience time.Duration, condition ...any) bool {
@@ -38,8 +38,8 @@ func (l *conditionTimer) holds(patience time.Duration, condition ...any) bool {
 	return time.Since(since) >= patience
 }
 
-// relieve transfers the leadership to a voter that is less impaired, if there is one.
-func (t *maintainer) relieve(ctx context.Context, c *conductor.Conductor) error {
+// handOverIfImpaired transfers the leadership to a voter that is less impaired, if there is one.
+func (t *maintainer) handOverIfImpaired(ctx context.Context, c *conductor.Conductor) error {
 	v, _ := t.views.get()
 	own := v.impaired[t.cfg.Name]
 	if own.IsZero() {
@@ -58,9 +58,9 @@ func (t *maintainer) relieve(ctx context.Context, c *conductor.Conductor) error 
 	return nil
 }
 
-// unblock keeps operations from waiting for an impaired node: an update or a destruction continues without the node,
-// and a launch or a scaling that needs the node fails.
-func (t *maintainer) unblock(ctx context.Context, state *meta.State, nodes []member) error {
+// unblockOperations keeps operations from waiting indefinitely for an impaired node. Updating or destroying a module
+// continues without the node. Launching or scaling a module fails if it needs the node.
+func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, nodes []member) error {
 	v, _ := t.views.get()
 	working := func(m member) bool { return m.alive() && v.impaired[m.Name].Disk == "" }
 	var due []*meta.Report

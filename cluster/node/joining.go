@@ -15,7 +15,8 @@ import (
 	"github.com/hashicorp/serf/serf"
 )
 
-// forgetEvent is the Serf user event by which all nodes forget the address of a removed node. Its payload is the name.
+// forgetEvent is the Serf user event that makes all nodes delete their saved address of a removed node. Its payload is
+// the removed node's name.
 const forgetEvent = "forget"
 
 // watchMembers logs nodes that join and leave, and remembers their addresses.
@@ -46,16 +47,16 @@ func (n *Node) watchMembers(ctx context.Context) {
 					forget = string(e.Payload)
 				}
 			}
-			n.remember(forget)
+			n.savePeers(forget)
 			n.wake()
 		}
 	}
 }
 
-// remember stores the gossip addresses of the other nodes, so that this node can find them after a restart or a long
-// partition. The argument names a node whose address is to be deleted, or is "".
-func (n *Node) remember(forget string) {
-	was := n.folder.who().Peers
+// savePeers stores the gossip addresses of the other nodes, so that this node can find them after a restart or a long
+// partition. If forget is not empty, the saved address of the node with that name is deleted.
+func (n *Node) savePeers(forget string) {
+	was := n.data.identity().Peers
 	peers := map[string]string{}
 	maps.Copy(peers, was)
 	delete(peers, forget)
@@ -67,14 +68,14 @@ func (n *Node) remember(forget string) {
 	if maps.Equal(peers, was) {
 		return
 	}
-	if err := n.folder.change(func(i *identity) { i.Peers, i.Others = peers, nil }); err != nil {
+	if err := n.data.updateIdentity(func(i *identity) { i.Peers, i.Others = peers, nil }); err != nil {
 		n.fail(err)
 	}
 }
 
-// others returns the gossip addresses of other nodes: those from --join and those saved earlier.
-func (n *Node) others() []string {
-	who := n.folder.who()
+// seeds returns the gossip addresses of other nodes: those from --join and those saved earlier.
+func (n *Node) seeds() []string {
+	who := n.data.identity()
 	var out []string
 	for _, a := range slices.Concat(n.cfg.Join, slices.Sorted(maps.Values(who.Peers)), who.Others) {
 		if a != n.members.gossip() && !slices.Contains(out, a) {
@@ -98,10 +99,10 @@ func (n *Node) join(ctx context.Context) {
 	logged := map[string]string{}
 	for joined := false; ; {
 		failures := map[string]error{}
-		for _, address := range n.others() {
-			// Until this node has joined, contact every address directly. A peer that believes that this node has left
-			// ignores gossip that says otherwise. After the join, skip the live and failed members, which Serf contacts
-			// by itself.
+		for _, address := range n.seeds() {
+			// Until this node has joined, contact every address directly, because a peer that has marked this node as
+			// "left" ignores gossip about its return. After the join, skip the live and failed members, which Serf
+			// contacts by itself.
 			known := joined && slices.ContainsFunc(n.members.all(), func(m member) bool {
 				return m.Gossip == address && m.State != "left"
 			})
@@ -112,7 +113,7 @@ func (n *Node) join(ctx context.Context) {
 		n.wake()
 		joined = joined || accompanied()
 		for address, err := range failures {
-			var never *refusal
+			var never *joinRefusal
 			switch {
 			case err == nil || joined:
 			case errors.As(err, &never) && slices.Contains(n.cfg.Join, address):
@@ -133,7 +134,7 @@ func (n *Node) join(ctx context.Context) {
 	}
 }
 
-// sleep waits, and reports whether the context is still live.
+// sleep waits for d. It returns false if ctx is done first.
 func sleep(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-ctx.Done():
@@ -143,7 +144,7 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// join introduces this node to the one at an address. It returns a *refusal if retrying cannot help.
+// join joins the gossip cluster through the node at address. It returns a *joinRefusal if retrying cannot help.
 func (m *members) join(address string) error {
 	joined, err := m.serf.Join([]string{address}, true)
 	if joined > 0 || err == nil {
@@ -162,7 +163,7 @@ func (m *members) join(address string) error {
 	case has(errRejoinTooSoon.Error()):
 		return errRejoinTooSoon
 	case has("belongs to another cluster", "is already used by", "are incompatible"):
-		return &refusal{cause}
+		return &joinRefusal{cause}
 	case strings.Contains(err.Error(), "failed to resolve"):
 		return fmt.Errorf("cannot resolve the host name in %s (%s)", address, cause)
 	case has("refused"):

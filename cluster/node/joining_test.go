@@ -46,7 +46,8 @@ func TestJoinErrors(t *testing.T) {
 	}
 }
 
-// The first node lists its own address in --join. It starts before the second node, which has no --join.
+// TestJoinDoesNotCountItself checks that a node with its own address in --join keeps trying the other addresses. The
+// second node starts later and has no --join, so the first node must find it.
 func TestJoinDoesNotCountItself(t *testing.T) {
 	t.Parallel()
 	var r rack
@@ -54,7 +55,7 @@ func TestJoinDoesNotCountItself(t *testing.T) {
 	r.start(first)
 	suite.Eventually(t, "its first attempt has failed", func() bool { return first.logged("could not join") })
 	rack{second}.start(second)
-	r.whole()
+	r.awaitStable()
 }
 
 func TestRememberedAddressOfAnotherCluster(t *testing.T) {
@@ -63,7 +64,7 @@ func TestRememberedAddressOfAnotherCluster(t *testing.T) {
 	r[1].wipe()
 	r[1].cfg.Expect = 1
 	rack{r[1]}.start(r[1])
-	rack{r[1]}.whole()
+	rack{r[1]}.awaitStable()
 	rack{r[0]}.start(r[0])
 	suite.Eventually(t, "it is refused", func() bool { return r[0].logged("belongs to another cluster") })
 	if err := r[0].Err(); err != nil {
@@ -71,7 +72,8 @@ func TestRememberedAddressOfAnotherCluster(t *testing.T) {
 	}
 }
 
-// A node is started on a new disk without --join, and bootstraps a cluster of its own.
+// TestReplacementInAnotherCluster covers a member that restarts on an empty disk without --join, and so bootstraps a
+// separate cluster under its old name and address.
 func TestReplacementInAnotherCluster(t *testing.T) {
 	r := newRack(t, 3)
 	id := r[2].self().ID
@@ -81,20 +83,21 @@ func TestReplacementInAnotherCluster(t *testing.T) {
 	r[0].off.Store(true)
 	r[1].off.Store(true)
 	rack{r[2]}.start(r[2])
-	rack{r[2]}.whole()
+	rack{r[2]}.awaitStable()
 	r[0].off.Store(false)
 	r[1].off.Store(false)
 	suite.Eventually(t, "its predecessor counts as failed", func() bool { return !r[0].isAlive(id) && !r[1].isAlive(id) })
 	r[2].wipe()
 	r.start(r[2])
-	r.whole()
+	r.awaitStable()
 }
 
-// Probes alone cannot tell a node from one of another cluster with the same name and address.
+// TestProbeAnsweredByAnotherCluster checks that the cluster ID in a probe response reveals a node of another cluster
+// that has taken over a member's name and address.
 func TestProbeAnsweredByAnotherCluster(t *testing.T) {
 	m := newRack(t, 1)[0]
 	self := &memberlist.Node{Name: m.cfg.Name}
-	for _, cluster := range []string{"another", m.folder.who().Cluster, "another", ""} {
+	for _, cluster := range []string{"another", m.data.identity().Cluster, "another", ""} {
 		suite.Eventually(t, "it has a cluster", func() bool { return len(m.members.AckPayload()) > 0 })
 		m.members.NotifyPingComplete(self, 0, []byte(cluster))
 		if alive := m.isAlive(m.self().ID); alive == (cluster == "another") {
@@ -124,7 +127,7 @@ func TestAdvertise(t *testing.T) {
 		}
 	}
 
-	// Workers are reached at the advertised host, although they report another.
+	// Check that a worker's published address has the advertised host instead of the host that the worker reported.
 	c := config(t, "node1")
 	c.Advertise = "127.0.0.2"
 	n := open(t, c)

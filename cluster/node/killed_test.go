@@ -21,8 +21,8 @@ var (
 	seed  = flag.Uint64("kill-seed", 1, "what it begins its random choices with")
 )
 
-// Workers and nodes are killed at random points during updates. Every update succeeds or fails, all workers of one
-// instance run afterwards, and no two workers ever use the same data at once.
+// TestKilledUpdates kills workers and nodes at random points during updates. It checks that no update hangs, that all
+// workers of one instance run afterwards, and that two workers never use the same data at once.
 func TestKilledUpdates(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(*seed, 0))

@@ -17,8 +17,8 @@ import (
 
 const (
 	mostConductors = 5
-	// lookAgain is the interval at which a node checks for membership work if no event wakes it.
-	lookAgain = time.Second
+	// maintainInterval is how often the membership loop runs if no event wakes it.
+	maintainInterval = time.Second
 	// vouchDuration is how long a node keeps its promise to join the cluster that another node, the founder, is
 	// bootstrapping. The founder must finish within a third of this time. The limit keeps a failed bootstrap attempt
 	// from blocking other founders forever.
@@ -36,13 +36,13 @@ func (n *Node) wake() {
 
 // conductor returns the node's conductor. The result is nil if the node lacks the conductor role, and while a restored
 // node catches up.
-func (n *Node) conductor() *conductor.Conductor { return n.conducting.Load() }
+func (n *Node) conductor() *conductor.Conductor { return n.localConductor.Load() }
 
 // openConductor opens the conductor, if the node has that role and its Raft state is safe to use.
 func (n *Node) openConductor() error {
-	n.switching.Lock()
-	defer n.switching.Unlock()
-	who := n.folder.who()
+	n.conductorMu.Lock()
+	defer n.conductorMu.Unlock()
+	who := n.data.identity()
 	if !n.cfg.has(RoleConductor) || who.Restored || n.ctx.Err() != nil {
 		return nil
 	}
@@ -52,37 +52,37 @@ func (n *Node) openConductor() error {
 	if err != nil {
 		return err
 	}
-	n.conducting.Store(c)
+	n.localConductor.Store(c)
 	return nil
 }
 
 func (n *Node) closeConductor() {
-	n.switching.Lock()
-	defer n.switching.Unlock()
-	if c := n.conducting.Swap(nil); c != nil {
+	n.conductorMu.Lock()
+	defer n.conductorMu.Unlock()
+	if c := n.localConductor.Swap(nil); c != nil {
 		c.Close() // also closes its streams
 	}
 }
 
-// maintain is the membership loop. It bootstraps the cluster and, while this node is the leader, adds and removes
-// voters and marks the workers of failed nodes as lost.
+// maintain runs the membership loop, which bootstraps the cluster. While this node is the leader, the loop also adds
+// and removes voters, and marks the workers of failed nodes as lost.
 func (n *Node) maintain(ctx context.Context) {
-	t := &maintainer{Node: n, gone: map[string]time.Time{}}
+	t := &maintainer{Node: n, downSince: map[string]time.Time{}}
 	for {
 		once, cancel := context.WithTimeout(ctx, patience)
 		t.runOnce(once)
 		cancel()
-		wait := lookAgain
-		if who := n.folder.who(); who.Cluster == "" {
-			wait = lookAgain / 20
+		wait := maintainInterval
+		if who := n.data.identity(); who.Cluster == "" {
+			wait = maintainInterval / 20
 		} else if who.Restored {
-			wait = lookAgain / 4
+			wait = maintainInterval / 4
 		}
 		select {
 		case <-ctx.Done():
 			return
-		case <-n.folder.db.Stopped(): // the node can no longer persist anything
-			n.fail(n.folder.db.Err())
+		case <-n.data.db.Stopped(): // the node can no longer persist anything
+			n.fail(n.data.db.Err())
 			return
 		case <-time.After(wait):
 		case <-n.poke:
@@ -92,20 +92,21 @@ func (n *Node) maintain(ctx context.Context) {
 
 type maintainer struct {
 	*Node
-	leads  bool
-	ready  bool                 // the leader has applied all entries of earlier terms
-	since  time.Time            // when this node became the leader
-	gone   map[string]time.Time // when each conductor was first seen to be down, by ID
-	waits  time.Time            // when the node began to wait for a cluster
-	waited bool                 // the wait has been logged
-	held   string               // why a restored node waits, as last logged
-	failed string               // why the voters could not be changed, as last logged
+	leads bool
+	ready bool      // the leader has applied all entries of earlier terms
+	since time.Time // when this node became the leader
+	// downSince maps a conductor's ID to the time when it was first seen to be down.
+	downSince    map[string]time.Time
+	waitingSince time.Time // when the node began to wait for a cluster
+	waitLogged   bool
+	waitReason   string // the last logged reason why a restored node is waiting
+	failed       string // the last logged error from changing the voters
 
 	lasting conditionTimer
 }
 
 func (t *maintainer) runOnce(ctx context.Context) {
-	t.lasting.nextLook()
+	t.lasting.nextCheck()
 	if err := cmp.Or(t.recordClusterID(), t.followRecovery()); err != nil {
 		t.fail(err)
 		return
@@ -124,7 +125,7 @@ func (t *maintainer) runOnce(ctx context.Context) {
 		return
 	}
 	if leads := c.Leads(); leads != t.leads {
-		t.leads, t.ready, t.since, t.gone = leads, false, time.Now(), map[string]time.Time{}
+		t.leads, t.ready, t.since, t.downSince = leads, false, time.Now(), map[string]time.Time{}
 	}
 	if !t.leads {
 		return
@@ -140,7 +141,7 @@ func (t *maintainer) runOnce(ctx context.Context) {
 
 // recordClusterID determines and stores the ID of the cluster that the node belongs to.
 func (t *maintainer) recordClusterID() error {
-	now := t.folder.who().Cluster
+	now := t.data.identity().Cluster
 	for _, m := range t.members.all() {
 		if now == "" && m.alive() {
 			now = m.Cluster
@@ -152,43 +153,43 @@ func (t *maintainer) recordClusterID() error {
 			now = id
 		case id != "" && id != now:
 			return fmt.Errorf("the data directory %s belongs to another cluster: specify an empty directory with "+
-				"--data", t.folder.dir)
+				"--data", t.data.dir)
 		}
 	}
 	if now == "" {
 		return nil
 	}
-	if t.folder.who().Cluster != now {
-		if err := t.folder.change(func(i *identity) { i.Cluster = now }); err != nil {
+	if t.data.identity().Cluster != now {
+		if err := t.data.updateIdentity(func(i *identity) { i.Cluster = now }); err != nil {
 			return err
 		}
 	}
-	t.members.set(tagCluster, now)
+	t.members.setTag(tagCluster, now)
 	return nil
 }
 
 // bootstrap bootstraps a cluster once enough conductors are running and none belongs to a cluster. The conductor whose
 // name sorts first does this, after the others have promised to join its cluster (see Vouch).
 func (t *maintainer) bootstrap(ctx context.Context, c *conductor.Conductor) {
-	if t.folder.who().Cluster != "" {
+	if t.data.identity().Cluster != "" {
 		return
 	}
 	var all []member
 	for _, m := range t.members.all() {
 		if m.Cluster != "" && m.alive() {
-			return // that cluster's leader will add this node
+			return // a cluster already exists, and its leader will add this node
 		}
 		if m.conducts() && m.alive() {
 			all = append(all, m)
 		}
 	}
-	if t.waits.IsZero() {
-		t.waits = time.Now()
+	if t.waitingSince.IsZero() {
+		t.waitingSince = time.Now()
 	}
 	alone := t.cfg.Expect == 1 && len(t.cfg.Join) > 0
 	if alone || len(all) < t.cfg.Expect {
-		if !t.waited && time.Since(t.waits) > 5*time.Second {
-			t.waited = true
+		if !t.waitLogged && time.Since(t.waitingSince) > 5*time.Second {
+			t.waitLogged = true
 			t.log.Warn("waiting to bootstrap or join a cluster", "conductors found", len(all), "needed", t.cfg.Expect,
 				"hint", "all conductors that bootstrap a cluster must have the same --bootstrap-expect value; to bootstrap a "+
 					"single-node cluster, omit --join")
@@ -197,7 +198,7 @@ func (t *maintainer) bootstrap(ctx context.Context, c *conductor.Conductor) {
 	}
 	began := time.Now()
 	founders := all[:t.cfg.Expect]
-	me := api.Founder{ID: t.folder.who().ID, Name: t.cfg.Name}
+	me := api.Founder{ID: t.data.identity().ID, Name: t.cfg.Name}
 	if founders[0].ID != me.ID {
 		return
 	}
@@ -234,10 +235,10 @@ func (n *Node) Vouch(_ context.Context, q *api.Founder) (api.Vouched, error) {
 	switch c := n.conductor(); {
 	case c == nil:
 		return api.Vouched{Why: "the node is not a conductor"}, nil
-	case len(c.Members()) > 0 || n.folder.who().Cluster != "":
+	case len(c.Members()) > 0 || n.data.identity().Cluster != "":
 		return api.Vouched{Why: "the node already belongs to a cluster"}, nil
 	}
-	ok, err := n.folder.vouch(q.ID, vouchDuration)
+	ok, err := n.data.vouch(q.ID, vouchDuration)
 	if err != nil || ok {
 		return api.Vouched{Free: ok}, err
 	}
@@ -250,7 +251,7 @@ func (n *Node) isAlive(id string) bool {
 
 // lead performs the leader's next maintenance step.
 func (t *maintainer) lead(ctx context.Context, c *conductor.Conductor) error {
-	if err := t.relieve(ctx, c); err != nil {
+	if err := t.handOverIfImpaired(ctx, c); err != nil {
 		return err
 	}
 	if !t.ready { // a new leader may not have applied all committed entries yet
@@ -267,7 +268,7 @@ func (t *maintainer) lead(ctx context.Context, c *conductor.Conductor) error {
 	if err := t.markLostNodes(ctx, state, nodes); err != nil {
 		return err
 	}
-	if err := t.unblock(ctx, c.State(), nodes); err != nil {
+	if err := t.unblockOperations(ctx, c.State(), nodes); err != nil {
 		return err
 	}
 	if err := t.expire(ctx, state); err != nil {

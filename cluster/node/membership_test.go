@@ -22,12 +22,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// machine is a node across restarts, with its data directory, its addresses and its log.
+// A machine holds a test node and the things that survive its restarts: the data directory, addresses and log.
 type machine struct {
-	*Node // nil while it is down
+	*Node // nil while the node is down
 	t     *testing.T
 	cfg   Config
-	off   atomic.Bool // it is partitioned
+	off   atomic.Bool // whether the node is partitioned
 
 	mu  sync.Mutex
 	log strings.Builder
@@ -46,8 +46,8 @@ func (m *machine) logged(text string) bool {
 	return strings.Contains(m.log.String(), text)
 }
 
-// ports hands out the ports of machines. They are below the range from which the kernel picks free ones, so that no
-// other test takes the port of a machine that is down.
+// ports allocates port numbers for machines. The numbers are below the kernel's ephemeral range, so that no other test
+// takes a machine's port while the machine is down.
 var ports atomic.Int32
 
 func freeAddress() string {
@@ -72,7 +72,7 @@ func newRack(t *testing.T, count int) rack {
 	for _, m := range r {
 		r.start(m)
 	}
-	r.whole()
+	r.awaitStable()
 	return r
 }
 
@@ -138,9 +138,9 @@ func copyDir(t *testing.T, from, to string) {
 
 func (m *machine) leads() bool { return m.Node != nil && m.conductor() != nil && m.conductor().Leads() }
 
-// whole waits until the running machines, and no others, are the voters, and all of them know the leader. It returns
-// the leader.
-func (r rack) whole() (leader *machine) {
+// awaitStable waits until the voters are exactly the running machines and all of them know the leader. It returns the
+// leader.
+func (r rack) awaitStable() (leader *machine) {
 	r[0].t.Helper()
 	suite.Eventually(r[0].t, "the running nodes are the voters", func() bool {
 		i := slices.IndexFunc(r, (*machine).leads)
@@ -157,7 +157,8 @@ func (r rack) whole() (leader *machine) {
 			v, _ := m.view()
 			c := m.conductor()
 			if !slices.Contains(voters, m.self()) || c == nil || !slices.Equal(c.Members(), voters) ||
-				v.leader.ID != leader.self().ID || v.state == nil || v.state.Cluster == "" || m.folder.who().Cluster == "" {
+				v.leader.ID != leader.self().ID || v.state == nil || v.state.Cluster == "" ||
+				m.data.identity().Cluster == "" {
 				return false
 			}
 		}
@@ -176,8 +177,8 @@ func (m *machine) launch(module string, on ...*machine) *meta.Module {
 	return must[*meta.Module](m.t)(settled(m.t, dialed(m.t, m.Node), module, l))
 }
 
-// sees waits until the state that the node answers with satisfies a condition.
-func (m *machine) sees(what string, ok func(*api.Seen) bool) {
+// awaitState waits until the node's cluster state satisfies ok.
+func (m *machine) awaitState(what string, ok func(*api.Seen) bool) {
 	m.t.Helper()
 	suite.Eventually(m.t, m.cfg.Name+" sees that "+what, func() bool {
 		seen, err := m.State(m.t.Context(), &api.StateQuery{Tokens: true})
@@ -187,7 +188,7 @@ func (m *machine) sees(what string, ok func(*api.Seen) bool) {
 
 func (m *machine) serves(module string) {
 	m.t.Helper()
-	m.sees(module+" runs", func(s *api.Seen) bool {
+	m.awaitState(module+" runs", func(s *api.Seen) bool {
 		mod := s.State.Modules[module]
 		return mod != nil && s.Leader != "" && mod.Now().Serves()
 	})
@@ -221,7 +222,7 @@ func TestEmptyNodeDoesNotVote(t *testing.T) {
 		t.Errorf("the lost voter is not listed: %+v", nodes)
 	}
 	r.start(r[0])
-	r.whole() // the empty node has replaced its predecessor
+	r.awaitStable() // the wiped node replaces its old identity among the voters
 	for _, m := range r {
 		m.serves("words")
 	}
@@ -237,10 +238,11 @@ func TestSwappedAddresses(t *testing.T) {
 		a.Bind, a.RPC, b.Bind, b.RPC = b.Bind, b.RPC, a.Bind, a.RPC
 	}
 	r.start(r...)
-	r.whole().launch("words", r...)
+	r.awaitStable().launch("words", r...)
 }
 
-// One node is stopped for a restart, and another crashes meanwhile.
+// TestPlannedStopKeepsVoter checks that a gracefully stopped node stays a voter. Another node crashes while the first
+// is down.
 func TestPlannedStopKeepsVoter(t *testing.T) {
 	r := newRack(t, 3)
 	r[0].shutDown()
@@ -256,8 +258,8 @@ func TestRestoredNodeWaits(t *testing.T) {
 	r[0].shutDown()
 	restore := r[0].backup()
 	r.start(r[0])
-	r.whole()
-	r[0].sees("its worker has run since the backup", func(s *api.Seen) bool {
+	r.awaitStable()
+	r[0].awaitState("its worker has run since the backup", func(s *api.Seen) bool {
 		return s.Observed == 0 && s.State.Modules["old"].Now().Workers[0].Incarnation > before
 	})
 	const stale = "from an old copy of its data"
@@ -272,19 +274,20 @@ func TestRestoredNodeWaits(t *testing.T) {
 	neverLeads(t, "voters have not responded: n2", r[0])
 	neverLeads(t, "there is no leader", r[2])
 	r.start(r[1])
-	r.whole()
+	r.awaitStable()
 	for _, m := range r {
 		m.serves("words")
 	}
 	suite.Eventually(t, "the old data is reported", func() bool { return r[0].logged(stale) })
 }
 
-// A conductor that was removed while it was partitioned still finds itself in its own configuration.
+// TestRemovedConductorFollows checks that a conductor keeps learning the current state after it was removed during a
+// partition, although its own Raft configuration still lists it as a voter.
 func TestRemovedConductorFollows(t *testing.T) {
 	r := newRack(t, 3)
 	c := dialed(t, r[0].Node)
 	must[meta.Answer](t)(c.Do(t.Context(), &meta.CreateToken{Hash: meta.Hash(nil), Name: "old", Role: "read"}))
-	r[2].sees("there is a token", func(s *api.Seen) bool { return len(s.State.Tokens) == 1 })
+	r[2].awaitState("there is a token", func(s *api.Seen) bool { return len(s.State.Tokens) == 1 })
 	if err := c.Remove(t.Context(), "n3"); !errors.Is(err, meta.ErrNodes) {
 		t.Error("a running node was removed:", err)
 	}
@@ -292,10 +295,10 @@ func TestRemovedConductorFollows(t *testing.T) {
 	suite.Eventually(t, "it is removed", func() bool { return c.Remove(t.Context(), "n3") == nil })
 	for _, m := range r[:2] {
 		suite.Eventually(t, "it is no longer listed", func() bool {
-			return len(must[[]api.Node](t)(m.Nodes(t.Context(), nil))) == 2 && m.folder.who().Peers["n3"] == ""
+			return len(must[[]api.Node](t)(m.Nodes(t.Context(), nil))) == 2 && m.data.identity().Peers["n3"] == ""
 		})
 	}
-	for range 3 { // so that there is no vacancy among the voters
+	for range 3 { // fill all voter slots, so that the removed node is not added again
 		r.start(r.add(t, 1))
 	}
 	suite.Eventually(t, "there are five voters", func() bool { return len(r[0].conductor().Members()) == 5 })
@@ -319,7 +322,7 @@ func TestDestroyAfterLostDisk(t *testing.T) {
 	r[0].launch("words", r...)
 	r[2].wipe()
 	r.start(r[2])
-	r[0].sees("the data is missing", func(s *api.Seen) bool {
+	r[0].awaitState("the data is missing", func(s *api.Seen) bool {
 		return strings.Contains(s.State.Modules["words"].Now().Workers[2].Reason, "restore the directory")
 	})
 	if m, err := settled(t, dialed(t, r[0].Node), "words", &meta.Destroy{Module: "words"}); m != nil || err != nil {
@@ -328,8 +331,8 @@ func TestDestroyAfterLostDisk(t *testing.T) {
 	r[0].launch("words", r...)
 }
 
-// Two of three conductors are lost. The third restarts its worker without them, and is then recovered. When the others
-// return after all, they follow it.
+// TestLostQuorum crashes two of three conductors. It checks that the survivor restarts its worker without a quorum, and
+// that the cluster can be recovered on the survivor. When the other two return, they must join the recovered cluster.
 func TestLostQuorum(t *testing.T) {
 	r := newRack(t, 3)
 	before := r[0].launch("words", r[0], r[1]).Now().Workers[0]
@@ -347,7 +350,7 @@ func TestLostQuorum(t *testing.T) {
 		}
 		return ok
 	}
-	r[0].sees("its worker runs without a leader", restarted)
+	r[0].awaitState("its worker runs without a leader", restarted)
 	observed := must[*api.Seen](t)(r[0].State(t.Context(), &api.StateQuery{}))
 	for _, st := range r[0].workers.Status() {
 		kill(st.PID)
@@ -355,7 +358,7 @@ func TestLostQuorum(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	must[*api.Seen](t)(dialed(t, r[0].Node).Newer(ctx, api.StateQuery{After: observed.State.Version, Observed: &observed.Observed}))
-	r[0].sees("its worker was restarted", restarted)
+	r[0].awaitState("its worker was restarted", restarted)
 
 	if _, err := PlanRecovery(r[0].cfg.Data); err == nil || !strings.Contains(err.Error(), "in use by a running node: stop the node") {
 		t.Fatal("the recovery of a running node:", err)
@@ -373,10 +376,10 @@ func TestLostQuorum(t *testing.T) {
 		t.Error("an instance number was reused")
 	}
 	r.start(r[1], r[2])
-	r.whole()
+	r.awaitStable()
 	for _, m := range r {
 		m.serves("words")
-		m.sees("it has the recovered state", func(s *api.Seen) bool {
+		m.awaitState("it has the recovered state", func(s *api.Seen) bool {
 			return s.State.Modules["lost"] == nil && s.State.Modules["next"] != nil
 		})
 	}
@@ -390,9 +393,10 @@ func TestForeignStore(t *testing.T) {
 	r := newRack(t, 1)
 	m := r[0]
 	m.launch("words", m)
-	copyDir(t, m.folder.store(1), m.folder.store(2))
+	copyDir(t, m.data.store(1), m.data.store(2))
 	m.launch("other", m)
-	if lines := must[[]byte](t)(os.ReadFile(filepath.Join(m.folder.worker(2, 0, 0), "lines"))); string(lines) != "other by worker 0\n" {
+	linesFile := filepath.Join(m.data.workerDir(2, 0, 0), "lines")
+	if lines := must[[]byte](t)(os.ReadFile(linesFile)); string(lines) != "other by worker 0\n" {
 		t.Errorf("a launch has the data %q", lines)
 	}
 	if !m.logged("unrecognized module data") {
@@ -400,13 +404,13 @@ func TestForeignStore(t *testing.T) {
 	}
 	suite.Eventually(t, "the launch is logged", func() bool { return m.logged(`"operation finished" node=n1 operation=launch by=ann module=other`) })
 
-	from, to := m.folder.store(1), m.folder.store(2)
+	from, to := m.data.store(1), m.data.store(2)
 	m.shutDown()
 	if err := errors.Join(os.RemoveAll(to), os.Rename(from, to)); err != nil {
 		t.Fatal(err)
 	}
 	r.start(m)
-	m.sees("the worker refuses the directory", func(s *api.Seen) bool {
+	m.awaitState("the worker refuses the directory", func(s *api.Seen) bool {
 		return strings.Contains(s.State.Modules["other"].Now().Workers[0].Reason, "written by another launch (of module words)")
 	})
 }
@@ -425,20 +429,21 @@ func TestDrainMark(t *testing.T) {
 	}
 }
 
-// A node that no longer has the supervisor role reports that as the reason why its workers cannot run, instead of
-// leaving them Lost.
+// TestRoleTakenAway restarts a node without the supervisor role. It checks that the node reports why its workers cannot
+// run, instead of leaving them in the state Lost.
 func TestRoleTakenAway(t *testing.T) {
 	r := newRack(t, 1)
 	r[0].launch("words", r[0])
 	r[0].shutDown()
 	r[0].cfg.Roles = []string{RoleConductor}
 	r.start(r[0])
-	r[0].sees("the role is missing", func(s *api.Seen) bool {
+	r[0].awaitState("the role is missing", func(s *api.Seen) bool {
 		return strings.Contains(s.State.Modules["words"].Now().Workers[0].Reason, "without the supervisor role")
 	})
 }
 
-// Two nodes are recovered, and each launches a module before they meet. The later recovery wins, and no data is deleted.
+// TestRecoveredTwice recovers two nodes separately and launches a module on each. It checks that the later recovery
+// wins when the nodes reconnect, and that no data is deleted.
 func TestRecoveredTwice(t *testing.T) {
 	r := newRack(t, 2)
 	for _, m := range r {
@@ -456,7 +461,7 @@ func TestRecoveredTwice(t *testing.T) {
 	for _, m := range r {
 		m.off.Store(false)
 	}
-	r.whole()
+	r.awaitStable()
 	r[0].serves("on2")
 	suite.Eventually(t, "the data of the lost launch is kept", func() bool {
 		kept, _ := filepath.Glob(filepath.Join(r[0].cfg.Data, "orphaned", "*", "0", "lines"))

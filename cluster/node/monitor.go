@@ -87,7 +87,9 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 		return out
 	}
 	if err == nil {
-		s = seen.State // includes uncommitted failures, and does not wait for the disk
+		// Prefer this state, because it includes uncommitted worker failures and stays current while the disk is
+		// stalled.
+		s = seen.State
 	}
 	running := n.workers.Status()
 	for _, m := range s.Modules {
@@ -194,7 +196,7 @@ func (n *Node) monitor(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-time.After(feed.Wait(time.Now())):
-		case <-n.moved:
+		case <-n.stateChanged:
 			if feed.Begun() {
 				continue
 			}

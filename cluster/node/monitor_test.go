@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// While a worker is down, a module's series sum up only the running workers.
+// TestOfThose checks that a module's time series count only the running workers while a worker is down.
 func TestOfThose(t *testing.T) {
 	in := &meta.Instance{Workers: []meta.Worker{{State: meta.Serving}, {State: meta.Lost}, {State: meta.Serving}}}
 	s := &meta.State{Modules: map[string]*meta.Module{"M": {Instances: []*meta.Instance{in}}}}

@@ -19,7 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Native code has the node's privileges. Two independent checks protect it:
+// Native code runs with the node's privileges, so two independent checks restrict who can deploy it:
 //
 //   - A node executes only binaries in its own store, and the only way into the store is Upload, which requires
 //     --allow-native and an authorized caller. Other nodes use Upload too. This check does not rely on the metadata,
@@ -30,10 +30,12 @@ import (
 // platform is the GOOS/GOARCH of this node.
 const platform = runtime.GOOS + "/" + runtime.GOARCH
 
-// createSecret gives a node without certificates a new secret, in a file that only its owner can read.
+// createSecret generates the secret that authorizes native deployments on a node without certificates. It stores the
+// secret in a file that only the file's owner can read.
 func (n *Node) createSecret() error {
-	file := filepath.Join(n.folder.dir, api.SecretName)
-	if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) { // a copy may have other permissions
+	file := filepath.Join(n.data.dir, api.SecretName)
+	// Delete any existing file instead of overwriting it, because a copied file may have looser permissions.
+	if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	if n.secure != nil {
@@ -50,7 +52,7 @@ func (n *Node) createSecret() error {
 
 // SecretFile implements api.Service.
 func (n *Node) SecretFile(context.Context, *api.Empty) (string, error) {
-	return filepath.Join(n.folder.dir, api.SecretName), nil
+	return filepath.Join(n.data.dir, api.SecretName), nil
 }
 
 // authorize returns an error unless the caller may run native code.
@@ -90,9 +92,11 @@ func unfit(node, why string) error {
 	return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: "node " + node + " " + why}
 }
 
-// admit is the leader's check of an action that launches, updates or moves a module. The denied argument is the error
-// from authorizing the caller, or nil. That error is returned only if the action involves a binary. admit also removes
-// the nodes that cannot run the module from the action.
+// admit runs on the leader and validates an action that launches, updates or moves a module. It removes the nodes that
+// cannot run the module from the action's candidates.
+//
+// denied is the error from authorizing the caller, or nil. admit returns that error only if the action involves a
+// binary.
 func admit(a meta.Action, s *meta.State, nodes []member, denied error) error {
 	name, candidates := meta.Placement(a)
 	d := meta.DeploymentOf(a)

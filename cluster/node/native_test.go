@@ -42,7 +42,8 @@ func wantError(t *testing.T, what string, err error, want string) {
 	}
 }
 
-// Only node1 and node2 allow native code. Commands go to a follower, which forwards them.
+// TestNativeAuthorization checks who may deploy a binary, and to which nodes. Only node1 and node2 allow native code.
+// The commands are sent to a follower, which forwards them.
 func TestNativeAuthorization(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
@@ -99,7 +100,7 @@ func TestNativeAuthorization(t *testing.T) {
 	wantError(t, "interrupted upload", first.Upload(ctx, scriptBinary, interrupted), "interrupted")
 	wantError(t, "short upload", first.Upload(ctx, scriptBinary, strings.NewReader(script[:9])), "after 9 of")
 	suite.Eventually(t, "no partial upload is left", func() bool {
-		left, _ := os.ReadDir(nodes[0].folder.binaries().Dir)
+		left, _ := os.ReadDir(nodes[0].data.binaries().Dir)
 		return len(left) == 0
 	})
 	wantError(t, "upload to node3", dialed(t, nodes[2]).Upload(ctx, scriptBinary, strings.NewReader(script)),
@@ -147,7 +148,8 @@ func TestNativeAuthorization(t *testing.T) {
 	suite.Eventually(t, "the unused binary is deleted", later)
 }
 
-// With certificates there is no secret, and a client certificate is sufficient to deploy a binary.
+// TestNativeWithCertificates checks that a node with certificates creates no secret, and that a client certificate is
+// sufficient to deploy a binary.
 func TestNativeWithCertificates(t *testing.T) {
 	t.Parallel()
 	cfg := config(t, "node1")

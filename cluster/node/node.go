@@ -28,7 +28,7 @@ import (
 type Node struct {
 	cfg        Config
 	log        *slog.Logger
-	folder     *folder
+	data       *dataDir
 	members    *members
 	address    string // the advertised gRPC address
 	local      string // the gRPC address that local workers use
@@ -37,11 +37,11 @@ type Node struct {
 	clock      *clock
 
 	server *grpc.Server
-	// The conducting field holds the node's conductor, and the raft service carries the conductor's traffic. The
-	// switching mutex is held while the conductor is opened or closed.
-	conducting atomic.Pointer[conductor.Conductor]
-	raft       *conductor.Service
-	switching  sync.Mutex
+	// localConductor is the node's conductor, whose traffic goes through the raft service. conductorMu is held while
+	// the conductor is opened or closed.
+	localConductor atomic.Pointer[conductor.Conductor]
+	raft           *conductor.Service
+	conductorMu    sync.Mutex
 
 	views        views
 	observed     atomic.Pointer[[]meta.Report] // the current states of its workers
@@ -50,18 +50,18 @@ type Node struct {
 	secure       *tls.Config // for outgoing connections; nil without TLS
 	web          *tls.Config // for the HTTP server; nil without TLS
 	ownClient    lazyClient
-	stopHTTP     func()                     // drains the HTTP server; nil without one
+	stopHTTP     func()                     // drains the HTTP server; nil if HTTP is disabled
 	known        atomic.Pointer[meta.State] // the last state that its workers were reconciled with
 
 	secret    []byte        // the content of api.SecretName; nil with certificates
 	admitting sync.Mutex    // held by the leader while it checks and applies a deployment
 	fetching  chan struct{} // a semaphore, held while a binary is fetched
 
-	ctx    context.Context // governs all background goroutines
-	cancel context.CancelCauseFunc
-	tasks  sync.WaitGroup
-	poke   chan struct{} // wakes the membership loop
-	moved  chan struct{} // wakes the monitor goroutine
+	ctx          context.Context // canceled to stop all background goroutines
+	cancel       context.CancelCauseFunc
+	tasks        sync.WaitGroup
+	poke         chan struct{} // wakes the membership loop
+	stateChanged chan struct{} // wakes the monitor goroutine
 
 	closing  sync.Once
 	closeErr error
@@ -76,7 +76,7 @@ func Open(cfg Config) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{cfg: cfg, log: cfg.Log, clock: newClock(), peers: map[string]*api.Client{}, poke: make(chan struct{}, 1)}
-	n.moved, n.fetching = make(chan struct{}, 1), make(chan struct{}, 1)
+	n.stateChanged, n.fetching = make(chan struct{}, 1), make(chan struct{}, 1)
 	n.ctx, n.cancel = context.WithCancelCause(context.Background())
 	if err := n.open(); err != nil {
 		n.stop()
@@ -89,7 +89,8 @@ func Open(cfg Config) (*Node, error) {
 func (n *Node) open() (err error) {
 	cfg := &n.cfg
 	options := append(link.ServerOptions(), grpc.MaxRecvMsgSize(api.MaxMessage), grpc.MaxSendMsgSize(api.MaxMessage),
-		grpc.WaitForHandlers(true)) // handlers use the data directory
+		// Make Stop wait for the handlers, because they use the data directory.
+		grpc.WaitForHandlers(true))
 	if cfg.TLSDir != "" {
 		server, out, err := certs.Node(cfg.TLSDir)
 		if err != nil {
@@ -133,23 +134,25 @@ func (n *Node) open() (err error) {
 			return err
 		}
 	}
-	if n.folder, err = openFolder(cfg.Data, cfg.Name, n.log); err != nil {
+	if n.data, err = openDataDir(cfg.Data, cfg.Name, n.log); err != nil {
 		return err
 	}
-	n.raft = &conductor.Service{DB: n.folder.db, Authorize: n.mayCall, Dial: n.dialMember, Isolated: cfg.isIsolated}
-	if err := n.folder.detectCopy(); err != nil {
+	n.raft = &conductor.Service{
+		DB: n.data.db, Authorize: n.authorizeCall, Dial: n.dialMember, Isolated: cfg.isIsolated,
+	}
+	if err := n.data.detectCopy(); err != nil {
 		return err
 	}
 	if err := n.createSecret(); err != nil {
 		return err
 	}
-	saved, err := n.folder.savedState()
+	saved, err := n.data.savedState()
 	if err != nil {
 		return err
 	}
 	n.views.update(func(v *view) { v.state, v.resumed = saved, saved != nil })
 	n.observed.Store(new([]meta.Report))
-	was := n.folder.who()
+	was := n.data.identity()
 	cfg.Bind = withPreviousPort(cfg.Bind, was.Bind)
 	if listener == nil {
 		if listener, err = listen("--rpc", withPreviousPort(cfg.RPC, was.RPC)); err != nil {
@@ -157,24 +160,24 @@ func (n *Node) open() (err error) {
 		}
 	}
 	n.address = cfg.advertised(listener.Addr().String())
-	if n.members, err = openMembers(cfg, n.folder.who(), n.address, key); err != nil {
+	if n.members, err = openMembers(cfg, n.data.identity(), n.address, key); err != nil {
 		return err
 	}
 	if host, port, _ := net.SplitHostPort(n.address); net.ParseIP(host).IsUnspecified() {
 		own, _, _ := net.SplitHostPort(n.members.gossip()) // the host that Serf chose
 		n.address = net.JoinHostPort(own, port)
-		n.members.set(tagRPC, n.address)
+		n.members.setTag(tagRPC, n.address)
 	}
 	n.local = n.address
 	if cfg.Advertise != "" {
-		// The advertised host need not be an address of this machine.
+		// Local workers use the listen address, because the advertised host may not be an address of this machine.
 		n.local = listener.Addr().String()
 	}
 	var port string
 	if n.workerHost, port, _ = net.SplitHostPort(n.local); net.ParseIP(n.workerHost).IsUnspecified() {
 		n.local = net.JoinHostPort("127.0.0.1", port)
 	}
-	err = n.folder.change(func(i *identity) { i.Bind, i.RPC = n.members.gossip(), listener.Addr().String() })
+	err = n.data.updateIdentity(func(i *identity) { i.Bind, i.RPC = n.members.gossip(), listener.Addr().String() })
 	if err != nil {
 		return err
 	}
@@ -182,7 +185,7 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	n.workers = supervisor.New(supervisor.Config{
-		Command: cfg.Worker, Log: n.log, Incarnation: n.folder.incarnation, FreezeLimit: cfg.WorkerTimeout,
+		Command: cfg.Worker, Log: n.log, Incarnation: n.data.nextIncarnation, FreezeLimit: cfg.WorkerTimeout,
 		Env: worker.AllocatorEnv(),
 	})
 	n.run(n.reconcile)
@@ -191,7 +194,7 @@ func (n *Node) open() (err error) {
 	if cfg.has(RoleSupervisor) {
 		n.run(n.monitor)
 	}
-	api.Register(n.server, n, n.mayCall)
+	api.Register(n.server, n, n.authorizeCall)
 	n.raft.Register(n.server)
 	n.tasks.Go(func() { n.server.Serve(listener) })
 	if page != nil {
@@ -209,7 +212,8 @@ func (n *Node) open() (err error) {
 
 func anyPort(address string) bool { return strings.HasSuffix(address, ":0") }
 
-// withPreviousPort returns address with its previous port, if address allows any port and the previous one is free.
+// withPreviousPort tries to keep a node's port across restarts. If address has port 0 and the port in before is free,
+// it returns address with that port. Otherwise it returns address unchanged.
 func withPreviousPort(address, before string) string {
 	host, _, _ := net.SplitHostPort(address)
 	_, port, err := net.SplitHostPort(before)
@@ -250,7 +254,7 @@ func (n *Node) Gossip() string { return n.members.gossip() }
 func (n *Node) HTTP() string { return n.httpURL }
 
 // Data returns the node's data directory.
-func (n *Node) Data() string { return n.folder.dir }
+func (n *Node) Data() string { return n.data.dir }
 
 const patience = 5 * time.Second
 
@@ -259,7 +263,7 @@ const patience = 5 * time.Second
 func (n *Node) Close() error {
 	n.closing.Do(func() {
 		n.shuttingDown.Store(true)
-		n.members.set(tagLeaving, "yes")
+		n.members.setTag(tagLeaving, "yes")
 		if n.stopHTTP != nil {
 			n.stopHTTP()
 		}
@@ -296,7 +300,7 @@ func (n *Node) stop() {
 		n.members.close()
 	}
 	n.tasks.Wait()
-	if n.folder != nil {
-		n.closeErr = cmp.Or(n.closeErr, n.folder.db.Close())
+	if n.data != nil {
+		n.closeErr = cmp.Or(n.closeErr, n.data.db.Close())
 	}
 }

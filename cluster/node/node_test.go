@@ -36,7 +36,7 @@ func TestMain(m *testing.M) {
 		work()
 		return
 	}
-	// The tests mostly wait for gossip and elections. -parallel overrides this.
+	// Run six tests at a time by default, because they mostly wait for gossip and elections.
 	if err := flag.Set("test.parallel", "6"); err != nil {
 		panic(err)
 	}
@@ -123,7 +123,7 @@ func settled(t *testing.T, c *api.Client, module string, a meta.Action) (*meta.M
 	return c.Settled(ctx, module, must[meta.Answer](t)(c.Do(ctx, a)))
 }
 
-// A single node is a complete cluster. It can launch, update and destroy a module, and a module survives a restart of
+// TestAlone checks that a single node can launch, update and destroy a module, and that a module survives a restart of
 // the node.
 func TestAlone(t *testing.T) {
 	t.Parallel()
@@ -165,7 +165,7 @@ func TestAlone(t *testing.T) {
 		return now.Workers[0].State == meta.Serving && now.Workers[1].State == meta.Serving &&
 			now.Workers[0].Incarnation > m.Now().Workers[0].Incarnation
 	})
-	lines := must[[]byte](t)(os.ReadFile(filepath.Join(n.folder.worker(1, 1, 0), "lines")))
+	lines := must[[]byte](t)(os.ReadFile(filepath.Join(n.data.workerDir(1, 1, 0), "lines")))
 	if string(lines) != "one by worker 1\ntwo by worker 1\ntwo by worker 1\n" {
 		t.Errorf("the data is %q", lines)
 	}
@@ -176,7 +176,7 @@ func TestAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	suite.Eventually(t, "the data is gone", func() bool {
-		left, _ := os.ReadDir(n.folder.modules())
+		left, _ := os.ReadDir(n.data.modules())
 		return len(left) == 0
 	})
 }
@@ -207,9 +207,8 @@ func leader(t *testing.T, nodes []*Node) int {
 	return at
 }
 
-// Three nodes form a cluster. When one is killed, it is reported as failed, its workers are marked as lost, and the
-// other nodes keep working. When it restarts, so do its workers. The cluster also keeps working when a node is stopped
-// gracefully.
+// TestThree checks that a three-node cluster keeps working when one node is killed or stopped gracefully. A killed node
+// must be reported as failed, and its workers as lost. The workers must restart with the node.
 func TestThree(t *testing.T) {
 	t.Parallel()
 	nodes := three(t, nil)
@@ -279,8 +278,8 @@ func launched(module string) *meta.Launch {
 	return &meta.Launch{Module: module, Source: []byte("one"), Tasks: 1, Nodes: []string{"node1"}}
 }
 
-// All nodes crash at once, as in a power failure, and find each other after a restart without --join. The cluster also
-// restarts after all nodes have shut down gracefully at the same time.
+// TestAllAtOnce crashes all nodes at once, as in a power failure, and checks that they find each other after a restart
+// without --join. It also checks a restart after a simultaneous graceful shutdown.
 func TestAllAtOnce(t *testing.T) {
 	t.Parallel()
 	nodes := three(t, nil)
@@ -312,7 +311,8 @@ func TestAllAtOnce(t *testing.T) {
 	}
 }
 
-// A conductor that has been down for longer than ReplaceAfter is replaced, but only once a replacement is available.
+// TestReplaced checks that a conductor that has been down for longer than ReplaceAfter is replaced, but only once a
+// replacement is available.
 func TestReplaced(t *testing.T) {
 	t.Parallel()
 	short := func(c *Config) { c.ReplaceAfter = time.Nanosecond }
@@ -322,10 +322,10 @@ func TestReplaced(t *testing.T) {
 	gone.stop()
 	is := func(n *Node) bool {
 		return slices.ContainsFunc(nodes[leader(t, nodes)].conductor().Members(), func(m meta.Member) bool {
-			return m.ID == n.folder.who().ID
+			return m.ID == n.data.identity().ID
 		})
 	}
-	suite.Eventually(t, "the leader knows", func() bool { return !nodes[at].isAlive(gone.folder.who().ID) })
+	suite.Eventually(t, "the leader knows", func() bool { return !nodes[at].isAlive(gone.data.identity().ID) })
 	awaitMaintenance(t, nodes[at]) // notices the failure
 	awaitMaintenance(t, nodes[at]) // finds that ReplaceAfter has passed, but there is no replacement
 	if !is(gone) {
@@ -338,8 +338,8 @@ func TestReplaced(t *testing.T) {
 	suite.Eventually(t, "another one takes its place", func() bool { return is(fourth) && !is(gone) })
 }
 
-// Five nodes start at once, and any three of them may bootstrap the cluster. Exactly one cluster forms, and all five
-// nodes become voters.
+// TestFounding starts five nodes at once, any three of which may bootstrap a cluster. It checks that exactly one
+// cluster forms, and that all five nodes become voters.
 func TestFounding(t *testing.T) {
 	t.Parallel()
 	first := config(t, "node5")
@@ -371,18 +371,19 @@ func TestFounding(t *testing.T) {
 	suite.Eventually(t, "all belong to one cluster", func() bool {
 		ids := map[string]bool{}
 		for _, n := range nodes {
-			ids[n.folder.who().Cluster] = true
+			ids[n.data.identity().Cluster] = true
 		}
 		return len(ids) == 1 && !ids[""]
 	})
 }
 
-// If a node of another cluster takes over the address of a member, no state is exchanged with that node.
+// TestForeignNode checks that no state is exchanged with a node of another cluster that has taken over a member's
+// address.
 func TestForeignNode(t *testing.T) {
 	t.Parallel()
 	one, other := open(t, config(t, "node1")), open(t, config(t, "node2"))
 	for _, n := range []*Node{one, other} {
-		suite.Eventually(t, "it belongs to its cluster", func() bool { return n.folder.who().Cluster != "" })
+		suite.Eventually(t, "it belongs to its cluster", func() bool { return n.data.identity().Cluster != "" })
 	}
 	const words = "belong to different clusters"
 	p := must[*api.Client](t)(one.peer(other.Address()))
@@ -402,7 +403,8 @@ func TestForeignNode(t *testing.T) {
 // awaitMaintenance waits until the node has run its periodic maintenance once, from start to end.
 func awaitMaintenance(t *testing.T, n *Node) {
 	t.Helper()
-	// The first signal is buffered. The second is accepted when a round starts, and the third when it has ended.
+	// Send three times, because the channel buffers one signal. The second send completes when a maintenance pass
+	// starts, and the third when that pass has ended.
 	for range 3 {
 		select {
 		case n.poke <- struct{}{}:

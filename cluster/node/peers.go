@@ -42,7 +42,7 @@ func forward[A any](ctx context.Context, n *Node, hops int, long time.Duration,
 	if hops >= maxHops {
 		return answer, noLeader(nil)
 	}
-	for _, address := range n.conductors() {
+	for _, address := range n.conductorAddresses() {
 		p, bad := n.peer(address)
 		if bad != nil {
 			return answer, bad
@@ -61,16 +61,16 @@ func forward[A any](ctx context.Context, n *Node, hops int, long time.Duration,
 	return answer, noLeader(err)
 }
 
-// conductors returns the addresses of other nodes that may know the state, the leader first. It omits the nodes to
-// which the link is cut, because the remaining nodes can forward a call to them.
-func (n *Node) conductors() []string {
+// conductorAddresses returns the addresses to which a request can be forwarded, with the leader first. It omits nodes
+// that this node cannot reach directly, because the other conductors can relay the request.
+func (n *Node) conductorAddresses() []string {
 	v, _ := n.views.get()
 	leader := v.leader
 	if c := n.conductor(); c != nil && c.Leader().ID != "" {
 		leader = c.Leader()
 	}
 	var out []string
-	if leader.Address != "" && leader.ID != n.folder.who().ID && !slices.Contains(v.health.CutFrom, leader.Name) {
+	if leader.Address != "" && leader.ID != n.data.identity().ID && !slices.Contains(v.health.CutFrom, leader.Name) {
 		out = append(out, leader.Address)
 	}
 	for _, m := range n.members.all() {
@@ -82,9 +82,9 @@ func (n *Node) conductors() []string {
 	return out
 }
 
-// peersToAsk returns the other nodes that may answer. The result includes nodes that gossip reports as failed, because
-// gossip is slow to notice that a node is back. It also includes voters that gossip has not reported yet. It omits the
-// nodes to which the link is cut.
+// peersToAsk returns the other nodes that might respond to a request. It includes nodes that gossip reports as failed,
+// because gossip is slow to notice a restart, and voters that gossip has not discovered yet. It omits nodes behind a
+// cut link.
 func (n *Node) peersToAsk() []member {
 	all := n.members.all()
 	if c := n.conductor(); c != nil {
@@ -98,7 +98,7 @@ func (n *Node) peersToAsk() []member {
 	}
 	v, _ := n.views.get()
 	return slices.DeleteFunc(all, func(m member) bool {
-		return m.ID == n.folder.who().ID || m.State == "left" || slices.Contains(v.health.CutFrom, m.Name)
+		return m.ID == n.data.identity().ID || m.State == "left" || slices.Contains(v.health.CutFrom, m.Name)
 	})
 }
 

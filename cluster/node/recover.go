@@ -19,27 +19,28 @@ type Recovery struct {
 	Dropped []string
 	// State is the state that the cluster will continue with.
 	State *meta.State
-	// Seen is the newest version of the state that the node knows of. It is higher than that of State if the node's log
-	// was behind.
+	// Seen is the highest state version that the node has seen. It exceeds State.Version if the node's Raft log was
+	// lagging.
 	Seen uint64
 
-	folder *folder
+	folder *dataDir
 }
 
-// PlanRecovery locks a data directory and reads what a recovery would do. It changes nothing. Close must be called.
+// PlanRecovery locks a data directory and computes the outcome of a recovery without changing anything. The caller must
+// close the result.
 func PlanRecovery(dir string) (*Recovery, error) {
 	if _, err := os.Stat(filepath.Join(dir, "node")); err != nil && !errors.Is(err, os.ErrPermission) {
 		return nil, fmt.Errorf(`%s is not a node's data directory: it has no "node" subdirectory. Specify the same `+
 			`directory as for "ramaworkshop serve --data"`, dir)
 	}
-	f, err := openFolder(dir, "", slog.New(slog.DiscardHandler))
-	if errors.As(err, new(*inUse)) {
+	f, err := openDataDir(dir, "", slog.New(slog.DiscardHandler))
+	if errors.As(err, new(*inUseError)) {
 		return nil, fmt.Errorf("the data directory %s is in use by a running node: stop the node first", dir)
 	}
 	if err != nil {
 		return nil, err
 	}
-	r := &Recovery{Name: f.who().Name, folder: f}
+	r := &Recovery{Name: f.identity().Name, folder: f}
 	if err := r.read(); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
@@ -59,7 +60,7 @@ func (r *Recovery) read() error {
 			"has lost its store: run this command on a surviving conductor or on a conductor's backup", r.Name)
 	}
 	for _, v := range p.Voters {
-		if v.ID != r.folder.who().ID {
+		if v.ID != r.folder.identity().ID {
 			r.Dropped = append(r.Dropped, nameOf(v, nil))
 		}
 	}
@@ -73,12 +74,12 @@ func (r *Recovery) read() error {
 // Apply performs the recovery. by is the user's name, for the operation log.
 func (r *Recovery) Apply(by string) error {
 	f, now := r.folder, time.Now()
-	who := f.who()
+	who := f.identity()
 	self := meta.Member{ID: who.ID, Address: who.RPC, Name: who.Name}
 	if err := conductor.Recover(f.db, self, by, now); err != nil {
 		return fmt.Errorf("recover %s: %w", f.dir, err)
 	}
-	if err := errors.Join(f.detectCopy(), f.change(func(i *identity) { i.Restored = false })); err != nil {
+	if err := errors.Join(f.detectCopy(), f.updateIdentity(func(i *identity) { i.Restored = false })); err != nil {
 		return err
 	}
 	// Enter the new epoch only after everything else has succeeded, because other nodes discard their Raft logs when

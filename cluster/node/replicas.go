@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// checkSupported returns a refusal if an action needs a feature that a node of the cluster may not support. A
-// conductor of an earlier release would stop at the action's log entry.
+// checkSupported refuses an action unless all nodes are known to support the features that it needs. A conductor of an
+// earlier release could not apply the action's Raft log entry, and would stop.
 func checkSupported(a meta.Action, nodes []member, voters []meta.Member) error {
 	feature, supports := "", func(m member) bool { return m.Replicates }
 	switch a.(type) {
@@ -43,25 +43,25 @@ func checkSupported(a meta.Action, nodes []member, voters []meta.Member) error {
 	return nil
 }
 
-// cleanReplicas deletes the directories of replicas that their groups have removed.
+// cleanReplicas deletes the directories of replicas that have been removed from their replica groups.
 func (f *reconciler) cleanReplicas() (err error) {
 	used := map[string]bool{}
 	f.each(func(_ *meta.Module, i *meta.Instance, number int, r meta.Replica) {
-		used[f.folder.worker(i.Store, number, r.ID)] = true
+		used[f.data.workerDir(i.Store, number, r.ID)] = true
 	})
 	f.each(func(_ *meta.Module, i *meta.Instance, _ int, r meta.Replica) {
 		if r.ID == 0 {
 			return
 		}
-		entries, _ := os.ReadDir(f.folder.store(i.Store)) // it does not exist before the first start
+		entries, _ := os.ReadDir(f.data.store(i.Store)) // the directory does not exist before the first start
 		for _, e := range entries {
 			var worker int
 			var id uint64
-			dir := filepath.Join(f.folder.store(i.Store), e.Name())
+			dir := filepath.Join(f.data.store(i.Store), e.Name())
 			_, other := fmt.Sscanf(e.Name(), "%d.%d", &worker, &id)
-			// Keep the directory of a replica whose ID is higher than those in this state. Such a replica was not
-			// removed. The state does not know it, for example after a recovery of the conductors.
-			if other == nil && !used[dir] && dir == f.folder.worker(i.Store, worker, id) && worker >= 0 &&
+			// Keep a directory whose replica ID is higher than all IDs in the state. That replica was not removed, but
+			// is newer than the state, which can happen after a recovery of the conductors.
+			if other == nil && !used[dir] && dir == f.data.workerDir(i.Store, worker, id) && worker >= 0 &&
 				worker < len(i.Replicas) && id < meta.Generation(i.Replicas[worker]) {
 				err = errors.Join(err, f.removeReplica(dir))
 			}
@@ -70,12 +70,13 @@ func (f *reconciler) cleanReplicas() (err error) {
 	return err
 }
 
-// removeReplica deletes the directory of a replica, unless the replica has diverged.
+// removeReplica deletes the directory of a replica. If the replica's data has diverged from its group's, the directory
+// is moved aside instead.
 func (f *reconciler) removeReplica(dir string) error {
 	if _, err := os.Stat(filepath.Join(dir, meta.DivergedFile)); errors.Is(err, os.ErrNotExist) {
 		return os.RemoveAll(dir)
 	}
-	to, err := f.folder.setAside(dir, filepath.Base(filepath.Dir(dir))+"-"+filepath.Base(dir))
+	to, err := f.data.setAside(dir, filepath.Base(filepath.Dir(dir))+"-"+filepath.Base(dir))
 	if err == nil {
 		f.log.Warn("moved the data of a diverged replica to a separate directory; it may contain acknowledged writes that "+
 			"the other replicas lack", "to", to)

@@ -18,19 +18,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// Raft is safe only if a member never loses its term, vote and log. A data directory that was restored from a backup
-// has lost the changes to them since the backup. So a node that finds its directory to be a copy keeps its conductor
-// closed until it has replaced the Raft state with one that includes every committed entry: that of the leader, or the
-// newest among all voters.
+// Raft is safe only if a member never loses its term, vote or log. Restoring a data directory from a backup rolls all
+// three back. A node that detects a restored directory therefore keeps its conductor closed until it has a log with
+// every committed entry. It uses the leader's log or, if there is no leader, the newest log among all voters.
 
 // markerPrefix is the name prefix of a file that is recreated at each start. Copying does not preserve a file's
 // creation or status change time, so if the marker's time differs from the recorded one, the directory is a copy.
 const markerPrefix = "started-"
 
-// detectCopy sets identity.Restored if the directory is a copy, and replaces the marker. A store with a torn log counts
-// as a copy, because it may have lost an acknowledged write.
-func (f *folder) detectCopy() error {
-	who := f.who()
+// detectCopy sets identity.Restored if the directory is a copy, and creates a new marker file. It also sets the flag if
+// the store's write-ahead log is torn, because an acknowledged write may have been lost.
+func (f *dataDir) detectCopy() error {
+	who := f.identity()
 	copied := false
 	if who.Marker != "" {
 		st, err := os.Stat(filepath.Join(f.dir, who.Marker))
@@ -63,7 +62,7 @@ func (f *folder) detectCopy() error {
 			return err
 		}
 	}
-	err = f.change(func(i *identity) {
+	err = f.updateIdentity(func(i *identity) {
 		i.Marker, i.MarkerTime, i.Restored = marker, changeTime(st), i.Restored || copied && i.Cluster != ""
 	})
 	if err == nil && f.db.Torn() {
@@ -81,14 +80,14 @@ func (f *folder) detectCopy() error {
 	return err
 }
 
-// catchUp opens the conductor of a restored node as soon as that is safe, and logs what it waits for.
+// catchUp opens the conductor of a restored node if that is safe. Otherwise it logs the reason for waiting.
 func (t *maintainer) catchUp(ctx context.Context) {
-	if t.waits.IsZero() {
-		t.waits = time.Now()
+	if t.waitingSince.IsZero() {
+		t.waitingSince = time.Now()
 	}
 	err := t.replaceLog(ctx)
 	if err == nil {
-		if err = t.folder.change(func(i *identity) { i.Restored = false }); err == nil {
+		if err = t.data.updateIdentity(func(i *identity) { i.Restored = false }); err == nil {
 			err = t.openConductor()
 		}
 		if err != nil {
@@ -96,9 +95,9 @@ func (t *maintainer) catchUp(ctx context.Context) {
 		}
 		return
 	}
-	if time.Since(t.waits) > grace && err.Error() != t.held && t.ctx.Err() == nil {
-		t.held = err.Error()
-		if own, bad := conductor.PositionOf(t.folder.db); bad == nil && own.LastIndex == 0 {
+	if time.Since(t.waitingSince) > leaderGrace && err.Error() != t.waitReason && t.ctx.Err() == nil {
+		t.waitReason = err.Error()
+		if own, bad := conductor.PositionOf(t.data.db); bad == nil && own.LastIndex == 0 {
 			t.log.Warn("this node has no Raft log, so it will not vote until it has fetched one from the other nodes",
 				"reason", err, "hint", `start the other conductors. If that does not help, run "ramaworkshop node recover" on `+
 					"a conductor that has a log. If there is none, restore a conductor's data directory from a copy")
@@ -107,13 +106,13 @@ func (t *maintainer) catchUp(ctx context.Context) {
 		t.log.Warn("this data directory may be an old copy or may have lost its last write, so the node will not vote "+
 			"until it has compared its state with that of the other nodes",
 			"reason", err, "hint", "start the other nodes; if they are permanently lost, stop this node and run "+
-				`"ramaworkshop node recover --data `+t.folder.dir+"\"")
+				`"ramaworkshop node recover --data `+t.data.dir+"\"")
 	}
 }
 
-// replaceLog makes the Raft state safe to use, or returns why it cannot yet.
+// replaceLog brings a restored node's Raft log up to date. It returns an error if that is not yet possible.
 func (t *maintainer) replaceLog(ctx context.Context) error {
-	own, err := conductor.PositionOf(t.folder.db)
+	own, err := conductor.PositionOf(t.data.db)
 	if err != nil {
 		return err
 	}
@@ -130,7 +129,7 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 	}
 	best, source, leads := own, member{}, false
 	term, version := own.Term, uint64(0)
-	heard := []string{t.folder.who().ID}
+	heard := []string{t.data.identity().ID}
 	hasLog := map[string]bool{}
 	for m, a := range callAll(ctx, t.Node, t.peersToAsk(), ask) {
 		if a.ID != m.ID {
@@ -146,7 +145,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 		}
 	}
 	if !leads {
-		t.views.update(func(v *view) { v.voters = best.Voters }) // so that "nodes" lists those that are missing
+		// Publish the voters, so that "ramaworkshop nodes" can list the missing ones.
+		t.views.update(func(v *view) { v.voters = best.Voters })
 		var silent []string
 		for _, v := range best.Voters {
 			if !slices.Contains(heard, v.ID) {
@@ -156,8 +156,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 		if len(silent) > 0 {
 			return fmt.Errorf("there is no leader, and these voters have not responded: %s", strings.Join(silent, ", "))
 		}
-		// A committed entry is stored on a majority of the voters. If a majority have lost their logs, the remaining
-		// logs may lack such an entry.
+		// Refuse to continue if a majority of the voters have lost their logs, because a committed entry may have been
+		// stored only on those voters.
 		lost := slices.DeleteFunc(slices.Clone(best.Voters), func(v meta.Member) bool { return hasLog[v.ID] })
 		switch {
 		case best.LastIndex == 0:
@@ -166,9 +166,9 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 			return fmt.Errorf("%d of %d voters have lost their logs, so the latest changes may be lost", len(lost),
 				len(best.Voters))
 		}
-		// A configuration with a single voter may be outdated: it may date from before the other nodes were added, or
-		// from after they had stopped. If other nodes are known, wait for their responses.
-		if need := max(t.cfg.Expect, 2); len(best.Voters) <= 1 && len(t.others()) > 0 && len(heard) < need {
+		// Do not trust a single-voter configuration until other known nodes have responded. It may date from before
+		// those nodes were added, or from after they had stopped.
+		if need := max(t.cfg.Expect, 2); len(best.Voters) <= 1 && len(t.seeds()) > 0 && len(heard) < need {
 			return fmt.Errorf("too few other nodes have responded: got %d, need at least %d", len(heard)-1, need-1)
 		}
 	}
@@ -178,10 +178,10 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 		}
 		t.log.Info("this node's Raft log was replaced with the log from node " + source.Name)
 	}
-	if err := conductor.Abstain(t.folder.db, term); err != nil || leads {
+	if err := conductor.Abstain(t.data.db, term); err != nil || leads {
 		return err
 	}
-	s, err := conductor.Replay(t.folder.db)
+	s, err := conductor.Replay(t.data.db)
 	if err == nil && s.Version < version {
 		err = fmt.Errorf("another node has seen version %d of the cluster state, but the newest version in the conductors' "+
 			"logs is version %d",
@@ -190,10 +190,10 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 	return err
 }
 
-// followRecovery discards this node's Raft state if the cluster was recovered on another node. The leader then adds it
-// like a new conductor.
+// followRecovery discards this node's Raft state if the cluster was recovered on another node. The leader then adds
+// this node as a new conductor.
 func (t *maintainer) followRecovery() error {
-	who := t.folder.who()
+	who := t.data.identity()
 	epoch := who.Epoch
 	for _, m := range t.members.all() {
 		if m.Cluster == who.Cluster {
@@ -207,22 +207,22 @@ func (t *maintainer) followRecovery() error {
 		t.log.Warn("the cluster was recovered on another node; discarding this node's Raft log and rejoining the cluster")
 	}
 	t.closeConductor()
-	if err := conductor.Import(t.folder.db, nil); err != nil {
+	if err := conductor.Import(t.data.db, nil); err != nil {
 		return err
 	}
-	if err := t.folder.enterEpoch(epoch); err != nil {
+	if err := t.data.enterEpoch(epoch); err != nil {
 		return err
 	}
 	t.views.update(func(v *view) { *v = view{} })
-	t.members.set(tagEpoch, epochTag(epoch))
+	t.members.setTag(tagEpoch, epochTag(epoch))
 	return t.openConductor()
 }
 
 // enterEpoch records that the cluster was recovered, and deletes the node's saved copy of the cluster state.
-func (f *folder) enterEpoch(epoch int64) error {
+func (f *dataDir) enterEpoch(epoch int64) error {
 	stores, err := f.stores()
 	if err = errors.Join(err, f.saveState(nil)); err != nil {
 		return err
 	}
-	return f.change(func(i *identity) { i.Epoch, i.Unconfirmed = epoch, stores })
+	return f.updateIdentity(func(i *identity) { i.Epoch, i.Unconfirmed = epoch, stores })
 }

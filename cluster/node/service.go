@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
-// State implements api.Service. The versions that a node answers with never decrease.
+// State implements api.Service. Successive calls to one node never return an older version of the state.
 func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) {
 	if v, _ := n.view(); q.Fresh || v.state == nil {
 		if err := n.refresh(ctx, q.Hops); err != nil {
@@ -34,9 +34,9 @@ func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) 
 	case q.Fresh || q.Hops > 0: // other nodes adopt the result, so it must be committed state
 		short = *v.state
 	case q.Observed != nil:
-		short, seen.Observed = *v.placed, v.digest
+		short, seen.Observed = *v.routingState, v.digest
 	default:
-		short, seen.Observed = *v.shown, v.digest
+		short, seen.Observed = *v.displayState, v.digest
 	}
 	if short.Done = nil; !q.Log {
 		short.Log = nil
@@ -102,7 +102,7 @@ func (n *Node) Source(ctx context.Context, q *api.SourceQuery) ([]byte, error) {
 			return b, nil
 		}
 	}
-	if b, ok, err := n.folder.db.Get(nil, sourceKey(q.Hash)); ok || err != nil {
+	if b, ok, err := n.data.db.Get(nil, sourceKey(q.Hash)); ok || err != nil {
 		return b, err
 	}
 	return forward(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) ([]byte, error) {
@@ -114,8 +114,8 @@ func (n *Node) Source(ctx context.Context, q *api.SourceQuery) ([]byte, error) {
 func (n *Node) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) {
 	v, _ := n.view()
 	workers := map[string]int{}
-	if v.shown != nil { // nodes are listed even without a state
-		for _, m := range v.shown.Modules {
+	if v.displayState != nil { // nodes are listed even without a state
+		for _, m := range v.displayState.Modules {
 			for _, i := range m.Instances {
 				for number := range i.Workers {
 					for _, p := range i.Processes(number) {
@@ -159,7 +159,7 @@ func (n *Node) Worker(_ context.Context, q *api.WorkerQuery) (*api.Worker, error
 	out := &api.Worker{Processes: []api.Process{}}
 	if n.workers != nil {
 		key := supervisor.Key{Instance: q.Instance, Worker: q.Worker}
-		for k := range n.workers.Status() { // the newest replica, if the node has several
+		for k := range n.workers.Status() { // find the newest replica, if the node has several
 			if k.Instance == key.Instance && k.Worker == key.Worker {
 				key.Replica = max(key.Replica, k.Replica)
 			}
@@ -183,7 +183,7 @@ func (n *Node) Conducts(context.Context, *api.ConductsQuery) (meta.Progress, err
 	if c := n.conductor(); c != nil {
 		return c.Progress(), nil
 	}
-	return meta.Progress{ID: n.folder.who().ID}, nil
+	return meta.Progress{ID: n.data.identity().ID}, nil
 }
 
 // Profile implements api.Service.

@@ -14,7 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// An invalid configuration is reported by the node that has it, and does not affect other nodes.
+// These tests check that a misconfigured node reports the error itself, and does not affect other nodes.
 
 func TestRefusedAtOnce(t *testing.T) {
 	t.Parallel()
@@ -43,7 +43,7 @@ func TestRefusedAtOnce(t *testing.T) {
 	f("an IP address", func(c *Config) { c.RPC = "example.org:1973" })
 	f("tls init", func(c *Config) { c.TLSDir = filepath.Join(t.TempDir(), "nothing") })
 	f("base64", func(c *Config) { c.Encrypt = "secret" })
-	// Addresses that other machines can reach require certificates, which are checked before listening.
+	// Check that an externally reachable address without certificates is rejected before the node listens on it.
 	f("tls init", func(c *Config) { c.Bind = "0.0.0.0:0" })
 	f("tls init", func(c *Config) { c.RPC = ":0" })
 	f("tls init", func(c *Config) { c.HTTP = "0.0.0.0:0" })
@@ -55,8 +55,8 @@ func TestRefusedAtOnce(t *testing.T) {
 	f("belongs to node node1", func(c *Config) { c.Data = cfg.Data })
 }
 
-// ends waits for a node to fail with the expected error.
-func ends(t *testing.T, n *Node, want string) {
+// awaitFailure waits for a node to fail with the expected error.
+func awaitFailure(t *testing.T, n *Node, want string) {
 	t.Helper()
 	select {
 	case <-n.Failed():
@@ -70,18 +70,18 @@ func ends(t *testing.T, n *Node, want string) {
 func TestRefusedByOthers(t *testing.T) {
 	t.Parallel()
 	first := open(t, config(t, "node1"))
-	suite.Eventually(t, "it has a cluster", func() bool { return first.folder.who().Cluster != "" })
+	suite.Eventually(t, "it has a cluster", func() bool { return first.data.identity().Cluster != "" })
 
 	namesake := config(t, "node1")
 	namesake.Join = []string{first.Gossip()}
-	ends(t, open(t, namesake), "the name node1 is already used")
+	awaitFailure(t, open(t, namesake), "the name node1 is already used")
 
 	stranger := config(t, "node2")
 	n := open(t, stranger)
-	suite.Eventually(t, "it has a cluster of its own", func() bool { return n.folder.who().Cluster != "" })
+	suite.Eventually(t, "it has a cluster of its own", func() bool { return n.data.identity().Cluster != "" })
 	n.Close()
 	stranger.Join = []string{first.Gossip()}
-	ends(t, open(t, stranger), "another cluster")
+	awaitFailure(t, open(t, stranger), "another cluster")
 
 	if first.Err() != nil || len(first.members.all()) != 1 {
 		t.Errorf("the first node has changed: %v, %+v", first.Err(), first.members.all())
@@ -104,7 +104,7 @@ func TestWrongKey(t *testing.T) {
 	}
 	first := with("node1", dirs[0])
 	second := with("node2", dirs[1])
-	var never *refusal
+	var never *joinRefusal
 	if err := second.members.join(first.Gossip()); err == nil || errors.As(err, &never) ||
 		!strings.Contains(err.Error(), "the same gossip key") {
 		t.Error("with another key:", err)
@@ -115,7 +115,7 @@ func TestWrongKey(t *testing.T) {
 	}
 }
 
-// A worker whose directory is missing or empty does not silently start without its data.
+// TestMissingData checks that a worker whose directory is missing or empty does not silently start without its data.
 func TestMissingData(t *testing.T) {
 	t.Parallel()
 	for _, empty := range []bool{false, true} {
@@ -126,9 +126,9 @@ func TestMissingData(t *testing.T) {
 			t.Fatal(err)
 		}
 		n.Close()
-		err := os.RemoveAll(n.folder.modules())
+		err := os.RemoveAll(n.data.modules())
 		if empty {
-			err = errors.Join(err, os.MkdirAll(n.folder.worker(1, 0, 0), 0o755))
+			err = errors.Join(err, os.MkdirAll(n.data.workerDir(1, 0, 0), 0o755))
 		}
 		if err != nil {
 			t.Fatal(err)

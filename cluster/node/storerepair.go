@@ -15,15 +15,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Everything in the node's store can be fetched from the other nodes, except the node's identity, which is also kept
-// in a file. A node whose store is damaged or missing starts a new one with the identity from the file, and continues
-// like a restored node: it does not vote until it has a log with every committed entry.
+// A node can rebuild a damaged or missing store. It reads its identity from a backup file, and fetches everything else
+// from the other nodes. Like a node that was restored from a backup, it does not vote until its log has every committed
+// entry.
 
-// identityFile has two lines: a value of the spare type as JSON, and the SHA-256 of that line.
+// identityFile is the name of a file with two lines: an identityBackup as JSON, and the SHA-256 of the first line.
 const identityFile = "identity"
 
-// spare is the backup copy of the node's identity in identityFile. It is used only if the store is lost.
-type spare struct {
+// identityBackup is the copy of the node's identity in identityFile. It is used only if the store is lost.
+type identityBackup struct {
 	Identity identity `json:"identity"`
 	Counter  uint64   `json:"counter"`
 }
@@ -31,36 +31,37 @@ type spare struct {
 // hasPeers reports whether other nodes may have the cluster's metadata.
 func (i identity) hasPeers() bool { return i.Cluster != "" && len(i.Peers)+len(i.Others) > 0 }
 
-// writeSpare updates identityFile. f.mu is held.
-func (f *folder) writeSpare() {
-	b, _ := json.Marshal(spare{f.ident, f.counter}) // cannot fail
+// writeIdentityBackup updates identityFile. The caller must hold f.mu.
+func (f *dataDir) writeIdentityBackup() {
+	b, _ := json.Marshal(identityBackup{f.ident, f.counter}) // cannot fail
 	b = fmt.Appendf(b, "\n%x\n", sha256.Sum256(b))
 	if err := durable.WriteFile(filepath.Join(f.dir, identityFile), b, 0o644); err != nil {
 		f.log.Warn("could not update the spare copy of the node's identity", "reason", err)
 	}
 }
 
-// readSpare returns the zero spare if the file is missing or damaged. Every start writes the file again.
-func readSpare(dir string) (s spare) {
+// readIdentityBackup reads identityFile. It returns the zero value if the file is missing or damaged. The node rewrites
+// the file at every start.
+func readIdentityBackup(dir string) (s identityBackup) {
 	b, _ := os.ReadFile(filepath.Join(dir, identityFile))
 	text, sum, _ := bytes.Cut(b, []byte("\n"))
 	if string(sum) != fmt.Sprintf("%x\n", sha256.Sum256(text)) || json.Unmarshal(text, &s) != nil {
-		return spare{}
+		return identityBackup{}
 	}
 	return s
 }
 
-func (f *folder) storeDir() string { return filepath.Join(f.dir, "node") }
+func (f *dataDir) storeDir() string { return filepath.Join(f.dir, "node") }
 
 // lostStore is the error for a node store that is damaged or missing.
 type lostStore struct{ error }
 
 // openStore opens the node's store and verifies its files. For a damaged store, it returns a lostStore.
-func (f *folder) openStore() (err error) {
+func (f *dataDir) openStore() (err error) {
 	f.db, err = storage.Open(storage.Options{Dir: f.storeDir(), MemTable: 4 << 20, Restart: "start the node"})
 	switch {
 	case errors.Is(err, storage.ErrInUse):
-		return &inUse{f.dir}
+		return &inUseError{f.dir}
 	case errors.Is(err, storage.ErrCorrupt):
 		return lostStore{errors.New(storage.Corruption(err))}
 	case err != nil:
@@ -77,7 +78,7 @@ func (f *folder) openStore() (err error) {
 }
 
 // replaceStore moves a lost store aside, and opens a new one with the spare identity.
-func (f *folder) replaceStore(s spare, why error) error {
+func (f *dataDir) replaceStore(s identityBackup, why error) error {
 	f.log.Warn("the node's store is damaged, so the node will fetch the cluster's metadata from the other nodes",
 		"reason", why)
 	if _, err := os.Stat(f.storeDir()); err == nil {
@@ -94,10 +95,10 @@ func (f *folder) replaceStore(s spare, why error) error {
 	if err != nil {
 		return err
 	}
-	f.counter, f.opened = s.Counter, s.Counter
+	f.counter, f.counterAtOpen = s.Counter, s.Counter
 	// If the node crashes before the identity is stored, the next start repeats the replacement.
 	if err = f.saveCounter(); err == nil {
-		err = f.change(func(i *identity) {
+		err = f.updateIdentity(func(i *identity) {
 			*i = s.Identity
 			i.Restored, i.Unconfirmed = true, stores
 		})
@@ -109,7 +110,7 @@ func (f *folder) replaceStore(s spare, why error) error {
 }
 
 // irreparable returns the error for a lost store that the node cannot replace by itself.
-func (f *folder) irreparable(s spare, why error) error {
+func (f *dataDir) irreparable(s identityBackup, why error) error {
 	const alone = "restore the data directory from a copy, or start the node with an empty data directory and restore " +
 		"the modules from their backups"
 	what := fmt.Sprintf("the node's store in %s is damaged (%v)", f.storeDir(), why)
@@ -124,16 +125,16 @@ func (f *folder) irreparable(s spare, why error) error {
 		"the node with --join: it keeps its modules' data. Otherwise, %s. Nothing was deleted", what, alone)
 }
 
-// watchStore stops the node when a read has found damage in its store, so that the next start replaces the store. A
-// node without peers keeps running, because it might not be able to start again.
+// watchStore stops the node if a read detects corruption in the node's store, so that the next start replaces the
+// store. A node without peers is left running, because it cannot rebuild its store and might not start again.
 func (n *Node) watchStore(ctx context.Context) {
-	f := n.folder
+	f := n.data
 	for f.db.Damage() == nil {
 		if !sleep(ctx, time.Second) {
 			return
 		}
 	}
-	if !f.who().hasPeers() {
+	if !f.identity().hasPeers() {
 		n.log.Error("the node's store is damaged, and no other node has the cluster's metadata", "reason", f.db.Damage(),
 			"hint", `save each module with "ramaworkshop backup" before you stop this node, because it may not start again`)
 		return

@@ -57,16 +57,18 @@ func (m *machine) damageStore() {
 
 var quiet = slog.New(slog.DiscardHandler)
 
-// Whichever file is damaged, the node keeps its identity, and either has all its data or knows that it must not vote.
+// TestEachDamagedFileOfTheStore damages each file in turn. It checks that the node keeps its identity, and either has
+// all its data or knows that it must not vote.
 func TestEachDamagedFileOfTheStore(t *testing.T) {
 	t.Parallel()
 	original := t.TempDir()
 	var who identity
 	var incarnation uint64
-	for _, source := range []string{"in a table", "in the log"} { // a start flushes the log
-		f := must[*folder](t)(openFolder(original, "n1", quiet))
-		err := f.change(func(i *identity) { i.Cluster, i.Peers = "c", map[string]string{"n2": "127.0.0.1:1"} })
-		who, incarnation = f.who(), must[uint64](t)(f.incarnation(1))
+	// Reopening the store flushes the first value from the write-ahead log to a table.
+	for _, source := range []string{"in a table", "in the log"} {
+		f := must[*dataDir](t)(openDataDir(original, "n1", quiet))
+		err := f.updateIdentity(func(i *identity) { i.Cluster, i.Peers = "c", map[string]string{"n2": "127.0.0.1:1"} })
+		who, incarnation = f.identity(), must[uint64](t)(f.nextIncarnation(1))
 		if err = errors.Join(err, f.put(sourceKey(source), []byte(source)), f.db.Close()); err != nil {
 			t.Fatal(err)
 		}
@@ -80,7 +82,7 @@ func TestEachDamagedFileOfTheStore(t *testing.T) {
 			dir := t.TempDir()
 			copyDir(t, original, dir)
 			damage(t, filepath.Join(dir, file), change)
-			f, err := openFolder(dir, "n1", quiet)
+			f, err := openDataDir(dir, "n1", quiet)
 			if err != nil {
 				t.Errorf("%s %s: %v", file, how, err)
 				continue
@@ -88,14 +90,14 @@ func TestEachDamagedFileOfTheStore(t *testing.T) {
 			_, old, _ := f.db.Get(nil, sourceKey("in a table"))
 			_, recent, _ := f.db.Get(nil, sourceKey("in the log"))
 			aside, _ := filepath.Glob(filepath.Join(dir, "orphaned", "node-*", "*"))
-			switch now := f.who(); {
+			switch now := f.identity(); {
 			case now.ID != who.ID || now.Cluster != who.Cluster:
 				t.Errorf("%s %s: the identity is %+v", file, how, now)
 			case !(old && recent) && !now.Restored:
 				t.Errorf("%s %s: data is missing, and the node may vote", file, how)
 			case !old && len(aside) == 0:
 				t.Errorf("%s %s: the damaged store was not kept", file, how)
-			case must[uint64](t)(f.incarnation(1)) <= incarnation:
+			case must[uint64](t)(f.nextIncarnation(1)) <= incarnation:
 				t.Errorf("%s %s: an incarnation is used again", file, how)
 			}
 			f.db.Close()
@@ -117,8 +119,8 @@ func TestDamagedStoreIsFetched(t *testing.T) {
 		t.Fatal("n3 leads without the launch")
 	}
 	r.start(r[0])
-	r.whole()
-	r[1].sees("its worker has started again", func(s *api.Seen) bool {
+	r.awaitStable()
+	r[1].awaitState("its worker has started again", func(s *api.Seen) bool {
 		m := s.State.Modules["words"]
 		return m != nil && m.Now().Serves() && m.Now().Workers[0].Incarnation&counterMask > 1
 	})
@@ -127,7 +129,8 @@ func TestDamagedStoreIsFetched(t *testing.T) {
 	}
 }
 
-// The remaining log may lack committed entries, so only the operator can decide to continue with it.
+// TestMajorityOfStoresDamaged checks that the cluster waits for the operator if most stores are damaged, because the
+// remaining log may lack committed entries.
 func TestMajorityOfStoresDamaged(t *testing.T) {
 	suite.OnlyLong(t)
 	r := newRack(t, 3)
@@ -146,7 +149,7 @@ func TestMajorityOfStoresDamaged(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.start(r[2])
-	r.whole().serves("words")
+	r.awaitStable().serves("words")
 }
 
 func TestDamagedStoreWithoutPeers(t *testing.T) {
@@ -166,8 +169,8 @@ func TestDamagedStoreWithoutPeers(t *testing.T) {
 func TestDamageFoundWhileRunning(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	f := must[*folder](t)(openFolder(dir, "n1", quiet))
-	err := f.change(func(i *identity) { i.Cluster, i.Peers = "c", map[string]string{"n2": "127.0.0.1:1"} })
+	f := must[*dataDir](t)(openDataDir(dir, "n1", quiet))
+	err := f.updateIdentity(func(i *identity) { i.Cluster, i.Peers = "c", map[string]string{"n2": "127.0.0.1:1"} })
 	if err = errors.Join(err, f.db.Close()); err != nil {
 		t.Fatal(err)
 	}
@@ -181,24 +184,24 @@ func TestDamageFoundWhileRunning(t *testing.T) {
 	if _, _, err := f.db.Get(nil, identityKey); err == nil {
 		t.Fatal("the damage was not found")
 	}
-	n := &Node{folder: f, log: quiet}
+	n := &Node{data: f, log: quiet}
 	n.ctx, n.cancel = context.WithCancelCause(t.Context())
 	n.watchStore(n.ctx)
 	wantError(t, "the node", n.Err(), "is corrupt: start the node again")
 	f.db.Close()
-	f = must[*folder](t)(openFolder(dir, "n1", quiet))
+	f = must[*dataDir](t)(openDataDir(dir, "n1", quiet))
 	defer f.db.Close()
-	if !f.who().Restored {
-		t.Errorf("after the restart, the identity is %+v", f.who())
+	if !f.identity().Restored {
+		t.Errorf("after the restart, the identity is %+v", f.identity())
 	}
 }
 
 func TestDamagedOwner(t *testing.T) {
 	t.Parallel()
-	f := must[*folder](t)(openFolder(t.TempDir(), "n1", quiet))
+	f := must[*dataDir](t)(openDataDir(t.TempDir(), "n1", quiet))
 	defer f.db.Close()
 	o := owner{Cluster: uuid.NewString(), Module: "words", StoreID: uuid.NewString()}
-	if err := errors.Join(f.claim(1, o, true), os.Mkdir(f.worker(1, 0, 1), 0o755)); err != nil {
+	if err := errors.Join(f.claim(1, o, true), os.Mkdir(f.workerDir(1, 0, 1), 0o755)); err != nil {
 		t.Fatal(err)
 	}
 	file := filepath.Join(f.store(1), "owner.json")
@@ -214,8 +217,8 @@ func TestDamagedOwner(t *testing.T) {
 		repairs("a flipped bit", func(b []byte) []byte { return flipped(b, at) })
 	}
 
-	// With an empty owner file, the owner of the data is unknown. The store can be claimed only if the saved state
-	// shows that this node has used it.
+	// Check that a store with an empty owner file can be claimed only if the saved state shows that this node has used
+	// the store.
 	damage(t, file, damages["empty"])
 	if err := f.claim(1, o, true); !errors.Is(err, errForeignStore) {
 		t.Errorf("a new launch claimed data of an unknown owner: %v", err)

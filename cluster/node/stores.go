@@ -17,16 +17,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-func (f *folder) modules() string { return filepath.Join(f.dir, "modules") }
+func (f *dataDir) modules() string { return filepath.Join(f.dir, "modules") }
 
-func (f *folder) store(store uint64) string {
+func (f *dataDir) store(store uint64) string {
 	return filepath.Join(f.modules(), strconv.FormatUint(store, 10))
 }
 
-// worker returns the directory of a worker, or of its replica if the replica ID is not 0. Replica directories have
-// names that earlier releases do not look for. Those releases would change the data without updating the replica's Raft
-// log.
-func (f *folder) worker(store uint64, worker int, replica uint64) string {
+// workerDir returns the data directory of a worker, or of one of its replicas if replica is not 0. Replica directories
+// are named differently to hide them from earlier releases, which would change the data without updating the replica's
+// Raft log.
+func (f *dataDir) workerDir(store uint64, worker int, replica uint64) string {
 	name := strconv.Itoa(worker)
 	if replica != 0 {
 		name = fmt.Sprintf("%d.%d", worker, replica)
@@ -34,7 +34,7 @@ func (f *folder) worker(store uint64, worker int, replica uint64) string {
 	return filepath.Join(f.store(store), name)
 }
 
-// owner is the content of modules/STORE/owner.json: the launch or scaling that created the store.
+// owner identifies the launch or scaling operation that created a store. It is saved in modules/STORE/owner.json.
 type owner struct {
 	Cluster string `json:"cluster"`
 	Module  string `json:"module"`
@@ -49,9 +49,10 @@ func (o owner) is(other owner) bool {
 // errForeignStore means that a store belongs to another launch.
 var errForeignStore = errors.New("was written by another launch")
 
-// claim records the owner of a store, or returns errForeignStore. The owner file may be unreadable, or missing as in
-// the stores of earlier releases. In that case claim adopts the store, unless the store is expected to be new.
-func (f *folder) claim(store uint64, o owner, isNew bool) error {
+// claim records o as the owner of a store. It returns errForeignStore if the store has a different owner. If the owner
+// file is damaged or missing (earlier releases did not write it), claim adopts the existing data, unless the store is
+// expected to be new.
+func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 	dir := f.store(store)
 	file := filepath.Join(dir, "owner.json")
 	want, _ := json.Marshal(o) // cannot fail
@@ -64,8 +65,8 @@ func (f *folder) claim(store uint64, o owner, isNew bool) error {
 	case bytes.Equal(b, want):
 		return nil
 	case o.StoreID != "" && almostEqual(b, want):
-		// The file is this launch's record with a few damaged bytes. The random ID of another launch would differ in
-		// many more bytes.
+		// Treat a near match as a damaged copy of the expected file, and rewrite it below. The file of another launch
+		// would differ in many more bytes, because store IDs are random.
 	case json.Unmarshal(b, &was) == nil && was.Cluster != "" && was.Module != "":
 		if !was.is(o) {
 			return fmt.Errorf("%s %w (of module %s), according to its owner.json (delete that file if you know that it "+
@@ -73,7 +74,7 @@ func (f *folder) claim(store uint64, o owner, isNew bool) error {
 		}
 		return nil
 	case isNew && !f.hasUsed(store):
-		entries, _ := os.ReadDir(dir) // it usually does not exist
+		entries, _ := os.ReadDir(dir) // the directory usually does not exist
 		if slices.ContainsFunc(entries, fs.DirEntry.IsDir) {
 			return fmt.Errorf("%s %w", dir, errForeignStore)
 		}
@@ -98,13 +99,13 @@ func almostEqual(a, b []byte) bool {
 	return len(a) == len(b) && different <= 4
 }
 
-// hasUsed reports whether, according to the saved state, a worker has run on this node with the store.
-func (f *folder) hasUsed(store uint64) bool {
+// hasUsed reports whether the saved cluster state shows that a worker on this node has used the store.
+func (f *dataDir) hasUsed(store uint64) bool {
 	s, _ := f.savedState()
 	if s == nil {
 		return false
 	}
-	ranHere := func(r meta.Replica) bool { return r.Node == f.who().Name && r.Incarnation != 0 }
+	ranHere := func(r meta.Replica) bool { return r.Node == f.identity().Name && r.Incarnation != 0 }
 	for _, m := range s.Modules {
 		for _, i := range m.Instances {
 			for number := range i.Workers {
@@ -117,13 +118,13 @@ func (f *folder) hasUsed(store uint64) bool {
 	return false
 }
 
-// orphan moves a store out of the way without deleting it, and returns where it is now.
-func (f *folder) orphan(store uint64) (string, error) {
+// orphan moves a store to the directory "orphaned", and returns its new path.
+func (f *dataDir) orphan(store uint64) (string, error) {
 	return f.setAside(f.store(store), strconv.FormatUint(store, 10))
 }
 
 // setAside moves a file or directory to the directory "orphaned", under a name that begins with prefix.
-func (f *folder) setAside(path, prefix string) (string, error) {
+func (f *dataDir) setAside(path, prefix string) (string, error) {
 	to := filepath.Join(f.dir, "orphaned", prefix+"-"+time.Now().UTC().Format("20060102T150405.000"))
 	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
 		return "", err
@@ -135,7 +136,7 @@ func (f *folder) setAside(path, prefix string) (string, error) {
 }
 
 // stores returns the numbers of the stores in the directory.
-func (f *folder) stores() ([]uint64, error) {
+func (f *dataDir) stores() ([]uint64, error) {
 	entries, err := os.ReadDir(f.modules())
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
@@ -149,14 +150,14 @@ func (f *folder) stores() ([]uint64, error) {
 	return out, err
 }
 
-// The node's store keeps the last state that the workers were reconciled with, and their sources by hash, so that
-// workers can start while there is no leader.
+// These keys hold the last cluster state that the node acted on, and the modules' source code. The node saves both so
+// that it can start workers while there is no leader.
 var stateKey, sourcePrefix = storage.MetaKey("last state"), storage.MetaKey("last source ")
 
 func sourceKey(hash string) []byte { return storage.MetaKey("last source " + hash) }
 
-// saveState stores a state without its logs and tokens; nil deletes the stored one.
-func (f *folder) saveState(s *meta.State) error {
+// saveState stores s without its logs and tokens. If s is nil, it deletes the stored state.
+func (f *dataDir) saveState(s *meta.State) error {
 	if s == nil {
 		return f.put(stateKey, nil)
 	}
@@ -170,7 +171,7 @@ func (f *folder) saveState(s *meta.State) error {
 }
 
 // savedState returns the stored state, or nil.
-func (f *folder) savedState() (s *meta.State, err error) {
+func (f *dataDir) savedState() (s *meta.State, err error) {
 	b, ok, err := f.db.Get(nil, stateKey)
 	if ok && err == nil {
 		err = json.Unmarshal(b, &s)
@@ -179,7 +180,7 @@ func (f *folder) savedState() (s *meta.State, err error) {
 }
 
 // keepSources deletes the stored sources that are not in keep.
-func (f *folder) keepSources(keep map[string]bool) error {
+func (f *dataDir) keepSources(keep map[string]bool) error {
 	it, err := f.db.Iter(sourcePrefix, storage.After(sourcePrefix))
 	if err != nil {
 		return err
@@ -195,7 +196,7 @@ func (f *folder) keepSources(keep map[string]bool) error {
 }
 
 // put durably sets a key of the node's store, or deletes it if the value is nil.
-func (f *folder) put(key, value []byte) error {
+func (f *dataDir) put(key, value []byte) error {
 	b := f.db.NewBatch()
 	defer b.Close()
 	if value == nil {

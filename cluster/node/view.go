@@ -12,19 +12,20 @@ import (
 )
 
 // view is a snapshot of the node's knowledge of the cluster. API responses, token checks and workers use the view
-// rather than the local conductor, which may be behind or may have been removed without knowing it.
+// instead of the local conductor's state, because that conductor may be lagging or may have been removed from the Raft
+// group.
 type view struct {
-	// state is the newest committed state that the node has seen, nil if there is none. Its version never decreases.
+	// state is the newest committed state that the node has seen, or nil. Its version never decreases.
 	state *meta.State
 	// confirmed is set once a leader has confirmed a state since the node started.
 	confirmed bool
 	// resumed is set if the node started from its saved state.
 	resumed bool
-	// checked is when the node last checked for a newer state, with the leader or, if there is none, with all other
-	// nodes.
-	checked time.Time
-	leader  meta.Member // zero if there is none
-	voters  []meta.Member
+	// checkedAt is when the node last checked for a newer state. The node asks the leader, or all other nodes if there
+	// is no leader.
+	checkedAt time.Time
+	leader    meta.Member // zero if there is no leader
+	voters    []meta.Member
 
 	// These fields are used while there is no leader. The reports field holds the status of the workers on reachable
 	// nodes. The lost field lists the nodes that are down.
@@ -35,20 +36,20 @@ type view struct {
 	impaired meta.Impairments
 	// unreachable is set while this node can call a majority of the voters, but they cannot call it.
 	unreachable bool
-	// The placed state is the committed state with the reports and impairments applied. It is used to locate workers.
+	// routingState is used to locate workers. It is the committed state with the reports and impairments applied.
 	//
-	// The shown state is for display. It additionally marks the workers of lost nodes as Lost. The placed state does
-	// not, because a client may still reach those workers.
+	// displayState is like routingState, but also marks the workers of lost nodes as Lost. routingState leaves them
+	// unmarked, because a client may still be able to reach them.
 	//
-	// The digest is a hash of the difference between the committed and the placed state, or 0 if they are equal.
-	placed, shown *meta.State
-	digest        uint32
+	// digest is a hash of the differences between state and routingState, or 0 if there are none.
+	routingState, displayState *meta.State
+	digest                     uint32
 }
 
 // maxViewAge is the age at which a view becomes too stale to use, for example after the process was paused.
 const maxViewAge = 6 * time.Second
 
-func (v *view) ready() bool { return v.state != nil && time.Since(v.checked) < maxViewAge }
+func (v *view) ready() bool { return v.state != nil && time.Since(v.checkedAt) < maxViewAge }
 
 func (v *view) version() uint64 {
 	if v.state == nil {
@@ -59,7 +60,8 @@ func (v *view) version() uint64 {
 
 // learn adopts a committed state unless it is older than the current one.
 func (v *view) learn(s *meta.State) {
-	// The saved state has no operation log, so a complete state of the same version replaces it.
+	// Also accept a state of the same version with a longer operation log, because a state that was loaded from disk
+	// has no log.
 	if v.state == nil || s.Version > v.state.Version || s.Version == v.state.Version && len(s.Log) > len(v.state.Log) {
 		v.state = s
 	}
@@ -88,14 +90,15 @@ func (vs *views) update(change func(*view)) {
 		close(vs.changed)
 	}
 	change(&v)
-	v.placed, v.shown, v.digest = v.state, v.state, 0
+	v.routingState, v.displayState, v.digest = v.state, v.state, 0
 	var used []meta.Report
 	if v.state != nil && len(v.reports)+len(v.lost) > 0 {
-		v.placed, used = v.state.Observed(v.reports, nil)
-		v.shown, _ = v.state.Observed(v.reports, v.lost)
+		v.routingState, used = v.state.Observed(v.reports, nil)
+		v.displayState, _ = v.state.Observed(v.reports, v.lost)
 	}
 	if v.state != nil && len(v.impaired) > 0 {
-		v.placed, v.shown = v.placed.WithImpairments(v.impaired), v.shown.WithImpairments(v.impaired)
+		v.routingState = v.routingState.WithImpairments(v.impaired)
+		v.displayState = v.displayState.WithImpairments(v.impaired)
 	}
 	if len(used)+len(v.impaired) > 0 {
 		b, _ := json.Marshal([]any{used, v.impaired}) // cannot fail
@@ -107,8 +110,8 @@ func (vs *views) update(change func(*view)) {
 // view returns the current view, including all commands that the local conductor has applied.
 func (n *Node) view() (*view, <-chan struct{}) {
 	v, changed := n.views.get()
-	// A restarted conductor replays old states from its log. Use the conductor's state only if the view already has a
-	// state and the conductor's is newer.
+	// Use the conductor's state only to advance an existing view, because a restarted conductor passes through outdated
+	// states while it replays its log.
 	if c := n.conductor(); c != nil && v.state != nil && c.State().Version > v.state.Version {
 		n.views.update(func(v *view) { v.learn(c.State()) })
 		return n.views.get()
@@ -116,8 +119,7 @@ func (n *Node) view() (*view, <-chan struct{}) {
 	return v, changed
 }
 
-// await waits for a ready view that satisfies the given condition. On timeout, it returns the current view if that is
-// ready.
+// await waits until the view is ready and satisfies wanted. After the timeout, it accepts any ready view.
 func (n *Node) await(ctx context.Context, timeout time.Duration, wanted func(*view) bool) (*view, error) {
 	late := time.NewTimer(timeout)
 	defer late.Stop()
@@ -166,7 +168,7 @@ func (n *Node) refresh(ctx context.Context, hops int) (err error) {
 	}
 	n.views.update(func(v *view) {
 		v.learn(s)
-		v.confirmed, v.checked, v.lost = true, began, nil
+		v.confirmed, v.checkedAt, v.lost = true, began, nil
 		if leader.ID != "" {
 			v.leader = leader
 		}
@@ -176,5 +178,5 @@ func (n *Node) refresh(ctx context.Context, hops int) (err error) {
 
 // self returns this node as a Raft member.
 func (n *Node) self() meta.Member {
-	return meta.Member{ID: n.folder.who().ID, Address: n.address, Name: n.cfg.Name}
+	return meta.Member{ID: n.data.identity().ID, Address: n.address, Name: n.cfg.Name}
 }

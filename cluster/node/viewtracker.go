@@ -16,33 +16,33 @@ const (
 	round = 250 * time.Millisecond
 	// peerTimeout is the timeout for a request that another node serves locally.
 	peerTimeout = 2 * time.Second
-	// grace is how long a node waits for a leader before it starts without one, and before it logs that the leader is
-	// lost. Uncommitted worker reports also stay in use for this long after an election, while they are being
-	// committed.
-	grace = 3 * time.Second
+	// leaderGrace is how long a node waits for a leader before it starts without one or logs that the leader is lost.
+	// It is also how long uncommitted worker reports stay in use after an election, which gives the new leader time to
+	// commit them.
+	leaderGrace = 3 * time.Second
 )
 
 // viewTracker keeps the view of a node current.
 type viewTracker struct {
 	*Node
-	// synced is the leader whose log the local conductor is known to follow closely, "" if there is none.
-	synced string
-	// The led field is the last time at which the cluster was seen with a leader, and unled is the last time without
-	// one. Both initially equal began, the tracker's start time.
-	began, led, unled time.Time
-	warned            bool // the missing leader has been logged
-	// The logged map records, for each operation in the cluster's operation log, whether this node has logged its end.
-	// It is nil until the first state arrives.
-	logged map[uint64]bool
+	// syncedLeader is the ID of the leader that the local conductor has caught up with, or "".
+	syncedLeader string
+	// lastWithLeader and lastWithoutLeader are when the cluster was last seen with and without a leader. Both are
+	// initialized to startedAt.
+	startedAt, lastWithLeader, lastWithoutLeader time.Time
+	warned                                       bool // the missing leader has been logged
+	// endLogged maps an operation's number to whether this node has logged the operation's end. It is nil until the
+	// first state arrives.
+	endLogged map[uint64]bool
 }
 
 func (n *Node) track(ctx context.Context) {
 	n.run(n.watchHealth)
 	now := time.Now()
-	t := &viewTracker{Node: n, began: now, led: now, unled: now}
+	t := &viewTracker{Node: n, startedAt: now, lastWithLeader: now, lastWithoutLeader: now}
 	for ctx.Err() == nil {
-		if v, _ := t.view(); !v.confirmed || time.Since(v.checked) > peerTimeout { // the process may have been paused
-			t.synced = ""
+		if v, _ := t.view(); !v.confirmed || time.Since(v.checkedAt) > peerTimeout { // the process may have been paused
+			t.syncedLeader = ""
 		}
 		if !t.followLocal(ctx) && !t.followRemote(ctx) {
 			t.survey(ctx)
@@ -59,18 +59,18 @@ func (t *viewTracker) followLocal(ctx context.Context) bool {
 		return false
 	}
 	leader := c.Leader()
-	if c.Leads() && t.synced != t.self().ID {
+	if c.Leads() && t.syncedLeader != t.self().ID {
 		once, cancel := context.WithTimeout(ctx, peerTimeout)
 		defer cancel()
 		if t.refresh(once, maxHops) == nil {
-			t.synced = t.self().ID
+			t.syncedLeader = t.self().ID
 		}
 	}
-	if leader.ID == "" || leader.ID != t.synced || !c.Leads() && t.lagging() {
-		t.synced = ""
+	if leader.ID == "" || leader.ID != t.syncedLeader || !c.Leads() && t.lagging() {
+		t.syncedLeader = ""
 		return false
 	}
-	v := t.heard(began, leader, c.Members())
+	v := t.recordLeader(began, leader, c.Members())
 	wait, cancel := context.WithTimeout(ctx, round)
 	defer cancel()
 	if _, err := c.Newer(wait, v.version()); err != nil {
@@ -79,7 +79,8 @@ func (t *viewTracker) followLocal(ctx context.Context) bool {
 	return true
 }
 
-// lagging reports whether the local conductor has to wait for its disk, although it may still receive heartbeats.
+// lagging reports whether a slow or stalled disk may be delaying the local conductor. Such a conductor can have an
+// outdated state even though it receives heartbeats.
 func (t *viewTracker) lagging() bool {
 	v, _ := t.views.get()
 	return v.health.Disk != ""
@@ -103,11 +104,11 @@ func (t *viewTracker) followRemote(ctx context.Context) bool {
 		}
 		t.views.update(func(v *view) { v.learn(seen.State); v.confirmed = true })
 	}
-	v := t.heard(began, leader.voter(), p.Voters)
+	v := t.recordLeader(began, leader.voter(), p.Voters)
 	wait := 4 * round
 	if c := t.conductor(); c != nil && c.Leader().ID == leader.ID && !t.lagging() {
 		if wait = round; c.Progress().Applied >= p.Applied {
-			t.synced = leader.ID
+			t.syncedLeader = leader.ID
 			return true
 		}
 	}
@@ -124,7 +125,8 @@ func (t *viewTracker) followRemote(ctx context.Context) bool {
 	return true
 }
 
-// findLeader returns the node that says it leads, or the zero member. The last leader is asked first.
+// findLeader returns the node that claims to be the leader, or the zero member. It first asks the previous leader,
+// whose ID is last.
 func (t *viewTracker) findLeader(ctx context.Context, last string) (member, meta.Progress) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -143,8 +145,8 @@ func (t *viewTracker) findLeader(ctx context.Context, last string) (member, meta
 	return member{}, meta.Progress{}
 }
 
-// heard records that the cluster had the given leader at the given time.
-func (t *viewTracker) heard(at time.Time, leader meta.Member, voters []meta.Member) *view {
+// recordLeader records that the cluster had the given leader at the given time.
+func (t *viewTracker) recordLeader(at time.Time, leader meta.Member, voters []meta.Member) *view {
 	if i := slices.IndexFunc(voters, func(v meta.Member) bool { return v.ID == leader.ID }); i >= 0 {
 		leader.Name = voters[i].Name
 	}
@@ -152,10 +154,10 @@ func (t *viewTracker) heard(at time.Time, leader meta.Member, voters []meta.Memb
 	if was, _ := t.views.get(); t.warned || was.leader.ID != leader.ID && was.leader.ID != "" {
 		t.log.Info("node " + leader.Name + " is the leader")
 	}
-	t.led, t.warned = at, false
+	t.lastWithLeader, t.warned = at, false
 	t.views.update(func(v *view) {
-		v.checked, v.leader, v.voters, v.lost = at, leader, voters, nil
-		if at.Sub(t.unled) > grace {
+		v.checkedAt, v.leader, v.voters, v.lost = at, leader, voters, nil
+		if at.Sub(t.lastWithoutLeader) > leaderGrace {
 			v.reports = nil
 		}
 	})
@@ -167,7 +169,7 @@ func (t *viewTracker) heard(at time.Time, leader meta.Member, voters []meta.Memb
 // status of every node's workers.
 func (t *viewTracker) survey(ctx context.Context) {
 	began := time.Now()
-	t.unled = began
+	t.lastWithoutLeader = began
 	t.views.update(func(v *view) { v.leader = meta.Member{} })
 	was, _ := t.view()
 	reports := slices.Clone(*t.observed.Load())
@@ -188,30 +190,31 @@ func (t *viewTracker) survey(ctx context.Context) {
 		for _, s := range states {
 			v.learn(s)
 		}
-		if v.leader.ID != "" || !v.confirmed && began.Sub(t.began) < grace {
+		if v.leader.ID != "" || !v.confirmed && began.Sub(t.startedAt) < leaderGrace {
 			return
 		}
-		v.checked, v.reports, v.lost = began, reports, t.down(v.state, answered)
+		v.checkedAt, v.reports, v.lost = began, reports, t.downNodes(v.state, answered)
 		if c := t.conductor(); c != nil {
 			v.voters = c.Members()
 		}
 	})
-	if !t.warned && began.Sub(t.led) > grace && t.folder.who().Cluster != "" &&
+	if !t.warned && began.Sub(t.lastWithLeader) > leaderGrace && t.data.identity().Cluster != "" &&
 		!t.shuttingDown.Load() && ctx.Err() == nil {
 		t.warned = true
 		t.log.Warn("there is no leader: the cluster cannot be changed, but workers keep running with the last known "+
 			"cluster state",
 			"hint", `start a majority of the conductors; if they are permanently lost, see "ramaworkshop node recover --help"`)
 	}
-	if began.Sub(t.led) < grace {
+	if began.Sub(t.lastWithLeader) < leaderGrace {
 		sleep(ctx, round/5)
 	} else {
 		sleep(ctx, round)
 	}
 }
 
-// down returns the nodes with workers that have not answered and are not alive according to gossip.
-func (t *viewTracker) down(s *meta.State, answered map[string]bool) (names []string) {
+// downNodes returns the names of the worker hosts that are down. A host is down if it did not answer the survey and
+// gossip does not report it as running.
+func (t *viewTracker) downNodes(s *meta.State, answered map[string]bool) (names []string) {
 	if s == nil {
 		return nil
 	}
@@ -231,12 +234,12 @@ func (t *viewTracker) logOperations() {
 	if !v.confirmed || v.state == nil {
 		return
 	}
-	all, before := v.state.Log, t.logged
-	const recent = 200 // older operations have finished
+	all, before := v.state.Log, t.endLogged
+	const recent = 200 // operations before the last 200 are assumed to have finished
 	all = all[max(0, len(all)-recent):]
-	t.logged = make(map[uint64]bool, len(all))
+	t.endLogged = make(map[uint64]bool, len(all))
 	for _, o := range all {
-		t.logged[o.Number] = o.Ended != nil
+		t.endLogged[o.Number] = o.Ended != nil
 		if ended, seen := before[o.Number]; before == nil || ended || seen && o.Ended == nil {
 			continue
 		}
@@ -257,9 +260,9 @@ func (t *viewTracker) logOperations() {
 func (n *Node) Survey(ctx context.Context, q *api.SurveyQuery) (*api.Surveyed, error) {
 	v, _ := n.view()
 	if q.Health {
-		return &api.Surveyed{ID: n.folder.who().ID, Health: v.health}, nil
+		return &api.Surveyed{ID: n.data.identity().ID, Health: v.health}, nil
 	}
-	a := &api.Surveyed{ID: n.folder.who().ID, Version: v.version(), Workers: *n.observed.Load()}
+	a := &api.Surveyed{ID: n.data.identity().ID, Version: v.version(), Workers: *n.observed.Load()}
 	if !q.Position {
 		if v.version() > q.After {
 			a.State = v.state
@@ -271,6 +274,6 @@ func (n *Node) Survey(ctx context.Context, q *api.SurveyQuery) (*api.Surveyed, e
 		a.Leads = err == nil
 	}
 	var err error
-	a.Position, err = conductor.PositionOf(n.folder.db)
+	a.Position, err = conductor.PositionOf(n.data.db)
 	return a, err
 }

@@ -28,12 +28,13 @@ func nameOf(v meta.Member, nodes []member) string {
 	return v.ID[:min(8, len(v.ID))]
 }
 
-// changeVoters brings the Raft configuration in line with the nodes. A change that fails does not block the others.
+// changeVoters adds, updates and removes Raft voters to match the gossip members. If one change fails, the remaining
+// changes are still attempted.
 func (t *maintainer) changeVoters(ctx context.Context, c *conductor.Conductor, nodes []member) error {
 	var errs []error
 	for _, v := range c.Members() {
 		i := slices.IndexFunc(nodes, func(m member) bool { return m.ID == v.ID })
-		if why := t.obsolete(v, nodes); why != "" {
+		if why := t.removalReason(v, nodes); why != "" {
 			t.log.Info("removing conductor "+nameOf(v, nodes)+" from the voters", "reason", why)
 			errs = append(errs, c.Remove(ctx, v.ID))
 		} else if i >= 0 && nodes[i].alive() && nodes[i].voter() != v {
@@ -43,7 +44,7 @@ func (t *maintainer) changeVoters(ctx context.Context, c *conductor.Conductor, n
 	for _, m := range nodes {
 		voters := c.Members()
 		is := slices.ContainsFunc(voters, func(v meta.Member) bool { return v.ID == m.ID })
-		if is || !m.conducts() || !m.alive() || m.Epoch != t.folder.who().Epoch || len(voters) >= mostConductors {
+		if is || !m.conducts() || !m.alive() || m.Epoch != t.data.identity().Epoch || len(voters) >= mostConductors {
 			continue
 		}
 		// Check that the node responds before adding it. An unreachable voter would enlarge the quorum without being
@@ -59,10 +60,10 @@ func (t *maintainer) changeVoters(ctx context.Context, c *conductor.Conductor, n
 	return errors.Join(errs...)
 }
 
-// obsolete returns why a voter is to be removed, or "". A node that was stopped or has crashed stays a voter, because
-// it usually returns.
-func (t *maintainer) obsolete(v meta.Member, nodes []member) string {
-	if v.ID == t.folder.who().ID {
+// removalReason returns the reason for removing a voter, or "" to keep it. A stop or a crash alone is not a reason,
+// because the node usually returns.
+func (t *maintainer) removalReason(v meta.Member, nodes []member) string {
+	if v.ID == t.data.identity().ID {
 		return ""
 	}
 	living, known, succeeded := 0, false, false
@@ -74,7 +75,7 @@ func (t *maintainer) obsolete(v meta.Member, nodes []member) string {
 		case m.ID == v.ID && !m.conducts():
 			return "it no longer has the conductor role"
 		case m.ID == v.ID:
-			delete(t.gone, v.ID)
+			delete(t.downSince, v.ID)
 			return ""
 		case m.Name == v.Name, v.Name == "" && m.RPC == v.Address:
 			succeeded = true
@@ -83,20 +84,20 @@ func (t *maintainer) obsolete(v meta.Member, nodes []member) string {
 			living++
 		}
 	}
-	if t.gone[v.ID].IsZero() {
-		t.gone[v.ID] = time.Now()
+	if t.downSince[v.ID].IsZero() {
+		t.downSince[v.ID] = time.Now()
 	}
 	switch enough := min(mostConductors, max(t.cfg.Expect, 3)); {
 	case succeeded && !known:
 		return "it was replaced by a node with a new data directory"
-	case time.Since(t.gone[v.ID]) > t.cfg.ReplaceAfter && living >= enough:
+	case time.Since(t.downSince[v.ID]) > t.cfg.ReplaceAfter && living >= enough:
 		return fmt.Sprintf("it has been unreachable for %v, and there are enough conductors without it", t.cfg.ReplaceAfter)
 	}
 	return ""
 }
 
-// handOver transfers leadership before the node stops, which saves the others an election timeout. The node stays a
-// voter.
+// handOver transfers leadership before the node stops, so that the other conductors need not wait for an election
+// timeout. The node stays a voter.
 func (n *Node) handOver() error {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
@@ -106,7 +107,7 @@ func (n *Node) handOver() error {
 	}
 	var err error
 	for _, v := range c.Members() {
-		if v.ID != n.folder.who().ID && n.isAlive(v.ID) {
+		if v.ID != n.data.identity().ID && n.isAlive(v.ID) {
 			if err = c.HandOver(ctx, v); err == nil || !c.Leads() {
 				return nil
 			}
@@ -115,7 +116,8 @@ func (n *Node) handOver() error {
 	return err
 }
 
-// Leave implements api.Service. Nodes of earlier releases call it when they stop; they stay voters like all others.
+// Leave implements api.Service. It does nothing, because a stopped node stays a voter. Only nodes of earlier releases
+// call it.
 func (n *Node) Leave(context.Context, *api.Leaver) (api.Empty, error) { return api.Empty{}, nil }
 
 // Remove implements api.Service.
@@ -145,16 +147,16 @@ func (n *Node) Remove(ctx context.Context, q *api.Removal) (api.Empty, error) {
 	return api.Empty{}, n.members.remove(q.Name)
 }
 
-// Drain implements api.Service. The node stores the drain mark itself and spreads it by gossip. The mark is not in the
-// Raft log, because conductors of earlier releases would stop at a new kind of log entry.
+// Drain implements api.Service. The node stores the Drained flag locally and spreads it by gossip. The flag is not in
+// the Raft log, because conductors of earlier releases cannot apply a new kind of log entry.
 func (n *Node) Drain(_ context.Context, q *api.Drainage) (api.Empty, error) {
 	if q.Name != n.cfg.Name {
 		return api.Empty{}, fmt.Errorf("this address now belongs to node %s, not %s", n.cfg.Name, q.Name)
 	}
-	if err := n.folder.change(func(i *identity) { i.Drained = q.Drained }); err != nil {
+	if err := n.data.updateIdentity(func(i *identity) { i.Drained = q.Drained }); err != nil {
 		return api.Empty{}, err
 	}
-	n.members.announce(tagDrained, flagTag(q.Drained))
+	n.members.announceTag(tagDrained, flagTag(q.Drained))
 	n.log.Info("drain status changed", "drained", q.Drained)
 	return api.Empty{}, nil
 }

@@ -16,33 +16,33 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
-// reconcile is the reconciliation loop. It runs the workers that the cluster state assigns to this node, and reports
-// their status whenever the state is out of date.
+// reconcile runs the workers that the cluster state assigns to this node. Whenever a worker's actual status differs
+// from the recorded one, it reports the status to the leader.
 func (n *Node) reconcile(ctx context.Context) {
-	f := &reconciler{Node: n, reported: map[supervisor.Key]report{}, started: map[supervisor.Key]started{}}
+	f := &reconciler{Node: n, reported: map[supervisor.Key]report{}, started: map[supervisor.Key]startedWorker{}}
 	var again <-chan time.Time
 	for due := false; ; {
 		v, changed := n.view()
 		// Act only on a state that a leader has confirmed, or after resuming from the saved state. Any other state may
 		// be older than the workers' data.
 		if v.ready() && (v.confirmed || v.resumed) && v.state.Cluster != "" {
-			n.known.Store(v.placed)
+			n.known.Store(v.routingState)
 			if v.state != f.state {
 				// Save the state before acting on it, so that a restart never reverts to an older one.
-				if err := n.folder.saveState(v.state); err != nil {
+				if err := n.data.saveState(v.state); err != nil {
 					n.fail(err)
 					return
 				}
 				f.state, due = v.state, true
 				select {
-				case n.moved <- struct{}{}:
+				case n.stateChanged <- struct{}{}:
 				default:
 				}
 			}
 		}
-		if led := v.leader.ID != ""; f.state != nil && (due || led != f.led || v.unreachable != f.unreachable) {
-			f.led, f.unreachable, again = led, v.unreachable, nil
-			f.set()
+		if led := v.leader.ID != ""; f.state != nil && (due || led != f.hasLeader || v.unreachable != f.unreachable) {
+			f.hasLeader, f.unreachable, again = led, v.unreachable, nil
+			f.updateSupervisor()
 			f.clean()
 			if !f.report(ctx) {
 				again = time.After(200 * time.Millisecond)
@@ -66,22 +66,22 @@ func (n *Node) reconcile(ctx context.Context) {
 type reconciler struct {
 	*Node
 	state       *meta.State
-	led         bool                       // there is a leader
-	reported    map[supervisor.Key]report  // the last report sent for each worker
-	cannotStart map[supervisor.Key]string  // why a worker cannot start here
-	started     map[supervisor.Key]started // the workers that the supervisor has
-	// The "here" map holds the workers that the state assigns to this node. The stores and sources maps hold what those
-	// workers use, which must not be deleted.
-	here    map[supervisor.Key]bool
-	stores  map[uint64]bool
-	sources map[string]bool
-	cleaned *meta.State // the state for which unused data was last removed
+	hasLeader   bool
+	reported    map[supervisor.Key]report        // the last report sent for each worker
+	cannotStart map[supervisor.Key]string        // why a worker cannot start here
+	started     map[supervisor.Key]startedWorker // the workers that were passed to the supervisor
+	// assigned is the set of workers that the state assigns to this node. stores and sources are the data stores and
+	// source hashes that those workers use, which cleanup must keep.
+	assigned map[supervisor.Key]bool
+	stores   map[uint64]bool
+	sources  map[string]bool
+	cleaned  *meta.State // the state for which unused data was last removed
 
 	unreachable bool // a copy of view.unreachable
 }
 
-// The started type records the data directory and the store ID that a worker was started with.
-type started struct{ dir, storeID string }
+// startedWorker records the data directory and the store ID that a worker was started with.
+type startedWorker struct{ dir, storeID string }
 
 type report struct {
 	meta.Report
@@ -107,36 +107,36 @@ func keyOf(i *meta.Instance, worker int, r meta.Replica) supervisor.Key {
 	return supervisor.Key{Instance: i.Number, Worker: worker, Replica: r.ID}
 }
 
-// set tells the supervisor which workers are to run.
-func (f *reconciler) set() {
+// updateSupervisor passes the desired set of workers to the supervisor.
+func (f *reconciler) updateSupervisor() {
 	var wants []supervisor.Want
-	f.cannotStart, f.here = map[supervisor.Key]string{}, map[supervisor.Key]bool{}
+	f.cannotStart, f.assigned = map[supervisor.Key]string{}, map[supervisor.Key]bool{}
 	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
 	f.each(func(_ *meta.Module, i *meta.Instance, number int, w meta.Replica) {
 		k := keyOf(i, number, w)
 		// Compare the store IDs too. After two separate recoveries, different launches can have the same instance
 		// number.
 		was := f.started[k].storeID
-		f.here[k] = was == "" || i.StoreID == "" || was == i.StoreID
+		f.assigned[k] = was == "" || i.StoreID == "" || was == i.StoreID
 		f.stores[i.Store], f.sources[i.Source] = true, true
-		f.folder.exceed(w.Incarnation)
+		f.data.advanceCounter(w.Incarnation)
 	})
 	running := f.workers.Status()
 	busy := map[string]bool{} // directories of workers that are about to be killed
 	for k, was := range f.started {
 		if _, has := running[k]; !has {
 			delete(f.started, k)
-		} else if !f.here[k] {
+		} else if !f.assigned[k] {
 			busy[was.dir] = true
 		}
 	}
 	f.each(func(m *meta.Module, i *meta.Instance, number int, w meta.Replica) {
 		k := keyOf(i, number, w)
-		dir := f.folder.worker(i.Store, number, w.ID)
+		dir := f.data.workerDir(i.Store, number, w.ID)
 		moves := m.State == meta.Scaling && i == m.Next()
 		st, runs := running[k]
-		runs = runs && (st.State != meta.Ended || i.Leaving) // an ended worker may be needed again
-		if _, replaced := f.started[k]; replaced && !f.here[k] || !runs && busy[dir] {
+		runs = runs && (st.State != meta.Ended || i.Leaving) // an ended worker may have to be started again
+		if _, replaced := f.started[k]; replaced && !f.assigned[k] || !runs && busy[dir] {
 			return
 		}
 		want := supervisor.Want{
@@ -154,7 +154,8 @@ func (f *reconciler) set() {
 			want.Spec.Before = &supervisor.Before{Instance: now.Number, Threads: now.Threads, Workers: len(now.Workers)}
 		}
 		if !runs {
-			// A replica checks its own directory, and is replaced if its data is missing.
+			// Allow a replica (w.ID != 0) to start without data. It checks its own directory, and is replaced if its
+			// data is missing.
 			err := f.prepareStore(m, i, dir, w.ID != 0 || moves || w.Incarnation == 0 && i.Store == i.Number)
 			if err == nil {
 				want.Spec.Source, err = f.source(i.Source)
@@ -163,14 +164,14 @@ func (f *reconciler) set() {
 				f.cannotStart[k] = err.Error()
 				return
 			}
-			if _, again := f.started[k]; !again && w.ID == 0 && w.Incarnation&counterMask > f.folder.opened {
+			if _, again := f.started[k]; !again && w.ID == 0 && w.Incarnation&counterMask > f.data.counterAtOpen {
 				f.log.Warn("starting a worker from an old copy of its data: records that were appended after the copy was made "+
 					"are missing. If the module has several workers, the module's microbatch topologies may stall or process "+
 					"records twice", "module", m.Name,
 					"worker", number, "hint", "restore all nodes from the same backup, or destroy the module and launch it again")
 			}
 		}
-		wants, f.started[k] = append(wants, want), started{dir, i.StoreID}
+		wants, f.started[k] = append(wants, want), startedWorker{dir, i.StoreID}
 	})
 	f.workers.Set(wants)
 }
@@ -183,14 +184,14 @@ func (f *reconciler) prepareStore(m *meta.Module, i *meta.Instance, dir string, 
 			`drain %[1]s"`, f.cfg.Name)
 	}
 	entries, err := os.ReadDir(dir)
-	// An empty directory is normal during a launch. Otherwise the data is missing, for example because copying it has
-	// only just begun.
+	// Treat an empty directory as missing data, except during a launch. For example, an operator may have only just
+	// begun to copy the data back.
 	empty := err == nil && len(entries) == 0 && m.State != meta.Launching
 	if !isNew && (empty || errors.Is(err, os.ErrNotExist)) {
 		return fmt.Errorf("the worker's data is missing from %s: restore the directory, or destroy the module", dir)
 	}
 	o := owner{Cluster: f.state.Cluster, Module: m.Name, StoreID: i.StoreID}
-	err = f.folder.claim(i.Store, o, isNew && i.StoreID != "")
+	err = f.data.claim(i.Store, o, isNew && i.StoreID != "")
 	switch {
 	case !errors.Is(err, errForeignStore):
 		return err
@@ -200,11 +201,11 @@ func (f *reconciler) prepareStore(m *meta.Module, i *meta.Instance, dir string, 
 	if err := f.orphan(i.Store); err != nil {
 		return err
 	}
-	return f.folder.claim(i.Store, o, true)
+	return f.data.claim(i.Store, o, true)
 }
 
 func (f *reconciler) orphan(store uint64) error {
-	to, err := f.folder.orphan(store)
+	to, err := f.data.orphan(store)
 	if err == nil {
 		f.log.Warn("moved unrecognized module data to a separate directory; delete that directory if you do not need the "+
 			"data", "to", to)
@@ -214,49 +215,49 @@ func (f *reconciler) orphan(store uint64) error {
 
 // source returns the source of a module, and caches it so that workers can start without a leader.
 func (f *reconciler) source(hash string) ([]byte, error) {
-	if b, ok, err := f.folder.db.Get(nil, sourceKey(hash)); ok || err != nil {
+	if b, ok, err := f.data.db.Get(nil, sourceKey(hash)); ok || err != nil {
 		return b, err
 	}
 	b, err := f.Source(f.ctx, &api.SourceQuery{Hash: hash})
 	if err != nil {
 		return nil, fmt.Errorf("cannot fetch the module's source: %w", err)
 	}
-	return b, f.folder.put(sourceKey(hash), b)
+	return b, f.data.put(sourceKey(hash), b)
 }
 
 // clean deletes the data that no longer belongs to any module, once the workers that used it have exited.
 func (f *reconciler) clean() {
-	if !f.led || f.cleaned == f.state {
+	if !f.hasLeader || f.cleaned == f.state {
 		return
 	}
 	for k := range f.workers.Status() {
-		if !f.here[k] {
+		if !f.assigned[k] {
 			return
 		}
 	}
-	stores, err := f.folder.stores()
-	unconfirmed := f.folder.who().Unconfirmed
+	stores, err := f.data.stores()
+	unconfirmed := f.data.identity().Unconfirmed
 	for _, store := range stores {
 		switch {
 		case f.stores[store]:
 		case slices.Contains(unconfirmed, store):
 			err = errors.Join(err, f.orphan(store))
 		case store <= f.state.Last:
-			err = errors.Join(err, os.RemoveAll(f.folder.store(store)))
+			err = errors.Join(err, os.RemoveAll(f.data.store(store)))
 		}
 	}
 	err = errors.Join(err, f.cleanReplicas())
 	if err == nil && len(unconfirmed) > 0 {
-		err = f.folder.change(func(i *identity) { i.Unconfirmed = nil })
+		err = f.data.updateIdentity(func(i *identity) { i.Unconfirmed = nil })
 	}
-	if err = errors.Join(err, f.folder.keepSources(f.sources), f.folder.keepLogs(maxLogFiles)); err != nil {
+	if err = errors.Join(err, f.data.keepSources(f.sources), f.data.keepLogs(maxLogFiles)); err != nil {
 		f.log.Warn("could not delete the remaining data of destroyed modules", "reason", err)
 	}
 	f.cleaned = f.state
 }
 
-// report submits a report for each worker whose status differs from the state. It returns false if it must be
-// retried.
+// report submits a report for each worker whose status differs from the cluster state. It returns false if a submission
+// failed and the caller should retry.
 func (f *reconciler) report(ctx context.Context) (done bool) {
 	var all, due []meta.Report
 	status := f.workers.Status()
@@ -291,7 +292,7 @@ func (f *reconciler) report(ctx context.Context) (done bool) {
 		}
 	})
 	f.observed.Store(&all)
-	if !f.led { // report is called again when there is a leader
+	if !f.hasLeader { // report is called again when there is a leader
 		return true
 	}
 	done = true
@@ -305,7 +306,7 @@ func (f *reconciler) report(ctx context.Context) (done bool) {
 		switch {
 		case err == nil:
 			f.reported[k] = report{r, a.Version}
-		case errors.As(err, &refused): // the state has changed, and the new one will arrive
+		case errors.As(err, &refused): // the report is outdated, so wait for the next state
 			f.reported[k] = report{r, f.state.Version + 1}
 		default:
 			done = false
@@ -315,5 +316,5 @@ func (f *reconciler) report(ctx context.Context) (done bool) {
 }
 
 func (n *Node) logOf(module string, worker int) string {
-	return filepath.Join(n.folder.dir, "logs", fmt.Sprintf("%s-%d.log", url.PathEscape(module), worker))
+	return filepath.Join(n.data.dir, "logs", fmt.Sprintf("%s-%d.log", url.PathEscape(module), worker))
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Blame is what a failed attempt of a record or microbatch is attributed to. It determines which advice is safe.
-// Skipping or filtering out a record that is not at fault loses data and fixes nothing.
+// Blame is the cause to which the failure of a record or microbatch is attributed. It determines which advice is safe:
+// skipping a record that did not cause the failure loses data and fixes nothing.
 type Blame string
 
 // The kinds of Blame.
@@ -33,21 +33,21 @@ func (h *Health) blame(f *task.Failure) Blame {
 		return BlameBatch
 	case f.Cause != task.CauseTimeout && (f.Cause != "" || f.At != ""):
 		return BlameRecord
-	case len(h.absent()) > 0:
+	case len(h.absentWorkers()) > 0:
 		return BlameWorker
 	}
 	return BlameUnknown
 }
 
-// absent returns the missing workers, except those that are silent because the module's own code blocks them.
-func (h *Health) absent() []Missing {
+// absentWorkers returns h.Missing without the workers that are unresponsive because the module's own code blocks them.
+func (h *Health) absentWorkers() []Missing {
 	return slices.DeleteFunc(slices.Clone(h.Missing), func(m Missing) bool { return h.blocked[m.Worker] })
 }
 
-// Awaited names the missing workers that cause the failures of the kind BlameWorker, such as "worker 1 on node2".
+// Awaited describes the missing workers that BlameWorker failures are waiting for, such as "worker 1 on node2".
 func (h *Health) Awaited() string {
 	var all []string
-	for _, m := range h.absent() {
+	for _, m := range h.absentWorkers() {
 		all = append(all, Named(m.Worker, m.Node))
 	}
 	if len(all) == 0 {
@@ -61,7 +61,7 @@ func (f Failing) Skippable() bool {
 	return f.Blame != BlameWorker && (f.Blame != BlameBatch || f.GivenUp)
 }
 
-// Waiting separates the records that only wait for a worker from those that fail for another reason.
+// Waiting splits failing records into those that are only waiting for a worker, and all others.
 func Waiting(all []Failing) (waiting, failing []Failing) {
 	for _, f := range all {
 		if f.Blame == BlameWorker {

@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
-// Condition is the state of a module or worker as it is shown to people. It equals the recorded state unless other
-// evidence, such as a missing response, casts doubt on that state. Commands, the cluster pane and the web UI all derive
-// it here.
+// Condition is the state of a module or worker as it is displayed to users. It equals the state that the conductors
+// have recorded, unless other evidence, such as a missing response, contradicts that state. The CLI, the terminal UI
+// and the web UI all use it.
 type Condition string
 
 // These conditions have no counterpart among the recorded states of package meta.
@@ -25,7 +25,7 @@ const (
 	NotResponding Condition = "not responding"
 )
 
-// NoLeader is the first line of any status from a node that knows no leader.
+// NoLeader is the warning that precedes status output when the queried node knows of no leader.
 const NoLeader = "The cluster has no leader, so the state shown may be out of date. Electing a leader requires a " +
 	"majority of the conductors."
 
@@ -38,21 +38,22 @@ func frozen(w meta.Worker) bool {
 // Available reports whether the cluster expects a worker to answer.
 func Available(w meta.Worker) bool { return serves(w) && !frozen(w) }
 
-// Evidence is what is known about the workers of a module besides their recorded state.
+// Evidence holds observations that supplement the recorded state of a module's workers.
 type Evidence struct {
-	// NoLeader means that the conductors have no leader. The recorded state then cannot change, whatever happens to the
-	// workers.
+	// NoLeader means that the conductors have no leader. The recorded state cannot be updated without one, so it may be
+	// stale.
 	NoLeader bool
-	// Asked means that the workers of the module's current instance were asked. Silent lists those that did not answer.
+	// Asked means that a status request was sent to the workers of the module's current instance. Silent lists the
+	// workers that did not respond.
 	Asked  bool
 	Silent []int
 	// Blocked means that a Go function blocks a task thread.
 	Blocked bool
-	// Leaders holds what the leaders of replicated workers have reported, by worker number.
+	// Leaders maps the number of each replicated worker to the report of its leading replica.
 	Leaders map[int]*telemetry.Group
 }
 
-// Evidence summarizes the responses of m's workers. A nil Health means that they were not asked.
+// Evidence summarizes the responses of m's workers. h is nil if the workers were not queried.
 func (h *Health) Evidence(m *meta.Module, noLeader bool) Evidence {
 	e := Evidence{NoLeader: noLeader, Asked: h != nil}
 	if h == nil || m.Now() == nil {
@@ -81,11 +82,12 @@ func (e Evidence) Worker(n int, w meta.Worker) Condition {
 
 // WorkerOf returns the condition of worker n of any instance of m.
 func (e Evidence) WorkerOf(m *meta.Module, i *meta.Instance, n int) Condition {
-	return e.about(m, i).workerIn(i, n)
+	return e.forInstance(m, i).workerIn(i, n)
 }
 
-// about returns the evidence that applies to an instance of m. Only the current instance is ever asked.
-func (e Evidence) about(m *meta.Module, i *meta.Instance) Evidence {
+// forInstance returns the evidence that applies to instance i of m. Worker responses apply only to the current
+// instance, because other instances are never queried.
+func (e Evidence) forInstance(m *meta.Module, i *meta.Instance) Evidence {
 	if i != m.Now() {
 		return Evidence{NoLeader: e.NoLeader}
 	}
@@ -98,10 +100,10 @@ type Row struct {
 	State  meta.ModuleState `json:"state"`
 	Reason string           `json:"reason,omitempty"`
 	// Condition equals State, except that a running module may be under-replicated, degraded, down or unknown. Detail
-	// names the workers and replicas that are not simply running.
+	// names the workers and replicas that have problems or have restarted.
 	Condition Condition `json:"condition"`
 	Detail    string    `json:"detail,omitempty"`
-	// NoLeader means that the row may be out of date.
+	// NoLeader means that the cluster has no leader, so the row may be out of date.
 	NoLeader    bool   `json:"no_leader,omitempty"`
 	Tasks       int    `json:"tasks"`
 	Threads     int    `json:"threads"`
@@ -145,7 +147,7 @@ func (r Row) Summary() string {
 	return s + ": " + r.Detail
 }
 
-// RowOf returns the row of a module from the state of a cluster that has a leader.
+// RowOf returns the row of a module from its recorded state alone. It assumes that the cluster has a leader.
 func RowOf(m *meta.Module) Row { return Evidence{}.Row(m) }
 
 // Row returns the row of a module.
@@ -180,7 +182,8 @@ func (e Evidence) Row(m *meta.Module) Row {
 				restarts = append(restarts, Named(n, NodeOf(i, n))+" has restarted")
 			}
 		}
-		// Workers start and stop by design while a module is launched, updated, scaled or destroyed.
+		// Report a stopped or starting worker as a fault only if the module is in the Running state. Such workers are
+		// normal while the module is being launched, updated, scaled or destroyed.
 		failed := c == NotResponding || c == Stalled || c == Partitioned || w.State == meta.Lost || w.State == meta.Down
 		if failed || c == Damaged || m.State == meta.Running && (!serves(w) || c == Unknown && e.Asked) {
 			faults = append(faults, Named(n, NodeOf(i, n))+" "+Predicate(c))
@@ -253,8 +256,8 @@ func firstOf(all []string) string {
 	return strings.Join(all, ", ")
 }
 
-// Awaited names the workers of a running module that are unavailable and therefore delay its records. It returns "" if
-// there are none.
+// Awaited returns a phrase that names the unavailable workers of a running module, or "" if there are none. The
+// processing of records has to wait for these workers.
 func (e Evidence) Awaited(m *meta.Module) string {
 	if m.State != meta.Running || m.Now() == nil {
 		return ""

@@ -31,8 +31,8 @@ func (c Conductor) Waits() uint64 {
 	return c.Progress.Entries - min(c.Progress.Applied, c.Progress.Entries)
 }
 
-// Conductors fetches the Raft status of every conductor among nodes, until ctx ends. It does not close the clients
-// that dial returns.
+// Conductors fetches the Raft status of every conductor in nodes. It stops waiting when ctx is done. The caller must
+// close the clients that dial returns.
 func Conductors(ctx context.Context, nodes []api.Node, dial func(address string) (*api.Client, error)) []Conductor {
 	out := []Conductor{}
 	for _, n := range nodes {

@@ -40,7 +40,8 @@ func (k *keeper) serve(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// Each conductor is compared with the one that has the longest log. Unresponsive conductors do not block the result.
+// TestConductors checks that each conductor's lag is measured against the longest log, and that unresponsive conductors
+// do not block the result.
 func TestConductors(t *testing.T) {
 	var nodes []api.Node
 	add := func(state string, p meta.Progress) {

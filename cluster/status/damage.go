@@ -27,7 +27,8 @@ func DamagedCopies(m *meta.Module) (count int) {
 	return count
 }
 
-// DamageWarning returns a line for a health check if a module has damaged data. The name "" stands for all modules.
+// DamageWarning returns a warning line for a health check if a module has damaged data. If module is "", it checks all
+// modules.
 func DamageWarning(s *meta.State, module string) string {
 	count := 0
 	for name, m := range s.Modules {
@@ -41,9 +42,9 @@ func DamageWarning(s *meta.State, module string) string {
 	return fmt.Sprintf("warning: damaged copies of module data: %d; run \"ramaworkshop status\" for the remedy\n", count)
 }
 
-// irreparable says why the damaged replicas of worker n cannot be replaced, and what to do. It returns "" if they can,
-// or if none is damaged.
-func irreparable(n, factor int, group []meta.Replica) string {
+// irreparableAdvice explains why the damaged replicas of worker n cannot be replaced, and what the operator should do.
+// It returns "" if no replica is damaged or if replacement is possible.
+func irreparableAdvice(n, factor int, group []meta.Replica) string {
 	if !slices.ContainsFunc(group, damaged) {
 		return ""
 	}

@@ -25,7 +25,8 @@ func TestDamagedUnreplicatedWorker(t *testing.T) {
 }
 
 func TestAdviceOnDamagedReplicas(t *testing.T) {
-	// A replica is i (intact), l (lost), d (damaged and running) or x (damaged and down).
+	// Each letter of a key describes one replica: i (intact), l (lost), d (damaged and running) or x (damaged and
+	// down).
 	for replicas, want := range map[string]string{
 		"iix": "",
 		"ddi": "",

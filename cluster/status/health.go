@@ -25,21 +25,22 @@ type Health struct {
 	Migrations   []Migration  `json:"migrations"`
 	// Busy lists the blocked task threads.
 	Busy []task.Busy `json:"busy"`
-	// Silent explains why no worker responded. It is "" if any worker did.
+	// Silent explains why no worker responded. It is empty if at least one worker responded.
 	Silent string `json:"silent,omitempty"`
-	// Missing lists the workers that did not respond for all their tasks. If no worker responded at all, see Silent.
+	// Missing lists the workers that failed to respond for at least one task. If no worker responded at all, see
+	// Silent.
 	Missing []Missing `json:"missing"`
 
 	blocked map[int]bool // the workers that reported Busy
-	// The leaders map holds the reports of a replicated module's leaders. The asked field holds the workers as the
-	// cluster state listed them at the time of the request.
-	leaders map[int]*telemetry.Group
-	asked   []meta.Worker
+	// These fields are set for a replicated module. leaders holds the report of each worker's leading replica.
+	// queriedWorkers is the cluster state's list of workers at the time of the request.
+	leaders        map[int]*telemetry.Group
+	queriedWorkers []meta.Worker
 }
 
-// Outdated reports whether a leader of a replicated module has changed since its workers were asked.
+// Outdated reports whether any worker of a replicated module has changed its leader since h was collected.
 func (h *Health) Outdated(m *meta.Module) bool {
-	return h.asked != nil && (m.Now() == nil || !slices.Equal(h.asked, m.Now().Workers))
+	return h.queriedWorkers != nil && (m.Now() == nil || !slices.Equal(h.queriedWorkers, m.Now().Workers))
 }
 
 // A Missing value describes a worker that has not reported the status of all its tasks.
@@ -48,7 +49,7 @@ type Missing struct {
 	Node   string           `json:"node"` // "" for a replicated worker without a leader
 	State  meta.WorkerState `json:"state"`
 	Why    string           `json:"why"`
-	// Unavailable means that the worker was not asked, because it is known to be stopped or frozen.
+	// Unavailable means that the worker was not queried, because it is known to be stopped or unresponsive.
 	Unavailable bool `json:"unavailable,omitempty"`
 	// Partial means that the worker has answered for only some of its tasks.
 	Partial bool `json:"partial,omitempty"`
@@ -93,8 +94,8 @@ type Migration struct {
 	Error  string `json:"error,omitempty"`
 }
 
-// Answers is the timeout for the workers' responses to a status request. If they do not respond, the recorded state
-// usually shows why.
+// Answers is the timeout for the workers' responses to a status request. It can be short, because the recorded state
+// usually explains a missing response.
 const Answers = 2 * time.Second
 
 // HealthOf queries a module's running workers. It waits until ctx ends, but no longer than the Answers timeout.
@@ -111,7 +112,7 @@ func HealthOf(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 		reports <- c.Telemetry(ctx, only, func(_ *meta.Module, w meta.Worker) bool { return Available(w) })
 	}()
 	h := workerHealth(ctx, c, m)
-	h.leaders, h.asked = Leaders(i, <-reports), i.Workers
+	h.leaders, h.queriedWorkers = Leaders(i, <-reports), i.Workers
 	for at := range h.Missing {
 		if w := &h.Missing[at]; leaderless(i, w.Worker) {
 			w.Node, w.Why = "", Predicate(Evidence{}.workerIn(i, w.Worker))
@@ -130,17 +131,18 @@ func workerHealth(ctx context.Context, c *client.Opened, m *meta.Module) Health 
 	defer cancel()
 	held := make(chan []task.Busy, 1)
 	go func() {
-		busy, _ := c.Busy(ctx, m.Name) // an unresponsive worker is reported as missing instead
+		// Ignore the error, because an unresponsive worker is reported in Health.Missing.
+		busy, _ := c.Busy(ctx, m.Name)
 		held <- append([]task.Busy{}, busy...)
 	}()
 	h := healthIn(ctx, c, m, began)
 	h.Busy = <-held
-	h.attribute(m.Now())
+	h.assignBlame(m.Now())
 	return h
 }
 
-// attribute finds the workers that are blocked, and what each failure is to be blamed on.
-func (h *Health) attribute(in *meta.Instance) {
+// assignBlame records which workers have blocked threads, and sets the Blame of each failure.
+func (h *Health) assignBlame(in *meta.Instance) {
 	h.blocked = map[int]bool{}
 	for _, b := range h.Busy {
 		h.blocked[in.Layout().WorkerOfTask(b.Task)] = true
@@ -201,7 +203,8 @@ func (h *Health) ask(ctx context.Context, c *client.Opened, m *meta.Module, bega
 	h.Objects = Objects(p)
 	workers := m.Now().Workers
 	of := p.Layout(len(workers)).WorkerOfTask
-	var there []int // the tasks whose workers are running; requests to others would block
+	// Query only the tasks of available workers, because requests to other workers would block.
+	var there []int
 	for t := range p.Tasks {
 		if Available(workers[of(t)]) {
 			there = append(there, t)

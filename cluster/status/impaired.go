@@ -42,7 +42,7 @@ func impairmentNotes(i meta.Impairment) string {
 	return s
 }
 
-// impairmentAdvice says what to do about each impairment.
+// impairmentAdvice describes each impairment and suggests remedies.
 func impairmentAdvice(all meta.Impairments) (out []string) {
 	for _, fault := range all.Faults() {
 		out = append(out, strings.ToUpper(fault[:1])+fault[1:]+".")

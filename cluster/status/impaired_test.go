@@ -60,7 +60,8 @@ func TestImpairedNodesAreListed(t *testing.T) {
 	}
 }
 
-// The replacement of a replica on a lost node makes progress only if it is on another node.
+// TestRebuildIsPromisedOnlyOnOtherNodes checks that the advice reports a lost replica as being rebuilt only if its
+// replacement is on a different node.
 func TestRebuildIsPromisedOnlyOnOtherNodes(t *testing.T) {
 	for node, want := range map[string]bool{"c": false, "d": true} {
 		m := replicated("c")

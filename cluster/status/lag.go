@@ -16,9 +16,10 @@ type Lag struct {
 	Depot    string `json:"depot"`
 	// MirrorOf is the module that owns the depot, if Depot is a mirror.
 	MirrorOf string `json:"mirror_of,omitempty"`
-	// Partitions has nil for a partition whose lag is unknown. It is empty if a mirror's owner is unavailable.
+	// Partitions holds the lag of each partition, or nil where the lag is unknown. The slice is empty if Depot is a
+	// mirror and the module that owns the depot is unavailable.
 	Partitions []*int64 `json:"partitions"`
-	// Total is the sum of the known partitions, and Partial is set if some are unknown.
+	// Total is the sum of the known lags. Partial is set if the lag of any partition is unknown.
 	Total   int64 `json:"total"`
 	Partial bool  `json:"partial,omitempty"`
 }
@@ -32,7 +33,7 @@ type Depots interface {
 // of the module's workers, and makes a request only for the end offsets of mirrored depots.
 func LagsOf(ctx context.Context, c Depots, p *task.Program, reports []telemetry.Worker) []Lag {
 	measured, progress := progressOf(reports)
-	ends := map[int][]engine.Partition{} // by mirror
+	ends := map[int][]engine.Partition{} // the offsets of mirrored depots, keyed by index in p.Depots
 	out := []Lag{}
 	add := func(topology string, sources []task.Source) {
 		for _, name := range Reads(p, sources) {
@@ -45,8 +46,8 @@ func LagsOf(ctx context.Context, c Depots, p *task.Program, reports []telemetry.
 			case d.Mirror == nil:
 				l.Partitions = ownLag(p.Partitions(d.Global), measured, entries)
 			default:
-				// Request each mirror's offsets once. A failed request leaves no partitions, which marks the lag as
-				// unknown.
+				// Request each mirror's offsets once. If the request fails, ends[i] stays empty and the lag is reported
+				// as unknown.
 				if _, asked := ends[i]; !asked {
 					ends[i], _ = Within(ctx, func() ([]engine.Partition, error) {
 						return c.Partitions(ctx, d.Mirror.Module, d.Mirror.Object)
@@ -72,7 +73,8 @@ func LagsOf(ctx context.Context, c Depots, p *task.Program, reports []telemetry.
 	return out
 }
 
-// progressOf returns the tasks that have reported their current lag, and their entries by topology and depot.
+// progressOf returns the set of tasks that have reported their current lag. It also returns the reported lags, keyed by
+// topology name and depot name.
 func progressOf(reports []telemetry.Worker) (measured map[int]bool, entries map[[2]string][]task.SourceLag) {
 	measured, entries = map[int]bool{}, map[[2]string][]task.SourceLag{}
 	for _, w := range reports {
@@ -131,7 +133,8 @@ func DepotLags(all []Lag, depot string) []Lag {
 	return slices.DeleteFunc(append([]Lag{}, all...), func(l Lag) bool { return l.Depot != depot })
 }
 
-// Within calls a function that may wait for unresponsive workers, and abandons it when the context ends.
+// Within returns the result of f, but stops waiting when ctx is done. It is for calls that can block on an unresponsive
+// worker.
 func Within[A any](ctx context.Context, f func() (A, error)) (A, error) {
 	type result struct {
 		a   A

@@ -23,8 +23,8 @@ func (unavailableDepots) Partitions(context.Context, string, string) ([]engine.P
 	return nil, errors.New("no response")
 }
 
-// Each kind of topology reports its lag per partition, including for a mirrored depot. A lag that cannot be determined
-// is null, not 0.
+// TestLagsOf checks that each kind of topology reports its lag per partition, including for a mirrored depot. An
+// unknown lag must be null, not 0.
 func TestLagsOf(t *testing.T) {
 	c, err := engine.New(engine.Config{})
 	if err != nil {

@@ -13,13 +13,13 @@ import (
 // Nodes is the list of a cluster's nodes, as reported by one node.
 type Nodes []api.Node
 
-// NoLeader reports whether none of the nodes leads.
+// NoLeader reports whether the list contains no leader.
 func (all Nodes) NoLeader() bool {
 	return !slices.ContainsFunc(all, func(n api.Node) bool { return n.Leader })
 }
 
-// votersKnown reports whether the list marks the voters. It does not if the reporting node lacks the Raft configuration
-// or runs an earlier release.
+// votersKnown reports whether the nodes' Voter fields are filled in. They are all false if the reporting node lacks the
+// Raft configuration or runs an earlier release.
 func (all Nodes) votersKnown() bool {
 	return slices.ContainsFunc(all, func(n api.Node) bool { return n.Voter })
 }
@@ -79,7 +79,7 @@ func (all Nodes) MissingConductors() []string {
 // NodeRow summarizes one node for a list of nodes.
 type NodeRow struct {
 	api.Node
-	// Replicas is the number of replicas that are assigned to the node, and Leaders the number of those that lead.
+	// Replicas is the number of replicas that are assigned to the node. Leaders is how many of them lead their groups.
 	Replicas int `json:"replicas,omitempty"`
 	Leaders  int `json:"leading_replicas,omitempty"`
 }
@@ -104,8 +104,8 @@ func (all Nodes) Rows(s *meta.State) []NodeRow {
 	return rows
 }
 
-// ListNodes asks a node for the nodes of its cluster. If the node does not know the cluster's state yet, the rows have
-// no replicas.
+// ListNodes asks a node for the nodes of its cluster. The replica counts are 0 if the node does not know the cluster's
+// state yet.
 func ListNodes(ctx context.Context, c *api.Client) ([]NodeRow, error) {
 	nodes, err := c.Nodes(ctx)
 	if err != nil {

@@ -6,13 +6,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Describe returns the description of an operation and its initiator. It includes module unless that is "".
+// Describe returns a phrase that names an operation and who started it. The phrase includes the module name if module
+// is not empty.
 func Describe(o meta.Operation, module string) string {
 	if repair, node, ok := strings.Cut(o.What, " on node "); ok && strings.HasPrefix(repair, "replace the damaged ") {
 		if module != "" {
 			repair += " of " + module
 		}
-		// Do not name o.By, which has only reported the damage and has not requested the repair.
+		// Label the repair as automatic instead of naming o.By, which only reported the damage.
 		return repair + " on " + node + " (automatic)"
 	}
 	return strings.TrimSpace(o.What+" "+module) + " by " + o.By

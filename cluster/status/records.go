@@ -49,7 +49,7 @@ func Records(
 		}
 		return out, nil
 	}
-	// The values carry no offsets, so bisect the range to find the dropped and failing records.
+	// Read does not return offsets, so bisect the range to find out which records were dropped or failed to migrate.
 	half := from + (to-from)/2
 	a, err := Records(ctx, c, module, depot, partition, from, half)
 	if err != nil {

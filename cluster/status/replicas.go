@@ -18,7 +18,8 @@ const (
 	NoQuorum Condition = "no quorum"
 )
 
-// The conditions of a replica, in addition to those of a process that is not running.
+// These are the conditions of a replica. A replica whose process is not running can also have its meta.WorkerState as
+// its condition.
 const (
 	Leader   Condition = "leader"
 	Follower Condition = "follower"
@@ -42,9 +43,9 @@ type Group struct {
 	Leader string `json:"leader,omitempty"`
 	// Term is the term of the latest known leader.
 	Term uint64 `json:"term"`
-	// Commit is the leader's commit index. It is 0 unless the leader was asked and has answered.
+	// Commit is the leader's commit index, or 0 if there is no report from the leader.
 	Commit uint64 `json:"commit_index,omitempty"`
-	// Working is the number of voting replicas that are not known to be unavailable or behind.
+	// Working is the number of voting replicas, excluding those known to be unavailable or lagging.
 	Working  int       `json:"working"`
 	Factor   int       `json:"replication_factor"`
 	Quorum   int       `json:"quorum"`
@@ -86,14 +87,14 @@ func (r Replica) Notes() string {
 	return s
 }
 
-// Failed reports whether the replica is unavailable for another reason than a planned start or stop.
+// Failed reports whether the replica is unavailable because of a fault, as opposed to a planned start or stop.
 func (r Replica) Failed() bool {
 	return slices.Contains([]Condition{
 		Damaged, Unreachable, NotResponding, Stalled, Condition(meta.Down), Condition(meta.Lost),
 	}, r.Condition)
 }
 
-// Leaders returns the reports of the leaders of an instance by worker number, for Evidence.Leaders.
+// Leaders builds the value of Evidence.Leaders from the worker reports that belong to instance i.
 func Leaders(i *meta.Instance, reports []telemetry.Worker) map[int]*telemetry.Group {
 	out := map[int]*telemetry.Group{}
 	for _, w := range reports {
@@ -114,17 +115,17 @@ func (e Evidence) Groups(m *meta.Module, i *meta.Instance) (groups []Group) {
 
 // Group describes the replicas of worker n of a replicated instance of m.
 func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
-	e = e.about(m, i)
+	e = e.forInstance(m, i)
 	g := Group{
 		Worker: n, Condition: e.workerIn(i, n), Factor: i.Replication, Quorum: i.Quorum(),
 		Term: uint64(uint32(i.Workers[n].Incarnation)), // see meta.LeaderIncarnation
 	}
-	g.irreparable = irreparable(n, i.Replication, i.Replicas[n])
+	g.irreparable = irreparableAdvice(n, i.Replication, i.Replicas[n])
 	leader, report := i.Leader(n), e.Leaders[n]
 	if leader != nil {
 		g.Leader, g.Term = leader.Node, leader.Leads.Term
 	}
-	if leader == nil || report == nil || report.Term != g.Term { // the report may be from another leader
+	if leader == nil || report == nil || report.Term != g.Term { // ignore a report from a different term
 		report = &telemetry.Group{}
 	}
 	g.Commit = report.Commit
@@ -137,7 +138,7 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 		out.movesAway = r.Leaving && !slices.ContainsFunc(i.Replicas[n], func(other meta.Replica) bool {
 			return other.Node == r.Node && !other.Leaving
 		})
-		switch out.Condition = e.replica(r, seen); {
+		switch out.Condition = e.followerCondition(r, seen); {
 		case out.impairment.Disk == meta.DiskStalled && r.State != meta.Lost && !r.Damaged:
 			out.Condition = Stalled
 		case out.Condition == Follower && seen == nil && leader != nil && i.Impaired.Cut(leader.Node, r.Node):
@@ -162,10 +163,10 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 	return g
 }
 
-// replica returns the condition of a replica that does not lead. The second argument is the leader's report about the
+// followerCondition returns the condition of a replica other than the leader. seen is the leader's report about the
 // replica, or nil. That report is more current than the recorded state: the leader notices a failed replica within a
-// second, but the conductors take several seconds to detect the loss of its node.
-func (e Evidence) replica(r meta.Replica, seen *telemetry.Follower) Condition {
+// second, but the conductors take several seconds.
+func (e Evidence) followerCondition(r meta.Replica, seen *telemetry.Follower) Condition {
 	switch {
 	case r.Damaged:
 		return Damaged
@@ -175,7 +176,8 @@ func (e Evidence) replica(r meta.Replica, seen *telemetry.Follower) Condition {
 		return Condition(r.State)
 	case seen == nil && r.Joining, seen != nil && !seen.Voter:
 		return Joining
-	case seen == nil && (r.Leads.Term > 0 || e.NoLeader): // a deposed leader that has not reported since
+	// The recorded state may be stale: the replica is still listed as leading, or the conductors have no leader.
+	case seen == nil && (r.Leads.Term > 0 || e.NoLeader):
 		return Unknown
 	case seen == nil || seen.InSync():
 		return Follower
@@ -185,7 +187,8 @@ func (e Evidence) replica(r meta.Replica, seen *telemetry.Follower) Condition {
 	return Unreachable
 }
 
-// leaderless reports whether worker n is replicated and has no leader. Its recorded node is then a former leader's.
+// leaderless reports whether worker n is replicated and has no leader. In that case, i.Workers[n].Node still names the
+// node of a former leader.
 func leaderless(i *meta.Instance, n int) bool { return i.Replicated() && i.Leader(n) == nil }
 
 // NodeOf returns the node that runs the threads of worker n, or "" if the worker is replicated and has no leader.
@@ -196,7 +199,7 @@ func NodeOf(i *meta.Instance, n int) string {
 	return i.Workers[n].Node
 }
 
-// workerIn returns the condition of worker n of the instance that the evidence is about.
+// workerIn returns the condition of worker n of instance i. The evidence must apply to that instance (see forInstance).
 func (e Evidence) workerIn(i *meta.Instance, n int) Condition {
 	switch w := i.Workers[n]; {
 	case impairedWorker(i, n) != "":
@@ -241,7 +244,7 @@ func ReplicaFaults(groups []Group, failedOnly bool) (out []string) {
 	return out
 }
 
-// Advice says what happens next to the groups that are not healthy, and what the operator can do.
+// Advice returns sentences that explain how the unhealthy groups will recover, and what the operator can do.
 func Advice(groups []Group) (out []string) {
 	add := func(s string) {
 		if s != "" && !slices.Contains(out, s) {
@@ -260,15 +263,16 @@ func Advice(groups []Group) (out []string) {
 		}
 		for _, r := range g.Replicas {
 			impaired[r.Node] = r.impairment
-			// Omit the advice about a replacement while the group's condition is Unknown or Electing. Only a responding
-			// leader can show whether the replacement makes progress.
+			// Omit the advice about a replacement replica while the group is Unknown or Electing. Without a response
+			// from a leader, there is no way to tell whether the replacement is making progress.
 			if replacing := r.Condition == Joining || r.Condition == Damaged && r.Leaving; !replacing ||
 				g.Condition != Unknown && g.Condition != Electing && (stalled || g.irreparable == "") {
 				add(r.advice(stalled))
 			}
 		}
 		add(g.irreparable)
-		// Add more advice only if a failed replica may still return.
+		// Mention the remedies for permanent loss, unless all failed replicas are damaged and g.irreparable already
+		// gives advice.
 		if stalled && (g.irreparable == "" || slices.ContainsFunc(g.Replicas, func(r Replica) bool {
 			return r.Failed() && r.Condition != Damaged
 		})) {
@@ -278,7 +282,7 @@ func Advice(groups []Group) (out []string) {
 	return append(out, impairmentAdvice(impaired)...)
 }
 
-// advice says what to do about a replica. The argument is true if the replica's group has no quorum.
+// advice returns the operator's next step for a replica, or "". stalled is true if the replica's group has no quorum.
 func (r Replica) advice(stalled bool) string {
 	switch lost := r.Condition == Condition(meta.Lost); {
 	case lost && stalled:
@@ -298,7 +302,7 @@ func (r Replica) advice(stalled bool) string {
 	case r.Condition == Condition(meta.Down):
 		return fmt.Sprintf("Node %s keeps trying to restart its replica. See the worker's log on that node.", r.Node)
 	case r.Condition == Unreachable && len(r.impairment.CutFrom) > 0:
-		// No advice is needed here, because the cut link gets advice of its own.
+		// impairmentAdvice already covers the cut link.
 	case r.Condition == Unreachable, r.Condition == NotResponding:
 		return fmt.Sprintf("Check that node %s is running and that the other nodes can reach it.", r.Node)
 	case r.Condition == Joining && !stalled:

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
-// replicated returns a module with one worker, whose replica on node a leads those on b and c in term 2. The nodes in
-// lost are then marked as lost.
+// replicated returns a module with one worker, which has its leader (term 2) on node a and followers on nodes b and c.
+// It marks the given nodes as lost.
 func replicated(lost ...string) *meta.Module {
 	i := &meta.Instance{Number: 1, Replication: 3, Replicas: make([][]meta.Replica, 1)}
 	for n, node := range []string{"a", "b", "c"} {

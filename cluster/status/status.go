@@ -24,9 +24,11 @@ func Rows(seen *api.Seen) []Row {
 	return rows
 }
 
-// Ready returns an error if a module has no available, unimpaired worker. If module is "", Ready fails only if at least
-// one module should be running and no module has such a worker. The readiness check is served without authentication,
-// so the error names no module and does not distinguish a missing module from one that is down.
+// Ready returns an error unless the module has a worker that is available and not impaired. If module is "", Ready
+// succeeds if any module has such a worker, or if no module should be running.
+//
+// The readiness check is served without authentication, so the error does not reveal module names or whether a module
+// exists.
 func Ready(s *meta.State, module string) error {
 	idle := func(m *meta.Module) bool {
 		if m == nil || m.Now() == nil {

@@ -18,7 +18,8 @@ func worker(state meta.WorkerState, why string) meta.Worker {
 	return meta.Worker{Node: "node1", State: state, Reason: why}
 }
 
-// The condition of a module follows from its workers. The JSON field "state" keeps its values.
+// TestCondition checks how a module's condition is derived from its workers, and that the derived conditions do not
+// change the values of the JSON field "state".
 func TestCondition(t *testing.T) {
 	runs, lost, back := worker(meta.Serving, ""), worker(meta.Lost, "gone"), worker(meta.Serving, "crashed")
 	frozen, starts := worker(meta.Serving, supervisor.Unresponsive+" for 5s"), worker(meta.Starting, "")
@@ -63,7 +64,8 @@ func TestCondition(t *testing.T) {
 	}
 }
 
-// Records wait for workers that are lost, frozen or silent, and not for those that have restarted.
+// TestAwaited checks that Awaited names lost and unresponsive workers, but not workers that are running again after a
+// restart.
 func TestAwaited(t *testing.T) {
 	m := &meta.Module{State: meta.Running, Instances: []*meta.Instance{{Workers: []meta.Worker{
 		worker(meta.Serving, "crashed"), worker(meta.Lost, ""), worker(meta.Serving, supervisor.Unresponsive),
@@ -75,15 +77,17 @@ func TestAwaited(t *testing.T) {
 	}
 }
 
-// A failure is blamed on the record only if the kind of failure shows that the record is at fault. A timeout is blamed
-// on a worker that does not respond, if there is one.
+// TestBlame checks that a record is blamed only for failures that it has clearly caused. A timeout must be blamed on an
+// unresponsive worker, if there is one.
 func TestBlame(t *testing.T) {
 	runs := worker(meta.Serving, "")
 	in := &meta.Instance{Threads: 4, Workers: []meta.Worker{runs, runs}}
 	silent, blocked := []Missing{{Worker: 1, Node: "node1"}}, []task.Busy{{Task: 7}}
 	for _, c := range []struct {
 		failure task.Failure
-		want    [3]Blame // when all answer, when worker 1 is silent, and when the module's code blocks it
+		// want has the results for three cases: all workers respond, worker 1 is unresponsive, and worker 1 is blocked
+		// by the module's code.
+		want [3]Blame
 	}{
 		{task.Failure{Cause: task.CauseDied, At: "m.go:1"}, [3]Blame{BlameWorker, BlameWorker, BlameWorker}},
 		{task.Failure{Cause: task.CauseTimeout, At: "m.go:1"}, [3]Blame{BlameUnknown, BlameWorker, BlameUnknown}},
@@ -94,7 +98,7 @@ func TestBlame(t *testing.T) {
 	} {
 		for i, h := range []Health{{}, {Missing: silent}, {Missing: silent, Busy: blocked}} {
 			h.Failing, h.Microbatches = []Failing{{failure: &c.failure}}, []Microbatch{{Failed: 1, failure: &c.failure}}
-			h.attribute(in)
+			h.assignBlame(in)
 			f := h.Failing[0]
 			if f.Blame != c.want[i] || h.Microbatches[0].Blame != c.want[i] ||
 				f.Skippable() != (f.Blame == BlameRecord || f.Blame == BlameUnknown) {
@@ -136,7 +140,8 @@ func TestMissingConductors(t *testing.T) {
 	}
 }
 
-// A running worker is missing only the tasks that did not respond. A stopped worker is missing all of them.
+// TestMissing checks that only the unresponsive tasks of a running worker are reported as missing, whereas a stopped
+// worker is reported as a whole.
 func TestMissing(t *testing.T) {
 	p := &task.Program{Tasks: 8, Threads: 4}
 	serving := worker(meta.Serving, "")
@@ -149,7 +154,8 @@ func TestMissing(t *testing.T) {
 	}
 }
 
-// A module is ready if any of its workers runs. A cluster is ready if any module is, or if none should be running.
+// TestReady checks that a module is ready if any of its workers is running. A cluster is ready if any module is ready,
+// or if no module should be running.
 func TestReady(t *testing.T) {
 	runs, lost := worker(meta.Serving, ""), worker(meta.Lost, "gone")
 	s := &meta.State{Modules: map[string]*meta.Module{}}

@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Topology is a topology and its backlog on the workers that responded.
+// Topology describes a topology and its backlog, summed over the workers that responded.
 type Topology struct {
 	telemetry.Topology
 	// Behind is the number of unprocessed records. Running is the number of records or queries in progress.

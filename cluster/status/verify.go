@@ -46,7 +46,7 @@ type VerifiedCopy struct {
 	// Bytes is the size of the files that were read.
 	Bytes  int64  `json:"bytes"`
 	Reason string `json:"reason,omitempty"`
-	// Joining is set for a replacement that does not vote yet.
+	// Joining is set for a replacement replica that does not vote yet.
 	Joining bool `json:"joining,omitempty"`
 
 	state meta.WorkerState
@@ -56,7 +56,7 @@ type VerifiedCopy struct {
 // time, because the check is not throttled.
 func Verify(ctx context.Context, c *client.Opened, name string) (Verification, error) {
 	v := Verification{Module: name}
-	i, err := running(ctx, c, name)
+	i, err := runningInstance(ctx, c, name)
 	if err != nil {
 		return v, err
 	}
@@ -71,7 +71,7 @@ func Verify(ctx context.Context, c *client.Opened, name string) (Verification, e
 		// Compare the replicas only if none is damaged. A damaged replica is about to be replaced, and the group's
 		// leader may be changing.
 		if checking.Wait(); i.Replicated() && !slices.ContainsFunc(copies, is(Corrupt)) {
-			judge(copies, compareReplicas(ctx, c, name, n))
+			applyComparison(copies, compareReplicas(ctx, c, name, n))
 		}
 		v.Copies = append(v.Copies, copies...)
 	}
@@ -82,8 +82,8 @@ func is(v Verdict) func(VerifiedCopy) bool {
 	return func(c VerifiedCopy) bool { return c.Verdict == v }
 }
 
-// running returns a module's current instance. It fails if an operation on the module is in progress.
-func running(ctx context.Context, c *client.Opened, name string) (*meta.Instance, error) {
+// runningInstance returns a module's current instance. It fails if an operation on the module is in progress.
+func runningInstance(ctx context.Context, c *client.Opened, name string) (*meta.Instance, error) {
 	seen, err := c.Node().Newer(ctx, api.StateQuery{})
 	if err != nil {
 		return nil, err
@@ -121,11 +121,12 @@ func verifyFiles(
 	return v
 }
 
-// compareReplicas asks the leader of worker n for a comparison, and retries during a failover.
+// compareReplicas asks the leader of worker n to compare the data of its replicas. It retries after an error, in case a
+// failover is in progress.
 func compareReplicas(ctx context.Context, c *client.Opened, module string, n int) (result client.Checked) {
 	for attempt := 1; ; attempt++ {
 		result = client.Checked{Error: "the worker has no leader"}
-		if i, err := running(ctx, c, module); err != nil {
+		if i, err := runningInstance(ctx, c, module); err != nil {
 			return client.Checked{Error: err.Error()}
 		} else if n < len(i.Workers) && i.Leader(n) != nil {
 			result = c.Check(ctx, module, i, n, *i.Leader(n), client.Check{Compare: true})
@@ -140,8 +141,8 @@ func compareReplicas(ctx context.Context, c *client.Opened, module string, n int
 	}
 }
 
-// judge applies the result of a comparison to the copies with intact files.
-func judge(copies []VerifiedCopy, c client.Checked) {
+// applyComparison updates the verdicts of the copies whose files are intact, using the result of comparing their data.
+func applyComparison(copies []VerifiedCopy, c client.Checked) {
 	for at := range copies {
 		switch v := &copies[at]; {
 		case v.Verdict != Intact:
@@ -157,13 +158,13 @@ func judge(copies []VerifiedCopy, c client.Checked) {
 	}
 }
 
-// Lacks summarizes the copies that are not intact, or returns "".
+// Lacks summarizes the copies that failed verification or could not be verified. It returns "" if all are intact.
 func (v Verification) Lacks() string {
 	bad := slices.DeleteFunc(slices.Clone(v.Copies), is(Intact))
 	if len(bad) == 0 {
 		return ""
 	}
-	// A replacement and the replica that it replaces count as one.
+	// Leave joining replicas out of the counts, so that a replica and its replacement are not counted twice.
 	joining := func(c VerifiedCopy) bool { return c.Joining }
 	all, replacements := slices.DeleteFunc(slices.Clone(v.Copies), joining), len(bad)
 	if bad = slices.DeleteFunc(bad, joining); len(bad) == 0 {
@@ -180,7 +181,8 @@ func (v Verification) Lacks() string {
 	return fmt.Sprintf("%d of %s of module %s %s", len(bad), plural.Count(len(all), unit), v.Module, problem)
 }
 
-// Advice says what happens to the copies that are not intact, and what the operator can do.
+// Advice returns sentences that explain what will happen to the copies that are not intact, and what the operator can
+// do.
 func (v Verification) Advice() (out []string) {
 	for _, c := range v.Copies {
 		var group []meta.Replica
@@ -191,7 +193,7 @@ func (v Verification) Advice() (out []string) {
 				})
 			}
 		}
-		advice := irreparable(c.Worker, v.Factor, group)
+		advice := irreparableAdvice(c.Worker, v.Factor, group)
 		switch {
 		case advice != "":
 		case c.Verdict == Corrupt:

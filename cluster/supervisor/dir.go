@@ -9,8 +9,9 @@ import (
 // dirLevels is how many levels of a worker's directory, DATA/modules/STORE/WORKER, the supervisor may have to create.
 const dirLevels = 3
 
-// makeDir creates the directory of a worker and makes its path durable. Pebble only syncs the parents that it creates
-// itself. Existing parents are synced too: another worker, or a node that crashed, may have created them a moment ago.
+// makeDir creates a worker's directory and syncs its parent directories, so that the path survives a power loss. Pebble
+// would sync only the parents that it creates itself. Parents that already exist are synced too, because another worker
+// or a crashed node may have created them without syncing yet.
 func makeDir(dir string, sync func(dir string) error) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err

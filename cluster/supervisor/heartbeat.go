@@ -8,16 +8,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// suspectAfter is how many probes in a row a process misses before it is reported as unresponsive.
+// suspectAfter is the number of consecutive missed probes after which a process is reported as unresponsive.
 const suspectAfter = 5
 
-// heartbeat connects the goroutines that probe one process.
+// heartbeat is the state shared by the goroutines that send "ping" to a process and read its "pong".
 type heartbeat struct {
-	// A value on the pings channel makes the goroutine that writes the process's standard input send "ping".
+	// pings asks the writeCommands goroutine to send "ping".
 	pings chan struct{}
-	// The heard flag is set whenever the process prints "pong".
-	heard atomic.Bool
-	// notReading is set while the node is not reading the process's output, for example because a log blocks.
+	// gotPong is set whenever the process prints "pong".
+	gotPong atomic.Bool
+	// notReading is set while the node is not reading the process's output, for example because a log write is blocked.
+	// Missed probes are not counted during that time.
 	notReading atomic.Bool
 }
 
@@ -25,9 +26,8 @@ func newHeartbeat() *heartbeat { return &heartbeat{pings: make(chan struct{}, 1)
 
 // watch probes a process until it exits or is asked to stop, and returns true if the process has to be killed.
 //
-// It counts missed probes, not elapsed time: when the node is suspended together with its workers, or starved of CPU,
-// the whole interruption costs one probe. Probing starts with the first "pong", so a worker that does not support
-// heartbeats is never probed.
+// It counts missed probes instead of elapsed time, so that suspending the whole machine counts as only one missed
+// probe. Probing starts with the first "pong", so a worker that does not support heartbeats is never probed.
 func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (kill bool) {
 	cfg := &w.s.cfg
 	limit := max(2, int(cfg.FreezeLimit/cfg.Heartbeat))
@@ -47,7 +47,7 @@ func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (ki
 		case <-next.C:
 		}
 		switch {
-		case beat.heard.Swap(false):
+		case beat.gotPong.Swap(false):
 			if missed >= suspect {
 				w.setUnresponsive(false)
 				log.writeLine("-- the process is responding again")
@@ -65,26 +65,26 @@ func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (ki
 			log.writeLine(fmt.Sprintf("-- the process is not responding: %d heartbeats missed", missed))
 			w.logger().Warn("worker is not responding", "missed heartbeats", missed)
 		case limit:
-			log.writeLine("-- " + w.frozen())
+			log.writeLine("-- " + w.freezeReason())
 			w.logger().Error("killing unresponsive worker to restart it", "after", cfg.FreezeLimit)
 			return true
 		}
 		select {
 		case beat.pings <- struct{}{}:
-		default: // the process's standard input is full
+		default: // skip this ping, because the process's standard input is full
 		}
 	}
 }
 
 func (w *worker) setUnresponsive(is bool) {
-	w.set(func(s *Status) {
+	w.updateStatus(func(s *Status) {
 		if w.unresponsive = is; s.State == meta.Serving {
 			s.Reason = w.servingReason()
 		}
 	})
 }
 
-// frozen returns the exit reason for a process that was killed because it missed too many probes.
-func (w *worker) frozen() string {
+// freezeReason returns the exit reason for a process that was killed because it missed too many probes.
+func (w *worker) freezeReason() string {
 	return fmt.Sprintf("the process did not respond for %v and was killed", w.s.cfg.FreezeLimit)
 }

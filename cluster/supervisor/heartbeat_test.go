@@ -17,7 +17,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// answerPings is the main function of a worker that takes part in heartbeats. It is ready after the first probe.
+// answerPings is the main function of a fake worker that responds to heartbeats. It reports "ready" after the first
+// probe.
 func answerPings(s Spec, in *bufio.Reader) {
 	for n := 0; s.Heartbeat; n++ {
 		fmt.Println("pong")
@@ -83,7 +84,8 @@ func TestFrozenWorkerIsRestarted(t *testing.T) {
 func TestProbes(t *testing.T) {
 	type probed struct {
 		*heartbeat
-		// expect lets some probes pass, then checks the worker's Reason and whether it was killed.
+		// expect waits for the given number of probes, then checks the worker's Reason and whether the worker was
+		// killed.
 		expect func(probes int, reason string, killed bool)
 	}
 	const suspected = Unresponsive + "; its node will restart it after 30s"
@@ -92,7 +94,7 @@ func TestProbes(t *testing.T) {
 		run   func(p probed)
 	}{
 		"frozen": {0, func(p probed) {
-			p.heard.Store(true)
+			p.gotPong.Store(true)
 			p.expect(5, "", false)
 			p.expect(1, suspected, false)
 			p.expect(24, suspected, false)
@@ -100,19 +102,19 @@ func TestProbes(t *testing.T) {
 		}},
 		"an answer resets the count": {0, func(p probed) {
 			for range 3 {
-				p.heard.Store(true)
+				p.gotPong.Store(true)
 				p.expect(1, "", false)
 				p.expect(29, suspected, false)
 			}
 		}},
 		"no first pong": {0, func(p probed) { p.expect(100, "", false) }},
 		"the node does not read": {0, func(p probed) {
-			p.heard.Store(true)
+			p.gotPong.Store(true)
 			p.notReading.Store(true)
 			p.expect(100, "", false)
 		}},
 		"no limit": {-1, func(p probed) {
-			p.heard.Store(true)
+			p.gotPong.Store(true)
 			p.expect(100, Unresponsive, false)
 		}},
 	} {
@@ -147,16 +149,17 @@ func TestProbes(t *testing.T) {
 	}
 }
 
-// A node that stalls for longer than the limit loses one probe, not all of them.
+// TestStalledNodeKillsNobody checks that a pause of the node itself counts as one missed probe, even if the pause is
+// longer than FreezeLimit.
 func TestStalledNodeKillsNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		// The watch method blocks for an hour while it logs its first warning.
+		// Simulate the pause with a logger that blocks watch for an hour at its first warning.
 		s := &Supervisor{cfg: Config{
 			Log:       slog.New(slog.NewTextHandler(stalling{}, &slog.HandlerOptions{Level: slog.LevelWarn})),
 			Heartbeat: time.Second, FreezeLimit: 30 * time.Second,
 		}}
 		beat, ended := newHeartbeat(), make(chan struct{})
-		beat.heard.Store(true)
+		beat.gotPong.Store(true)
 		time.AfterFunc(time.Hour+20*time.Second, func() { close(ended) })
 		if newWorker(s, Want{}).watch(beat, &logFile{}, ended) {
 			t.Error("the worker was killed after fewer than 30 probes")

@@ -20,12 +20,13 @@ type logFile struct {
 	maxSize int64
 
 	mu   sync.Mutex
-	file *os.File // nil when it cannot be written
+	file *os.File // nil if the log file cannot be written
 	size int64
 	tail []byte // the last lines
-	// fault is the "panic:" or "fatal error:" line. It is kept separately because a long stack trace follows it.
-	fault string
-	line  []byte // the current incomplete line
+	// panicLine is the "panic:" or "fatal error:" line. It is saved separately, because the stack trace that follows
+	// would push it out of tail.
+	panicLine string
+	line      []byte // the current incomplete line
 	// midLine is set if the file ends in an incomplete line, which already has its timestamp.
 	midLine bool
 }
@@ -67,7 +68,8 @@ func (l *logFile) Write(p []byte) (int, error) {
 // timeLayout is the format of the UTC timestamp at the start of each line.
 const timeLayout = "2006-01-02T15:04:05.000Z"
 
-// store appends to the file, with the time before each line and control characters escaped. l.mu is held.
+// store appends p to the file. It adds a timestamp to each line and escapes control characters. The caller must hold
+// l.mu.
 func (l *logFile) store(p []byte) {
 	if len(p) == 0 {
 		return
@@ -96,7 +98,7 @@ func (l *logFile) store(p []byte) {
 	}
 }
 
-// escape appends text with its control characters, other than newline and tab, written as in a Go string.
+// escape appends text to b, replacing control characters other than newline and tab with Go escape sequences.
 func escape(b, text []byte) []byte {
 	for len(text) > 0 {
 		r, n := utf8.DecodeRune(text)
@@ -110,7 +112,7 @@ func escape(b, text []byte) []byte {
 	return b
 }
 
-// writeLine writes a complete line that is never used as the process's exit reason.
+// writeLine writes a complete line to the file. Unlike Write, it does not remember the line as a possible exit reason.
 func (l *logFile) writeLine(line string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -120,15 +122,17 @@ func (l *logFile) writeLine(line string) {
 	l.store([]byte(line + "\n"))
 }
 
-// scanForPanic scans output for a panic or fatal error line. The Go runtime writes that line in several parts.
+// scanForPanic looks for a panic or fatal error line in the output. It buffers incomplete lines, because the Go runtime
+// prints that line in several writes.
 func (l *logFile) scanForPanic(p []byte) {
 	for part := range bytes.Lines(p) {
 		l.line = append(l.line, part[:min(len(part), tailLen-len(l.line))]...)
 		if part[len(part)-1] != '\n' {
 			return
 		}
-		if l.fault == "" && (bytes.HasPrefix(l.line, []byte("panic: ")) || bytes.HasPrefix(l.line, []byte("fatal error: "))) {
-			l.fault = strings.TrimSpace(string(l.line))
+		if l.panicLine == "" &&
+			(bytes.HasPrefix(l.line, []byte("panic: ")) || bytes.HasPrefix(l.line, []byte("fatal error: "))) {
+			l.panicLine = strings.TrimSpace(string(l.line))
 		}
 		l.line = l.line[:0]
 	}
@@ -137,7 +141,7 @@ func (l *logFile) scanForPanic(p []byte) {
 // note writes a line from the supervisor itself, and forgets the output of the previous process.
 func (l *logFile) note(format string, args ...any) {
 	l.mu.Lock()
-	l.fault, l.tail, l.line = "", nil, nil
+	l.panicLine, l.tail, l.line = "", nil, nil
 	l.mu.Unlock()
 	l.writeLine("-- " + fmt.Sprintf(format, args...))
 }
@@ -146,8 +150,8 @@ func (l *logFile) note(format string, args ...any) {
 func (l *logFile) last() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.fault != "" {
-		return l.fault
+	if l.panicLine != "" {
+		return l.panicLine
 	}
 	lines := strings.Split(strings.TrimSpace(string(l.tail)), "\n")
 	for i := len(lines) - 1; i >= 0; i-- {
@@ -170,7 +174,8 @@ func (l *logFile) close() {
 	}
 }
 
-// ReadLog returns the last bytes of a worker's log, from the beginning of a line.
+// ReadLog returns the end of a worker's log, limited to the given number of bytes. The result starts at a line
+// boundary.
 func ReadLog(path string, most int) (string, error) {
 	f, err := os.Open(path)
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// untimed checks that each line of a log begins with a time, and returns the lines without it.
+// untimed checks that each line of a log begins with a timestamp, and returns the log without the timestamps.
 func untimed(t *testing.T, log string) string {
 	t.Helper()
 	var b strings.Builder

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// maxLineBytes is how many bytes of a line Lines returns.
+// maxLineBytes is the length to which Lines truncates each line.
 const maxLineBytes = 1000
 
 // Lines returns the last lines of a worker's log that contain find, ignoring case, up to the given limit. It also

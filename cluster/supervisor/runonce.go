@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// The limits on what RunOnce keeps of a process's standard output and standard error.
+// RunOnce buffers at most this many bytes of standard output and standard error, respectively.
 const longestResponse, longestOutput = 16 << 20, 64 << 10
 
 // RunOnce runs a command in the environment of a worker, with input on its standard input. It looks for a line of
@@ -40,7 +40,7 @@ func (s *Supervisor) RunOnce(
 	defer cancel()
 	defer context.AfterFunc(s.alive, cancel)()
 	release := context.AfterFunc(ctx, func() { stop(cmd) })
-	_ = cmd.Wait() // only the response counts
+	_ = cmd.Wait() // success depends on the response line, not on the exit status
 	release()
 	_ = redacted.Flush() // writes to a limited buffer never fail
 	printed, response, found := bytes.Cut(stdout.kept, []byte(prefix))
@@ -60,7 +60,8 @@ func (s *Supervisor) RunOnce(
 func (s *Supervisor) command(args []string) *exec.Cmd {
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Env = s.env
-	cmd.WaitDelay = time.Second // a child of the process may keep the output pipes open
+	// Limit the wait for output, because a child of the process may keep the pipes open.
+	cmd.WaitDelay = time.Second
 	prepare(cmd)
 	return cmd
 }

@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// prepare makes the kernel kill the process when this one exits. It also puts the process in its own group, so that
-// Ctrl+C in the node's terminal does not reach it.
+// prepare configures cmd so that the kernel kills the child process when the node exits. It also puts the child in its
+// own process group, so that Ctrl+C in the node's terminal does not reach the child.
 func prepare(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true}
 	if cmd.Path != executable {
@@ -32,8 +32,8 @@ func stop(cmd *exec.Cmd) {
 	syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
 }
 
-// starter starts all processes from one locked OS thread. Pdeathsig fires when the parent thread exits, and the Go
-// runtime may terminate other threads.
+// starter starts all processes from one locked OS thread. The kernel sends Pdeathsig when the thread that started a
+// process exits, so that thread must stay alive as long as the supervisor.
 type starter struct{ calls chan func() }
 
 func newStarter() starter {

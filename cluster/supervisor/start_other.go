@@ -4,8 +4,8 @@ package supervisor
 
 import "os/exec"
 
-// starter starts processes. Only Linux can kill them when the node dies; elsewhere they exit when their standard
-// input ends.
+// starter starts worker processes. On this platform, the kernel does not kill them when the node dies. They exit by
+// themselves when their standard input closes.
 type starter struct{}
 
 func newStarter() starter { return starter{} }

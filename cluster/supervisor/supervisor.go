@@ -20,7 +20,7 @@ const WorkerArgument = "cluster-worker"
 type Spec struct {
 	Module      string `json:"module"`
 	Instance    uint64 `json:"instance"`
-	Worker      int    `json:"worker"`      // its number, from 0
+	Worker      int    `json:"worker"`      // the zero-based worker number
 	Incarnation uint64 `json:"incarnation"` // higher than that of any earlier process of this worker
 	// Replica is the ID of the worker's replica that the process runs, or 0 at replication factor 1.
 	Replica uint64 `json:"replica,omitempty"`
@@ -31,21 +31,22 @@ type Spec struct {
 	Tasks   int             `json:"tasks"`
 	Threads int             `json:"threads"` // this worker runs thread t if t % Workers == Worker
 	Workers int             `json:"workers"`
-	// Dir is the worker's data directory. An update passes it on to the successor.
+	// Dir is the worker's data directory. After an update, the new worker uses the same directory.
 	Dir string `json:"dir"`
-	// Successor is set if another worker owns the data until the "run" command arrives.
+	// Successor is set if this worker replaces an older worker. It must wait for the "run" command before it takes over
+	// the data.
 	Successor bool `json:"successor,omitempty"`
 	// Before is the instance whose data a successor copies, or nil if the data is already in Dir.
 	Before *Before `json:"before,omitempty"`
-	// Listen is the address to listen on, with a free port.
+	// Listen is the address to listen on. Port 0 selects a free port.
 	Listen string `json:"listen"`
-	// Ports is the range, both ends included, from which the worker takes the port of Listen. Zero allows any port.
+	// Ports is the inclusive range from which the worker chooses its port. The zero value allows any port.
 	Ports [2]int `json:"ports,omitzero"`
 	// Node is the address of the node's API (package api). TLSDir holds the certificates, if TLS is used.
 	Node    string `json:"node"`
 	TLSDir  string `json:"tls_dir,omitempty"`
 	Cluster string `json:"cluster"`
-	// NodeName is the name of that node. Settings are the instance's settings.
+	// NodeName is the name of the worker's node. Settings are the deployment settings of the module instance.
 	NodeName string            `json:"node_name,omitempty"`
 	Settings map[string]string `json:"settings,omitempty"`
 	// Memory is the worker's memory budget in bytes, or 0 for the default.
@@ -65,12 +66,12 @@ type Before struct {
 // A Want describes the desired state of a worker.
 type Want struct {
 	Spec Spec
-	// Command, if set, replaces Config.Command. It is called before each start and may block. Its error counts as a
-	// failed start.
+	// Command, if set, replaces Config.Command. It is called before each start and may block. If it returns an error,
+	// the start counts as failed.
 	Command func(ctx context.Context) ([]string, error)
 	// Log is the path of the worker's log file.
 	Log string
-	// Run allows a successor to open the data.
+	// Run allows a worker with Spec.Successor to open the data.
 	Run bool
 	// Leave asks the worker to shut down gracefully.
 	Leave bool
@@ -96,8 +97,8 @@ type Status struct {
 	Reason  string
 	Refuses bool // the worker is Down because it reported that it cannot run
 	PID     int
-	// Led is the last term in which the replica's process was the leader. The Leads and Damaged fields hold what the
-	// replica last reported.
+	// Led is the last term in which the replica's process was the leader. Leads and Damaged are the replica's most
+	// recently reported leadership and damage status.
 	Led     uint64
 	Leads   meta.Leadership
 	Damaged bool
@@ -105,7 +106,7 @@ type Status struct {
 	Restarts int
 }
 
-// Unresponsive is the prefix of the Reason of a Serving worker whose process does not answer heartbeats.
+// Unresponsive is the prefix of Status.Reason when a serving worker stops answering heartbeats.
 const Unresponsive = "it is not responding"
 
 // Process describes a current or past process of a worker.
@@ -136,9 +137,9 @@ type Config struct {
 	FirstPause, LongestPause time.Duration
 	// Patience is the time limit for a worker's graceful shutdown. The default is 10 s.
 	Patience time.Duration
-	// Heartbeat is the interval between probes of a worker (default 1 s). FreezeLimit (default 30 s) determines when an
-	// unresponsive worker is killed and restarted: after it has missed FreezeLimit/Heartbeat probes in a row. If
-	// FreezeLimit is negative, the worker is only reported as unresponsive.
+	// Heartbeat is the interval between probes of a worker (default 1 s). A worker is killed and restarted after it has
+	// missed FreezeLimit/Heartbeat consecutive probes. FreezeLimit defaults to 30 s. If it is negative, the worker is
+	// only reported as unresponsive.
 	Heartbeat, FreezeLimit time.Duration
 	// LogLen is the size at which a log is rotated. The default is 4 MB.
 	LogLen int64
@@ -161,7 +162,7 @@ type Supervisor struct {
 	running sync.WaitGroup
 }
 
-// New returns a supervisor without workers. Close has to be called.
+// New returns a supervisor without workers. The caller must close it.
 func New(cfg Config) *Supervisor {
 	def := func(d *time.Duration, to time.Duration) {
 		if *d == 0 {
@@ -210,7 +211,8 @@ func (s *Supervisor) Set(wants []Want) {
 		w, old := s.workers[k]
 		if old && w.stopped && isClosed(w.leave) && !want.Leave && !want.End { // a stopped worker is needed again
 			old = false
-			if want.Spec.Source == nil { // the caller omitted the source because the worker was still running
+			// Reuse the previous source. The caller omits the source if it believes that the worker is still running.
+			if want.Spec.Source == nil {
 				want.Spec.Source = w.want.Spec.Source
 			}
 		}
@@ -223,25 +225,25 @@ func (s *Supervisor) Set(wants []Want) {
 		}
 		if old && isClosed(w.leave) && !want.Leave && !want.End {
 			// The worker is shutting down but is needed again. Shorten the shutdown, so that the worker can restart.
-			w.order(w.hurry)
+			w.signal(w.hurry)
 		}
 		if want.Run {
-			w.order(w.mayRun)
+			w.signal(w.mayRun)
 		}
 		if want.End {
-			w.order(w.hurry)
+			w.signal(w.hurry)
 		}
 		if want.Leave || want.End {
-			w.order(w.leave)
+			w.signal(w.leave)
 		}
 		if !old {
-			// Start a new worker only after the commands above, so that a worker that should stop never starts a
-			// process.
+			// Start the goroutine after issuing the commands above, so that it launches no process if the worker is
+			// already meant to stop.
 			s.running.Go(w.run)
 		}
 	}
 	for k, w := range gone {
-		w.order(w.kill)
+		w.signal(w.kill)
 		if w.stopped {
 			delete(s.workers, k)
 		}
@@ -276,8 +278,8 @@ func (s *Supervisor) Close() {
 	s.closed = true
 	s.end()
 	for _, w := range s.workers {
-		w.order(w.alone)
-		w.order(w.leave)
+		w.signal(w.alone)
+		w.signal(w.leave)
 	}
 	s.mu.Unlock()
 	s.running.Wait()

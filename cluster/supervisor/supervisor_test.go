@@ -226,8 +226,7 @@ func TestLeave(t *testing.T) {
 	}
 }
 
-// A stopped worker that is needed again keeps its source, even if the caller of Set believes that it is still
-// running.
+// TestNeededAgain checks that a stopped worker restarts with its previous source if the caller of Set omits the source.
 func TestNeededAgain(t *testing.T) {
 	s, dir := supervised(t)
 	w := want(dir, 1, "source")
@@ -273,7 +272,7 @@ func TestSuccessor(t *testing.T) {
 	})
 }
 
-// No part of an overlong line is interpreted as a status line.
+// TestLongLine checks that no part of an overlong line is interpreted as a status line.
 func TestLongLine(t *testing.T) {
 	s, dir := supervised(t)
 	s.Set([]Want{want(dir, 1, "long")})
@@ -297,7 +296,7 @@ func TestLogsAreBounded(t *testing.T) {
 	}
 }
 
-// No worker outlives its node, even if the node is killed.
+// TestKilledNode checks that no worker outlives its node, even if the node is killed.
 func TestKilledNode(t *testing.T) {
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), asNode+"="+t.TempDir())

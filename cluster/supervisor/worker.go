@@ -19,11 +19,11 @@ import (
 
 // worker tracks one worker across restarts of its process.
 type worker struct {
-	s       *Supervisor
-	want    Want
-	status  Status // guarded by Supervisor.mu, as is the next field
-	stopped bool   // the worker has stopped permanently
-	why     string // the reason, if the shutdown was not clean
+	s          *Supervisor
+	want       Want
+	status     Status // guarded by Supervisor.mu, as is the next field
+	stopped    bool   // the worker has stopped permanently
+	exitReason string // the exit reason, if the shutdown was not clean
 	// crashes counts recent crashes, and is reset once a process has stayed up for a while. fault is the reason for the
 	// last crash.
 	crashes int
@@ -31,20 +31,21 @@ type worker struct {
 	// starts counts all processes of the worker, and processes lists the most recent ones.
 	starts    int
 	processes []Process
-	// lastWord is "failed", "stopped" or "damaged" if the last process reported that status.
-	lastWord string
+	// exitKeyword is the status keyword with which the last process reported an error: "failed", "stopped" or
+	// "damaged". It is empty if the process reported no error.
+	exitKeyword string
 	// unresponsive is set while the current process is missing heartbeats. It is guarded by the lock of the
 	// Supervisor.
 	unresponsive bool
-	// health is what the current process has reported about its data. It is guarded by the lock of the Supervisor.
+	// health is the current process's latest report about its data. It is guarded by Supervisor.mu.
 	health meta.Health
 	// froze is set if the last process was killed because it did not respond.
 	froze bool
-	// warnings limits the lines of the worker that reach the node's log.
+	// warnings limits the rate at which the worker's warnings are copied to the node's log.
 	warnings RateLimit
 
-	// Each of these channels represents one command, which the order method issues by closing the channel. To send
-	// "leave alone", close w.alone before w.leave.
+	// Each of these channels represents one command, which signal issues by closing the channel. To send "leave alone",
+	// close w.alone before w.leave.
 	mayRun, alone, leave, hurry, kill chan struct{}
 }
 
@@ -56,8 +57,8 @@ func newWorker(s *Supervisor, w Want) *worker {
 	}
 }
 
-// order closes a command channel unless it is already closed. Supervisor.mu is held.
-func (w *worker) order(c chan struct{}) {
+// signal closes a command channel unless it is already closed. The caller must hold Supervisor.mu.
+func (w *worker) signal(c chan struct{}) {
 	select {
 	case <-c:
 	default:
@@ -74,8 +75,8 @@ func isClosed(c chan struct{}) bool {
 	}
 }
 
-// set changes the status.
-func (w *worker) set(change func(*Status)) {
+// updateStatus changes the worker's status under the lock, and signals the Changed channel.
+func (w *worker) updateStatus(change func(*Status)) {
 	w.s.mu.Lock()
 	change(&w.status)
 	w.s.mu.Unlock()
@@ -84,20 +85,20 @@ func (w *worker) set(change func(*Status)) {
 
 // run starts the worker's process, and restarts it until the worker is asked to stop.
 func (w *worker) run() {
-	defer w.gone()
+	defer w.markEnded()
 	log, err := openLog(w.want.Log, w.s.cfg.LogLen)
 	if err != nil {
 		w.s.cfg.Log.Warn("cannot open worker log; the worker runs without one", "module", w.want.Spec.Module, "reason", err)
 	}
 	defer log.close()
 	pause := time.Duration(0)
-	w.why = "the worker was not running when it was asked to stop"
+	w.exitReason = "the worker was not running when it was asked to stop"
 	for !isClosed(w.leave) && !isClosed(w.kill) {
 		began := time.Now()
 		reason := w.runProcess(log)
 		if isClosed(w.leave) || isClosed(w.kill) {
-			if w.why = reason; reason == cleanExit {
-				w.why = ""
+			if w.exitReason = reason; reason == cleanExit {
+				w.exitReason = ""
 			}
 			return
 		}
@@ -108,30 +109,30 @@ func (w *worker) run() {
 		if !w.froze { // a freeze has already been logged
 			w.logger().Warn("worker exited unexpectedly", "reason", reason, "restart delay", pause)
 		}
-		w.set(func(s *Status) {
+		w.updateStatus(func(s *Status) {
 			w.crashes, w.fault = w.crashes+1, reason
 			s.State, s.Reason, s.Address, s.PID, s.Leads = meta.Down, reason, "", 0, meta.Leadership{}
-			s.Refuses, s.Damaged = w.lastWord == "failed", w.lastWord == "damaged"
+			s.Refuses, s.Damaged = w.exitKeyword == "failed", w.exitKeyword == "damaged"
 		})
 		select {
 		case <-w.leave:
 		case <-w.kill:
 		case <-time.After(pause):
-			w.set(func(s *Status) { s.Restarts++ })
+			w.updateStatus(func(s *Status) { s.Restarts++ })
 		}
 	}
 }
 
-// logger returns the node's log for lines about this worker.
+// logger returns the node's logger with attributes that identify this worker.
 func (w *worker) logger() *slog.Logger {
 	return w.s.cfg.Log.With("module", w.want.Spec.Module, "worker", w.want.Spec.Worker)
 }
 
-// gone is called when the worker's final process has exited.
-func (w *worker) gone() {
-	w.set(func(s *Status) {
+// markEnded updates the status after the worker's final process has exited.
+func (w *worker) markEnded() {
+	w.updateStatus(func(s *Status) {
 		w.stopped = true
-		s.State, s.Reason, s.Address, s.PID, s.Leads = meta.Ended, w.why, "", 0, meta.Leadership{}
+		s.State, s.Reason, s.Address, s.PID, s.Leads = meta.Ended, w.exitReason, "", 0, meta.Leadership{}
 		if isClosed(w.kill) {
 			delete(w.s.workers, w.want.Spec.key())
 		}
@@ -144,7 +145,7 @@ const cleanExit = "the process exited with status 0"
 // runProcess runs one process, and returns its exit reason.
 func (w *worker) runProcess(log *logFile) (reason string) {
 	spec := w.want.Spec
-	spec.Heartbeat, w.froze, w.lastWord = true, false, ""
+	spec.Heartbeat, w.froze, w.exitKeyword = true, false, ""
 	command, err := w.commandLine()
 	if err != nil {
 		log.note("cannot start: %v", err)
@@ -161,7 +162,7 @@ func (w *worker) runProcess(log *logFile) (reason string) {
 	if err != nil {
 		return err.Error()
 	}
-	w.set(func(s *Status) {
+	w.updateStatus(func(s *Status) {
 		w.unresponsive, w.health = false, meta.Health{}
 		*s = Status{State: meta.Starting, Incarnation: spec.Incarnation, Reason: s.Reason, Restarts: s.Restarts}
 	})
@@ -179,7 +180,7 @@ func (w *worker) runProcess(log *logFile) (reason string) {
 	if err := w.s.starts.start(cmd); err != nil {
 		return fmt.Sprintf("cannot start the process: %v", err)
 	}
-	w.set(func(s *Status) {
+	w.updateStatus(func(s *Status) {
 		s.PID = cmd.Process.Pid
 		w.starts++
 		w.processes = append(w.processes[max(0, len(w.processes)+1-maxProcessHistory):], Process{
@@ -187,7 +188,7 @@ func (w *worker) runProcess(log *logFile) (reason string) {
 		})
 	})
 	defer func() {
-		w.set(func(*Status) {
+		w.updateStatus(func(*Status) {
 			now := time.Now()
 			p := &w.processes[len(w.processes)-1]
 			if p.Ended, p.Why = &now, reason; reason == cleanExit && (isClosed(w.leave) || isClosed(w.kill)) {
@@ -200,7 +201,7 @@ func (w *worker) runProcess(log *logFile) (reason string) {
 	ended := make(chan struct{})
 	beat := newHeartbeat()
 	var around sync.WaitGroup
-	around.Go(func() { failed = w.listen(out, log, beat) })
+	around.Go(func() { failed = w.readOutput(out, log, beat) })
 	around.Go(func() {
 		if w.froze = w.watch(beat, log, ended); w.froze {
 			stop(cmd)
@@ -209,14 +210,14 @@ func (w *worker) runProcess(log *logFile) (reason string) {
 	around.Go(func() {
 		defer in.Close()
 		if _, err := in.Write(append(line, '\n')); err == nil {
-			w.command(in, spec.Successor, beat.pings, ended)
+			w.writeCommands(in, spec.Successor, beat.pings, ended)
 		}
 		<-ended
 	})
-	around.Go(func() { w.end(cmd, ended) })
+	around.Go(func() { w.killWhenDue(cmd, ended) })
 	around.Go(func() { w.resetCrashesWhenStable(ended) })
 	err = cmd.Wait()
-	_ = stderr.Flush() // the log never fails
+	_ = stderr.Flush() // writes to a logFile never fail
 	printed.Close()
 	close(ended)
 	around.Wait()
@@ -226,7 +227,7 @@ func (w *worker) runProcess(log *logFile) (reason string) {
 	case failed != "":
 		return failed
 	case w.froze:
-		return w.frozen()
+		return w.freezeReason()
 	case err == nil || errors.Is(err, exec.ErrWaitDelay):
 		return cleanExit
 	}
@@ -246,15 +247,15 @@ func (w *worker) resetCrashesWhenStable(ended <-chan struct{}) {
 		return
 	case <-time.After(w.s.cfg.LongestPause):
 	}
-	w.set(func(s *Status) {
+	w.updateStatus(func(s *Status) {
 		if w.crashes = 0; s.State == meta.Serving {
 			s.Reason = w.servingReason()
 		}
 	})
 }
 
-// servingReason returns the Reason of a serving worker: that it is not responding, a problem with its data, or the
-// cause of a recent crash. Supervisor.mu is held.
+// servingReason returns Status.Reason for a serving worker. In order of priority, it describes missed heartbeats, a
+// problem with the data, or a recent crash. The caller must hold Supervisor.mu.
 func (w *worker) servingReason() string {
 	switch {
 	case w.unresponsive && w.s.cfg.FreezeLimit < 0:
@@ -263,7 +264,7 @@ func (w *worker) servingReason() string {
 		return fmt.Sprintf("%s; its node will restart it after %v", Unresponsive, w.s.cfg.FreezeLimit)
 	case w.health.Reason != "" || w.crashes == 0:
 		return w.health.Reason
-	case w.fault == w.frozen():
+	case w.fault == w.freezeReason():
 		return "restarted: " + w.fault
 	case w.crashes == 1:
 		return "restarted after an unexpected exit: " + w.fault
@@ -271,8 +272,8 @@ func (w *worker) servingReason() string {
 	return fmt.Sprintf("restarted after %d unexpected exits; cause of the last exit: %s", w.crashes, w.fault)
 }
 
-// command writes commands to a process's standard input as they are issued.
-func (w *worker) command(in io.Writer, successor bool, pings, ended <-chan struct{}) {
+// writeCommands writes commands to a process's standard input as they are issued.
+func (w *worker) writeCommands(in io.Writer, successor bool, pings, ended <-chan struct{}) {
 	mayRun := w.mayRun
 	if !successor {
 		mayRun = nil
@@ -297,8 +298,8 @@ func (w *worker) command(in io.Writer, successor bool, pings, ended <-chan struc
 	}
 }
 
-// end kills the process on request, or when its graceful shutdown times out.
-func (w *worker) end(cmd *exec.Cmd, ended <-chan struct{}) {
+// killWhenDue kills the process on request, or when its graceful shutdown times out.
+func (w *worker) killWhenDue(cmd *exec.Cmd, ended <-chan struct{}) {
 	select {
 	case <-ended:
 		return
@@ -317,11 +318,11 @@ func (w *worker) end(cmd *exec.Cmd, ended <-chan struct{}) {
 	stop(cmd)
 }
 
-// maxStatusLine is the maximum length of a status line. The conductors store the text of such lines.
+// maxStatusLine limits the length of a status line, because its text is stored in the cluster's metadata.
 const maxStatusLine = 8 << 10
 
-// listen reads a process's standard output. It returns the failure reason that the process reported, if any.
-func (w *worker) listen(out io.Reader, log *logFile, beat *heartbeat) (failed string) {
+// readOutput reads a process's standard output. It returns the failure reason that the process reported, if any.
+func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (failed string) {
 	lines := bufio.NewReaderSize(out, maxStatusLine)
 	redacted := w.s.secrets.Writer(log)
 	defer redacted.Flush()
@@ -334,7 +335,7 @@ func (w *worker) listen(out io.Reader, log *logFile, beat *heartbeat) (failed st
 		switch {
 		case long || part: // too long to be a status line
 		case word == "pong" && rest == "":
-			beat.heard.Store(true)
+			beat.gotPong.Store(true)
 			line = nil
 		case word == "":
 			line = nil
@@ -342,11 +343,11 @@ func (w *worker) listen(out io.Reader, log *logFile, beat *heartbeat) (failed st
 			w.warn(log, w.s.secrets.String(rest))
 			line = nil
 		case (word == "failed" || word == "stopped" || word == "damaged") && rest != "":
-			w.lastWord, failed = word, w.s.secrets.String(rest)
+			w.exitKeyword, failed = word, w.s.secrets.String(rest)
 		case word == "leads":
 			var leads meta.Leadership
 			if json.Unmarshal([]byte(rest), &leads) == nil {
-				w.set(func(s *Status) { s.Leads, s.Led = leads, max(s.Led, leads.Term) })
+				w.updateStatus(func(s *Status) { s.Leads, s.Led = leads, max(s.Led, leads.Term) })
 			}
 		case word == "health":
 			var h meta.Health
@@ -356,11 +357,11 @@ func (w *worker) listen(out io.Reader, log *logFile, beat *heartbeat) (failed st
 		case ready:
 		case word == "ready" && rest != "":
 			ready = true
-			w.set(func(s *Status) { s.State, s.Address, s.Reason = meta.Serving, rest, w.servingReason() })
+			w.updateStatus(func(s *Status) { s.State, s.Address, s.Reason = meta.Serving, rest, w.servingReason() })
 		case word == "prepared" && (rest == "" || isAddress(rest)):
-			w.set(func(s *Status) { s.State, s.Address, s.Reason = meta.Prepared, rest, "" })
+			w.updateStatus(func(s *Status) { s.State, s.Address, s.Reason = meta.Prepared, rest, "" })
 		case word == "copied" && rest == "":
-			w.set(func(s *Status) { s.State = meta.Copied })
+			w.updateStatus(func(s *Status) { s.State = meta.Copied })
 		}
 		redacted.Write(line)
 		if part = long; err != nil && !long {
@@ -372,13 +373,13 @@ func (w *worker) listen(out io.Reader, log *logFile, beat *heartbeat) (failed st
 func (w *worker) noteHealth(h meta.Health) {
 	switch h.Reason = w.s.secrets.String(h.Reason); {
 	case h.Damaged && w.want.Spec.Replica == 0:
-		// An unreplicated worker cannot be replaced, so only the reason is recorded.
+		// Record the reason without setting Damaged, because an unreplicated worker cannot be replaced.
 		w.logger().Error("the only copy of a worker's data is damaged", "reason", h.Reason, "hint", meta.NoUndamagedCopy)
 		h = meta.Health{Reason: fmt.Sprintf("%s: %s. %s", meta.DataDamaged, h.Reason, meta.NoUndamagedCopy)}
 	case h.Damaged:
 		w.logger().Warn("a replica is damaged; replacing it needs a quorum and an undamaged replica", "reason", h.Reason)
 	}
-	w.set(func(s *Status) {
+	w.updateStatus(func(s *Status) {
 		if w.health, s.Damaged = h, h.Damaged; s.State == meta.Serving {
 			s.Reason = w.servingReason()
 		}
@@ -390,7 +391,7 @@ func isAddress(s string) bool {
 	return err == nil
 }
 
-// warningsPerMinute is how many failures of one worker reach the node's log in a minute.
+// warningsPerMinute is the maximum number of a worker's warnings that are copied to the node's log per minute.
 const warningsPerMinute = 10
 
 // warn logs a failure that the worker reports, in both the worker's log and the node's log.

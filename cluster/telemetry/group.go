@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Group is a replicated worker as its leader sees it.
+// Group is the status of a worker's replica group, as reported by the group's leader.
 type Group struct {
 	Term uint64 `json:"term"`
 	// Leader is the ID of the leading replica.
@@ -26,7 +26,8 @@ type Follower struct {
 	Voter bool `json:"voter"`
 	// Lag is the number of committed entries that the follower has not acknowledged.
 	Lag uint64 `json:"lag"`
-	// Active is set if the follower has responded within the last second, and Current if it also keeps up.
+	// Active is set if the follower has responded within the last second. Current is set if it is active and is keeping
+	// up with the leader's log.
 	Active  bool `json:"active"`
 	Current bool `json:"current"`
 	// Snapshot is set while the follower is receiving a snapshot.
@@ -36,11 +37,11 @@ type Follower struct {
 // InSync reports whether the follower votes and keeps up with the leader.
 func (f Follower) InSync() bool { return f.Voter && f.Current }
 
-// KnowsLag reports whether a follower's Lag is meaningful. A new leader does not know the position of a follower that
-// it has never heard from, and reports the length of the whole log as that follower's lag.
+// KnowsLag reports whether f.Lag is meaningful. Until a follower first responds to a new leader, the leader does not
+// know the follower's position and reports the whole log as its lag.
 func (g *Group) KnowsLag(f Follower) bool { return f.Active || f.Lag < g.Commit }
 
-// Replication is what a node knows about a replicated module without asking the module's workers.
+// Replication holds the metrics of a replicated module that a node can compute without querying the workers.
 type Replication struct {
 	Module string
 	Factor int
@@ -52,7 +53,7 @@ type Replication struct {
 	Local []Replica
 }
 
-// Replica is a replica process as its node sees it.
+// Replica is the status of a replica process on this node.
 type Replica struct {
 	Worker    int
 	ID        uint64
@@ -78,7 +79,7 @@ var (
 		"second.", ofReplica...)
 )
 
-// gauges returns a function that sends a gauge whose first label is a module.
+// gauges returns a function that sends a gauge to out, with the module name as the first label.
 func gauges(out chan<- prometheus.Metric, module string) func(d *prometheus.Desc, v float64, labels ...string) {
 	return func(d *prometheus.Desc, v float64, labels ...string) {
 		labels = append([]string{strings.ToValidUTF8(module, "?")}, labels...)
@@ -86,9 +87,9 @@ func gauges(out chan<- prometheus.Metric, module string) func(d *prometheus.Desc
 	}
 }
 
-// include adds workers to r.UnderReplicated, based on the reports of their leaders. This covers followers that are
-// running but do not keep up.
-func (r *Replication) include(leaders []Worker) {
+// addLagging adds a worker to r.UnderReplicated if its leader reports too few in-sync followers. The recorded state
+// does not reveal followers that are running but lagging.
+func (r *Replication) addLagging(leaders []Worker) {
 	for _, w := range leaders {
 		if w.Module == r.Module && w.Group != nil && w.Group.working() < r.Factor &&
 			!slices.Contains(r.UnderReplicated, w.Worker) {

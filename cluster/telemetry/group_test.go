@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// A follower that runs but does not keep up raises the alert, although the recorded state does not show it.
+// TestLaggingFollowerCountsAsUnderReplicated checks that a lagging follower makes its worker count as under-replicated,
+// even though the recorded state shows the follower as running.
 func TestLaggingFollowerCountsAsUnderReplicated(t *testing.T) {
 	current, lagging := Follower{Voter: true, Current: true}, Follower{ID: 1, Voter: true, Active: true}
 	leader := func(worker int, followers ...Follower) Worker {

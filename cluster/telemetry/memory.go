@@ -6,7 +6,8 @@ import (
 	"runtime/metrics"
 )
 
-// Usage is the memory and disk space of a follower, in bytes. A leader reports its usage in the Worker type instead.
+// Usage is the memory and disk usage of a follower replica, in bytes. Leaders report Worker.Memory and Worker.Disk
+// instead.
 type Usage struct {
 	Module string `json:"-"`
 	Node   string `json:"-"`
@@ -15,11 +16,11 @@ type Usage struct {
 	Disk   int64 `json:"disk"`
 }
 
-// OwnUsage returns the Usage of this process, whose data has the given size.
+// OwnUsage returns a Usage with this process's resident memory and the given disk usage.
 func OwnUsage(disk int64) Usage { return Usage{Memory: residentMemory(), Disk: disk} }
 
-// residentMemory returns the resident set size of this process in bytes. Without Linux's /proc it returns the memory
-// that the Go runtime holds, which lacks what the storage engine allocates through cgo.
+// residentMemory returns the resident set size of this process in bytes. If /proc is unavailable, it falls back to the
+// Go runtime's memory, which excludes the storage engine's cgo allocations.
 func residentMemory() int64 {
 	if b, err := os.ReadFile("/proc/self/statm"); err == nil {
 		var size, resident int64

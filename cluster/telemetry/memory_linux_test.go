@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// The storage engine allocates outside the Go heap, and the reported memory includes those allocations.
+// TestResidentMemory checks that the reported memory includes allocations outside the Go heap, such as those of the
+// storage engine.
 func TestResidentMemory(t *testing.T) {
 	const size = 32 << 20
 	before := residentMemory()

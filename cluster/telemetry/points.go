@@ -12,7 +12,7 @@ import (
 // intervals. A gauge, such as a backlog, is stored multiplied by the interval's length in milliseconds, so dividing a
 // sum by the total time gives the mean.
 //
-// Points are stored, so the position of each value is fixed. New values must be appended.
+// Points are persisted, so existing values must keep their positions. Add new values at the end.
 type Point []int64
 
 // Key identifies a time series of Points.
@@ -68,8 +68,8 @@ type Summary struct {
 	Behind, Memory, Disk float64
 }
 
-// Totals are the counters of all depots and topologies together. The Processed counter counts a record once for each
-// topology that reads it. The Failed counter counts failed attempts, not records.
+// Totals holds counters summed over all depots and topologies. Processed counts a record once for each topology that
+// reads it. Failed counts failed attempts, not records.
 type Totals struct{ Appended, Processed, Queries, Failed int64 }
 
 // Work holds a topology's metrics during an interval. Behind, Running and Failing are means.
@@ -123,7 +123,7 @@ func (t *pointReader) spread() task.Histogram {
 
 func spread(s task.Histogram) []int64 { return append([]int64{s.Sum.Microseconds()}, s.Counts[:]...) }
 
-// Load reads a Point of a module, a worker or a node.
+// Load decodes a Point from an OfModule, OfWorker or OfNode series.
 func (p Point) Load() Load {
 	t := pointReader{p: p}
 	l := Load{
@@ -133,15 +133,15 @@ func (p Point) Load() Load {
 	return l.waited()
 }
 
-// usage reads the mean memory and disk usage of the workers and of the followers, and returns the sums in bytes. A
-// Point stores a separate interval length for the followers, because they keep reporting while a worker has no leader.
+// usage returns the mean memory and disk usage in bytes, for workers and followers combined. The followers' means use a
+// separate interval length, because followers keep reporting while their worker has no leader.
 func (t *pointReader) usage() (memory, disk float64) {
 	memory, disk = t.mean(), t.mean()
 	t.time()
 	return (memory + t.mean()) * kilo, (disk + t.mean()) * kilo
 }
 
-// Summary reads a Point of a module's summary.
+// Summary decodes a Point from an OfSummary series.
 func (p Point) Summary() Summary {
 	t := pointReader{p: p}
 	s := Summary{Time: t.time(), Totals: Totals{t.next(), t.next(), t.next(), t.next()}, Behind: t.mean()}
@@ -149,7 +149,8 @@ func (p Point) Summary() Summary {
 	return s
 }
 
-// These are the indexes at which the followers' values start in the Point of a Load and of a Summary.
+// loadFollowers and summaryFollowers are the indexes of the first follower value in a Load point and a Summary point,
+// respectively.
 const loadFollowers, summaryFollowers = 8 + len(task.Histogram{}.Counts), 8
 
 // During returns the points that a follower contributes to the series of its module and of its node, for an interval of
@@ -170,7 +171,7 @@ func (l Load) waited() Load {
 	return l
 }
 
-// Work reads a Point of a topology.
+// Work decodes a Point from an OfTopology series.
 func (p Point) Work() Work {
 	t := pointReader{p: p}
 	return Work{
@@ -179,13 +180,13 @@ func (p Point) Work() Work {
 	}
 }
 
-// Records reads a Point of a depot.
+// Records decodes a Point from an OfDepot series.
 func (p Point) Records() Records {
 	t := pointReader{p: p}
 	return Records{Time: t.time(), Appended: t.next(), Stored: t.mean()}
 }
 
-// kilo is the unit of memory and disk sizes in a Point. Sums in bytes could overflow.
+// kilo is the unit of memory and disk sizes in a Point. The unit is KiB because sums in bytes could overflow.
 const kilo = 1 << 10
 
 // Since returns the points for the interval between the worker's previous report and this one. The previous report is
@@ -199,12 +200,12 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 	if ms <= 0 || w.Threads == nil {
 		return nil
 	}
-	// Each worker contributes its share of the interval, so that the sum over all workers is the interval's length.
+	// Divide the interval's length by the number of workers, so that summing all workers' points gives the true length.
 	part := max(1, ms/int64(max(1, w.Workers)))
 	now, was := w.Sum(), before.Sum()
 	load := func(ms int64, whole int64) Point {
 		p := Point{ms, int64(len(w.Threads)) * whole, (now.Ran.Sum - was.Ran.Sum).Microseconds(), now.Turns - was.Turns}
-		p = append(p, spread(less(now.Stored, was.Stored))...)
+		p = append(p, spread(subtract(now.Stored, was.Stored))...)
 		return append(p, int64(now.Waiting)*whole, w.Memory/kilo*whole, w.Disk/kilo*whole)
 	}
 	out := map[Key]Point{
@@ -227,7 +228,7 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 		}
 		p := Point{part, t.Events - old.Events, t.Hops - old.Hops, t.Writes - old.Writes, t.Records - old.Records,
 			t.Failed - old.Failed}
-		p = append(p, spread(less(t.Took, old.Took))...)
+		p = append(p, spread(subtract(t.Took, old.Took))...)
 		out[OfTopology(w.Module, w.Topologies[i].Name)] = append(p, t.Behind*ms, int64(t.Running)*ms, int64(t.Failing)*ms)
 		if w.Topologies[i].Kind == Query {
 			all.Queries += t.Records - old.Records
@@ -262,7 +263,7 @@ func (w *Worker) tasks(before *Worker, counted func(t task.TaskStats) int64) Poi
 	return out
 }
 
-func less(now, was task.Histogram) task.Histogram {
+func subtract(now, was task.Histogram) task.Histogram {
 	now.Sum -= was.Sum
 	for i, n := range was.Counts {
 		now.Counts[i] -= n

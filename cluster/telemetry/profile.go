@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Profiles are the kinds of profiles of a process, for "go tool pprof".
+// Profiles lists the supported kinds of pprof profile.
 var Profiles = []string{"cpu", "heap", "allocs", "goroutine"}
 
 // LongestProfile is the maximum duration of a CPU profile.
@@ -35,7 +35,8 @@ func Profile(ctx context.Context, kind string, lasts time.Duration) ([]byte, err
 	}
 	var b bytes.Buffer
 	if kind != "cpu" {
-		if kind == "heap" { // a heap profile reflects the last garbage collection
+		// Collect garbage first, because a heap profile shows the state as of the last collection.
+		if kind == "heap" {
 			runtime.GC()
 		}
 		err := pprof.Lookup(kind).WriteTo(&b, 0)

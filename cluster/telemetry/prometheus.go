@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// maxTasksWithMetrics is the largest number of tasks for which a module exports per-task metrics. Each series costs
-// Prometheus memory.
+// maxTasksWithMetrics limits the number of series that Prometheus has to keep in memory. A module with more tasks
+// exports no per-task metrics.
 const maxTasksWithMetrics = 256
 
 // Metrics returns a Prometheus handler for the metrics of a node, its process and its workers.
@@ -24,30 +24,31 @@ func Metrics(node func(ctx context.Context) Node, workers func(ctx context.Conte
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		asked := prometheus.NewRegistry()
 		described := make(chan Node, 1)
-		go func() { described <- node(r.Context()) }() // concurrently, because both calls may time out
+		// Call node and workers concurrently, so that their timeouts do not add up.
+		go func() { described <- node(r.Context()) }()
 		measured, n := workers(r.Context()), <-described
 		for i := range n.Replication {
-			n.Replication[i].include(measured)
+			n.Replication[i].addLagging(measured)
 		}
 		asked.MustRegister(workerCollector(measured), n)
 		promhttp.HandlerFor(prometheus.Gatherers{own, asked}, promhttp.HandlerOpts{}).ServeHTTP(w, r)
 	})
 }
 
-// Node is what a node knows without asking its workers.
+// Node holds the metrics that a node can report without querying its workers.
 type Node struct {
 	HasLeader, IsLeader bool
-	LiveNodes           int // including itself
+	LiveNodes           int // includes this node
 	Restarts            []Restarts
 	Replication         []Replication
 	Modules             []Module
-	// DiskSlow is set if the disk is slow or stalled, and DiskStalled only if it is stalled. CutLinks counts the
-	// running nodes that this one is cut off from.
+	// DiskSlow is set if the disk is slow or stalled. DiskStalled is set only if it is stalled. CutLinks is the number
+	// of running nodes from which this node is partitioned.
 	DiskSlow, DiskStalled bool
 	CutLinks              int
 }
 
-// Module is what a node knows about any module without asking the module's workers.
+// Module holds the metrics of a module that a node can compute without querying the workers.
 type Module struct {
 	Name string
 	// Impaired counts the workers that are blocked by a stalled disk or a cut link.
@@ -76,7 +77,8 @@ var (
 	moduleDamaged  = desc("module_damaged_copies", "Replicas or unreplicated workers with damaged data.", "module")
 )
 
-// Describe implements prometheus.Collector. It describes nothing, which makes the collector an unchecked one.
+// Describe implements prometheus.Collector. It sends no descriptors, so Prometheus treats Node as an unchecked
+// collector.
 func (Node) Describe(chan<- *prometheus.Desc) {}
 
 // Collect implements prometheus.Collector.

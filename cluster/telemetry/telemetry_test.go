@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// counted returns the report of one of two workers in a module with four tasks, after the given uptime.
-func counted(seconds int64) Worker {
+// sampleReport returns a worker's report after the given uptime. The worker's module has two workers and four tasks.
+func sampleReport(seconds int64) Worker {
 	w := Worker{
 		Module: "Words", Workers: 2, NumTasks: 4, Up: time.Duration(seconds) * time.Second, Memory: 20 << 10, Disk: 2 << 10,
 		Depots: []string{"*words"}, Topologies: []Topology{{"count", Stream}, {"total", Query}},
@@ -40,9 +40,9 @@ func counted(seconds int64) Worker {
 	return w
 }
 
-// The points of two workers add up to the module's totals.
+// TestSince checks that the points of two workers add up to the module's totals.
 func TestSince(t *testing.T) {
-	before, now := counted(10), counted(20)
+	before, now := sampleReport(10), sampleReport(20)
 	sum := map[Key]Point{}
 	for range 2 {
 		for k, p := range now.Since(&before, "node1") {
@@ -92,9 +92,10 @@ func TestSpread(t *testing.T) {
 	}
 }
 
-// Metrics follow Prometheus's naming rules even for unusual module names, and show when a worker does not respond.
+// TestMetrics checks that metrics follow Prometheus's naming rules even for unusual module names, and that they reveal
+// an unresponsive worker.
 func TestMetrics(t *testing.T) {
-	w, silent, large := counted(10), Worker{Module: "Gone"}, counted(10)
+	w, silent, large := sampleReport(10), Worker{Module: "Gone"}, sampleReport(10)
 	w.Worker = 1
 	w.Group = &Group{Term: 4, Commit: 90, Followers: []Follower{{ID: 2, Voter: true, Current: true, Active: true}, {ID: 3, Voter: true, Lag: 17}, {ID: 4, Lag: 90}}}
 	large.Module, large.NumTasks = "a\"\n\xff", 512

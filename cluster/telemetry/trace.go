@@ -69,7 +69,7 @@ func (w *Way) correctSkew(workers int) {
 	for _, s := range w.Steps {
 		led[s.ID] = s
 	}
-	late := make([]int64, workers) // how far each clock is behind
+	late := make([]int64, workers) // how far each worker's clock is behind
 	// One correction can require another, so repeat the pass. The number of passes is limited, because after a clock
 	// jump the corrections may never converge.
 	for range workers {
@@ -79,7 +79,8 @@ func (w *Way) correctSkew(workers int) {
 			}
 		}
 	}
-	for _, s := range w.Steps { // make times relative to the first worker's clock
+	// Make the corrections relative to the clock of the worker where the record was appended.
+	for _, s := range w.Steps {
 		if s.Kind == trace.Append {
 			first := late[s.Worker]
 			for i := range late {

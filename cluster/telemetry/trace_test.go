@@ -6,7 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
-// Despite clock skew, events are ordered after the hops that caused them.
+// TestClocksOfWorkersDiffer checks that events are ordered after the hops that caused them, despite clock skew.
 func TestClocksOfWorkersDiffer(t *testing.T) {
 	for _, wrong := range []int64{0, -5000, 5000} {
 		// The record moves from worker 0 to worker 1 and back. Each hop starts 10 time units after its event began, and
@@ -25,7 +25,7 @@ func TestClocksOfWorkersDiffer(t *testing.T) {
 		w := WayOf([]Traced{
 			{Worker: 0, Traces: []trace.Trace{{Record: of, Spans: first}}},
 			{Worker: 1, Traces: []trace.Trace{{Record: of, Spans: second, More: 2}}},
-			{Worker: 2}, // has not answered
+			{Worker: 2}, // this worker did not respond
 		})
 		if w.Record != of || w.More != 2 || len(w.Steps) != 6 {
 			t.Fatalf("got %+v", w)
@@ -41,7 +41,7 @@ func TestClocksOfWorkersDiffer(t *testing.T) {
 	}
 }
 
-// The skew correction terminates even if a clock jumped during the trace.
+// TestClockIsSet checks that the skew correction terminates even if a clock jumped during the trace.
 func TestClockIsSet(t *testing.T) {
 	w := WayOf([]Traced{
 		{Worker: 0, Traces: []trace.Trace{{Spans: []trace.Span{

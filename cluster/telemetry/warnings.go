@@ -32,8 +32,8 @@ const (
 	minHotShare      = 0.1                   // minimum share of the total for a hot spot
 )
 
-// Uneven returns the index of a part that is much larger than the others, and its share of the total. The index is -1
-// if there is none.
+// Uneven detects a hot spot. If one element of parts is much larger than the others, it returns that element's index
+// and its fraction of the total. Otherwise the index is -1.
 func Uneven[N int64 | float64](parts []N) (at int, share float64) {
 	if len(parts) < 2 {
 		return -1, 0
@@ -56,14 +56,14 @@ func Uneven[N int64 | float64](parts []N) (at int, share float64) {
 // Change is a pair of consecutive reports from a worker. Before is nil for the first report.
 type Change struct{ Now, Before *Worker }
 
-// The recent constant is the maximum uptime at which a process's lifetime counters still describe its current behavior.
-const recent = 20 * time.Second
+// recentUptime is the uptime up to which a process's cumulative counters are taken to reflect its current behavior.
+const recentUptime = 20 * time.Second
 
-// lately returns the pair of reports from which warnings are derived. If a long-running worker has no previous report,
-// its counters may reflect old problems. In that case the returned pair shows no change in the counters, only gauges
-// such as the backlog are meaningful, and the second result is false.
-func (c Change) lately() (_ Change, known bool) {
-	if c.Before != nil || c.Now.Up <= recent {
+// withBaseline returns the pair of reports from which warnings are derived. If a long-running worker has no previous
+// report, its counters may reflect old problems, so withBaseline uses the current report as the baseline. In that case
+// known is false, and only gauges such as the backlog are meaningful.
+func (c Change) withBaseline() (_ Change, known bool) {
+	if c.Before != nil || c.Now.Up <= recentUptime {
 		return c, true
 	}
 	was := *c.Now
@@ -89,9 +89,9 @@ func Troubles(of []Change) []Trouble {
 func troubles(module string, of []Change) (out []Trouble) {
 	sum, kinds := map[Key]Point{}, map[string]string{}
 	has := map[string]task.TopologyStats{} // current values, from the workers that responded
-	known := true                          // recent throughput is known
+	known := true                          // whether the recent throughput is known
 	for i, c := range of {
-		c, all := c.lately()
+		c, all := c.withBaseline()
 		of[i], known = c, known && all
 		w := c.Now
 		for k, p := range w.Since(c.Before, "") {
@@ -157,9 +157,9 @@ func describeBlocked(t task.Stats) string {
 	return fmt.Sprintf("%s and is blocking its task thread (%s)", what, where)
 }
 
-// busiest returns the task that has both far more events and far more run time than the others, and its share of the
-// run time. It returns -1 if there is none. Run time alone is not enough, because one event can be slow for many
-// reasons.
+// busiest returns the task that has far more events and far more run time than the others, and its share of the run
+// time. It returns -1 if there is no such task. Events are checked too, because a single slow event does not indicate
+// skew.
 func busiest(of []Change, ran Point) (at int, share float64) {
 	var events Point
 	for _, c := range of {
@@ -183,8 +183,8 @@ func (w Work) rate() float64 { return float64(w.Records) / max(1e-9, w.Time.Seco
 
 func (w Work) lagging() bool { return w.Behind >= 100 && w.Behind >= w.rate()*maxBacklogTime.Seconds() }
 
-// topologyProblem describes a topology's problems, or returns "". The last argument is true if w has valid throughput
-// figures.
+// topologyProblem describes a topology's problems, or returns "". known indicates whether w's throughput figures are
+// valid.
 func topologyProblem(w Work, kind string, known bool) string {
 	var out []string
 	switch {

@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Problems are detected in the reports of two workers with four tasks, and healthy reports produce none.
+// TestTroubles checks that each kind of problem is detected in worker reports, and that healthy reports produce no
+// warnings.
 func TestTroubles(t *testing.T) {
 	for want, wrong := range map[string]func(w *Worker){
 		"count: 4 records are failing and being retried":                    func(w *Worker) { w.Threads[0].Topologies[0].Failing = 2 },
@@ -36,7 +37,7 @@ func TestTroubles(t *testing.T) {
 	} {
 		var of []Change
 		for n := range 2 {
-			before, now := counted(10), counted(20)
+			before, now := sampleReport(10), sampleReport(20)
 			for i := range now.Threads { // spread the load evenly
 				for _, w := range []*Worker{&before, &now} {
 					w.Threads[i].Tasks = append(w.Threads[i].Tasks, w.Threads[i].Tasks[0])
@@ -65,9 +66,9 @@ func TestTroubles(t *testing.T) {
 	}
 }
 
-// If one of two workers is down, the other's figures are not extrapolated.
+// TestTroublesOfSome checks that a worker's figures are not extrapolated to a second worker that is down.
 func TestTroublesOfSome(t *testing.T) {
-	w := counted(10)
+	w := sampleReport(10)
 	w.Threads[0].Topologies[0].Failing = 2
 	got := Troubles([]Change{{&w, nil}, {&Worker{Module: w.Module, Worker: 1, Workers: 2}, nil}})
 	if len(got) == 0 || got[0].What != "2 records are failing and being retried" {
@@ -75,7 +76,8 @@ func TestTroublesOfSome(t *testing.T) {
 	}
 }
 
-// Failures and slowness from before the first report are ignored, unless they persist.
+// TestTroublesOfLongAgo checks that failures and slowness from before the first report are ignored, unless they
+// persist.
 func TestTroublesOfLongAgo(t *testing.T) {
 	for _, c := range []struct {
 		up      time.Duration
@@ -101,8 +103,8 @@ func TestTroublesOfLongAgo(t *testing.T) {
 	}
 }
 
-// Among a few tasks, a task is hot if it has half of the total. Among many, it must be far above the others. Among
-// thousands, it must also have a significant share of the total.
+// TestUneven checks the thresholds for a hot task. With few tasks, the task needs half of the total load. With many
+// tasks, its load must be far above the mean. With thousands, it also needs a minimum share of the total.
 func TestUneven(t *testing.T) {
 	for _, c := range []struct {
 		parts int

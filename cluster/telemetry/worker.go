@@ -25,7 +25,7 @@ type Worker struct {
 	Disk   int64 `json:"disk"`
 	// MemoryBudget is the worker's memory budget in bytes. Workers of older releases have none, and report 0.
 	MemoryBudget int64 `json:"memory_budget,omitempty"`
-	// Depots and Topologies name the entries with the same index in a task.Stats.
+	// Depots and Topologies give the names for the parallel slices in each task.Stats.
 	Depots     []string     `json:"depots"`
 	Topologies []Topology   `json:"topologies"`
 	Threads    []task.Stats `json:"threads"`
@@ -64,7 +64,7 @@ func Topologies(p *task.Program) []Topology {
 // statsTimeout is how long to wait for a thread's statistics.
 const statsTimeout = time.Second
 
-// Of returns w with the current metrics of p, the worker's part of the module, filled in.
+// Of returns a copy of w with the current metrics filled in. p is the part of the module that runs in this worker.
 func (w Worker) Of(p engine.Part) Worker {
 	w.Module, w.NumTasks = p.Program.Name, p.Program.Tasks
 	w.Topologies, w.Depots = Topologies(p.Program), []string{}

@@ -9,13 +9,13 @@ import (
 	"strings"
 )
 
-// ErrTable matches the error of an input that starts like a CSV file.
+// ErrTable means that the input looks like a CSV file instead of JSON.
 var ErrTable = errors.New("expected JSON")
 
 var (
-	// ErrTooManyValues matches the error of a record that exceeds Reader.MaxValues.
+	// ErrTooManyValues means that a record exceeds Reader.MaxValues.
 	ErrTooManyValues = errors.New("the record has too many keys and values")
-	// ErrTooLarge matches the error of a record that exceeds Reader.MaxMemory or the limit for its JSON.
+	// ErrTooLarge means that a record exceeds Reader.MaxMemory, or that its JSON text is too long.
 	ErrTooLarge = errors.New("the record is too large")
 )
 
@@ -30,7 +30,8 @@ var (
 	}
 )
 
-// tableError returns an ErrTable if a line that is not JSON is a row of a table, and nil otherwise.
+// tableError is called for a line that is not valid JSON. It returns an ErrTable if the line looks like a CSV row, and
+// nil otherwise.
 func (r *Reader) tableError(line []byte) error {
 	m := firstField.FindSubmatch(line)
 	if m == nil {

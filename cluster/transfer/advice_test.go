@@ -40,7 +40,8 @@ func TestNoTags(t *testing.T) {
 	}
 }
 
-// An endless document is refused after a bounded number of bytes, whatever its content.
+// TestLargeDocumentIsRefused checks that an endless document is refused after a bounded number of bytes, whatever its
+// content.
 func TestLargeDocumentIsRefused(t *testing.T) {
 	for _, c := range []struct{ head, repeated, advice string }{
 		{`{"meta": {"n": 1}, "data": [`, `{"a": 1},`, "'.data[]'"},

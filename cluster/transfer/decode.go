@@ -27,7 +27,8 @@ func mayHaveTags(b []byte) bool {
 	return bytes.Contains(b, []byte(tagPrefix)) || bytes.Contains(b, []byte(`\u00`))
 }
 
-// Untag replaces the tagged strings and objects in a result of value.FromJSON with the values that they express.
+// Untag converts the tagged strings and objects in v to the values that they represent. v is a result of
+// value.FromJSON.
 func Untag(v any) (any, error) {
 	switch v := v.(type) {
 	case string:
@@ -75,7 +76,7 @@ func untagElements(m *value.Map, key string) ([]any, error) {
 
 func untagRecord(m *value.Map) (any, error) {
 	v, _ := m.Get(recordKey)
-	var names []string // the type, and then its fields
+	var names []string // the type name, followed by the field names
 	head, ok := v.(*value.List)
 	if ok {
 		for e := range head.All() {
@@ -139,16 +140,17 @@ const (
 	tagPrefix = "#__"
 	// FunctionTag starts the name of a function in a path. The tag is not allowed in a value.
 	FunctionTag = tagPrefix + "f"
-	// asText starts a string that is not interpreted further.
+	// asText is the tag for a literal string. It escapes strings that themselves start with tagPrefix.
 	asText = tagPrefix + "K"
 
-	// These keys make an object represent a value other than a Map.
+	// An object with one of these keys is decoded as a record, a Set or a List instead of a Map.
 	recordKey = tagPrefix + "record"
 	setKey    = tagPrefix + "set"
 	listKey   = tagPrefix + "list"
 )
 
-// bits maps Rama's integer tags to their sizes. This implementation has only one integer type and one float type.
+// bits maps Rama's integer tags to their sizes in bits. The sizes are used only for range checks, because all integers
+// are decoded as int64.
 var bits = map[byte]int{'L': 64, 'S': 16, 'B': 8}
 
 // untagString decodes a string that starts with #__, and returns any other string unchanged.

@@ -4,9 +4,9 @@
 // express the types that JSON lacks. The REST API reads the same form.
 //
 // Import. A [Reader] splits an input into records and numbers them by line, or by element for a top-level array.
-// [Depot.Send] appends records with a window that is limited in records and in bytes. It sends from one goroutine, so
-// the records of a partition keep their order, and it reports one [Outcome] per record, in input order. [Import]
-// combines the two, and summarizes the outcomes as [Ranges] from which an import can resume.
+// [Depot.Send] appends records, and limits how many records and bytes are in flight. It sends from one goroutine, so
+// the records of a partition keep their order. It reports one [Outcome] per record, in input order. [Import] combines
+// reading and sending, and summarizes the outcomes as [Ranges] from which an import can resume.
 //
 // Export. [Export] reads one page at a time. Workers limit the size of a page, and hold no state between pages.
 package transfer

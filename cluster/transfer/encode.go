@@ -18,8 +18,8 @@ import (
 // characters, so it is safe to print.
 func Encode(b []byte, v any) []byte { return encode(b, v, 0) }
 
-// encodeRecord is like Encode, for a record that takes a whole line. It writes a List in tagged form, because a Reader
-// could mistake a plain JSON array for an array of records.
+// encodeRecord is like Encode, but for the top-level value of an exported line. It writes a List in tagged form,
+// because a Reader could mistake a plain JSON array for an array of records.
 func encodeRecord(b []byte, v any) []byte {
 	if _, ok := v.(*value.List); ok {
 		return append(encode(append(b, `{"`+listKey+`":`...), v, 1), '}')
@@ -27,12 +27,12 @@ func encodeRecord(b []byte, v any) []byte {
 	return Encode(b, v)
 }
 
-// deepest is the JSON nesting depth at which encode switches to the exact notation. A Set takes two levels, so the JSON
-// of a valid value could otherwise exceed value.MaxDepth.
-const deepest = value.MaxDepth - 8
+// maxJSONDepth is the nesting depth at which encode writes the rest of a value as one tagged string (see appendExact).
+// A Set takes two JSON levels, so the JSON of a valid value could otherwise exceed value.MaxDepth.
+const maxJSONDepth = value.MaxDepth - 8
 
 func encode(b []byte, v any, depth int) []byte {
-	if depth >= deepest {
+	if depth >= maxJSONDepth {
 		return appendExact(b, v)
 	}
 	switch v := v.(type) {
@@ -78,7 +78,7 @@ func appendArray(b []byte, elems func(yield func(any) bool), depth int) []byte {
 	return closeWith(b, ']')
 }
 
-// closeWith replaces the comma after the last element, if there is one, with a bracket.
+// closeWith removes any trailing comma from b and appends the closing bracket.
 func closeWith(b []byte, bracket byte) []byte {
 	if b[len(b)-1] == ',' {
 		b = b[:len(b)-1]
@@ -135,7 +135,7 @@ func appendString(b []byte, tag, s string) []byte {
 		if at := strings.IndexRune("\"\\\n\r\t", r); at >= 0 {
 			b = append(b, '\\', `"\nrt`[at])
 		} else {
-			b = fmt.Appendf(b, `\u%04x`, r) // every control character is below U+10000
+			b = fmt.Appendf(b, `\u%04x`, r) // four digits suffice: all control characters are below U+10000
 		}
 	}
 	return append(append(b, s[copied:]...), '"')

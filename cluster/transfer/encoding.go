@@ -23,7 +23,7 @@ var archives = map[string]string{
 	"BZh": "compressed with bzip2",
 }
 
-// decompress undoes gzip, which it recognizes by its first bytes.
+// decompress returns a reader that decompresses the input if it starts with the gzip magic bytes.
 func decompress(in io.Reader) (io.Reader, error) {
 	r := bufio.NewReaderSize(in, bufferSize)
 	if _, err := r.Peek(2); err != nil && err != io.EOF {
@@ -58,9 +58,9 @@ func (z gzipReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// UTF8 returns a reader of JSON text that converts UTF-16 to UTF-8. Without a byte order mark, the zero bytes of the
-// first character identify the encoding, because JSON starts with an ASCII character. A byte order mark is converted,
-// not removed. The subject argument is the name of the input in error messages.
+// UTF8 returns a reader that converts JSON text from UTF-16 to UTF-8, if necessary. A byte order mark is converted, not
+// removed. If there is none, UTF8 detects UTF-16 by the zero byte in the first character, which is always ASCII in
+// JSON. subject names the input in error messages.
 func UTF8(in io.Reader, subject string) (io.Reader, error) {
 	r := bufio.NewReader(in)
 	b, err := r.Peek(2)
@@ -81,7 +81,8 @@ func UTF8(in io.Reader, subject string) (io.Reader, error) {
 	return r, nil
 }
 
-// utf16Reader rejects malformed input. The decoders of unicode/utf16 and x/text would replace it with U+FFFD.
+// utf16Reader converts UTF-16 to UTF-8, and returns an error for malformed input. The decoders in unicode/utf16 and
+// x/text are unsuitable, because they silently substitute U+FFFD.
 type utf16Reader struct {
 	r       *bufio.Reader
 	order   binary.ByteOrder
@@ -92,7 +93,7 @@ type utf16Reader struct {
 	err     error
 }
 
-// encoding returns the name that iconv has for the input's encoding.
+// encoding returns the iconv name of the input's encoding.
 func (u *utf16Reader) encoding() string {
 	switch {
 	case u.marked:

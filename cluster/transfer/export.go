@@ -28,9 +28,10 @@ type Export struct {
 // Exported is the result of an export.
 type Exported struct {
 	Lines int64
-	// Offsets is the number of depot offsets that the export has passed, out of Total. Both are 0 for a PState.
+	// Offsets is the number of depot offsets processed so far, out of Total. Both are 0 for a PState.
 	Offsets, Total int64
-	// Trimmed is the number of offsets that were trimmed after the export started and before it could read them.
+	// Trimmed is the number of offsets that the export missed because the depot was trimmed while the export was
+	// running.
 	Trimmed int64
 }
 
@@ -159,7 +160,7 @@ func (x *exporter) pstate(ctx context.Context) error {
 	return nil
 }
 
-// appendEntry appends the line of a PState entry.
+// appendEntry appends a PState entry to b as one line of JSON.
 func appendEntry(b []byte, partition int, e pstate.Entry) []byte {
 	path, field, v := e.Path, `,"value":`, e.Value
 	if last := len(path) - 1; e.InSet {

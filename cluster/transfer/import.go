@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Report is the result of an import. Its ranges count lines or elements, according to the input's format. A range may
-// include blank lines. A record that is in neither Stored nor Unknown was not stored by this import.
+// Report is the result of an import. Its ranges hold line numbers, or element numbers if the input is an array. A range
+// may include blank lines. Records outside Stored and Unknown were not stored by this import.
 type Report struct {
 	// Records is the number of records in Stored.
 	Records int64  `json:"records"`
@@ -24,7 +24,7 @@ type Report struct {
 	HandledTypes []string `json:"-"`
 	// FailedAt is the first line or element that failed, or 0.
 	FailedAt int64 `json:"failed_at,omitempty"`
-	// Complete reports that the whole input is stored, apart from what was skipped.
+	// Complete is true if every record was stored, except those that the caller asked to skip.
 	Complete bool `json:"complete"`
 }
 
@@ -37,8 +37,8 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 	d.KeepGoing = false
 	complete := d.Send(ctx, r.Next, func(o *Outcome) {
 		stored, known := o.Stored()
-		// note adds the current record to a set of ranges if the record belongs there. If the previous record is in the
-		// same set, the blank lines between the two are added too.
+		// note adds the current record to the given ranges if its second argument is true. If the previous record was
+		// added too, the blank lines between the two are included, which keeps the range contiguous.
 		note := func(in *Ranges, is bool, was *bool) {
 			if is {
 				in.add(o.At, *was && !o.afterSkip)

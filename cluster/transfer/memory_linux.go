@@ -11,8 +11,8 @@ const (
 	// heapArena is the unit in which Go's heap grows. Up to that many bytes of a memory limit may therefore be
 	// unusable.
 	heapArena = 64 << 20
-	// leastMemory is the minimum that MemoryLeft reports under a limit. It keeps ordinary records importable under any
-	// limit that lets the process start.
+	// leastMemory is the smallest nonzero result of MemoryLeft. It ensures that records of ordinary size can be
+	// imported even under a tight limit.
 	leastMemory = 32 << 20
 )
 
@@ -20,7 +20,7 @@ const (
 // Go runtime cannot recover when it exceeds such a limit.
 func MemoryLeft() int64 {
 	var size, data, other int64
-	// If the file cannot be read, the whole limit counts as unused.
+	// Ignore errors. If the file cannot be read, the current usage is taken to be 0.
 	statm, _ := os.ReadFile("/proc/self/statm")
 	_, _ = fmt.Sscan(string(statm), &size, &other, &other, &other, &other, &data)
 	left := int64(math.MaxInt64)

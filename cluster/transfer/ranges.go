@@ -46,8 +46,8 @@ func Union(sets ...Ranges) Ranges {
 	return out
 }
 
-// add adds a range that starts no earlier than the last one. If bridge is true, it also adds the gap between the last
-// range and the new one.
+// add appends r, which must not start before the last range in rs. If bridge is true, add also fills the gap between
+// the last range and r.
 func (rs *Ranges) add(r Range, bridge bool) {
 	if last := len(*rs) - 1; last >= 0 && (bridge || r.From <= (*rs)[last].To+1) {
 		(*rs)[last].To = max((*rs)[last].To, r.To)

@@ -24,7 +24,7 @@ const (
 	Array Format = "array"
 )
 
-// Unit returns what the numbers in a Range count.
+// Unit returns the unit of a Range in this format: "line" or "element".
 func (f Format) Unit() string {
 	if f == Array {
 		return "element"
@@ -41,7 +41,7 @@ type Record struct {
 	Size int
 	// Err is set if the record is invalid. An invalid record has no Value.
 	Err error
-	// afterSkip reports that something was skipped between the previous record and this one.
+	// afterSkip is set if lines or elements were skipped between the previous record and this one.
 	afterSkip bool
 }
 
@@ -49,12 +49,12 @@ type Record struct {
 type Reader struct {
 	// Format is Lines or Array.
 	Format Format
-	// NoTags makes strings and keys that start with #__ ordinary strings.
+	// NoTags disables tag decoding, so that strings and keys that start with #__ are read literally.
 	NoTags bool
-	// MaxValues limits the number of keys and values in a record, and so the memory that it takes. 0 means no limit.
+	// MaxValues limits the number of keys and values in a record, to bound memory use. 0 means no limit.
 	MaxValues int
-	// TrustLines applies MaxValues only to the first record if the format is Lines. An input with a second record is
-	// evidently not one large document.
+	// TrustLines disables MaxValues after the first record of a Lines input. The limit guards against importing one
+	// huge document by mistake, and a second record rules that out.
 	TrustLines bool
 	// MaxMemory limits the estimated memory, in bytes, for decoding and sending one record. 0 means no limit.
 	MaxMemory int64
@@ -89,7 +89,7 @@ func NewReader(in io.Reader, format Format, skip Ranges) (*Reader, error) {
 		if format, err = detect(probe); err != nil {
 			return nil, err
 		}
-		if err := probe.failed(); err != nil {
+		if err := probe.readErr(); err != nil {
 			in = failingReader{err}
 		}
 		in = io.MultiReader(&head, in)
@@ -104,13 +104,14 @@ func (r failingReader) Read([]byte) (int, error) { return 0, r.err }
 // lookAhead is how many bytes detect may read.
 const lookAhead = 1 << 20
 
-// detect distinguishes an array of records from a sequence of records that starts with a list.
+// detect determines the input's format. A leading "[" is ambiguous: it can start an array of records, or a first record
+// that is itself a list.
 func detect(s *scanner) (Format, error) {
 	if c, ok := s.skipSpace(); !ok || c != '[' {
 		return Lines, nil
 	}
 	first := s.line
-	complete, _ := s.value() // the Reader reports any error when it reads this value
+	complete, _ := s.value() // ignore the error, which the Reader reports when it reads this value
 	next, more := s.skipSpace()
 	switch {
 	case s.unclosed:
@@ -121,7 +122,8 @@ func detect(s *scanner) (Format, error) {
 		return Lines, nil
 	}
 	line, column := s.line, s.column
-	if s.finishLine(value.Quoted); firstField.Match(s.text) { // a first column such as [id]
+	// A CSV header whose first column is in brackets, such as [id].
+	if s.finishLine(value.Quoted); firstField.Match(s.text) {
 		return Lines, nil
 	}
 	return "", fmt.Errorf("the input starts with an array, but continues at line %d, column %d: remove what follows "+
@@ -154,18 +156,18 @@ func (r *Reader) nextLine() (record Record, ok bool) {
 	}
 	line, column := s.line, s.column
 	if !ok {
-		return Record{At: Range{line, line}, Err: s.failed()}, s.failed() != nil
+		return Record{At: Range{line, line}, Err: s.readErr()}, s.readErr() != nil
 	}
 	complete, err := s.value()
 	if complete {
-		// Anything else on the line makes the record invalid.
+		// Include the rest of the line in the record, so that decoding rejects any trailing text.
 		for c, ok := s.peek(); ok && (c == ' ' || c == '\t'); c, ok = s.peek() {
 			s.take(c)
 		}
 		s.finishLine(4 * value.Quoted)
 	}
 	record.At, record.Size = Range{line, s.end}, len(s.text)
-	if record.Err = cmp.Or(err, s.failed()); record.Err == nil {
+	if record.Err = cmp.Or(err, s.readErr()); record.Err == nil {
 		record.Value, record.Err = r.decodeAt(s.text, line, column)
 	}
 	if record.Err != nil && err == nil && !r.begun && !record.afterSkip {
@@ -204,7 +206,7 @@ func (r *Reader) nextElement() (record Record, ok bool) {
 	}
 }
 
-// separator consumes what precedes the next element, or the end of the array. It reports whether an element follows.
+// separator consumes the "[" or "," before the next element, or the closing "]". It reports whether an element follows.
 func (r *Reader) separator() (more bool, err error) {
 	s := r.s
 	c, ok := s.skipSpace()
@@ -226,12 +228,12 @@ func (r *Reader) separator() (more bool, err error) {
 	if _, ok := s.skipSpace(); ok {
 		return false, r.expected("the end of the input after the array")
 	}
-	return false, s.failed()
+	return false, s.readErr()
 }
 
 func (r *Reader) expected(what string) error {
 	s := r.s
-	if err := s.failed(); err != nil {
+	if err := s.readErr(); err != nil {
 		return err
 	}
 	found := "the input ends"

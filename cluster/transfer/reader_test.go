@@ -54,7 +54,7 @@ func TestReader(t *testing.T) {
 		in     string
 		format Format
 		skip   Ranges
-		want   string // a trailing … allows more text
+		want   string // a trailing … matches any further text
 	}{
 		{in: "", want: "line"},
 		{in: "7", want: "line 1=7"},
@@ -114,7 +114,8 @@ func (e *endless) Read(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// Neither an array nor a line with a missing bracket makes the Reader buffer the input.
+// TestReaderStreams checks that the Reader does not buffer the whole input, even for a large array or a line with a
+// missing bracket.
 func TestReaderStreams(t *testing.T) {
 	for _, c := range []struct {
 		head, repeated string

@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// longestRecord limits the JSON of one record. It leaves room for a value of the maximum size in base64.
+// longestRecord is the maximum length of one record's JSON. It is large enough for a base64-encoded value of the
+// maximum size.
 const longestRecord = 2 * value.MaxSize
 
 // DefaultMaxValues is the default of Reader.MaxValues.
@@ -42,8 +43,9 @@ type scanner struct {
 	// maxValues and maxMemory are copied from the Reader.
 	maxValues int
 	maxMemory int64
-	// longest is the current length limit of the text field. It depends on the number of values read so far.
-	longest int
+	// maxTextLen is the current limit on len(text). It shrinks as values are read, because each value uses up some of
+	// maxMemory.
+	maxTextLen int
 }
 
 func newScanner(r io.Reader) *scanner {
@@ -99,7 +101,7 @@ func (s *scanner) skipSpace() (c byte, ok bool) {
 	}
 }
 
-// finishLine consumes the rest of the line, and appends it to s.text. The argument limits the number of bytes appended.
+// finishLine consumes the rest of the line, and appends at most keep bytes of it to s.text.
 func (s *scanner) finishLine(keep int) {
 	for c, ok := s.peek(); ok && !isNewline(c); c, ok = s.peek() {
 		if keep > 0 {
@@ -109,8 +111,8 @@ func (s *scanner) finishLine(keep int) {
 	}
 }
 
-// failed returns the read error that ended the input, or nil for io.EOF.
-func (s *scanner) failed() error {
+// readErr returns the read error that ended the input, or nil for io.EOF.
+func (s *scanner) readErr() error {
 	if s.err == io.EOF {
 		return nil
 	}
@@ -123,10 +125,10 @@ func (s *scanner) value() (complete bool, err error) {
 	s.text, s.end, s.unclosed = s.text[:0], s.line, false
 	first, depth, values := s.line, 0, 0
 	afterValue := false // if set, a comma, a colon or a closing bracket must follow
-	for s.limit(values); len(s.text) <= s.longest; s.limit(values) {
+	for s.limit(values); len(s.text) <= s.maxTextLen; s.limit(values) {
 		c, ok := s.peek()
 		if !ok {
-			return false, s.failed()
+			return false, s.readErr()
 		}
 		switch {
 		case isSpace(c):
@@ -143,14 +145,14 @@ func (s *scanner) value() (complete bool, err error) {
 			return false, nil
 		case afterValue:
 			s.word(c)
-			return false, s.failed()
+			return false, s.readErr()
 		case c == '[', c == '{':
 			s.take(c)
 			depth, values = depth+1, values+1
 		case c == '"':
 			values++
-			if afterValue = true; !s.quoted() && len(s.text) <= s.longest {
-				return false, s.failed()
+			if afterValue = true; !s.quoted() && len(s.text) <= s.maxTextLen {
+				return false, s.readErr()
 			}
 		default:
 			s.word(c)
@@ -160,8 +162,8 @@ func (s *scanner) value() (complete bool, err error) {
 			return false, fmt.Errorf("%w (more than %d), and could take too much memory. %s\n"+
 				"To import it as one record, use --max-values 0", ErrTooManyValues, s.maxValues, splitAdvice(s.text))
 		}
-		if s.end = s.line; depth <= 0 && len(s.text) <= s.longest {
-			return true, s.failed()
+		if s.end = s.line; depth <= 0 && len(s.text) <= s.maxTextLen {
+			return true, s.readErr()
 		}
 	}
 	if len(s.text) <= longestRecord {
@@ -172,10 +174,10 @@ func (s *scanner) value() (complete bool, err error) {
 	return false, fmt.Errorf("%w: its JSON exceeds %d MB. %s", ErrTooLarge, longestRecord>>20, splitAdvice(s.text))
 }
 
-// limit updates s.longest for a record that has the given number of values.
+// limit updates s.maxTextLen for a record that has the given number of values.
 func (s *scanner) limit(values int) {
-	if s.longest = longestRecord; s.maxMemory > 0 {
-		s.longest = int(min(longestRecord, (s.maxMemory-int64(values)*memoryPerValue)/memoryPerByte))
+	if s.maxTextLen = longestRecord; s.maxMemory > 0 {
+		s.maxTextLen = int(min(longestRecord, (s.maxMemory-int64(values)*memoryPerValue)/memoryPerByte))
 	}
 }
 
@@ -186,17 +188,17 @@ func (s *scanner) take(c byte) {
 
 // word reads a number or a literal that starts with c.
 func (s *scanner) word(c byte) {
-	for ok := true; ok && len(s.text) <= s.longest; {
+	for ok := true; ok && len(s.text) <= s.maxTextLen; {
 		s.take(c)
 		c, ok = s.peek()
 		ok = ok && !isSpace(c) && bytes.IndexByte([]byte(`,:[]{}"`), c) < 0
 	}
 }
 
-// quoted reads a string, and reports whether it was closed on its line.
+// quoted reads a JSON string, and reports whether it found the closing quote on the same line.
 func (s *scanner) quoted() bool {
 	s.take('"')
-	for escaped := false; len(s.text) <= s.longest; {
+	for escaped := false; len(s.text) <= s.maxTextLen; {
 		c, ok := s.peek()
 		if !ok {
 			return false

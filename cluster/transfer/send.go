@@ -20,8 +20,8 @@ type Client interface {
 	PStatePage(ctx context.Context, module, pstate string, partition int, after []any) (task.EntryPage, error)
 }
 
-// The window limits the records that have been sent but not reported. A record that is larger than the window is sent
-// alone.
+// These constants limit the records in flight, which have been sent but whose outcomes have not been reported. A record
+// larger than windowBytes is sent alone.
 const (
 	windowRecords = 1024
 	windowBytes   = 2 << 20 // bytes of JSON; the decoded values can be twenty times as large
@@ -32,7 +32,7 @@ type Depot struct {
 	Client       Client
 	Module, Name string
 	Level        task.AckLevel
-	// Grace is how long Send still waits for the records in flight after its context is canceled.
+	// Grace is how long Send keeps waiting for in-flight records after its context is canceled.
 	Grace time.Duration
 	// KeepGoing makes Send continue after a record that is invalid, or that a topology fails to process. Send always
 	// stops when the cluster fails to store a record.
@@ -56,9 +56,9 @@ func (o *Outcome) Stored() (stored, known bool) {
 	return task.AppendOutcome(o.Err)
 }
 
-// Send appends the records that the next function returns, and calls the report function for each, in order. After a
-// failure or a cancellation it sends no more records, but still reports those in flight. A record that is not reported
-// has not been sent. The result reports whether Send reached the end of the records.
+// Send appends each record that next returns, and passes the outcomes to report in the same order. After a failure or a
+// cancellation, Send stops sending but still reports the records in flight, so every sent record is reported. Send
+// returns true if it reached the end of the records.
 //
 // The next function runs in a goroutine of its own. It may block, and may still be running when Send returns.
 func (d Depot) Send(ctx context.Context, next func() (Record, bool), report func(*Outcome)) (complete bool) {
@@ -117,8 +117,8 @@ func (d Depot) feed(w *window, next func() (Record, bool)) {
 // A flight is one append whose outcome has not been reported yet.
 type flight struct {
 	record Record
-	// The started channel is closed when Client.Append has returned and the pending or err field is set. That can take
-	// long, because Client.Append blocks while the module has no workers.
+	// started is closed when Client.Append has returned and either pending or err is set. This can take a long time,
+	// because Client.Append blocks while the module has no workers.
 	started chan struct{}
 	pending engine.Pending
 	err     error
@@ -132,7 +132,7 @@ func (f *flight) wait(ctx context.Context) Outcome {
 	}
 	select {
 	case <-f.started:
-	default: // the record may still be sent
+	default: // Append has not returned, so the record may still be sent
 		o.Err = ctx.Err()
 		return o
 	}

@@ -73,7 +73,7 @@ func load(
 	return transfer.Import(ctx, transfer.Depot{Client: c, Module: "M", Name: depot, Grace: time.Minute}, program, r, progress)
 }
 
-// pages collects an export, and the size of its largest write.
+// pages is a writer that collects exported data and records the size of the largest write.
 type pages struct {
 	bytes.Buffer
 	largest int
@@ -142,7 +142,8 @@ func TestExportedDepotImportsUnchanged(t *testing.T) {
 	for range suite.Size(2_500, 30_000) {
 		vs = append(vs, transfer.RandomValue(rng, 3))
 	}
-	for range 12 { // large records after small ones must not make a large page
+	// Check that the page size stays limited when large records follow small ones.
+	for range 12 {
 		vs = append(vs, strings.Repeat("x", 200<<10))
 	}
 	appendAll(t, c, "*a", vs...)
@@ -194,7 +195,8 @@ func TestProcessingFailure(t *testing.T) {
 	}
 }
 
-// An interrupted import reports exactly what it has stored, even while its input blocks.
+// TestInterruptAndResume checks that an interrupted import reports exactly which records it has stored, even if it is
+// blocked reading its input.
 func TestInterruptAndResume(t *testing.T) {
 	c, in := launch(t), keyed(3000)
 	silent, _ := io.Pipe()
@@ -220,7 +222,7 @@ func TestInterruptAndResume(t *testing.T) {
 	checkKeyed(t, c, 3000)
 }
 
-// A worker that crashes and returns causes no loss, duplicate or reordering.
+// TestWorkerCrash checks that no record is lost, duplicated or reordered when a worker crashes and restarts.
 func TestWorkerCrash(t *testing.T) {
 	c, n := launch(t), suite.Size(4_000, 30_000)
 	_, err := load(t.Context(), c, "*keyed", strings.NewReader(keyed(n)), nil, func(done int64) {
@@ -250,7 +252,7 @@ func TestOrderWithCustomPartitioner(t *testing.T) {
 	}
 }
 
-// scripted answers each append with the error that a function returns for it.
+// scripted is a fake client whose answer function determines the result of each append.
 type scripted struct {
 	transfer.Client
 	answer func(ctx context.Context, v any) error
@@ -296,7 +298,8 @@ func TestMixedOutcomes(t *testing.T) {
 	}
 }
 
-// A cluster that does not respond receives one window of records, whose outcomes are unknown.
+// TestWindow checks that Send stops at the in-flight limit if the cluster does not respond, and reports the outcomes of
+// the sent records as unknown.
 func TestWindow(t *testing.T) {
 	for size, want := range map[int]int64{1: 1024, 1 << 20: 2, 100 << 20: 1} {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -323,7 +326,7 @@ func TestWindow(t *testing.T) {
 	}
 }
 
-// trimmed is a cluster whose depots start at an offset. A real worker trims only after minutes.
+// trimmed is a client that simulates depots trimmed up to the offset start. Real trimming would take minutes.
 type trimmed struct {
 	transfer.Client
 	start int64
@@ -337,7 +340,7 @@ func (c *trimmed) PartitionInfo(ctx context.Context, module, depot string, parti
 
 func (c *trimmed) DepotPage(ctx context.Context, module, depot string, p int, from, to int64) (task.Followed, error) {
 	if from < c.start {
-		from = -1 // the worker reports an offset before its start
+		from = -1 // make the worker return its error for an offset before the depot's start
 	}
 	return c.Client.DepotPage(ctx, module, depot, p, from, to)
 }

@@ -52,8 +52,9 @@ func (w *Worker) backUp(ctx context.Context, c *backup.Conn) error {
 	if err := c.Expect(ctx, backup.Resume); err != nil {
 		return err
 	}
-	// Confirm that this replica is still the leader. The backup shows the moment just before Resume, when all workers
-	// were frozen. A confirmation after that moment proves that no newer leader had written anything by then.
+	// Confirm that this replica is still the leader, because a deposed leader's data could be stale. The backup
+	// captures the moment just before Resume, when all workers were paused. If this replica still leads now, no newer
+	// leader can have written anything before that moment.
 	if err := store.Confirm(); err != nil {
 		return err
 	}

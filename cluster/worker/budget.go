@@ -17,8 +17,8 @@ import (
 type Budget int64
 
 const (
-	// DefaultBudget is large enough to hold three things at once: the longest response that a link can carry, full
-	// caches, and write buffers of a size that does not reduce throughput.
+	// DefaultBudget is large enough to hold the longest possible response, full caches, and enough write buffers for
+	// full throughput, all at once.
 	DefaultBudget Budget = 640 << 20
 	// MinBudget leaves room for the process itself and for the buffers of fixed size.
 	MinBudget Budget = 128 << 20
@@ -33,13 +33,13 @@ func (b Budget) share(n int) int { return int(b.Bytes() / int64(n)) }
 // store returns the number of bytes for the store's write buffers and block cache.
 func (b Budget) store() int { return b.share(5) }
 
-// restart is the advice in a worker's storage errors (storage.Options.Restart). The node restarts a worker
-// automatically.
-const restart = "wait for the worker to restart"
+// restartAdvice is included in a worker's storage errors (see storage.Options.Restart). The user only has to wait,
+// because the node restarts workers automatically.
+const restartAdvice = "wait for the worker to restart"
 
 // storeOptions returns the options of a worker's store.
 func (b Budget) storeOptions(dir string) storage.Options {
-	return storage.Options{Dir: dir, Memory: b.store(), Restart: restart}
+	return storage.Options{Dir: dir, Memory: b.store(), Restart: restartAdvice}
 }
 
 // limit sets the limits of an engine that runs the given number of threads.
@@ -47,7 +47,7 @@ func (b Budget) limit(cfg *engine.Config, threads int) {
 	each := b.share(8) / threads
 	cfg.StoreMemory, cfg.Room = b.store(), each
 	cfg.Memory = task.Memory{Rows: b.share(20) / threads, Encoded: pstate.NewEncodedCache(b.share(7)), Input: each}
-	cfg.Restart = restart
+	cfg.Restart = restartAdvice
 }
 
 // inbox returns how many bytes of client requests may be queued for each thread, given the number of threads.
@@ -64,9 +64,9 @@ func (b Budget) results() *task.Results {
 	return r
 }
 
-// AllocatorEnv returns the variables to add to a worker's environment, except those that the operator has set. The
-// variables tune glibc's allocator, which the store uses in a build with cgo. By default, glibc's per-thread arenas
-// retain several times the size of the block cache.
+// AllocatorEnv returns environment variables that tune glibc's allocator for a worker. It omits variables that are
+// already set. In a cgo build, the store allocates through glibc, whose default per-thread arenas retain several times
+// the size of the block cache.
 func AllocatorEnv() (env []string) {
 	for _, v := range [][2]string{
 		{"MALLOC_ARENA_MAX", "1"}, {"MALLOC_MMAP_THRESHOLD_", "1048576"}, {"MALLOC_TRIM_THRESHOLD_", "4194304"},
@@ -78,8 +78,8 @@ func AllocatorEnv() (env []string) {
 	return env
 }
 
-// goLimit returns the part of the budget that is available to the Go runtime. An eighth of the budget is left for the C
-// allocator and for overshoot.
+// goLimit returns the part of the budget that is available to the Go runtime. An eighth of the budget is reserved for
+// the C allocator's overhead, and for times when the runtime exceeds its soft limit.
 func (b Budget) goLimit() uint64 {
 	limit := b.Bytes() - int64(b.share(8))
 	if storage.OutsideGoHeap {

@@ -12,19 +12,19 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A Checker runs a client.Check. It calls step after each part of the work, with the time that the part took.
+// A Checker runs a client.Check. After each unit of work, it calls step with the time that the unit took.
 type Checker func(ctx context.Context, step func(time.Duration)) client.Checked
 
-// ServeCheck runs a check in a new goroutine, which it adds to the wait group. It sends the check's progress and result
-// over the link. The check stops when the context is canceled or the link ends. The sent callback, if not nil, is
-// called when the caller has received the result.
+// ServeCheck runs check in a new goroutine, which it adds to running. It sends the progress and the result to the
+// client over l. The check stops when alive is canceled or the link closes. If sent is not nil, it is called after the
+// result has been flushed to the client.
 func ServeCheck(
 	alive context.Context, running *sync.WaitGroup, l *link.Link, check Checker, sent func(client.Checked),
 ) link.Handler {
 	ctx, cancel := context.WithCancel(alive)
 	send := func(c client.Checked) {
 		b, _ := json.Marshal(c) // cannot fail
-		_ = l.Send(b)           // it fails only if the caller is gone
+		_ = l.Send(b)           // fails only if the client has disconnected
 	}
 	running.Go(func() {
 		defer cancel()
@@ -34,7 +34,7 @@ func ServeCheck(
 		if send(c); sent != nil {
 			soon, stop := context.WithTimeout(ctx, time.Second)
 			defer stop()
-			_ = l.Room(soon, 0) // on failure, the caller is gone
+			_ = l.Room(soon, 0) // flush the result; best effort
 			sent(c)
 		}
 	})
@@ -49,7 +49,8 @@ type checkCaller struct {
 // Gone implements link.Handler.
 func (c checkCaller) Gone(*link.Link, error) { c.cancel() }
 
-// Damage returns the corruption that a check or a read has found in data that the worker still needs, or nil.
+// Damage returns an error if a check or a read has found corruption. It ignores corruption in data that the worker no
+// longer needs.
 func (w *Worker) Damage() error {
 	if err := w.engine.Damage(); !errors.Is(err, storage.ErrSaved) {
 		return err
@@ -57,7 +58,7 @@ func (w *Worker) Damage() error {
 	return nil
 }
 
-// FileChecker returns the Checker for client.Check.Files, given storage.DB.Scrub.
+// FileChecker returns a Checker that serves client.Check.Files by calling scrub, such as storage.DB.Scrub.
 func FileChecker(scrub func(context.Context, func(time.Duration)) (int64, error)) Checker {
 	return func(ctx context.Context, step func(time.Duration)) (c client.Checked) {
 		var err error

@@ -6,22 +6,23 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 )
 
-// A deposed leader of another worker may still be running, and its messages may arrive after those of the new leader. A
-// late message from the deposed leader's microbatch runner could make a task discard a microbatch that the new leader
-// has committed.
+// Fencing protects a worker from a peer's deposed leader, which may still be running and sending messages. For example,
+// a late message from the deposed leader's microbatch runner could make a task discard a microbatch that the peer's new
+// leader has committed.
 //
-// Therefore, before a worker accepts a link from a peer, it commits the peer's incarnation to its own replica group.
-// That number is the fence. From then on, the worker and all later leaders of its group ignore messages from lower
-// incarnations of the peer.
+// Before a worker accepts a link from a peer, it stores the peer's incarnation number in the worker's own replicated
+// state. That number is called the fence. From then on, the worker and all later leaders of its replica group ignore
+// messages from lower incarnations of the peer.
 
-// admit raises the fence to the incarnation of a calling worker, or returns why that worker is refused.
+// admit raises the peer's fence to the given incarnation. It returns an error if the incarnation is below the current
+// fence.
 func (p *peer) admit(incarnation uint64) error {
 	term, name := p.w.cfg.Term, fmt.Sprint("fence ", p.i)
 	if term == nil || !fencesPeers {
 		return nil
 	}
-	p.fencing.Lock()
-	defer p.fencing.Unlock()
+	p.fenceMu.Lock()
+	defer p.fenceMu.Unlock()
 	stored, err := term.Number(name)
 	switch {
 	case err != nil:
@@ -35,19 +36,19 @@ func (p *peer) admit(incarnation uint64) error {
 	return err
 }
 
-// The fenced type handles a link from another worker. It drops messages from an incarnation below the fence.
-type fenced struct {
+// fencedHandler handles a link from another worker. It drops messages from an incarnation below the fence.
+type fencedHandler struct {
 	caller
 	p           *peer
 	incarnation uint64
 }
 
 // TryReceive implements link.Immediate.
-func (f *fenced) TryReceive(l *link.Link, message []byte) bool {
-	if !f.p.fencing.TryRLock() {
+func (f *fencedHandler) TryReceive(l *link.Link, message []byte) bool {
+	if !f.p.fenceMu.TryRLock() {
 		return false
 	}
-	defer f.p.fencing.RUnlock()
+	defer f.p.fenceMu.RUnlock()
 	if f.incarnation >= f.p.fence {
 		f.caller.Receive(l, [][]byte{message})
 	}
@@ -55,9 +56,9 @@ func (f *fenced) TryReceive(l *link.Link, message []byte) bool {
 }
 
 // Receive implements link.Handler.
-func (f *fenced) Receive(l *link.Link, messages [][]byte) {
-	f.p.fencing.RLock()
-	defer f.p.fencing.RUnlock()
+func (f *fencedHandler) Receive(l *link.Link, messages [][]byte) {
+	f.p.fenceMu.RLock()
+	defer f.p.fenceMu.RUnlock()
 	if f.incarnation >= f.p.fence {
 		f.caller.Receive(l, messages)
 	}

@@ -24,7 +24,7 @@ func TestFence(t *testing.T) {
 	}
 
 	p := leader()
-	old := &fenced{caller{w: p.w, conn: p.conn}, p, 5}
+	old := &fencedHandler{caller{w: p.w, conn: p.conn}, p, 5}
 	for _, incarnation := range []uint64{5, 6} {
 		if err := p.admit(incarnation); err != nil {
 			t.Fatal(err)

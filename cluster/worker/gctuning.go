@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// headroom is how much a small heap may grow between two garbage collections. Most of a worker's live heap is its
-	// module's code, and with Go's default setting a busy worker would scan the code many times per second.
+	// headroom is how much a small heap may grow between garbage collections. With the default GOGC, a busy worker
+	// would collect many times per second, and each time rescan the module's code, which is most of its live heap.
 	headroom = 48 << 20
 	// leastHeadroom is how much the heap may grow even if that exceeds the budget.
 	leastHeadroom = 16 << 20
@@ -24,7 +24,8 @@ func KeepHeadroom(b Budget) {
 	})
 }
 
-// collector holds the garbage collector's settings. They change in steps, because each change stops all goroutines.
+// collector holds the garbage collector's current settings. They are rounded to coarse steps so that they rarely
+// change, because each change stops the world.
 type collector struct {
 	budget                 uint64
 	setsPercent, setsLimit bool
@@ -37,8 +38,8 @@ type heap struct {
 	live uint64
 	// scanned is the part of the live heap that contains pointers. It determines the cost of a collection.
 	scanned uint64
-	// The "other" field is the memory that cannot hold new objects: stacks, the runtime's own data, and fragmentation.
-	other uint64
+	// overhead is the memory that cannot hold new objects: stacks, the runtime's own data, and fragmentation.
+	overhead uint64
 }
 
 func readHeap() heap {
@@ -49,7 +50,7 @@ func readHeap() heap {
 	}
 	metrics.Read(s)
 	at := func(i int) uint64 { return s[i].Value.Uint64() }
-	return heap{live: at(0), scanned: min(at(1), at(0)), other: at(2) - at(3) - at(4) - at(5)}
+	return heap{live: at(0), scanned: min(at(1), at(0)), overhead: at(2) - at(3) - at(4) - at(5)}
 }
 
 func adjustGC(c *collector) {
@@ -76,11 +77,11 @@ func (h heap) gcPercent() int {
 }
 
 // memoryLimit returns the memory limit for the Go runtime, which is normally the budget. If the live data nearly fills
-// the budget, the collector would run almost continuously. The limit is then raised in proportion to the cost of a
-// collection.
+// the budget, it returns a higher limit to keep the collector from running continuously. The extra space grows with the
+// cost of a collection.
 func (h heap) memoryLimit(budget uint64) uint64 {
-	needed := h.live + h.other + max(leastHeadroom, h.scanned/2, h.live/32)
-	needed += needed / 32 // the runtime aims 3% below its limit
+	needed := h.live + h.overhead + max(leastHeadroom, h.scanned/2, h.live/32)
+	needed += needed / 32 // add 3%, because the runtime aims that far below its limit
 	if needed <= budget {
 		return budget
 	}

@@ -26,17 +26,18 @@ func TestGCPercent(t *testing.T) {
 	}
 }
 
-// The limit is the budget while the live data fits. It always leaves room to allocate between two collections.
+// TestMemoryLimitDoesNotThrash checks that the limit equals the budget as long as the live data fits, and that it
+// always leaves space for allocations between collections.
 func TestMemoryLimitDoesNotThrash(t *testing.T) {
 	const budget = 352 * mb
 	for live := uint64(0); live < 4096*mb; live += 7 * mb {
 		for _, scanned := range []uint64{0, live / 2, live} {
-			h := heap{live: live, scanned: scanned, other: 20 * mb}
+			h := heap{live: live, scanned: scanned, overhead: 20 * mb}
 			limit := h.memoryLimit(budget)
 			if limit < budget || live <= budget/2 && limit != budget || limit > max(budget, 2*live) {
 				t.Fatalf("%+v: limit %d with a budget of %d", h, limit, budget)
 			}
-			if limit*97/100 < live+h.other+max(leastHeadroom, scanned/2)*99/100 {
+			if limit*97/100 < live+h.overhead+max(leastHeadroom, scanned/2)*99/100 {
 				t.Fatalf("%+v: limit %d leaves too little room", h, limit)
 			}
 		}
@@ -45,11 +46,13 @@ func TestMemoryLimitDoesNotThrash(t *testing.T) {
 
 var garbage []byte
 
-// If the live data is twice the budget, a fixed limit would trigger a collection after almost every allocation.
+// TestCollectorWithLiveDataAboveBudget checks that the collector does not thrash when the live data is twice the
+// budget. A fixed limit would trigger a collection after almost every allocation.
 func TestCollectorWithLiveDataAboveBudget(t *testing.T) {
 	suite.OnlyLong(t)
 	const inChild = "RAMAWORKSHOP_TEST_COLLECTOR"
-	if os.Getenv(inChild) == "" { // the settings affect the whole process
+	// Run in a child process, because the GC settings affect the whole process.
+	if os.Getenv(inChild) == "" {
 		cmd := exec.Command(os.Args[0], "-test.run", "^"+t.Name()+"$")
 		cmd.Env = append(os.Environ(), inChild+"=1", "GOGC=", "GOMEMLIMIT=")
 		if out, err := cmd.CombinedOutput(); err != nil {

@@ -7,14 +7,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// requestBytes approximates the memory of a decoded request in addition to its encoded size.
+// requestBytes is the approximate memory overhead of a decoded request, beyond its encoded size.
 const requestBytes = 256
 
-// inbox applies backpressure to the clients of one thread. To track the thread's progress, it occasionally queues a
-// marker message among the requests. The thread therefore does no accounting for individual requests.
+// inbox applies backpressure to the clients of one thread. It occasionally queues a marker message among the requests.
+// When the thread reaches a marker, all earlier requests count as handled, so the thread needs no per-request
+// accounting.
 type inbox struct {
 	limit int64
-	// These fields count the bytes of all requests that have been received, and of those that the thread has handled.
+	// received is the total size of all requests received, in bytes. handled is the part of that total that the thread
+	// has handled.
 	received, handled atomic.Int64
 
 	mu       sync.Mutex
@@ -51,7 +53,7 @@ func (i *inbox) reached(total int64) {
 	i.progress.Broadcast()
 }
 
-// disable ends the backpressure, because the thread is about to stop.
+// disable turns off backpressure and unblocks waiting clients. It is called when the thread is about to stop.
 func (i *inbox) disable() {
 	i.mu.Lock()
 	defer i.mu.Unlock()

@@ -12,13 +12,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// To start, a module needs the catalogs of the modules that it mirrors and the offsets of their depots. A failover
-// must not wait for those modules: they may be down, or be waiting for this one. So the first leader of an instance
-// stores this information in its replica group, and later leaders start from that.
+// mirrorsName is the key of the mirrorRecord in the replica group's state.
+//
+// To start, a module needs the catalogs and depot offsets of the modules that it mirrors. The first leader of an
+// instance fetches and stores them, and later leaders use the stored copy. A failover therefore does not depend on the
+// mirrored modules, which may be down or waiting for this module.
 
 const mirrorsName = "mirrors"
 
-// mirrorRecord is what the first leader of an instance has learned about other modules.
+// mirrorRecord holds the catalogs and depot offsets of mirrored modules, as fetched by an instance's first leader.
 type mirrorRecord struct {
 	Instance uint64            `json:"instance"`
 	Catalogs map[string][]byte `json:"catalogs"`
@@ -26,8 +28,8 @@ type mirrorRecord struct {
 	Offsets map[string]task.Offsets `json:"offsets"`
 }
 
-// The others type gives a worker access to other modules. It implements engine.Elsewhere.
-type others struct {
+// otherModules gives a worker access to other modules. It implements engine.Elsewhere.
+type otherModules struct {
 	w *Worker
 	// launching is set while the mirrorRecord is being written or replayed.
 	launching atomic.Bool
@@ -39,10 +41,10 @@ type others struct {
 }
 
 // Modules implements engine.Elsewhere.
-func (o *others) Modules() []string { return o.w.others.Modules() }
+func (o *otherModules) Modules() []string { return o.w.others.Modules() }
 
 // Module implements engine.Elsewhere.
-func (o *others) Module(name string) (*task.Program, task.Sender, error) {
+func (o *otherModules) Module(name string) (*task.Program, task.Sender, error) {
 	if name == o.w.module {
 		return nil, nil, engine.ErrModuleNotFound
 	}
@@ -65,7 +67,7 @@ func (o *others) Module(name string) (*task.Program, task.Sender, error) {
 }
 
 // launch launches the worker's module.
-func (o *others) launch(ctx context.Context, m *engine.Module, l engine.Launch) error {
+func (o *otherModules) launch(ctx context.Context, m *engine.Module, l engine.Launch) error {
 	term := o.w.cfg.Term
 	if term == nil || len(m.Mirrors) == 0 {
 		return o.w.engine.Launch(ctx, m, l)
@@ -84,7 +86,7 @@ func (o *others) launch(ctx context.Context, m *engine.Module, l engine.Launch) 
 	return term.set(mirrorsName, b)
 }
 
-func (o *others) load() error {
+func (o *otherModules) load() error {
 	b, found, err := o.w.cfg.Term.Store.Get(nil, storage.GroupKey(mirrorsName))
 	if found && err == nil {
 		err = json.Unmarshal(b, &o.record)
@@ -101,9 +103,10 @@ func (o *others) load() error {
 	return err
 }
 
-// offsetsSender records or replays the answers to requests for offsets.
+// offsetsSender answers requests for depot offsets from the mirrorRecord. If the offsets are not recorded yet, it
+// forwards the request and records the reply.
 type offsetsSender struct {
-	o      *others
+	o      *otherModules
 	module string
 	to     task.Sender
 }
@@ -125,7 +128,7 @@ func (s offsetsSender) Send(m task.Message) {
 }
 
 type offsetsReply struct {
-	o   *others
+	o   *otherModules
 	key string
 	to  task.Reply
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// peer is another worker of the module, across its restarts. There is one link for each direction, and the sending
-// worker dials it.
+// A peer represents another worker of the same module, and outlives that worker's restarts. Two workers have one link
+// for each direction, which the sending worker dials.
 type peer struct {
 	w    *Worker
 	i    int
@@ -25,15 +25,16 @@ type peer struct {
 	link *link.Link // nil until the peer's address is first known
 	wait [][]byte
 
-	// The fence field is the lowest incarnation of the peer whose messages are accepted. The fencing mutex is held for
+	// fence is the lowest incarnation of the peer whose messages are accepted. fenceMu guards it, and is held for
 	// reading while messages are delivered.
-	fencing sync.RWMutex
+	fenceMu sync.RWMutex
 	fence   uint64
 }
 
-// send sends a message to the peer. It returns an error only if the message is too long. If the link has ended, send
-// drops the message silently. That is safe because p.lost is called next, which makes the tasks retry the records in
-// flight. Returning an error would fail those records instead.
+// send sends a message to the peer. It returns an error only if the message is too long.
+//
+// If the link has closed, send drops the message silently, because an error would fail the affected records. Those
+// records are retried instead when handleLost runs for the closed link.
 func (p *peer) send(b []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -63,11 +64,11 @@ func (p *peer) move(to client.Worker) {
 	p.mu.Unlock()
 	if was != nil {
 		was.Close()
-		p.lost(fmt.Errorf("%w: worker %d", task.ErrCrashed, p.i))
+		p.handleLost(fmt.Errorf("%w: worker %d", task.ErrCrashed, p.i))
 	}
 }
 
-// open opens the link; p.mu is held.
+// open dials the peer and sends the queued messages. The caller must hold p.mu.
 func (p *peer) open() {
 	hello, _ := json.Marshal(client.Greeting{ // cannot fail
 		Wire: task.WireVersion, Module: p.w.module, Instance: p.w.cfg.Instance, Worker: &p.w.cfg.Worker, Sum: p.w.sum,
@@ -80,8 +81,8 @@ func (p *peer) open() {
 	p.wait = nil
 }
 
-// lost fails the pending calls to the peer's previous process, and notifies the tasks.
-func (p *peer) lost(why error) {
+// handleLost fails the pending calls to the peer's previous process, and notifies the tasks.
+func (p *peer) handleLost(why error) {
 	p.conn.Lost(why)
 	p.w.notifyPeerLost()
 }
@@ -89,17 +90,16 @@ func (p *peer) lost(why error) {
 // Receive implements link.Handler. It does nothing, because the peer responds over the link that the peer has dialed.
 func (p *peer) Receive(*link.Link, [][]byte) {}
 
-// afterRefusal is the pause before a worker redials an address that has refused it. When workers share a port range, a
-// peer's old address may belong to another worker. That worker refuses the link until the conductors report the peer's
-// new address.
-const afterRefusal = 500 * time.Millisecond
+// refusedRedialDelay is the pause before redialing a peer after a refused link. Refusals occur when a different worker
+// has taken over the peer's old port, and continue until the conductors report the peer's new address.
+const refusedRedialDelay = 500 * time.Millisecond
 
 // Gone implements link.Handler. It redials, because the cause may be a network failure rather than a crash.
 func (p *peer) Gone(l *link.Link, why error) {
-	if errors.Is(why, link.ErrRefused) { // an immediate retry would be refused too, in a busy loop
+	if errors.Is(why, link.ErrRefused) { // wait, because an immediate retry would be refused again
 		select {
 		case <-p.w.alive.Done():
-		case <-time.After(afterRefusal):
+		case <-time.After(refusedRedialDelay):
 		}
 	}
 	p.mu.Lock()
@@ -110,5 +110,5 @@ func (p *peer) Gone(l *link.Link, why error) {
 	p.open()
 	p.mu.Unlock()
 	p.w.cfg.Report(fmt.Errorf("worker %d of module %s: %w", p.i, p.w.module, why))
-	p.lost(fmt.Errorf("%w (%w)", task.ErrLost, why))
+	p.handleLost(fmt.Errorf("%w (%w)", task.ErrLost, why))
 }

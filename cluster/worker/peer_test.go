@@ -14,8 +14,8 @@ type answers []error
 
 func (a *answers) Answer(_ any, err error) { *a = append(*a, err) }
 
-// A message that is sent after a link has ended, but before the link is replaced, must be reported as lost. A lost
-// message is retried, whereas a message that fails with the link's error is not.
+// TestSendOnEndedLink checks that a message sent on a closed link is reported as lost, instead of failing with the
+// link's error. The difference matters because only lost messages are retried.
 func TestSendOnEndedLink(t *testing.T) {
 	var net link.Memory
 	host := link.New(link.Options{Self: link.Peer{ID: "worker", Incarnation: 1}, Dial: net.Dial})

@@ -13,13 +13,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// The requests type keeps the requests of one client, and their results, within the worker's budget.
+// requests limits the memory that one client's requests and their results use, according to the worker's budget.
 type requests struct {
 	w *Worker
 	l *link.Link
-	// size is the size of the request that is being received, and 0 for a message that the Conn creates itself.
+	// size is the encoded size of the request that is being received. It is 0 for messages that the remote.Conn
+	// generates locally.
 	size atomic.Int64
-	// sender is sendParts, bound once to avoid an allocation for each request.
+	// sender caches the method value r.sendParts, to avoid an allocation for each request.
 	sender func(task.Reply) task.SendParts
 }
 
@@ -29,7 +30,8 @@ func newRequests(w *Worker, l *link.Link) *requests {
 	return r
 }
 
-// take passes a request to its task. While take blocks, the link's flow control holds back the client.
+// take passes a request to its task. It blocks while the thread's inbox is full, which slows the client down through
+// the link's flow control.
 func (r *requests) take(m task.Message) {
 	w, size, to := r.w, r.size.Swap(0), m.Dest()
 	w.results.Limit(m, r.sender)
@@ -73,9 +75,9 @@ func (r *requests) sendParts(to task.Reply) task.SendParts {
 const (
 	// fewBytes is the amount of undelivered result data that does not count against the budget.
 	fewBytes = 256 << 10
-	// A large result blocks other clients' selects until it is delivered. Those selects stop waiting when the delivery
-	// has made no progress for the duration stalledClient, or has taken the duration slowClient in total. They then
-	// proceed, even though that exceeds the budget.
+	// These timeouts keep one slow client from blocking the selects of other clients, which wait for memory while a
+	// large result is being delivered. The wait ends after stalledClient without progress, or after slowClient in
+	// total, even though the worker then exceeds its budget.
 	stalledClient, slowClient = 2 * time.Second, 10 * time.Second
 )
 
@@ -92,8 +94,8 @@ func awaitDelivery(ctx context.Context, l *link.Link) {
 	}
 }
 
-// useBudget prepares the limits for a module with the given number of threads, and returns how many of them run in this
-// worker.
+// useBudget sets up the memory limits for a module with the given total number of threads. It returns the number of
+// threads that run in this worker.
 func (w *Worker) useBudget(threads int) (here int) {
 	layout := placement.Layout{Threads: max(threads, 1), Workers: max(w.cfg.Workers, 1)}
 	var local []int

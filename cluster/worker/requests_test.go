@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 )
 
-// slowReader takes a fixed time for each frame.
+// slowReader is a link handler that sleeps in each call to Receive.
 type slowReader struct {
 	discardHandler
 	pause time.Duration
@@ -16,8 +16,8 @@ type slowReader struct {
 
 func (r slowReader) Receive(*link.Link, [][]byte) { time.Sleep(r.pause) }
 
-// A large result blocks other clients' selects until it is delivered. A client that has stopped reading must not block
-// them for long.
+// TestAwaitDelivery checks that the wait for a slow or stalled client is bounded, because other clients' selects are
+// blocked during that wait.
 func TestAwaitDelivery(t *testing.T) {
 	for name, c := range map[string]struct{ pause, want time.Duration }{
 		"fast":    {10 * time.Millisecond, 200 * time.Millisecond},

@@ -15,13 +15,13 @@ import (
 )
 
 const (
-	// clientLimit is how long a worker waits for the client with the backup to connect. lostLimit is how long the
-	// worker waits for that client to reconnect.
+	// clientLimit is how long a worker waits for the restoring client to connect. lostLimit is how long it waits for
+	// that client to reconnect.
 	clientLimit = time.Minute
 	lostLimit   = 15 * time.Second
 )
 
-// restoredKey exists once a store has all the data of its backup.
+// restoredKey is written to the store when a restore is complete.
 var restoredKey = storage.MetaKey("restored")
 
 // Restore fills a worker's store with the data that a client sends from a backup. It calls the prepared callback when

@@ -20,20 +20,20 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// When a module is scaled, its new workers copy the data while the old ones keep running, and then receive the
-// subsequent writes until the old workers stop. An old worker sends batches of data and these one-byte markers.
+// When a module is scaled, the new workers copy the data while the old workers keep running. The old workers then
+// forward each later write until they stop. They send batches of data, interleaved with these one-byte markers.
 const (
 	caughtUp     = "c" // all data that existed when the copy began has been sent
 	copyComplete = "o" // the old worker has stopped, and the copy is complete
-	// The verifying marker precedes caughtUp if the messages of storage.Copy.Verify will follow. Earlier releases do
-	// not send it.
-	verifying = "v"
-	// The unreadable marker announces that the next and last message describes a damaged file. It is not sent to
-	// workers of earlier releases.
-	unreadable = "u"
+	// markerVerifying announces that verification messages (see storage.Copy.Verify) will follow. It is sent before
+	// caughtUp. Earlier releases do not send it.
+	markerVerifying = "v"
+	// markerUnreadable means that the sender has a damaged file. One more message follows, with the error text. This
+	// marker is not sent to workers of earlier releases.
+	markerUnreadable = "u"
 )
 
-// outgoingCopy is an outgoing copy of this worker's data.
+// outgoingCopy is a transfer of this worker's data to one new worker during scaling.
 type outgoingCopy struct {
 	*storage.Copy
 	done chan struct{}
@@ -43,7 +43,7 @@ type outgoingCopy struct {
 	verify func()
 }
 
-// copy sends the data of some tasks.
+// copy starts sending the data of the tasks that a new worker has requested in its greeting.
 func (w *Worker) copy(l *link.Link, hi client.Greeting) (link.Handler, error) {
 	data, err := w.engine.Copy(w.module, hi.Copy)
 	if err != nil {
@@ -70,8 +70,8 @@ func (w *Worker) copy(l *link.Link, hi client.Greeting) (link.Handler, error) {
 	return c, nil
 }
 
-// receiverTimeout is how long the receiver may be disconnected before the copy is abandoned. By then the scaling has
-// failed or soon will.
+// receiverTimeout is how long the receiver may be disconnected before the copy is abandoned. Waiting longer is
+// pointless, because losing the receiver fails the scaling operation.
 const receiverTimeout = 2 * time.Second
 
 // watch aborts the copy if the receiver stays disconnected. Otherwise the copy would block writes and shutdown.
@@ -109,7 +109,8 @@ func (c *outgoingCopy) send(ctx context.Context, l *link.Link) error {
 				_ = l.Send(c.Checksum()) // the next Send reports any error
 			}
 			if err = l.Send([]byte(copyComplete)); err == nil {
-				_ = l.Room(ctx, 0) // the receiver closes the link when it has everything
+				// Flush, and ignore the error, because the receiver closes the link as soon as it has everything.
+				_ = l.Room(ctx, 0)
 			}
 			return err
 		}
@@ -118,7 +119,7 @@ func (c *outgoingCopy) send(ctx context.Context, l *link.Link) error {
 		}
 		if err == nil && c.Caught() && !told {
 			if told = true; c.verify != nil {
-				_ = l.Send([]byte(verifying)) // the next Send reports any error
+				_ = l.Send([]byte(markerVerifying)) // the next Send reports any error
 				c.verify()
 			}
 			err = l.Send([]byte(caughtUp))
@@ -128,7 +129,7 @@ func (c *outgoingCopy) send(ctx context.Context, l *link.Link) error {
 		}
 		if errors.Is(err, storage.ErrCorrupt) && c.verify != nil {
 			soon, cancel := context.WithTimeout(ctx, receiverTimeout)
-			_, _, _ = l.Send([]byte(unreadable)), l.Send([]byte(err.Error())), l.Room(soon, 0) // best effort
+			_, _, _ = l.Send([]byte(markerUnreadable)), l.Send([]byte(err.Error())), l.Room(soon, 0) // best effort
 			cancel()
 		}
 		if err != nil {
@@ -176,7 +177,7 @@ func (cfg Config) emptyStore() (*storage.DB, error) {
 	return storage.Open(cfg.Memory.storeOptions(cfg.Dir))
 }
 
-// The Before type describes the instance from whose workers the data is copied.
+// Before describes the old instance, from which a scaling operation copies the data.
 type Before struct {
 	Instance         uint64
 	Threads, Workers int
@@ -185,10 +186,10 @@ type Before struct {
 // connectTimeout is the timeout for connecting to an old worker.
 const connectTimeout = 10 * time.Second
 
-// Fetch copies the data of this worker's tasks from the previous instance. It calls the caught callback when the copy
-// is verified and lacks only new writes, and returns when the old workers have stopped.
+// Fetch copies the data of this worker's tasks from the previous instance. It calls caught once the existing data has
+// been copied and verified. It then keeps applying new writes, and returns when the old workers have stopped.
 func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, from Before, caught func()) error {
-	wanted := map[int][]int{} // tasks, by the worker that has them
+	wanted := map[int][]int{} // the tasks to fetch from each old worker
 	before := placement.Layout{Tasks: tasks, Threads: from.Threads, Workers: from.Workers}
 	after := placement.Layout{Tasks: tasks, Threads: threads, Workers: cfg.Workers}
 	for t := range tasks {
@@ -214,7 +215,7 @@ func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, f
 		Self: link.Peer{ID: client.WorkerID(cfg.Instance, cfg.Worker), Incarnation: cfg.Incarnation},
 		Dial: cfg.Dial, Report: cfg.Report,
 	})
-	f := &incomingCopy{left: len(wanted), missing: len(wanted), caught: caught, over: make(chan error, 1)}
+	f := &incomingCopy{incomplete: len(wanted), catchingUp: len(wanted), caught: caught, over: make(chan error, 1)}
 	var sources []*source
 	for _, worker := range slices.Sorted(maps.Keys(wanted)) {
 		s := &source{incomingCopy: f, worker: worker, intake: db.Intake(wanted[worker])}
@@ -246,16 +247,16 @@ func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, f
 	return errors.Join(err, db.Close())
 }
 
-// incomingCopy is an incoming copy from one or more old workers.
+// incomingCopy tracks the transfers from all old workers to this worker.
 type incomingCopy struct {
 	caught    func()
 	over      chan error
 	verifying sync.WaitGroup
 
 	mu sync.Mutex
-	// The left field counts the old workers that have not sent copyComplete. The missing field counts those that have
-	// not caught up.
-	left, missing int
+	// incomplete counts the old workers that have not sent copyComplete. catchingUp counts those whose copies have not
+	// caught up yet.
+	incomplete, catchingUp int
 }
 
 // source is the handler of the link to one old worker.
@@ -266,7 +267,7 @@ type source struct {
 	// The verified channel is closed when the verification has succeeded. It is nil if the copy is not being verified.
 	verified chan struct{}
 	done     bool
-	damaged  bool // the old worker has sent the unreadable marker
+	damaged  bool // the old worker has sent markerUnreadable
 }
 
 // Receive implements link.Handler.
@@ -278,14 +279,14 @@ func (f *source) Receive(l *link.Link, messages [][]byte) {
 			return
 		}
 		switch string(b) {
-		case unreadable:
+		case markerUnreadable:
 			f.damaged = true
-		case verifying:
+		case markerVerifying:
 			f.verified = make(chan struct{})
 			f.verifying.Go(f.verify)
 		case caughtUp:
 			if f.verified == nil {
-				f.count(&f.missing, f.caught)
+				f.count(&f.catchingUp, f.caught)
 			}
 		case copyComplete:
 			if f.unverified() {
@@ -293,7 +294,7 @@ func (f *source) Receive(l *link.Link, messages [][]byte) {
 			}
 			f.done = true
 			l.Close()
-			f.count(&f.left, func() { f.end(nil) })
+			f.count(&f.incomplete, func() { f.end(nil) })
 			return
 		default:
 			if err := f.intake.Take(b); err != nil {
@@ -311,7 +312,7 @@ func (f *source) verify() {
 		return
 	}
 	close(f.verified)
-	f.count(&f.missing, f.caught)
+	f.count(&f.catchingUp, f.caught)
 }
 
 func (f *source) unverified() bool {

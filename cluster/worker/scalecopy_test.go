@@ -10,7 +10,7 @@ import (
 
 func TestCopyNamesDamagedSource(t *testing.T) {
 	s := &source{incomingCopy: &incomingCopy{over: make(chan error, 1)}, worker: 2}
-	s.Receive(nil, [][]byte{[]byte(unreadable)})
+	s.Receive(nil, [][]byte{[]byte(markerUnreadable)})
 	s.Receive(nil, [][]byte{[]byte("000014.sst is corrupt")})
 	s.Gone(nil, io.EOF)
 	want := "worker 2 cannot be copied because " + meta.DataDamaged + ": 000014.sst is corrupt"

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Term provides the storage of a Worker that runs as the leader of a replica group, in place of Config.Dir. To other
-// processes, the Worker of the next term looks like a restarted worker.
+// Term provides replicated storage to a Worker for one Raft term, in place of Config.Dir. Each term has a new Worker,
+// so to other processes a failover looks like a worker restart.
 type Term struct {
 	// Store is a handle whose writes go through the group's Raft log. Spill is the replica's local store, for temporary
 	// data that is not replicated.
@@ -26,19 +26,18 @@ type Term struct {
 	Group func() *telemetry.Group
 }
 
-// Seal is a key in the group's shared state. Its value is the number of the instance that has copied the group's data
-// for a scaling. While the value is set, a new leader must not serve, because the writes that it acknowledged would be
-// missing from the copy.
+// Seal is a key for Term.Number. It is set to the new instance's number when a scaling operation has copied the group's
+// data. While it is set, a new leader must not serve, because its writes would be missing from the copy.
 const Seal = "seal"
 
-// Number returns a number from the group's shared state, or 0.
+// Number returns the number stored under name in the group's replicated state, or 0 if there is none.
 func (t *Term) Number(name string) (uint64, error) {
 	b, _, err := t.Store.Get(nil, storage.GroupKey(name))
 	n, _ := binary.Uvarint(b)
 	return n, err
 }
 
-// SetNumber commits a number to the group's shared state.
+// SetNumber stores n under name in the group's replicated state.
 func (t *Term) SetNumber(name string, n uint64) error {
 	return t.set(name, binary.AppendUvarint(nil, n))
 }
@@ -50,9 +49,9 @@ func (t *Term) set(name string, val []byte) error {
 	return t.Store.Apply(b)
 }
 
-// optionsName is the key under which a leader stores the dynamic options in its replica group, for later leaders of the
-// same instance. A new leader cannot rely on the conductors' copy. An option reaches the tasks before it reaches the
-// conductors, and the leader's node may be partitioned from the conductors.
+// optionsName is the key of the dynamic options in the group's replicated state. A new leader reads them from there,
+// because the copy that it gets from the conductors may be stale: an option reaches the tasks before the conductors,
+// and the leader's node may be partitioned from the conductors.
 const optionsName = "options"
 
 // loadOptions returns the options that were set while this instance ran.
@@ -88,7 +87,8 @@ func (w *Worker) storeOption(m *task.Configure) error {
 	}
 	same := func(o engine.Option) bool { return o.Target == m.Target && o.Name == m.Name }
 	if n := len(options); n > 0 && same(options[n-1]) && value.Equal(options[n-1].Value, m.Value) {
-		// The option is already stored. The client sends the same message to every task.
+		// Skip the write if the option is already stored. This is common, because the client sends the option to every
+		// task.
 		return nil
 	}
 	all := []any{int64(w.cfg.Instance)}

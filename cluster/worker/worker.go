@@ -1,5 +1,5 @@
-// Package worker runs a part of a module in a process of its own: some of its threads, with the links to the other
-// workers of the module and to clients.
+// Package worker runs a subset of a module's task threads in one process, and connects them to the module's other
+// workers and to clients.
 package worker
 
 import (
@@ -94,8 +94,9 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 		Dial: cfg.Dial, Accept: w.accept, Report: cfg.Report,
 	})
 	w.others = client.New(cfg.Where, w.host)
-	defer context.AfterFunc(ctx, w.others.Close)() // the launch may be waiting for a mirrored module
-	elsewhere := &others{w: w}
+	// Close the client when ctx is canceled, to interrupt a launch that is waiting for a mirrored module.
+	defer context.AfterFunc(ctx, w.others.Close)()
+	elsewhere := &otherModules{w: w}
 	config := engine.Config{
 		Dir: cfg.Dir, Seed: rand.Uint64(), Print: cfg.Print, Elsewhere: elsewhere, Transport: w.threads,
 		First: cfg.Incarnation << 13, Failed: cfg.Failed,
@@ -108,7 +109,7 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 		config.Store, config.Spill, l.Options = cfg.Term.Store, cfg.Term.Spill, slices.Concat(l.Options, options)
 	}
 	if err == nil {
-		w.engine, err = opened(ctx, config)
+		w.engine, err = openEngine(ctx, config)
 	}
 	if err == nil {
 		err = elsewhere.launch(ctx, m, l)
@@ -127,13 +128,13 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 	return w, nil
 }
 
-// dirLockTimeout is how long to wait for the previous process to release the data directory. The node is stopping that
-// process.
+// dirLockTimeout is how long a worker waits for its previous process to exit and release the data directory.
 const dirLockTimeout = 20 * time.Second
 
-// opened starts the engine, waiting while the previous process still holds the data. That happens when a node returns
-// from an outage, and stops the old worker and starts the new one at the same time.
-func opened(ctx context.Context, cfg engine.Config) (*engine.Cluster, error) {
+// openEngine starts the engine, and waits if the previous process still has the data directory locked. The processes
+// can overlap when a node returns from an outage, because it stops the old worker and starts the new one at the same
+// time.
+func openEngine(ctx context.Context, cfg engine.Config) (*engine.Cluster, error) {
 	return whenFree(ctx, func() (*engine.Cluster, error) { return engine.New(cfg) })
 }
 
@@ -179,8 +180,8 @@ func (w *Worker) Stopped() <-chan struct{} { return w.engine.Stopped() }
 // Cause returns the disk error that stopped the worker.
 func (w *Worker) Cause() error { return w.engine.Cause() }
 
-// ended reports whether the worker is closed or deposed. Such a worker sends nothing, like a crashed process. Its
-// callers therefore retry, instead of receiving errors from its stopping threads.
+// ended reports whether the worker is closed or has lost its leadership. Such a worker must send nothing, so that
+// clients treat it as crashed and retry, instead of receiving errors from its stopping threads.
 func (w *Worker) ended() bool {
 	return w.alive.Err() != nil || w.cfg.Term != nil && w.cfg.Term.Alive.Err() != nil
 }
@@ -261,7 +262,7 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 			"Go map, because map iteration order is random", w.module, i, w.cfg.Worker)
 	}
 	p, incarnation := w.peers[i], l.Peer().Incarnation
-	return &fenced{caller{w: w, conn: p.conn}, p, incarnation}, p.admit(incarnation)
+	return &fencedHandler{caller{w: w, conn: p.conn}, p, incarnation}, p.admit(incarnation)
 }
 
 func (w *Worker) saveMetadata() {
@@ -274,7 +275,7 @@ func (w *Worker) saveMetadata() {
 	}
 }
 
-// sendMetadata replies to a client that is preparing an update.
+// sendMetadata sends the module's metadata to a client that is preparing an update.
 func (w *Worker) sendMetadata(l *link.Link) {
 	kept, err := w.ModuleMetadata(w.alive)
 	b, err := task.EncodeAnswer(nil, task.Answered{V: kept}, err)
@@ -309,7 +310,7 @@ func (w *Worker) sendTelemetry(l *link.Link) {
 	}
 }
 
-// sendTraces sends the trace of a record, or the latest traces for the zero Record.
+// sendTraces sends the trace of the given record. If the record is the zero value, it sends the latest traces.
 func (w *Worker) sendTraces(l *link.Link, of trace.Record) {
 	told := telemetry.Traced{Module: w.module, Worker: w.cfg.Worker}
 	if of == (trace.Record{}) {
@@ -341,7 +342,7 @@ type discardHandler struct{}
 func (discardHandler) Receive(*link.Link, [][]byte) {}
 func (discardHandler) Gone(*link.Link, error)       {}
 
-// caller is a process that has opened a link.
+// caller handles an incoming link from a client or another worker.
 type caller struct {
 	w    *Worker
 	conn *remote.Conn
@@ -413,9 +414,9 @@ func (w *Worker) pause() {
 	}
 }
 
-// notifyPeerLost notifies all tasks of the module, including those on other workers, that a peer has crashed. Messages
-// that this worker sent to the peer may be lost. Some of them belong to records from other workers, and may have been
-// lost after those workers learned of the crash.
+// notifyPeerLost notifies all tasks of the module that messages to a peer may have been lost. Tasks on other workers
+// are included, because this worker may have forwarded their events to the peer after their own workers had already
+// handled the peer's crash.
 func (w *Worker) notifyPeerLost() {
 	for t := range w.part.Program.Tasks {
 		w.part.Deliver(&task.Broken{Task: t})
@@ -427,9 +428,8 @@ func (w *Worker) ModuleMetadata(ctx context.Context) ([]byte, error) {
 	return w.engine.ModuleMetadata(ctx, w.module)
 }
 
-// Leave stops the worker after finishing its in-flight events. Pending requests are redirected to its successor. The
-// alone argument is true if the module's other workers keep running. If Leave returns sched.ErrEndless, the process
-// must exit.
+// Leave stops the worker after finishing its in-flight events. Pending requests are redirected to its successor. alone
+// indicates that the module's other workers keep running. If Leave returns sched.ErrEndless, the process must exit.
 func (w *Worker) Leave(ctx context.Context, alone bool) error {
 	w.endBackpressure()
 	w.mu.Lock()
@@ -440,18 +440,19 @@ func (w *Worker) Leave(ctx context.Context, alone bool) error {
 	w.mu.Unlock()
 	w.awaitClientsHeld(ctx)
 	err := w.engine.Leave(ctx, w.module, alone)
-	// Continue only if the threads have stopped cleanly. After an error, a thread may still be writing.
+	// Complete the outgoing copies only if the threads have stopped cleanly. After an error, a thread may still be
+	// writing.
 	if err == nil {
 		err = w.handOver(ctx)
 	}
-	w.awaitClientsHeld(ctx) // again, for clients that connected in the meantime
+	w.awaitClientsHeld(ctx) // wait again, for clients that connected in the meantime
 	// Flush with a timeout, because some peers may have exited without closing their links.
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	for _, l := range w.host.Links() {
 		_ = l.Room(ctx, 0)
 	}
-	if errors.Is(err, sched.ErrEndless) { // Close would wait for the stuck thread
+	if errors.Is(err, sched.ErrEndless) { // skip w.Close, which would wait for the stuck thread
 		w.end()
 		w.host.Close()
 		return err

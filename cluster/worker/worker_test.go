@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A starting worker waits until the previous process has released the data directory.
+// TestDataInUse checks that a starting worker waits until the previous process has released the data directory.
 func TestDataInUse(t *testing.T) {
 	cfg := engine.Config{Dir: t.TempDir()}
 	before, err := storage.Open(storage.Options{Dir: cfg.Dir})
@@ -19,7 +19,7 @@ func TestDataInUse(t *testing.T) {
 	}
 	soon, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if _, err := opened(soon, cfg); !errors.Is(err, context.DeadlineExceeded) {
+	if _, err := openEngine(soon, cfg); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("while it is in use: %v", err)
 	}
 	c, err := whenFree(t.Context(), func() (*engine.Cluster, error) {

@@ -1,5 +1,5 @@
-// Package monitoring stores the workers' metrics as time series. An ordinary module, in the directory module, does the
-// storing, and the nodes send it reports while it runs.
+// Package monitoring stores the workers' metrics as time series. The series are kept by an ordinary Rama module, whose
+// source is in the subdirectory "module". While that module is deployed, each node sends reports to it.
 package monitoring
 
 import (
@@ -41,12 +41,12 @@ type Feed struct {
 // Begun reports whether Report has been called.
 func (f *Feed) Begun() bool { return !f.at.IsZero() }
 
-// Wait returns the time until the next report. All nodes report in the middle of the same wall-clock interval, so that
-// each point of the highest resolution receives exactly one report from each node, even if their clocks differ
-// slightly.
+// Wait returns the time until the next report. Reports are scheduled for the middle of each wall-clock interval, so
+// that every interval gets exactly one report from each node even if the nodes' clocks differ slightly.
 func (f *Feed) Wait(now time.Time) time.Duration {
 	wait := f.Every - (time.Duration(now.UnixNano())+f.Every/2)%f.Every
-	if f.Begun() && now.Add(wait).Sub(f.at) < f.Every/10 { // the timer has fired early by the wall clock
+	// If the timer fired slightly early by the wall clock, do not report a second time in the same interval.
+	if f.Begun() && now.Add(wait).Sub(f.at) < f.Every/10 {
 		wait += f.Every
 	}
 	return wait
@@ -55,7 +55,7 @@ func (f *Feed) Wait(now time.Time) time.Duration {
 // Follower is the usage of a follower on this node.
 type Follower struct {
 	telemetry.Usage
-	// InModule is the number of running followers of the follower's module, on all nodes.
+	// InModule is the total number of running followers in this module, across all nodes.
 	InModule int
 }
 
@@ -75,8 +75,8 @@ type lastReport struct {
 // maxMissedReports is the number of reports for which an unresponsive worker's last metrics are carried forward.
 const maxMissedReports = 3
 
-// carryForward carries forward the last metrics of a worker that did not respond, so that the module's totals do not
-// dip. The missed activity is counted when the worker responds again.
+// carryForward reuses the last metrics of a worker that did not respond, so that the module's totals do not dip. The
+// missed activity is counted when the worker responds again.
 func (f *Feed) carryForward(w telemetry.Worker, since time.Duration) (key worker, now lastReport, ok bool) {
 	for key, l := range f.last {
 		if l.Module == w.Module && key.instance == w.Instance && key.worker == w.Worker && l.silent < maxMissedReports {
@@ -91,8 +91,9 @@ func (f *Feed) carryForward(w telemetry.Worker, since time.Duration) (key worker
 // maxSeriesPerReport is the maximum number of series in one report record.
 const maxSeriesPerReport = 1_000
 
-// Report takes the workers' current metrics and returns the changes since the last call, as records for the
-// monitoring module. The first metrics of a long-running worker only serve as a baseline.
+// Report takes the workers' current metrics and returns the changes since the last call, as records for the monitoring
+// module. If a worker has been running for long when it is first seen, its metrics serve only as a baseline for the
+// next call.
 func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Follower) []any {
 	since := f.Every
 	if f.Begun() {
@@ -130,7 +131,8 @@ func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Fo
 			sums[key] = sums[key].Plus(p)
 		}
 	}
-	if p := sums[telemetry.OfNode(f.Node)]; p != nil { // the node's workers ran concurrently
+	// Set the node's interval length once instead of summing it, because the node's workers run concurrently.
+	if p := sums[telemetry.OfNode(f.Node)]; p != nil {
 		p[0] = cmp.Or(took, since).Milliseconds()
 	}
 	f.last, f.at = told, now

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// A report covers the time since the previous one. A new process is counted from its start, but a long-running one
-// only from its first report.
+// TestReport checks that a report covers the time since the previous report. A new process's activity counts from its
+// start, but a long-running process's activity counts only from its first report.
 func TestReport(t *testing.T) {
 	f := Feed{Node: "node1", Every: 10 * time.Second}
 	now := time.Now()
@@ -46,7 +46,7 @@ func TestReport(t *testing.T) {
 	}
 }
 
-// A node's interval is the longest of its workers' intervals, not their sum.
+// TestNodeTime checks that a node's interval is the longest of its workers' intervals, not their sum.
 func TestNodeTime(t *testing.T) {
 	f := Feed{Node: "node1", Every: 10 * time.Second}
 	var ws []telemetry.Worker
@@ -60,15 +60,16 @@ func TestNodeTime(t *testing.T) {
 	}
 }
 
-// A node's totals do not dip while a worker is unresponsive, and its activity is counted later. A worker that stays
-// unresponsive is dropped.
+// TestSilentWorker checks that a node's totals do not dip while a worker is briefly unresponsive, and that the missed
+// activity is counted later. A worker that stays unresponsive must be dropped from the totals.
 func TestSilentWorker(t *testing.T) {
 	f := Feed{Node: "node1", Every: 10 * time.Second}
 	began := time.Now()
 	for i, c := range []struct {
 		silent   bool
 		appended int64
-		want     string // the total kB of both workers, and the records of the intermittent one
+		// want is the total kB of both workers, followed by the number of records on the unreliable worker.
+		want string
 	}{
 		{false, 0, "300, 0"}, {false, 10, "300, 10"}, {true, 0, "300, 0"}, {true, 0, "300, 0"}, {false, 50, "300, 40"},
 		{true, 0, "300, 0"}, {true, 0, "300, 0"}, {true, 0, "300, 0"}, {true, 0, "100, 0"}, {true, 0, "100, 0"},
@@ -98,7 +99,7 @@ func TestSilentWorker(t *testing.T) {
 	}
 }
 
-// A report with very many series is split into several records.
+// TestManySeries checks that a report with very many series is split into several records.
 func TestManySeries(t *testing.T) {
 	f := Feed{Node: "node1", Every: 10 * time.Second}
 	w := telemetry.Worker{Module: "M", Workers: 1, Up: time.Second, Threads: []task.Stats{{Depots: make([]task.DepotStats, 2500)}}}

@@ -12,7 +12,7 @@ import (
 // Series is a time series for one window. Points is in chronological order and omits intervals without reports.
 type Series[P any] struct {
 	Window  string  `json:"window"`
-	Seconds float64 `json:"seconds"` // the width of a point
+	Seconds float64 `json:"seconds"` // the duration that each point covers
 	Points  []P     `json:"points"`
 }
 
@@ -84,7 +84,8 @@ func SummaryOf(ctx context.Context, c engine.Client, module string, w Window) (S
 	})
 }
 
-// Share is the fraction of time that tasks were running: the mean and the maximum over all tasks.
+// Share is the fraction of an interval that a task spent running. Mean and Most are the mean and the maximum over all
+// tasks.
 type Share struct {
 	At   time.Time `json:"at"`
 	Mean float64   `json:"mean"`
@@ -142,7 +143,8 @@ func SharesOf(ctx context.Context, c engine.Client, module string, w Window) (Sh
 				out.Task = i
 			}
 		}
-		if len(p) > 0 { // the last point's interval may be incomplete
+		// Divide by the elapsed part of the interval, because the last interval may still be in progress.
+		if len(p) > 0 {
 			lasted := float64(min(max(time.Since(a.began), Recent.width), a.width).Microseconds())
 			out.Mean, out.Most = float64(sum)/float64(len(p))/lasted, float64(p[out.Task])/lasted
 		}
@@ -162,9 +164,9 @@ func SharesOf(ctx context.Context, c engine.Client, module string, w Window) (Sh
 func series[P any](
 	ctx context.Context, c engine.Client, of telemetry.Key, w Window, convert func(a timedPoint) (P, bool),
 ) (Series[P], error) {
-	ps, err := stored(ctx, c, of, w)
+	ps, err := queryPoints(ctx, c, of, w)
 	if err == nil && len(ps) == 0 && w == Recent {
-		if ps, err = stored(ctx, c, of, recentByMinute); len(ps) > 0 {
+		if ps, err = queryPoints(ctx, c, of, recentByMinute); len(ps) > 0 {
 			w = recentByMinute
 		}
 	}

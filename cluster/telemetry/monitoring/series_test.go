@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 )
 
-// Every window shows a worker's metrics: the hot task, failures, backlog and a slow disk.
+// TestSeries checks that a hot task, failures, a backlog and a slow disk are visible in every window.
 func TestSeries(t *testing.T) {
 	c, err := engine.New(engine.Config{})
 	if err != nil {

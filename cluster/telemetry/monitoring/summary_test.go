@@ -28,7 +28,8 @@ func (r oneRing) Invoke(_ context.Context, _, _ string, args []any) (any, error)
 	return value.NewList(points...), nil
 }
 
-// The series of a module include its followers on other nodes, even if the leader has run for only part of the time.
+// TestFollowersAreCounted checks that a module's series include the usage of followers on other nodes, even if the
+// leader ran for only part of the interval.
 func TestFollowersAreCounted(t *testing.T) {
 	leader := telemetry.Worker{
 		Module: "M", Workers: 1, NumTasks: 1, Up: 2 * time.Second, Memory: 100 << 10, Disk: 10 << 10,
@@ -62,14 +63,14 @@ func TestFollowersAreCounted(t *testing.T) {
 		}
 	}
 
-	// The module of an earlier release has only minutes.
+	// Check the fallback for a monitoring module of an earlier release, whose finest resolution is one minute.
 	c.width = time.Minute
 	if s, err := SummaryOf(t.Context(), c, "M", Recent); err != nil || len(s.Points) != 1 || s.Seconds != 60 {
 		t.Errorf("by the minute, the summary is %+v, %v", s, err)
 	}
 }
 
-// A point that an earlier release has stored has no values for the followers' usage.
+// TestEarlierPoint checks that a point from an earlier release can be read, although it lacks the followers' usage.
 func TestEarlierPoint(t *testing.T) {
 	p := make(telemetry.Point, 30)
 	p[0], p[28], p[29] = 1000, 5000, 7000

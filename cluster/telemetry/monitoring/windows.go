@@ -19,10 +19,10 @@ var ErrNone = errors.New(`time series require the monitoring module: launch it w
 type Window struct {
 	// Name is used in URLs, and Label in text, as in "last 5 minutes".
 	Name, Label string
-	// width is the duration of one stored point. The latest field is the number of stored points in the window. The
-	// joined field is the number of stored points that are merged into one result point.
-	width          time.Duration
-	latest, joined int64
+	// width is the duration of one stored point. The window covers numPoints stored points, and each group of
+	// mergeCount stored points becomes one result point.
+	width                 time.Duration
+	numPoints, mergeCount int64
 }
 
 // Windows lists all windows, the default first.
@@ -43,10 +43,10 @@ var Recent = Window{"5m", "5 minutes", 10 * time.Second, 30, 1}
 var recentByMinute = Window{Recent.Name, Recent.Label, time.Minute, 5, 1}
 
 // Width returns the duration of one point.
-func (w Window) Width() time.Duration { return w.width * time.Duration(w.joined) }
+func (w Window) Width() time.Duration { return w.width * time.Duration(w.mergeCount) }
 
 // Lasts returns the duration of the window.
-func (w Window) Lasts() time.Duration { return w.width * time.Duration(w.latest) }
+func (w Window) Lasts() time.Duration { return w.width * time.Duration(w.numPoints) }
 
 // WindowNamed returns the window with the given name. The default for "" is one hour.
 func WindowNamed(name string) (Window, error) {
@@ -65,9 +65,9 @@ type timedPoint struct {
 	telemetry.Point
 }
 
-// stored returns the points of a series, in order. Intervals without reports are omitted.
-func stored(ctx context.Context, c engine.Client, key telemetry.Key, w Window) ([]timedPoint, error) {
-	v, err := c.Invoke(ctx, Module, "series", []any{string(key), w.width.Milliseconds(), w.latest})
+// queryPoints returns the points of a series, in order. Intervals without reports are omitted.
+func queryPoints(ctx context.Context, c engine.Client, key telemetry.Key, w Window) ([]timedPoint, error) {
+	v, err := c.Invoke(ctx, Module, "series", []any{string(key), w.width.Milliseconds(), w.numPoints})
 	if errors.Is(err, engine.ErrModuleNotFound) {
 		return nil, ErrNone
 	}

@@ -44,8 +44,8 @@ type Exporter struct {
 // ErrProtocol means that the configured OTLP protocol is not supported.
 var ErrProtocol = errors.New("traces can be exported only over HTTP")
 
-// Start returns an Exporter, or nil if the environment configures no collector. Later export errors are passed to
-// report, without consecutive duplicates.
+// Start returns an Exporter, or nil if the environment configures no collector. The Exporter calls report for each
+// export error that differs from the previous error.
 func Start(ctx context.Context, of Source, report func(error)) (*Exporter, error) {
 	if !configured() {
 		return nil, nil
@@ -71,7 +71,8 @@ func Start(ctx context.Context, of Source, report func(error)) (*Exporter, error
 	about = resource.NewWithAttributes(about.SchemaURL(), validAttributes(about.Attributes())...)
 	otel.SetErrorHandler(&dedupHandler{report: report})
 	e := &Exporter{of: of, provider: sdk.NewTracerProvider(sdk.WithBatcher(out), sdk.WithResource(about),
-		sdk.WithSampler(sdk.AlwaysSample()), // the depot's option has already sampled the records
+		// Export every span, because records are already sampled when they are appended to the depot.
+		sdk.WithSampler(sdk.AlwaysSample()),
 		sdk.WithIDGenerator(contextIDs{}))}
 	e.tracer = e.provider.Tracer("github.com/ramaworkshop/ramaworkshop")
 	return e, nil
@@ -110,8 +111,8 @@ func (o *dedupHandler) Handle(err error) {
 	}
 }
 
-// contextIDs is an ID generator that takes IDs from the context, because a trace's spans come from several workers and
-// must refer to each other.
+// contextIDs is an ID generator that takes IDs from the context. Random IDs would not work, because spans from
+// different workers must share a trace ID and refer to each other.
 type contextIDs struct{}
 
 type ids struct {

@@ -34,7 +34,7 @@ type mock struct {
 
 	mu    sync.Mutex
 	spans []*spans.Span
-	by    map[string]string // workers, by the ID of a span
+	by    map[string]string // maps a span's ID to the worker that exported it
 }
 
 func (m *mock) start(t *testing.T) {
@@ -128,7 +128,8 @@ func traced(t *testing.T, words int) []string {
 		}
 		time.Sleep(time.Millisecond)
 	}
-	if err := c.Close(); err != nil { // so that all turns have ended
+	// Close the cluster first, so that all spans have ended before the exporters are flushed.
+	if err := c.Close(); err != nil {
 		t.Fatal(err)
 	}
 	for _, e := range senders {
@@ -141,7 +142,7 @@ func traced(t *testing.T, words int) []string {
 	return reported
 }
 
-// The spans that two workers export for a record form one trace with a single root.
+// TestCollector checks that the spans that two workers export for a record form one trace with a single root.
 func TestCollector(t *testing.T) {
 	var m mock
 	m.start(t)
@@ -178,7 +179,8 @@ func TestCollector(t *testing.T) {
 	}
 }
 
-// The trace of a record that another module appended links to the span that sent it.
+// TestLinksOverModules checks that when one module appends to another module's depot, the new record's trace links to
+// the span that appended it.
 func TestLinksOverModules(t *testing.T) {
 	var m mock
 	m.start(t)
@@ -217,7 +219,7 @@ func TestLinksOverModules(t *testing.T) {
 	}
 }
 
-// A collector's rejection is reported once and does not block processing.
+// TestCollectorRefuses checks that a collector's rejection is reported once and does not block processing.
 func TestCollectorRefuses(t *testing.T) {
 	m := mock{refuses: http.StatusUnauthorized}
 	m.start(t)
@@ -227,8 +229,8 @@ func TestCollectorRefuses(t *testing.T) {
 	}
 }
 
-// Nothing is exported without the environment variables. An unsupported protocol gives an error that says what to
-// set.
+// TestVariables checks that nothing is exported unless the environment enables it, and that the error for an
+// unsupported protocol names the variable to set.
 func TestVariables(t *testing.T) {
 	for name, set := range map[string]map[string]string{
 		"none":          {},
@@ -248,7 +250,7 @@ func TestVariables(t *testing.T) {
 	}
 }
 
-// Invalid UTF-8 in any string is replaced, and the other spans of the batch arrive too.
+// TestInvalidUTF8 checks that invalid UTF-8 is replaced in all strings, so that the batch of spans is not dropped.
 func TestInvalidUTF8(t *testing.T) {
 	var m mock
 	m.start(t)

@@ -12,12 +12,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// failureKind classifies the failures of a topology. Each kind has its own rate limit, so that retries and side
-// effects cannot hide the record that is at fault.
+// failureKind classifies the failures of a topology. Each kind has its own rate limit, so that repeated and indirect
+// failures cannot crowd the original failure out of the log.
 type failureKind int
 
 const (
-	firstFailure    failureKind = iota // the first with this error for a record or microbatch
+	firstFailure    failureKind = iota // a record or microbatch failed with a new error
 	repeatedFailure                    // a retry that failed in the same way
 	indirectFailure                    // caused by another record of the batch, or by the loss of a worker
 )
@@ -28,8 +28,7 @@ var failuresPerMinute = [...]int{firstFailure: 100, repeatedFailure: 1, indirect
 const (
 	// maxFailureBytes is how many bytes of an error are logged.
 	maxFailureBytes = 2000
-	// maxFailures limits both the set of failures that are remembered as already logged, and the queue of lines that
-	// wait to be written.
+	// maxFailures limits the sizes of failureLog.logged and failureLog.lines.
 	maxFailures = 1000
 )
 
@@ -55,7 +54,7 @@ func newFailureLog(now func() time.Time) *failureLog {
 	}
 }
 
-// add logs a failure, unless its rate limit is reached. Task threads call it, so it never waits for the node.
+// add logs a failure, subject to the rate limit. It must not block on output, because it runs on task threads.
 func (l *failureLog) add(f task.FailedAttempt) {
 	what := fmt.Sprintf("topology %s, depot %s, partition %d, offset %d", f.Topology, f.Depot, f.Partition, f.Offset)
 	if f.Microbatch > 0 {
@@ -79,7 +78,7 @@ func (l *failureLog) add(f task.FailedAttempt) {
 	}
 	select {
 	case l.lines <- strings.ReplaceAll(line, "\n", `\n`): // the node escapes the other control characters
-	default: // the node is not reading
+	default: // drop the line, because the queue is full
 	}
 }
 

@@ -21,7 +21,7 @@ func TestListenInRange(t *testing.T) {
 		t.Errorf("with all ports taken: %v", err)
 	}
 
-	// Other programs may hold some of the following ports.
+	// Use a wide range, because other programs may be using some of the ports.
 	last := min(first+200, 65535)
 	l, err := listen("127.0.0.1:0", [2]int{first, last})
 	if err != nil {

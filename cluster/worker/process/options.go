@@ -11,17 +11,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// confirmation is how long a starting worker waits for the leader to confirm that the options are current.
-const confirmation = 3 * time.Second
+// confirmTimeout is how long a starting worker waits for the leader to confirm that the options are current.
+const confirmTimeout = 3 * time.Second
 
-// options returns the module's dynamic options. Without a leader, it returns the last ones that the node knows.
+// options returns the module's dynamic options. If the cluster has no leader, they come from the node's last known
+// state.
 func (p *process) options(ctx context.Context) ([]engine.Option, error) {
 	seen, err := p.node.State(ctx, api.StateQuery{})
 	if err != nil {
 		return nil, err
 	}
 	if seen.Leader != "" {
-		soon, cancel := context.WithTimeout(ctx, confirmation)
+		soon, cancel := context.WithTimeout(ctx, confirmTimeout)
 		defer cancel()
 		if fresh, err := p.node.State(soon, api.StateQuery{Fresh: true}); err == nil {
 			seen = fresh

@@ -28,7 +28,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A Loader returns the module that a package variable holds. log receives what the module prints.
+// A Loader loads the module that is declared in the named package-level variable of source. The module's output is
+// written to log.
 type Loader func(source []byte, variable string, d ramabridge.Deployment, log io.Writer) (*engine.Module, error)
 
 // Main is the main function of a worker process. in and out carry the protocol that package supervisor describes, and
@@ -42,8 +43,8 @@ func Main(ctx context.Context, load Loader, in io.Reader, out, log io.Writer) er
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	out = &syncWriter{w: out}
-	// The orders channel can buffer both "run" and "leave". Reading the input therefore never blocks on an order, and a
-	// busy worker keeps answering heartbeats.
+	// Give the orders channel space for both "run" and "leave", so that the goroutine below never blocks on it and
+	// keeps answering heartbeats while the worker is busy.
 	p := &process{log: &syncWriter{w: log}, orders: make(chan string, 2)}
 	if err = json.Unmarshal(first, &p.spec); p.spec.Heartbeat {
 		fmt.Fprintln(out, "pong")
@@ -66,7 +67,7 @@ func Main(ctx context.Context, load Loader, in io.Reader, out, log io.Writer) er
 		err = p.run(ctx, load, out)
 	}
 	if err != nil {
-		fmt.Fprintln(out, lastWord(err), strings.ReplaceAll(err.Error(), "\n", "; "))
+		fmt.Fprintln(out, exitKeyword(err), strings.ReplaceAll(err.Error(), "\n", "; "))
 	}
 	return nil
 }
@@ -137,7 +138,7 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 		return err
 	}
 	if p.spec.Successor {
-		if order, err := p.wait(ctx, cfg, out); err != nil || order != "run" {
+		if order, err := p.awaitTakeover(ctx, cfg, out); err != nil || order != "run" {
 			return err
 		}
 	}
@@ -180,9 +181,10 @@ func (p *process) sendTraces(ctx context.Context, part engine.Part, report func(
 	}
 }
 
-// wait reports that the worker is prepared, and returns the command that arrives when the old workers have stopped.
-// During a scaling, it copies their data in the meantime.
-func (p *process) wait(ctx context.Context, cfg worker.Config, out io.Writer) (order string, err error) {
+// awaitTakeover reports that the worker is prepared, and returns the supervisor's next command. That is normally "run",
+// which arrives when the old workers have stopped. If the module is being scaled, awaitTakeover also copies the old
+// workers' data.
+func (p *process) awaitTakeover(ctx context.Context, cfg worker.Config, out io.Writer) (order string, err error) {
 	prepared := func() { fmt.Fprintln(out, "prepared") }
 	if p.spec.Before == nil {
 		prepared()
@@ -236,7 +238,8 @@ func (p *process) serve(ctx context.Context, w *worker.Worker, out io.Writer) er
 	for {
 		select {
 		case <-check.C:
-			if err := w.Damage(); err != nil { // the worker keeps serving the data that it can read
+			// Report the damage once, and keep serving the data that is still readable.
+			if err := w.Damage(); err != nil {
 				check.Stop()
 				reportHealth(out, meta.Health{Damaged: true, Reason: err.Error()})
 			}
@@ -244,7 +247,8 @@ func (p *process) serve(ctx context.Context, w *worker.Worker, out io.Writer) er
 			if o == "leave" || o == "leave alone" {
 				return w.Leave(ctx, o != "leave")
 			}
-		case <-w.Stopped(): // a write failed; a restart recovers once there is disk space
+		// A disk write failed. Exit, so that a restart can recover once there is disk space.
+		case <-w.Stopped():
 			return fmt.Errorf("cannot write the worker's data: %w", w.Cause())
 		case <-ctx.Done(): // stop immediately, as in a crash
 			return nil
@@ -258,7 +262,7 @@ func reportHealth(out io.Writer, h meta.Health) {
 	fmt.Fprintf(out, "health %s\n", b)
 }
 
-// listen passes the connections of other processes to a server, until the returned function is called.
+// listen opens the worker's port and passes incoming connections to server, until stop is called.
 func (p *process) listen(server link.Server) (address net.Addr, stop func(), err error) {
 	l, err := listen(p.spec.Listen, p.spec.Ports)
 	if err != nil {
@@ -276,7 +280,7 @@ func (p *process) identify(ctx context.Context) (client.Identity, error) {
 	if err != nil {
 		return id, err
 	}
-	// If the module no longer exists, the node is about to stop this process.
+	// A missing module is not an error here, because the node is then about to stop this process.
 	if m := seen.State.Modules[p.spec.Module]; m != nil {
 		for _, i := range m.Instances {
 			if i.Number == p.spec.Instance {

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker/process"
 )
 
-// A worker that cannot start says why.
+// TestWorkerFails checks that a worker reports the reason when it cannot start.
 func TestWorkerFails(t *testing.T) {
 	for line, want := range map[string]string{
 		"{": "unexpected end of JSON", `{"args": {}, "source": "e30="}`: "no Go files to run",
@@ -26,7 +26,7 @@ func TestWorkerFails(t *testing.T) {
 	}
 }
 
-// A worker answers heartbeats even though it has not taken the orders that came before them.
+// TestHeartbeatWithPendingOrders checks that a worker answers heartbeats while earlier commands are still queued.
 func TestHeartbeatWithPendingOrders(t *testing.T) {
 	in, orders := io.Pipe()
 	printed, out := io.Pipe()
@@ -35,7 +35,8 @@ func TestHeartbeatWithPendingOrders(t *testing.T) {
 	lines := bufio.NewScanner(printed)
 	for _, order := range []string{`{"heartbeat": true}`, "ping", "run\nping", "leave\nping"} {
 		fmt.Fprintln(orders, order)
-		for lines.Scan() && strings.HasPrefix(lines.Text(), "failed ") { // it has no module
+		// Skip the "failed" line, which is expected because the test provides no module.
+		for lines.Scan() && strings.HasPrefix(lines.Text(), "failed ") {
 		}
 		if lines.Text() != "pong" {
 			t.Errorf("the answer to %q is %q", order, lines.Text())

@@ -17,9 +17,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
 )
 
-// lastWord returns the status word with which the process reports err to its supervisor: "failed", "stopped" or
+// exitKeyword returns the status word with which the process reports err to its supervisor: "failed", "stopped" or
 // "damaged".
-func lastWord(err error) string {
+func exitKeyword(err error) string {
 	switch {
 	case errors.Is(err, replica.ErrDamaged):
 		return "damaged"
@@ -50,10 +50,12 @@ func (p *process) runReplica(
 		now := make(chan struct{})
 		close(now)
 		cfg.Fill, cfg.Run = worker.Restore, now
-	case p.spec.Successor && p.spec.Before != nil: // a new group, which copies the data through its log
+	// Scaling creates a new replica group, whose leader copies the data and replicates it through the Raft log.
+	case p.spec.Successor && p.spec.Before != nil:
 		cfg.Fill = p.fetch
-	case p.spec.Successor: // the replica of the previous instance still has the directory
-		if order, err := p.wait(ctx, w, out); err != nil || order != "run" {
+	// In an update, wait for the previous instance's replica to release the directory.
+	case p.spec.Successor:
+		if order, err := p.awaitTakeover(ctx, w, out); err != nil || order != "run" {
 			return err
 		}
 	}
@@ -109,7 +111,7 @@ func (p *process) followGroup(ctx context.Context, r *replicated.Replica, seen *
 	}
 }
 
-// group returns what a state says about the replica's group.
+// group extracts this replica's group from the cluster state.
 func (p *process) group(s *meta.State) (replicated.Group, error) {
 	m, err := s.Module(p.spec.Module)
 	if err != nil {

@@ -19,39 +19,41 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A leader compares the replicas' data in parts, each of which is a range of keys, so that no snapshot of a store stays
-// open for long. For each part, the leader commits a log entry called a checkpoint. Every replica opens a snapshot (a
+// The leader compares the replicas' data one key range (a "part") at a time, so that no store snapshot stays open for
+// long. For each part, the leader commits a log entry called a checkpoint. Every replica opens a snapshot (a
 // storage.Export) when it applies that entry, so all snapshots show the same log position. The leader then asks each
 // replica for its digest of the part.
 
 const (
 	// partBytes is the amount of data that is compared at one checkpoint.
 	partBytes = 16 << 20
-	// checkpointLimit is how long a replica waits for a requested checkpoint to be applied, and how long it keeps a
-	// checkpoint open for the leader's request.
+	// checkpointLimit is the timeout for two waits: a digest request waiting for its checkpoint to be applied, and an
+	// open snapshot waiting for its digest request.
 	checkpointLimit = 10 * time.Second
 )
 
 var checkpointKey = storage.GroupKey("checkpoint")
 
-// checkpoint is the value of checkpointKey. The next leader continues the background comparison at the key From.
+// checkpoint is the value stored under checkpointKey. After a failover, the new leader resumes the background
+// comparison at From.
 type checkpoint struct {
 	// ID identifies the part that begins at the key From. It is 0 if no digest is needed.
 	ID   uint64 `json:"id,omitempty"`
 	From []byte `json:"from,omitempty"`
-	// Diverged lists the replicas that have to stop.
+	// Diverged lists the replicas that must stop because their data differs from the majority's.
 	Diverged []uint64 `json:"diverged,omitempty"`
 }
 
-// The comparing type holds a replica's state for the comparison of data.
-type comparing struct {
-	// A leader holds the onePart mutex from when it commits a checkpoint until it has received the digests.
-	onePart sync.Mutex
-	// undecided is set on a leader whose last comparison found a difference, but no majority.
+// compareState holds a replica's state for the comparison of data.
+type compareState struct {
+	// partMu ensures that only one part is compared at a time. The leader holds it from committing a checkpoint until
+	// it has received the digests.
+	partMu sync.Mutex
+	// undecided is set on the leader if the replicas differed in the last comparison and no majority of them agreed.
 	undecided atomic.Bool
 
 	exporting sync.Mutex
-	export    *storage.Export // a view of the store at the exported checkpoint, or nil
+	export    *storage.Export // the store's snapshot for the checkpoint below, or nil
 	exported  checkpoint
 	arrived   chan struct{} // closed when export is set
 }
@@ -64,10 +66,10 @@ func (r *Replica) lastCheckpoint() (c checkpoint, err error) {
 	return c, err
 }
 
-// observe opens an export of the store for a checkpoint. It is called when the store has applied the checkpoint and no
-// later entry. If the export fails, the leader gets no digest from this replica. observe also stops the replica if the
-// checkpoint lists it as diverged.
-func (r *Replica) observe() {
+// onCheckpoint is called after the store has applied a checkpoint and before it applies any later entry. It opens the
+// snapshot from which the digest is computed. If that fails, the leader gets no digest from this replica. onCheckpoint
+// also stops the replica if the checkpoint lists it as diverged.
+func (r *Replica) onCheckpoint() {
 	c, err := r.lastCheckpoint()
 	if slices.Contains(c.Diverged, r.cfg.ID) {
 		r.fail(fmt.Errorf("%w: its data differs from that of a majority of the replicas", replica.ErrDiverged))
@@ -98,7 +100,7 @@ func (r *Replica) dropExport(id uint64) {
 	}
 }
 
-// digest returns the digest of the part that a checkpoint names.
+// digest waits for the checkpoint with the given ID, and returns the digest of the checkpoint's key range.
 func (r *Replica) digest(ctx context.Context, id uint64) (c client.Checked) {
 	ctx, cancel := context.WithTimeout(ctx, checkpointLimit)
 	defer cancel()
@@ -132,15 +134,15 @@ func (r *Replica) serveCheck(l *link.Link, c client.Check) link.Handler {
 	case c.Compare:
 		return worker.ServeCheck(r.alive, &r.checks, l, func(ctx context.Context, step func(time.Duration)) client.Checked {
 			return r.compare(ctx, s.term, nil, step)
-		}, func(c client.Checked) { r.conclude(s.term, c) })
+		}, func(c client.Checked) { r.recordComparison(s.term, c) })
 	}
 	return worker.ServeCheck(r.alive, &r.checks, l, func(ctx context.Context, _ func(time.Duration)) client.Checked {
 		return r.digest(ctx, c.Digest)
 	}, nil)
 }
 
-// compareInBackground compares the data for as long as the term lasts, unless nothing has been written since the last
-// comparison of all replicas.
+// compareInBackground periodically compares the replicas' data until the term ends. It skips a pass if nothing has been
+// written since the last complete comparison.
 func (l *leader) compareInBackground(ctx context.Context) {
 	defer l.undecided.Store(false)
 	for compared := uint64(0); sleep(ctx, 2*l.cfg.CheckEvery); {
@@ -153,21 +155,23 @@ func (l *leader) compareInBackground(ctx context.Context) {
 		parts := uint64(0)
 		c := l.compare(ctx, l.term, last.From, func(worked time.Duration) {
 			parts++
-			resting(ctx)(worked)
+			throttle(ctx)(worked)
 		})
-		l.conclude(l.term, c)
+		l.recordComparison(l.term, c)
 		if c.Error == "" && last.From == nil && len(c.Compared) == len(g.Replicas) {
-			// This is the length that the log has if nothing but the comparison's own checkpoints was written.
+			// Remember the log index that the comparison's own checkpoints account for. If the log still ends there at
+			// the next pass, no data has changed.
 			compared = before + parts + 1
 		}
 	}
 }
 
-// conclude acts on the result of a comparison.
-func (r *Replica) conclude(t *term, c client.Checked) {
+// recordComparison commits the result of a completed comparison, which makes any diverged replicas stop.
+func (r *Replica) recordComparison(t *term, c client.Checked) {
 	if c.Error == "" {
 		r.undecided.Store(c.Undecided && t.alive.Err() == nil)
-		_ = t.commitCheckpoint(checkpoint{Diverged: c.Diverged}) // on error, the next leader repeats this
+		// Ignore the error. If the commit fails, the next leader repeats the comparison.
+		_ = t.commitCheckpoint(checkpoint{Diverged: c.Diverged})
 	}
 }
 
@@ -225,8 +229,8 @@ func (r *Replica) compare(ctx context.Context, t *term, from []byte, step func(t
 func (r *Replica) comparePart(
 	ctx context.Context, t *term, from []byte, replicas []uint64,
 ) (digests map[uint64]client.Checked, worked time.Duration, err error) {
-	r.onePart.Lock()
-	defer r.onePart.Unlock()
+	r.partMu.Lock()
+	defer r.partMu.Unlock()
 	id := rand.Uint64() | 1
 	if err = ctx.Err(); err == nil {
 		err = t.commitCheckpoint(checkpoint{ID: id, From: from})

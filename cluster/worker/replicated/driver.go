@@ -13,8 +13,8 @@ import (
 // jobs.
 type driver struct {
 	began time.Time
-	// The send function returns false if it drops the message. The fail function receives the error that stops the
-	// Node. Neither function may block.
+	// send transmits a Raft message, and returns false if the message was dropped. fail is called with the error that
+	// stops the Node. Neither function may block.
 	send  func(replica.Message) bool
 	fail  func(error)
 	wake  [2]chan struct{}
@@ -60,7 +60,8 @@ func (d *driver) close() {
 	d.do(func(n *replica.Node, _ int64) { n.Close() })
 }
 
-// do calls f with the Node, and then carries out whatever the Node asks for.
+// do calls f with the Node while holding the lock. It then sends the Node's outgoing messages, publishes the new state,
+// and schedules disk jobs and the timer.
 func (d *driver) do(f func(n *replica.Node, now int64)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

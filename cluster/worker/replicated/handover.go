@@ -12,10 +12,10 @@ import (
 // reliefRetry is how often a leader on an impaired node looks for a follower that can take over.
 const reliefRetry = 200 * time.Millisecond
 
-// relieve hands the leadership to a replica on a less impaired node, as soon as there is one. It does not finish the
-// work in progress first, because that work is probably waiting for the stalled disk or the cut link. A leader
-// with a damaged file likewise hands over to an intact replica.
-func (l *leader) relieve(ctx context.Context) {
+// handOverWhenImpaired transfers the leadership to a healthier replica if the leader's node is impaired or its store is
+// damaged. Unlike handOver, it does not finish the work in progress first, because that work is probably blocked by the
+// stalled disk or the cut link.
+func (l *leader) handOverWhenImpaired(ctx context.Context) {
 	for {
 		g, changed := l.watchGroup()
 		var retry <-chan time.Time

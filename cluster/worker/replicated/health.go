@@ -28,9 +28,9 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// resting returns the function that a background check calls after each step. The function sleeps according to
-// restFactor.
-func resting(ctx context.Context) func(time.Duration) {
+// throttle returns the callback that a background check calls after each step. The callback sleeps for restFactor times
+// the step's duration.
+func throttle(ctx context.Context) func(time.Duration) {
 	return func(worked time.Duration) { sleep(ctx, restFactor*worked) }
 }
 
@@ -38,7 +38,7 @@ func resting(ctx context.Context) func(time.Duration) {
 func (r *Replica) scrub() {
 	for sleep(r.alive, r.cfg.CheckEvery) && r.db.Damage() == nil {
 		// The error can be ignored. watchStore reports damage, and the next pass retries after any other error.
-		_, _ = r.db.Scrub(r.alive, resting(r.alive))
+		_, _ = r.db.Scrub(r.alive, throttle(r.alive))
 	}
 }
 
@@ -57,7 +57,7 @@ func (r *Replica) watchStore() {
 					r.cfg.Health(h)
 				}
 				r.mu.Lock()
-				r.wakeWatchers() // a leader may have to hand over
+				r.wakeWatchers() // wake handOverWhenImpaired, in case this replica is the leader
 				r.mu.Unlock()
 			}
 		case <-r.alive.Done():

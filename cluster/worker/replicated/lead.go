@@ -19,7 +19,7 @@ import (
 
 // These are keys for worker.Term.Number, which reads a number from the group's replicated state.
 const (
-	// lastInstance is the highest instance that has led the group.
+	// lastInstance is the key for the number of the newest module instance that has run a leader of this group.
 	lastInstance = "instance"
 	// fillState is the key for the progress of Config.Fill. Its value is fillBegun or fillDone, or 0 if the group's
 	// data does not come from Config.Fill.
@@ -33,9 +33,9 @@ const closeLimit = 10 * time.Second
 
 // lead runs a Worker for each term in which the replica is the leader.
 func (r *Replica) lead() {
-	defer close(r.led)
+	defer close(r.leadDone)
 	for last := uint64(0); ; {
-		s, err := r.driver.await(r.staying, func(s state) bool { return s.term != nil && s.term.number > last })
+		s, err := r.driver.await(r.leadCtx, func(s state) bool { return s.term != nil && s.term.number > last })
 		if err != nil {
 			return
 		}
@@ -43,14 +43,14 @@ func (r *Replica) lead() {
 		l := &leader{Replica: r, term: s.term}
 		err = l.run()
 		if errors.Is(err, sched.ErrEndless) {
-			r.left = err
-		} else if err == nil || s.term.alive.Err() != nil || r.staying.Err() != nil {
+			r.stuckErr = err
+		} else if err == nil || s.term.alive.Err() != nil || r.leadCtx.Err() != nil {
 			continue
 		} else if r.db.Damage() != nil && !l.filling.Load() {
 			// This replica's store is damaged. Transfer the leadership but keep running, because the next leader may
 			// need this replica's vote.
 			r.cfg.Worker.Report(fmt.Errorf("cannot lead: %w", err))
-			sleep(s.term.alive, time.Second) // meanwhile the followers catch up
+			sleep(s.term.alive, time.Second) // give the followers time to catch up
 			l.transfer(0)
 			continue
 		}
@@ -63,15 +63,15 @@ type leader struct {
 	*Replica
 	term   *term
 	config worker.Config
-	// The filling flag is set while Config.Fill runs. Another leader could not resume an interrupted fill.
+	// filling is set while Config.Fill runs. It prevents a leadership transfer, because another leader could not resume
+	// the copy.
 	filling atomic.Bool
 
 	reporting sync.Mutex
 	reported  meta.Leadership
 }
 
-// report passes the leader's progress to Config.Leads. If the argument is "", the worker state stays as it was last
-// reported.
+// report passes the leader's progress to Config.Leads. If state is "", the last reported state is kept.
 func (l *leader) report(state meta.WorkerState) {
 	l.reporting.Lock()
 	defer l.reporting.Unlock()
@@ -84,10 +84,10 @@ func (l *leader) report(state meta.WorkerState) {
 }
 
 func (l *leader) run() error {
-	// The startup is also canceled if the replica is asked to leave.
+	// Cancel the startup when the term ends or the replica is asked to leave.
 	ctx, cancel := context.WithCancel(l.term.alive)
 	defer cancel()
-	defer context.AfterFunc(l.staying, cancel)()
+	defer context.AfterFunc(l.leadCtx, cancel)()
 	store := l.db.Through(l.term)
 	context.AfterFunc(l.term.alive, func() { store.Stop(errDeposed) })
 	l.config = l.cfg.Worker
@@ -97,8 +97,9 @@ func (l *leader) run() error {
 
 	l.report(meta.Starting)
 	defer l.cfg.Leads(meta.Leadership{})
-	// relieve keeps running during a shutdown. Otherwise the shutdown would wait for work that is stalled.
-	go l.relieve(l.term.alive)
+	// Use the term's context instead of ctx, so that an impaired leader can still hand over during a shutdown.
+	// Otherwise the shutdown would wait for stalled work.
+	go l.handOverWhenImpaired(l.term.alive)
 	if err := l.prepare(ctx); err != nil {
 		return err
 	}
@@ -128,7 +129,8 @@ func (l *leader) prepare(ctx context.Context) error {
 	case err != nil:
 		return err
 	case last > instance:
-		// The newer instance may have migrated the data to a form that this instance cannot read.
+		// Refuse to start, because the newer instance may have migrated the data to a form that this instance cannot
+		// read.
 		return fmt.Errorf("the worker's data was last used by instance %d, which is newer than instance %d", last, instance)
 	case last == 0:
 		_, err = l.driver.await(ctx, func(s state) bool { return s.settled != 0 })
@@ -145,7 +147,8 @@ func (l *leader) prepare(ctx context.Context) error {
 	return err
 }
 
-// fill loads the data of a new group. A copy cannot be resumed by another leader.
+// fill loads the initial data of a new group with Config.Fill. It fails if an earlier leader left the copy unfinished,
+// because a copy cannot be resumed.
 func (l *leader) fill(ctx context.Context) error {
 	shared := l.config.Term
 	state, err := shared.Number(fillState)
@@ -183,8 +186,9 @@ func (l *leader) fill(ctx context.Context) error {
 	}
 }
 
-// unseal waits while the group is sealed. An earlier leader seals the group when a scaling has copied its data (see
-// worker.Seal). The wait ends if that scaling fails. If the scaling succeeds, the replica is stopped instead.
+// unseal blocks while the group is sealed, which means that a scaling operation has copied its data (see worker.Seal).
+// If that operation fails, unseal removes the seal and returns. If the operation succeeds, this replica is stopped
+// instead.
 func (l *leader) unseal(ctx context.Context) error {
 	successor, err := l.config.Term.Number(worker.Seal)
 	for err == nil && successor != 0 {
@@ -223,17 +227,17 @@ func (l *leader) serve(w *worker.Worker) error {
 			}
 		case <-l.term.alive.Done():
 			return closeDeposed(w.Close)
-		case <-l.staying.Done():
+		case <-l.leadCtx.Done():
 			if l.alive.Err() != nil {
 				return closeDeposed(w.Close)
 			}
-			return w.Leave(l.term.alive, l.alone)
+			return w.Leave(l.term.alive, l.leaveAlone)
 		}
 	}
 }
 
-// preferred returns the ID of the preferred leader if that is a follower that could take over now, and otherwise 0.
-// The leadership does not return to an impaired node.
+// preferred returns the ID of the group's preferred leader, if that replica is a follower that is ready to take over
+// and its node is not impaired. Otherwise it returns 0.
 func (l *leader) preferred() uint64 {
 	g, _ := l.watchGroup()
 	id := meta.Preferred(g.Replicas)
@@ -249,7 +253,7 @@ func (l *leader) handOver(w *worker.Worker, to uint64) error {
 	return w.Leave(l.term.alive, true)
 }
 
-// transfer ends the term, and asks the given replica to take over. With 0, any replica will do.
+// transfer ends the term, and asks the replica with the given ID to take over. An ID of 0 means any replica.
 func (l *leader) transfer(to uint64) {
 	l.driver.do(func(n *replica.Node, now int64) {
 		if n.Leading() == l.term.number {
@@ -258,8 +262,8 @@ func (l *leader) transfer(to uint64) {
 	})
 }
 
-// closeDeposed closes a Worker whose store has failed. If one of its threads is stuck, only an exit of the process can
-// stop that thread.
+// closeDeposed closes the Worker of a term that has ended. It returns sched.ErrEndless if a thread is stuck, in which
+// case the process must exit to stop the thread.
 func closeDeposed(closeWorker func() error) error {
 	closed := make(chan struct{})
 	go func() {

@@ -39,8 +39,9 @@ type Config struct {
 	Leads func(meta.Leadership)
 	// Started, if set, is called for each Worker. The function that it returns is called when the Worker has ended.
 	Started func(*worker.Worker) (ended func())
-	// Rebalance is how long the preferred replica must keep up before it gets the leadership back. The default is 30
-	// seconds, plus 5 seconds times the worker's number, so that the leaders of a module move one at a time.
+	// Rebalance is how long the preferred leader must stay caught up as a follower before the leadership returns to it.
+	// The default is 30 seconds plus 5 seconds times the worker's number, so that a module's leaders move one at a
+	// time.
 	Rebalance time.Duration
 	// Health, if set, is called whenever the health of the running replica changes.
 	Health func(meta.Health)
@@ -50,14 +51,15 @@ type Config struct {
 	KeepLog int64
 }
 
-// Group is what the conductors know about the replicas of a worker.
+// Group is the part of the cluster state that concerns one worker's replicas.
 type Group struct {
 	Replicas []meta.Replica
 	// Steady is set if no operation on the module is in progress.
 	Steady bool
-	// Copying is set while the group receives the data of a scaling. The scaling fails if the leader changes.
+	// Copying is set while a scaling operation copies data into the group. The operation fails if the leader changes
+	// during the copy.
 	Copying bool
-	// Abandoned reports whether the scaling that created an instance is known to have failed.
+	// Abandoned reports whether the given instance belongs to a scaling operation that is known to have failed.
 	Abandoned func(instance uint64) bool
 	// Options are the module's dynamic options.
 	Options []engine.Option
@@ -74,33 +76,33 @@ type Replica struct {
 	server    link.Switch
 	reset     meta.Reset // the reset that Start applied
 
-	// The alive context is canceled when the replica fails or is closed. The staying context is canceled in the same
-	// cases, and also when Leave is called.
-	alive, staying context.Context
+	// alive is canceled when the replica fails or is closed. leadCtx is derived from alive, and is also canceled by
+	// Leave.
+	alive, leadCtx context.Context
 	fail           context.CancelCauseFunc
 	leave          context.CancelFunc
-	// The alone field stores the argument of Leave. The left field holds sched.ErrEndless if a Worker has a stuck
-	// thread, and is nil otherwise. The led channel is closed when the replica will run no more Workers.
-	alone bool
-	left  error
-	led   chan struct{}
-	// The abandoned context is canceled when the leader disconnects while this replica is shutting down.
-	abandoned  context.Context
+	// leaveAlone is the argument of Leave. stuckErr is sched.ErrEndless if a Worker has a stuck thread, and nil
+	// otherwise. leadDone is closed when the replica will run no more Workers.
+	leaveAlone bool
+	stuckErr   error
+	leadDone   chan struct{}
+	// leaderGone is canceled when the leader disconnects while this replica is shutting down.
+	leaderGone context.Context
 	leaderLeft context.CancelFunc
 	closing    sync.Once
 
 	checks sync.WaitGroup // running checks, which read the store
-	comparing
+	compareState
 
-	mu      sync.Mutex
-	group   Group
-	regroup chan struct{} // closed when group or the health changes
+	mu           sync.Mutex
+	group        Group
+	groupChanged chan struct{} // closed when group or the health changes
 }
 
-// ErrStorage matches the error of a replica that cannot use its disk. The other replicas are not affected.
+// ErrStorage means that a replica cannot use its disk. The other replicas are not affected.
 var ErrStorage = errors.New("cannot write the replica's data")
 
-// ErrReset stops a replica that has to be started again as the only voter of its group.
+// ErrReset means that the replica has stopped in order to restart as the only voter of its group.
 var ErrReset = errors.New("the replica restarts to rebuild its group")
 
 var (
@@ -119,13 +121,13 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	}
 	db, err := cfg.Worker.OpenStore(ctx)
 	if errors.Is(err, storage.ErrCorrupt) {
-		// Replace the error's text, because the remedies that it suggests are not safe for a replica.
+		// Do not wrap the storage error, because its message suggests remedies that are not safe for a replica.
 		return nil, fmt.Errorf("%w: in %s, %s", replica.ErrDamaged, cfg.Worker.Dir, storage.Corruption(err))
 	} else if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrStorage, err)
 	}
 	cfg.CheckEvery = cmp.Or(cfg.CheckEvery, defaultCheckEvery)
-	r := &Replica{cfg: cfg, db: db, led: make(chan struct{}), regroup: make(chan struct{})}
+	r := &Replica{cfg: cfg, db: db, leadDone: make(chan struct{}), groupChanged: make(chan struct{})}
 	r.arrived = make(chan struct{})
 	began := time.Now()
 	var node *replica.Node
@@ -135,7 +137,7 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	if err == nil {
 		node, err = replica.Open(replica.Config{
 			DB: db, Rand: rand.New(rand.NewPCG(rand.Uint64(), 0)), Preferred: meta.Preferred(g.Replicas) == cfg.ID,
-			KeepLog: cfg.KeepLog, Coalesce: true, Observe: r.observe,
+			KeepLog: cfg.KeepLog, Coalesce: true, Observe: r.onCheckpoint,
 		}, 0)
 	}
 	if err != nil {
@@ -146,8 +148,8 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 		return nil, err
 	}
 	r.alive, r.fail = context.WithCancelCause(context.Background())
-	r.staying, r.leave = context.WithCancel(r.alive)
-	r.abandoned, r.leaderLeft = context.WithCancel(r.alive)
+	r.leadCtx, r.leave = context.WithCancel(r.alive)
+	r.leaderGone, r.leaderLeft = context.WithCancel(r.alive)
 	r.transport = newTransport(r)
 	r.server.Main, r.server.Guest = r.transport.host, client.WorkerID(cfg.Worker.Instance, cfg.Worker.Worker)
 	r.driver = &driver{began: began, send: r.transport.send, fail: r.fail, alive: r.alive}
@@ -159,7 +161,7 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	return r, nil
 }
 
-// claim checks that the store is this replica's and has not lost data. The argument is the last incarnation that is
+// claim checks that the store belongs to this replica and has not lost data. opened is the last incarnation that is
 // known to have opened the store, or 0 for a new replica.
 func (r *Replica) claim(opened uint64) error {
 	dir := r.cfg.Worker.Dir
@@ -252,16 +254,16 @@ func (r *Replica) SetGroup(g Group) {
 	})
 }
 
-// wakeWatchers closes the channel that watchGroup has returned. r.mu is held.
+// wakeWatchers notifies the callers of watchGroup. The caller must hold r.mu.
 func (r *Replica) wakeWatchers() {
-	close(r.regroup)
-	r.regroup = make(chan struct{})
+	close(r.groupChanged)
+	r.groupChanged = make(chan struct{})
 }
 
 func (r *Replica) watchGroup() (Group, <-chan struct{}) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.group, r.regroup
+	return r.group, r.groupChanged
 }
 
 const (
@@ -272,20 +274,22 @@ const (
 	leaderLimit = 8 * time.Second
 )
 
-// Leave finishes the work in progress and closes the replica. If the alone argument is true, the other replicas keep
-// running, and a leader hands over to one of them. Otherwise they all leave, and a follower stays for as long as its
-// leader needs a quorum. If Leave returns sched.ErrEndless, the process must exit.
+// Leave finishes the work in progress and closes the replica. If it returns sched.ErrEndless, the process must exit.
+//
+// If alone is true, the other replicas keep running, and a leader transfers its leadership to one of them. Otherwise
+// the whole group is stopping, and a follower waits for the leader to finish, because the leader needs a quorum until
+// then.
 func (r *Replica) Leave(ctx context.Context, alone bool) error {
 	r.driver.do(func(n *replica.Node, _ int64) { n.Retire() })
-	r.alone = alone
+	r.leaveAlone = alone
 	r.leave()
 	select {
-	case <-r.led:
+	case <-r.leadDone:
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
-	if r.left != nil {
-		return r.left
+	if r.stuckErr != nil {
+		return r.stuckErr
 	}
 	switch s, _ := r.driver.watch(); {
 	case s.leader == r.cfg.ID && alone:
@@ -294,7 +298,7 @@ func (r *Replica) Leave(ctx context.Context, alone bool) error {
 		defer cancel()
 		_, _ = r.driver.await(soon, func(s state) bool { return s.leader != 0 && s.leader != r.cfg.ID }) // best effort
 	case s.leader != r.cfg.ID && !alone:
-		soon, cancel := context.WithTimeout(r.abandoned, leaderLimit)
+		soon, cancel := context.WithTimeout(r.leaderGone, leaderLimit)
 		defer cancel()
 		_, _ = r.driver.await(soon, func(s state) bool { return s.leader == 0 }) // times out if the leader is stuck
 	}
@@ -305,13 +309,14 @@ func (r *Replica) Leave(ctx context.Context, alone bool) error {
 func (r *Replica) Close() (err error) {
 	r.closing.Do(func() {
 		r.fail(errClosed)
-		<-r.led
+		<-r.leadDone
 		r.transport.close()
 		r.checks.Wait()
 		r.driver.close()
 		r.dropExport(0)
 		if cause := context.Cause(r.alive); errors.Is(cause, replica.ErrDamaged) {
-			// Record the damage in the store. Otherwise the next process might not detect it, and would vote.
+			// Record the damage in the store. Otherwise the replica might not detect the damage after a restart, and
+			// would vote again.
 			err = r.put(damagedKey, []byte(cause.Error()))
 			if errors.Is(cause, replica.ErrDiverged) {
 				err = errors.Join(err, durable.WriteFile(filepath.Join(r.cfg.Worker.Dir, meta.DivergedFile),
@@ -319,7 +324,7 @@ func (r *Replica) Close() (err error) {
 			}
 		}
 		// Close the store only if no thread is stuck. A stuck thread may still be reading from the store.
-		if r.left == nil {
+		if r.stuckErr == nil {
 			err = errors.Join(err, r.db.Close())
 		}
 	})

@@ -16,7 +16,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// transport is a replica's links: two to each other replica, and one from each subscriber.
+// transport manages a replica's links. There are two links to every other replica (see route), and one from each client
+// that subscribes to leader announcements.
 type transport struct {
 	r    *Replica
 	host *link.Host
@@ -42,7 +43,8 @@ type outgoing struct {
 }
 
 const (
-	// mostQueued is how many unacknowledged bytes a link may hold before messages are dropped. Raft sends them again.
+	// mostQueued is the number of unacknowledged bytes on a link at which further messages are dropped. Dropping is
+	// safe, because Raft retransmits.
 	mostQueued = 16 << 20
 	// redial is the pause before a replica is dialed again after its link has ended.
 	redial = 100 * time.Millisecond
@@ -58,7 +60,8 @@ func newTransport(r *Replica) *transport {
 	return t
 }
 
-// connect opens links to the other replicas, and closes those to addresses that they no longer have.
+// connect opens links to the other replicas. It closes the links to replicas that have been removed or have changed
+// their address.
 func (t *transport) connect(replicas []meta.Replica) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -78,7 +81,7 @@ func (t *transport) connect(replicas []meta.Replica) {
 	}
 }
 
-// dial opens the link. t.mu is held.
+// dial opens the link. The caller must hold o.t.mu.
 func (o *outgoing) dial() {
 	cfg := &o.t.r.cfg
 	hello, _ := json.Marshal(client.Greeting{ // cannot fail
@@ -88,7 +91,8 @@ func (o *outgoing) dial() {
 	o.link = o.t.host.Dial(o.address, client.ReplicaID(cfg.Worker.Instance, cfg.Worker.Worker, o.replica), hello, o)
 }
 
-// Receive implements link.Handler. The other replica responds over its own links.
+// Receive implements link.Handler. It does nothing, because the other replica responds over the links that it has
+// dialed.
 func (*outgoing) Receive(*link.Link, [][]byte) {}
 
 // Gone implements link.Handler.
@@ -102,7 +106,7 @@ func (o *outgoing) Gone(*link.Link, error) {
 	})
 }
 
-// send sends a Raft message, unless the receiving replica is disconnected or does not keep up.
+// send sends a Raft message. It drops the message and returns false if the link is disconnected or its queue is full.
 func (t *transport) send(m replica.Message) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -120,7 +124,7 @@ func (t *transport) askDigest(ctx context.Context, to meta.Replica, checkpoint u
 		})
 }
 
-// announce notifies the current and future subscribers.
+// announce sends an announcement to all subscribers, and saves it for clients that subscribe later.
 func (t *transport) announce(a client.Announcement) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -144,7 +148,8 @@ func (t *transport) accept(l *link.Link, greeting []byte) (link.Handler, error) 
 		return t.r.serveCheck(l, *hi.Check), nil
 	case hi.Telemetry:
 		return subscriber{t}, t.sendUsage(l)
-	case hi.Replica != 0: // client.Identity.Admit has required a node certificate
+	// The caller is another replica. client.Identity.Admit has already checked that it has a node certificate.
+	case hi.Replica != 0:
 		return incoming{t.r, hi.Replica}, nil
 	case !hi.Subscribe:
 		return nil, errors.New("this replica does not support the request: run the same release of ramaworkshop on both " +
@@ -198,7 +203,7 @@ func (in incoming) TryReceive(l *link.Link, message []byte) bool {
 
 // Gone implements link.Handler.
 func (in incoming) Gone(_ *link.Link, why error) {
-	if s, _ := in.r.driver.watch(); errors.Is(why, link.ErrClosed) && s.leader == in.from && in.r.staying.Err() != nil {
+	if s, _ := in.r.driver.watch(); errors.Is(why, link.ErrClosed) && s.leader == in.from && in.r.leadCtx.Err() != nil {
 		in.r.leaderLeft()
 	}
 }

@@ -16,7 +16,7 @@ const (
 	day    = 24 * hour
 )
 
-// The running fixture is the monitoring module with a clock that the test controls.
+// running is a test fixture that runs the monitoring module with a fake clock.
 type running struct {
 	*Cluster
 	t     *testing.T
@@ -38,7 +38,7 @@ func start(t *testing.T) *running {
 	return r
 }
 
-// report appends numbers at a time, and waits until they are in their series.
+// report sets the clock, appends a report, and waits until the module has processed it.
 func (r *running) report(at int64, report any) {
 	r.t.Helper()
 	r.clock.Store(at)
@@ -63,7 +63,8 @@ func (r *running) want(key string, width int64, latest int, want ...L) {
 	}
 }
 
-// Reports of a minute, an hour and a day add up, even if a later release has more numbers.
+// TestSeries checks that reports are summed per minute, hour and day, even if a report from a later release has
+// additional values.
 func TestSeries(t *testing.T) {
 	r := start(t)
 	at := 20_000*day + 5*hour
@@ -80,7 +81,7 @@ func TestSeries(t *testing.T) {
 	r.want("a", 7, 61)
 }
 
-// Malformed records do not block the topology.
+// TestMalformedReports checks that malformed records do not block the topology.
 func TestMalformedReports(t *testing.T) {
 	r := start(t)
 	at := 20_000 * day
@@ -91,7 +92,7 @@ func TestMalformedReports(t *testing.T) {
 	r.want("a", minute, 1, L{at, 1})
 }
 
-// A ring buffer wraps around, and overwritten points are not returned.
+// TestRing checks that a ring buffer wraps around, and that overwritten points are not returned.
 func TestRing(t *testing.T) {
 	r := start(t)
 	began := 20_000 * day
@@ -107,7 +108,7 @@ func TestRing(t *testing.T) {
 	}
 }
 
-// If the clock jumps and then returns, only the points written in between are lost.
+// TestClockJumps checks that a temporary clock jump loses only the points that were written while the clock was wrong.
 func TestClockJumps(t *testing.T) {
 	for _, jump := range []int64{-20_000 * day, -3 * hour, 3 * hour, 20_000 * day} {
 		r := start(t)
@@ -116,14 +117,14 @@ func TestClockJumps(t *testing.T) {
 		r.report(at+minute+jump, M{"a": L{100}})
 		r.report(at+2*minute, M{"a": L{2}})
 		points := []L{{at, 1}, {at + 2*minute, 2}}
-		if jump == -3*hour { // the report counts for the earlier time
+		if jump == -3*hour { // after a short backward jump, the report appears at the earlier time
 			points = []L{{at + minute + jump, 100}, {at, 1}, {at + 2*minute, 2}}
 		}
 		r.want("a", minute, 600, points...)
 	}
 }
 
-// A series that receives no more reports is eventually deleted.
+// TestForgotten checks that a series that receives no more reports is eventually deleted.
 func TestForgotten(t *testing.T) {
 	forgotten = 5
 	clock := StartSimTime()
