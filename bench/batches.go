@@ -51,7 +51,8 @@ var wordCount = Module("Words", func(setup *Setup, topologies *Topologies) {
 	))
 })
 
-// microbatchWords compares a word count over already appended lines with a special-purpose program.
+// microbatchWords measures how fast a microbatch topology counts the words of lines that are already in the depot. The
+// baseline is a special-purpose program.
 func microbatchWords(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "batch-words", What: "words/s counted exactly once by a microbatch topology, on disk, 10 million words",
@@ -160,8 +161,8 @@ func countPlain(lines []string) (float64, error) {
 func sums(body ...Stmt) *ModuleDef {
 	return Module("Sums", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
-		// By default, a microbatch waits for more records for longer than a small Batch runs. That wait would hide the
-		// cost of the Batch.
+		// Disable the wait for new records between microbatches. The default wait is longer than a small Batch takes to
+		// run, so it would hide the cost of the Batch.
 		setup.SetOption("mb", "topology.microbatch.poll.new.data.frequency.millis", 0)
 		mb := topologies.Microbatch("mb")
 		mb.DeclarePState("$$sum", Long, Global)

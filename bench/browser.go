@@ -84,7 +84,8 @@ func openBrowser(path string) (b *browser, err error) {
 	if err == nil {
 		b.server = server
 	}
-	// Close this process's copies of the browser's pipe ends. While they are open, a reader never gets EOF.
+	// Close the pipe ends that the browser has inherited. A reader never gets EOF while this process keeps a write end
+	// open.
 	if err := errors.Join(err, told.Close(), answers.Close()); err != nil {
 		return b, err
 	}
@@ -174,7 +175,7 @@ type pageLoad struct {
 	Bytes float64
 }
 
-// whenPainted waits for the first contentful paint of the page at an address.
+// whenPainted is a JavaScript expression that waits for a page's first contentful paint. Its %q is the page's URL.
 const whenPainted = `new Promise((done, fail) => {
 	const page = performance.getEntriesByType("navigation")[0]
 	if (location.href !== %q) return fail("it is " + location.href)

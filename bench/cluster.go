@@ -14,7 +14,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// wordsSource is the source of twoHops, for deployment to a cluster.
+// wordsSource is the source code of the module twoHops, for deployment to a cluster.
 const wordsSource = `package words
 
 import (

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// costReport measures the time from a verdict to the cost report, for the solution of each exercise that has such a
-// report. It times the exercise's first report, so the time includes measuring the reference solution.
+// costReport measures how long after the verdict the cost report appears, for every exercise that has one. It times an
+// exercise's first report, which also has to measure the reference solution.
 func costReport(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "cost-report", Unit: "ms", AtMost: 1000, Peer: "grading the same file",

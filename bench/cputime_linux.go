@@ -11,7 +11,7 @@ import (
 // cpuTime returns the user and system time of all threads of a process. It reads the process's CPU clock, because
 // /proc/PID/stat counts in steps of 10 ms, and an idle worker uses only a few such steps in a minute.
 func cpuTime(pid int) (time.Duration, error) {
-	clock := int32(^pid<<3 | 2) // as clock_getcpuclockid(3) computes it
+	clock := int32(^pid<<3 | 2) // the ID of the process's CPU clock; see clock_getcpuclockid(3)
 	var t unix.Timespec
 	if err := unix.ClockGettime(clock, &t); err != nil {
 		return 0, fmt.Errorf("read the CPU clock of process %d: %w", pid, err)

@@ -55,8 +55,8 @@ func (s replicationSize) falseElections(ctx context.Context) (Figure, error) {
 	return f, err
 }
 
-// termsAfterKill kills a leader and waits for the election. It returns the new sum of the Raft terms minus the earlier
-// sum that the caller passes. A positive result shows that the benchmark can detect an election.
+// termsAfterKill kills a leader, waits for the election, and returns the increase in the sum of the Raft terms. The
+// caller passes the previous sum. A positive result shows that the benchmark can detect an election.
 func (c *nodeCluster) termsAfterKill(ctx context.Context, before uint64) (float64, error) {
 	all, err := c.replicas(ctx, "Words", 0)
 	if err != nil {
@@ -120,8 +120,8 @@ func withBusyLoops(count int, run func() error) (err error) {
 	return run()
 }
 
-// appendLightly appends lightLoad records per second for a period, one at a time. It notes their number and their
-// highest latency in the figure.
+// appendLightly appends lightLoad records per second, one at a time, for the given period. It adds a note to f with the
+// number of appends and the highest latency.
 func appendLightly(ctx context.Context, c *nodeCluster, period time.Duration, f *Figure) error {
 	depot := c.client.Depot("Words", "*words")
 	count, slowest := 0, time.Duration(0)

@@ -12,15 +12,17 @@ import (
 	"testing"
 )
 
-// waitingTimes are the figures that may have an absolute bound, because a person waits for the result.
+// waitingTimes names the figures that measure how long a user waits. Only these figures may have an absolute target
+// instead of a target relative to a baseline.
 var waitingTimes = []string{
 	"save-verdict", "save-all", "cost-report", "cold-check", "explore-todo", "first-paint", "redeploy",
 }
 
-// Every figure has a baseline, and only waiting times have an absolute bound. The benchmarks take many minutes, so the
-// test reads their Figure literals instead of running them.
+// Check that every figure has a baseline, and that only the figures in waitingTimes have an absolute target. Running
+// the benchmarks takes many minutes, so the test inspects the Figure literals in the source instead.
 func TestEveryFigureHasABaseline(t *testing.T) {
-	// The names of these figures are computed; their literals are checked under the name "".
+	// Mark these figures as seen in advance, because their names are computed at run time and cannot be read from the
+	// literals. The literals are still checked, under the name "".
 	seen := []string{"cluster-1", "cluster-2", "tpcc", "tpcc-tcp", "tpcc-40"}
 	for _, b := range growths {
 		seen = append(seen, b.Name)

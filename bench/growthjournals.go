@@ -13,8 +13,8 @@ var growthOfJournals = benchmarks(growth{
 	name: "journal-list", what: "journal entries/s encoded and decoded, where each of N entries adds one element to a " +
 		"list",
 	small: 400, large: 4000,
-	// Encoding the whole list for each entry would give a ratio of 0.1. A ratio of 1 is out of reach, because finding
-	// the changed element scans the list, and so does storing the list.
+	// The target is above 0.1, the ratio that would result from encoding the whole list for each entry. It is below 1,
+	// because finding the changed element and storing the list both take linear time.
 	minRatio: 0.2,
 	open: func(_ context.Context, size int) (func() error, int, func(), error) {
 		es := growingList(size)
@@ -38,7 +38,7 @@ var growthOfJournals = benchmarks(growth{
 	},
 })
 
-// growingList is the journal of a list that gets one more element with each write.
+// growingList returns the journal entries of a series of writes, each of which appends one element to a list.
 func growingList(size int) []*journal.Entry {
 	r := journal.NewRecorder(size, nil)
 	var old any

@@ -27,7 +27,7 @@ var growthOfRows = benchmarks(
 	},
 )
 
-// structures is a partition of subindexed maps of numbers, with a function that transforms it.
+// structures is a benchmark fixture: a PState partition that holds subindexed maps of numbers.
 type structures struct {
 	p  *pstate.Partition
 	db *storage.DB

@@ -50,8 +50,8 @@ func appends(
 		}}
 }
 
-// wide launches a module with n depots, whose records are counted by one topology per depot or by a
-// single topology.
+// wide returns a function that launches a module with n depots. The module counts their records, either in one topology
+// per depot or in a single topology.
 func wide(topologies int) func(ctx context.Context, c *Cluster, n int) (func(), error) {
 	return func(ctx context.Context, c *Cluster, n int) (func(), error) {
 		return nil, c.Launch(ctx, Module("M", func(setup *Setup, ts *Topologies) {
@@ -66,7 +66,7 @@ func wide(topologies int) func(ctx context.Context, c *Cluster, n int) (func(), 
 	}
 }
 
-// counted declares a depot whose records a topology counts.
+// counted declares depot number i, and makes the topology s count the depot's records.
 func counted(setup *Setup, s *StreamTopology, i int, before ...Stmt) {
 	depot, counts := fmt.Sprint("*in", i), fmt.Sprint("$$counts", i)
 	setup.DeclareDepot(depot, HashBy("k"))
@@ -93,7 +93,7 @@ func manyModules(ctx context.Context, c *Cluster, n int) (func(), error) {
 	return nil, c.Launch(ctx, one("M"), Launch{Tasks: 1})
 }
 
-// manyOpen appends n records, and leaves every other one unfinished.
+// manyOpen appends n records, and blocks the processing of every second record.
 func manyOpen(ctx context.Context, c *Cluster, n int) (func(), error) {
 	done := make(chan struct{})
 	wait := func(context.Context) int { <-done; return 0 }
@@ -104,7 +104,7 @@ func manyOpen(ctx context.Context, c *Cluster, n int) (func(), error) {
 	}))
 }
 
-// manyFailing appends n records, of which every other one keeps failing.
+// manyFailing appends n records. The processing of every second record fails on each retry.
 func manyFailing(ctx context.Context, c *Cluster, n int) (func(), error) {
 	m := Module("M", func(setup *Setup, ts *Topologies) {
 		setup.SetOption("t", "topology.max.retries", 0)
@@ -132,7 +132,8 @@ func between(ctx context.Context, c *Cluster, n int, other func(d *Depot) error)
 	return nil
 }
 
-// backlog appends n records at once to a topology that takes a few at a time, and waits for the last.
+// backlog returns an operation that appends n records at once and waits for the last one. The topology processes only a
+// few records at a time, so a backlog builds up.
 func backlog(ctx context.Context, n int) (func() error, int, func(), error) {
 	c := NewCluster()
 	err := c.Launch(ctx, Module("M", func(setup *Setup, ts *Topologies) {

@@ -69,7 +69,7 @@ func longList(size int) *value.List {
 	return value.NewList(es...)
 }
 
-// ofPath compares selecting a path from lists of 1,000 and 100,000 elements.
+// ofPath returns a benchmark that selects the path p from lists of 1,000 and 100,000 elements.
 func ofPath(name, what string, n int, keeps float64, p ...path.Nav) growth {
 	return growth{
 		name: name, what: what, small: 1000, large: 100_000, minRatio: keeps,

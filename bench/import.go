@@ -18,7 +18,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
 )
 
-// importRate measures an import of n records per round against the Go client, on the same module.
+// importRate returns a benchmark that imports n records per round. The baseline appends to the same module with the Go
+// client.
 func importRate(n int) func(context.Context) (Figure, error) {
 	return func(ctx context.Context) (f Figure, err error) {
 		f = Figure{
@@ -65,8 +66,8 @@ func importLines(ctx context.Context, c *client.Opened, lines []byte, n int) (fl
 	return float64(n) / time.Since(start).Seconds(), err
 }
 
-// transferMemory measures the peak memory of the append and export commands on about size bytes of JSON Lines. Both
-// commands stream their data, so a tenth of the size should need about as much memory.
+// transferMemory measures the peak memory of the append and export commands on JSON Lines of roughly the given size in
+// bytes. Both commands stream their data, so they should need about as much memory as for a tenth of the data.
 func transferMemory(size int) func(context.Context) (Figure, error) {
 	return func(ctx context.Context) (Figure, error) {
 		f := Figure{
@@ -88,7 +89,8 @@ func transferMemory(size int) func(context.Context) (Figure, error) {
 	}
 }
 
-// transferPeaks imports about size bytes into a new cluster and exports them. It returns each command's peak memory.
+// transferPeaks imports roughly the given number of bytes into a new cluster, and exports them again. It returns the
+// peak memory of the import and of the export.
 func transferPeaks(ctx context.Context, size int) (in, out float64, err error) {
 	_, host, end, err := deployedOn(ctx, node.Config{}, 1)
 	defer func() { err = errors.Join(err, end()) }()

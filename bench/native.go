@@ -21,7 +21,8 @@ import (
 //go:embed internal/hashing/module.go
 var hashingSource string
 
-// workshopModule is the go.mod of a workshop folder, for which nativebuild finds the library itself.
+// workshopModule is the go.mod file of a workshop folder. Package nativebuild locates the rama library for such a
+// folder automatically.
 const workshopModule = `module hashing
 
 go 1.26
@@ -31,12 +32,12 @@ require github.com/ramaworkshop/ramaworkshop v0.0.0
 replace github.com/ramaworkshop/ramaworkshop => ./.ramaworkshop/stubs/ramaworkshop
 `
 
-// nativeSize is the size of the benchmarks of compiled modules.
+// nativeSize is the amount of work in the benchmarks of compiled modules.
 type nativeSize struct{ records, rounds, redeploys int }
 
 var fullNative = nativeSize{records: 400, rounds: 1_000_000, redeploys: 3}
 
-// nativeCluster is a cluster that runs the module of package hashing compiled.
+// nativeCluster is a cluster that runs hashing.Hashing as a compiled module.
 type nativeCluster struct {
 	nodeCluster
 	dir string
@@ -83,7 +84,8 @@ func (c *nativeCluster) build(ctx context.Context, version int) (code *deploy.Co
 	return code, err
 }
 
-// functions compares the Go functions of a deployed compiled module with those of the same module in process.
+// functions measures the speed of Go functions in a compiled module on a cluster. The baseline is the same module in
+// this process.
 func (s nativeSize) functions(ctx context.Context) (f Figure, err error) {
 	f = Figure{
 		Name: "native", Unit: "/s", AtLeast: 0.9, Peer: "the same module in process",

@@ -95,9 +95,9 @@ type replicaProcess struct {
 	term uint64
 }
 
-// replicas waits until all replicas of a module are serving and every worker has a leader, and returns their processes.
-// It also waits for the preferred replicas to lead, so that no planned handover disturbs a measurement. The balance
-// argument limits this second wait.
+// replicas returns the replica processes of a module, once all replicas are serving and every worker has a leader. It
+// also waits, for at most the balance duration, until each worker's preferred replica is the leader. A later leadership
+// transfer would disturb the measurement.
 func (c *nodeCluster) replicas(
 	ctx context.Context, module string, balance time.Duration,
 ) (all []replicaProcess, err error) {

@@ -92,7 +92,8 @@ func firstPaint(ctx context.Context) (f Figure, err error) {
 	return f, nil
 }
 
-// checkPage returns an error unless the page exists. A browser would paint an error page just as well.
+// checkPage returns an error unless the page exists. Without this check, the benchmark could time an error page by
+// mistake.
 func checkPage(ctx context.Context, address string) error {
 	q, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)
 	if err != nil {

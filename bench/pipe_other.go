@@ -7,6 +7,6 @@ import (
 	"os"
 )
 
-// waits would put a pipe into blocking mode. It always fails here, because a child can inherit extra pipes only on
-// Unix.
+// waits always fails on non-Unix systems, where a child cannot inherit extra pipes. On Unix, it puts a pipe into
+// blocking mode.
 func waits(*os.File) error { return errors.ErrUnsupported }

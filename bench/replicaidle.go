@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// replicaIdle measures the CPU use of replicas that have data but no load. The busiest process is the result.
+// replicaIdle measures the CPU use of replicas that have data but no load, and reports the highest use of any process.
 func (s replicationSize) replicaIdle(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "replica-idle", Unit: "%", RatioAtMost: 4, Peer: "the busiest idle worker of the same module at factor 1",

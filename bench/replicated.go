@@ -15,13 +15,13 @@ import (
 // factor is the replication factor of the replication benchmarks, and their number of nodes.
 const factor = 3
 
-// replicationSize is the amount of work in the replication benchmarks. Tests use a small one.
+// replicationSize is the amount of work in the replication benchmarks. Tests use small amounts.
 type replicationSize struct {
 	appends   int           // appends per round of the benchmark "replicated"
-	clients   int           // clients of each system that todo-replicated compares
-	round     time.Duration // the length of a round of todo-replicated
-	idle      time.Duration // the period that replica-idle measures
-	elections time.Duration // the period that false-elections measures
+	clients   int           // clients per system in the benchmark "todo-replicated"
+	round     time.Duration // duration of one round of "todo-replicated"
+	idle      time.Duration // duration of the benchmark "replica-idle"
+	elections time.Duration // duration of the benchmark "false-elections"
 	balance   time.Duration // the longest wait for the preferred replicas to lead
 }
 
@@ -30,12 +30,14 @@ var fullSize = replicationSize{
 	balance: time.Minute,
 }
 
-// wordsLayout has the number of workers that deploy chooses by default at factor 3.
+// wordsLayout returns the launch options of the module Words. It uses three workers, which is the deploy command's
+// default at replication factor 3.
 func wordsLayout(replication int) deploy.Launched {
 	return deploy.Launched{Tasks: 8, Threads: 4, Workers: 3, Replication: replication}
 }
 
-// withReplicas calls use with a new three-node cluster that runs the module Words at factor 3.
+// withReplicas starts a three-node cluster that runs the module Words at replication factor 3, and passes the cluster
+// to the callback.
 func (s replicationSize) withReplicas(ctx context.Context, use func(c *nodeCluster) error) (err error) {
 	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
 	if err != nil {

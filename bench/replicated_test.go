@@ -23,7 +23,8 @@ func tinySize(period time.Duration) replicationSize {
 
 // leavesNothing fails the test if a child process or a temporary file remains at its end.
 func leavesNothing(t *testing.T) {
-	dir, err := os.MkdirTemp("", "bench-") // PostgreSQL's user could not enter t.TempDir
+	// Avoid t.TempDir, because the user that PostgreSQL runs as cannot access that directory.
+	dir, err := os.MkdirTemp("", "bench-")
 	if err == nil {
 		err = os.Chmod(dir, 0o755)
 	}
@@ -55,7 +56,8 @@ func children() (pids []string) {
 	return pids
 }
 
-// Each benchmark measures something and cleans up. Whether it meets its target depends on the machine.
+// Check that each benchmark produces a result and cleans up. The targets are not checked, because the results depend on
+// the machine.
 func TestReplicationBenchmarks(t *testing.T) {
 	suite.OnlyLong(t)
 	rates := func(f Figure) bool { return f.Value > 0 && (f.Peer == "" || f.PeerValue > 0 && f.Ratio > 0) }
@@ -91,7 +93,7 @@ func TestReplicationBenchmarks(t *testing.T) {
 	}
 }
 
-// An election increases the sum of the Raft terms. The benchmark "false-elections" relies on this.
+// Check that an election increases the sum of the Raft terms. The benchmark "false-elections" relies on this.
 func TestTermsShowElection(t *testing.T) {
 	suite.OnlyLong(t)
 	ctx := t.Context()
@@ -116,8 +118,8 @@ func TestTermsShowElection(t *testing.T) {
 	}
 }
 
-// PostgreSQL lists the standbys as a quorum even if commits do not wait for them. The verify method must reject such a
-// configuration.
+// Check that postgresQuorum.verify rejects a server whose commits do not wait for a standby. PostgreSQL lists the
+// standbys as a quorum even in that configuration.
 func TestAsynchronousPostgresIsRejected(t *testing.T) {
 	suite.OnlyLong(t)
 	primary := findPostgres()
@@ -141,7 +143,8 @@ func TestAsynchronousPostgresIsRejected(t *testing.T) {
 	}
 }
 
-// cpuTime grows while a process runs, and does not exceed the total that the kernel reports at its exit.
+// Check that cpuTime grows while a process runs, and never exceeds the total that the kernel reports when the process
+// exits.
 func TestCPUTime(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("requires Linux")

@@ -46,7 +46,7 @@ func timeSaves(ctx context.Context, g *program.Grader, all []*exercises.Exercise
 	}
 	defer func() {
 		cancel()
-		for range saves { // closed when the watcher has ended
+		for range saves { // wait for the watcher to exit and close the channel
 		}
 	}()
 	var out []saveTime
@@ -62,7 +62,8 @@ func timeSaves(ctx context.Context, g *program.Grader, all []*exercises.Exercise
 				return nil, err
 			}
 			saved, ok := <-saves
-			// Skip the events of other files: passing an exercise also changes the file of the next one.
+			// Skip events for other files. They occur because passing an exercise also changes the next exercise's
+			// file.
 			for ok && (saved.Exercise.ID != e.ID || !bytes.Equal(saved.Text, text)) {
 				saved, ok = <-saves
 			}
@@ -88,7 +89,7 @@ func timeSaves(ctx context.Context, g *program.Grader, all []*exercises.Exercise
 	return out, nil
 }
 
-// saveAll measures saveVerdict for every exercise that needs no cluster.
+// saveAll measures the time from saving a solution to its verdict, for every exercise that needs no cluster.
 func saveAll(ctx context.Context) (Figure, error) {
 	const searchLimit = 2000
 	f := Figure{

@@ -32,7 +32,7 @@ var todoApp = Module("TodoApp", func(setup *Setup, topologies *Topologies) {
 	s := topologies.Stream("todo")
 	s.DeclarePState("$$lists", MapSchema(Long, FixedKeys{
 		"version": Long,
-		// The size is never read, and the baseline systems do not track it either.
+		// Do not track the map's size, because nothing reads it and the baseline systems do not track it either.
 		"items": MapSchema(Long, FixedKeys{"title": String, "done": Bool}).Subindexed().WithoutSize(),
 	}))
 	s.Source("*commands", "*command",

@@ -10,8 +10,9 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 )
 
-// postgresConn is a session on the benchmark's own server, which needs neither a password nor TLS. It uses only pgx's
-// protocol package, because pgconn imports pgtype, which takes longer to compile than Pebble's main package.
+// postgresConn is a session on the benchmark's own server, which needs neither a password nor TLS. To keep the build
+// short, it uses pgx's low-level protocol package instead of pgconn. pgconn imports pgtype, which takes longer to
+// compile than Pebble's main package.
 type postgresConn struct {
 	socket net.Conn
 	front  *pgproto3.Frontend
@@ -44,7 +45,7 @@ func (p *postgres) query(ctx context.Context, sql string) (column []string, err 
 	return c.request(ctx, &pgproto3.Query{String: sql})
 }
 
-// connect opens a session in which the call of the stored function is prepared.
+// connect opens a session, and prepares a statement that calls the stored function "command".
 func (p *postgres) connect(ctx context.Context) (todoConn, error) {
 	return p.prepare(ctx, map[string]string{"command": "($1, $2, $3, $4, $5)"})
 }
@@ -100,7 +101,8 @@ func (c *postgresConn) receive(row func(first []byte)) error {
 
 var binaryFormat = []int16{1}
 
-// send follows each command with a Sync, so that each is a transaction and commands can be pipelined.
+// send sends a command followed by a Sync message. The Sync makes each command a separate transaction, even when
+// commands are pipelined.
 func (c *postgresConn) send(_ context.Context, x command) error {
 	long := func(n int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(n)) }
 	c.front.SendBind(&pgproto3.Bind{
@@ -124,6 +126,7 @@ func (c *postgresConn) wait(context.Context) error {
 
 func (c *postgresConn) close() {
 	c.front.Send(&pgproto3.Terminate{})
-	_ = c.front.Flush() // the server also ends a session whose socket is closed
+	// Ignore the error, because closing the socket ends the session anyway.
+	_ = c.front.Flush()
 	c.socket.Close()
 }

@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// The benchmark fails unless the module and PostgreSQL return the same results and stay consistent.
+// Check that the module and PostgreSQL return the same results and stay consistent. The benchmark itself returns an
+// error if they do not.
 func TestTPCCAgreesWithPostgreSQL(t *testing.T) {
 	suite.OnlyLong(t)
 	scale := tpcc.Scale{Warehouses: 2, Items: 200, Customers: 30}

@@ -25,7 +25,7 @@ var Archive = Module("Archive", func(setup *Setup, topologies *Topologies) {
 // replicaLogMB is the maximum size of a replica's log, in MB, once the other replicas have caught up.
 const replicaLogMB = 80
 
-// trimDisk fills a depot, trims it to a hundredth, and measures the disk space of each node without further writes.
+// trimDisk fills a depot, trims away 99% of it, and measures each node's disk usage. Nothing is written after the trim.
 func trimDisk(count, replication int) func(context.Context) (Figure, error) {
 	return func(ctx context.Context) (f Figure, err error) {
 		const tasks = 16
@@ -67,7 +67,7 @@ func trimDisk(count, replication int) func(context.Context) (Figure, error) {
 			return f, err
 		}
 		var measured error
-		// The error can be ignored: after a timeout, the figure is still above its target and so reports the failure.
+		// Ignore the error. After a timeout, f.Value is still above the target, so the benchmark fails anyway.
 		_ = poll(ctx, "the disk space to be freed", func() (bool, error) {
 			f.Value, measured = largestNode(dir, replication)
 			return f.Value <= target, measured

@@ -73,8 +73,8 @@ func appendDocuments(ctx context.Context, d *Depot, shelf string, from, to int) 
 	})
 }
 
-// memorySize is the size of the worker-memory benchmark. The worker first stores the documents on the shelf "first",
-// and then nine times as many on the shelf "rest".
+// memorySize configures the benchmark "worker-memory". Documents are grouped under PState keys called shelves. The
+// benchmark fills the shelf "first", and then stores nine times as many documents on the shelf "rest".
 type memorySize struct {
 	documents int
 	budget    worker.Budget
@@ -162,7 +162,7 @@ type documents struct {
 	shelves *PState
 }
 
-// storeAndRead fills a shelf, and reads it and the whole depot back in pages.
+// storeAndRead fills a shelf with documents. It then reads the shelf and the whole depot, page by page.
 func (d documents) storeAndRead(ctx context.Context, shelf string, from, to int) error {
 	const page = 1000
 	if err := appendDocuments(ctx, d.depot, shelf, from, to); err != nil {
@@ -192,7 +192,8 @@ func (d documents) storeAndRead(ctx context.Context, shelf string, from, to int)
 	return nil
 }
 
-// selectFirst selects the whole first shelf four times at once: twice value by value, and twice as one range.
+// selectFirst runs four concurrent selects of the whole shelf "first". Two iterate over its values, and two read it as
+// one range.
 func (d documents) selectFirst(ctx context.Context, count int) error {
 	paths := [][]Nav{{Key("first"), MapVals}, {Key("first"), SortedMapRangeFrom(0), MapVals}}
 	return inParallel(4, 0, 4, func(i int) error {

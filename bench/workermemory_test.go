@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// Unlike the targets for speed, those for memory and disk space must be met on any machine.
+// Check the targets for memory and disk space. Unlike the targets for speed, they must be met on any machine.
 func TestMemoryAndDiskTargets(t *testing.T) {
 	suite.OnlyLong(t)
 	small := memorySize{documents: 5000, budget: 3 * worker.MinBudget / 2}

@@ -7,26 +7,29 @@ import (
 	"io"
 )
 
-// Pebble's write-ahead logs and manifests consist of blocks, which contain chunks. A chunk has a checksum (4 bytes), a
-// length (2) and a type (1). In a log, the log's number follows (4), and in the current format also an offset (8).
-// Pebble's own reader does not report how much of a file is intact.
+// This file parses Pebble's write-ahead logs and manifests, because Pebble's own reader does not report how much of a
+// file is intact.
+//
+// These files consist of blocks, which contain chunks. A chunk's header has a checksum (4 bytes), a length (2) and a
+// type (1). In a log, the header also has the log's number (4) and, in the current format, an offset (8).
 const (
 	blockSize = 32 << 10
 
 	manifestHeader, oldLogHeader, logHeader = 7, 11, 19
-	// Each of the three formats has four types: a whole record, and its first, middle and last part.
+	// Each of the three header formats has four chunk types: a whole record, or the first, middle or last part of a
+	// record.
 	chunkTypes = 4
-	// tornReach is the number of bytes after a log's intact part that are searched for further chunks.
-	tornReach = 32 * blockSize
+	// tailSearchBytes is the number of bytes after a log's intact part that are searched for further chunks.
+	tailSearchBytes = 32 * blockSize
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // chunk is the result of parseChunk.
 type chunk struct {
-	// The ours flag is set if the chunk's header was written for this file. It is false for zeros, and for data from an
-	// earlier use of a recycled log.
-	ours bool
+	// belongsToFile is set if the chunk's header was written for this file. It is false for zeros, and for stale data
+	// in a recycled log.
+	belongsToFile bool
 	// size is the length of the chunk in bytes, including the header. It is 0 unless the chunk is intact.
 	size int
 	// start is the payload if the chunk begins a record.
@@ -41,12 +44,12 @@ func parseChunk(b []byte, log uint32) (c chunk) {
 	kind := int(b[6] - 1)
 	header := [...]int{manifestHeader, oldLogHeader, logHeader}[kind/chunkTypes]
 	if header == manifestHeader {
-		c.ours = log == 0
+		c.belongsToFile = log == 0
 	} else {
-		c.ours = len(b) >= oldLogHeader && binary.LittleEndian.Uint32(b[7:]) == log
+		c.belongsToFile = len(b) >= oldLogHeader && binary.LittleEndian.Uint32(b[7:]) == log
 	}
 	size := header + int(binary.LittleEndian.Uint16(b[4:]))
-	if !c.ours || size > len(b) {
+	if !c.belongsToFile || size > len(b) {
 		return c
 	}
 	if sum := crc32.Checksum(b[6:size], castagnoli); (sum>>15|sum<<17)+0xa282ead8 == binary.LittleEndian.Uint32(b) {
@@ -63,25 +66,25 @@ func endsLog(b []byte, log uint32) bool {
 		binary.LittleEndian.Uint32(b[7:]) == log+1
 }
 
-// tail is what follows the intact part of a log.
-type tail int
+// tailKind classifies the data that follows the intact part of a log.
+type tailKind int
 
 const (
-	cleanTail  tail = iota // nothing that belongs to the log
-	brokenTail             // one incomplete or damaged chunk
-	holedTail              // further intact chunks
+	cleanTail  tailKind = iota // nothing that belongs to the log
+	brokenTail                 // one incomplete or damaged chunk
+	holedTail                  // further intact chunks
 )
 
 // scanChunks returns the length of the intact part of a log or manifest. The log argument is the log's number, or 0 for
 // a manifest. The record callback, if not nil, receives the beginning of each intact record.
-func scanChunks(r io.Reader, log uint32, record func(start []byte)) (intact int64, rest tail, err error) {
+func scanChunks(r io.Reader, log uint32, record func(start []byte)) (intact int64, rest tailKind, err error) {
 	// If a block has less space left than a chunk header needs, that space is padding.
 	padding := manifestHeader
 	if log != 0 {
 		padding = logHeader
 	}
 	buf, ended := make([]byte, blockSize), false
-	for offset := int64(0); offset <= intact+tornReach; offset += blockSize {
+	for offset := int64(0); offset <= intact+tailSearchBytes; offset += blockSize {
 		n, err := io.ReadFull(r, buf)
 		if errors.Is(err, io.EOF) {
 			break
@@ -106,7 +109,7 @@ func scanChunks(r io.Reader, log uint32, record func(start []byte)) (intact int6
 				at, intact = n, offset+blockSize
 			case log == 0:
 				return intact, cleanTail, nil
-			case c.ours:
+			case c.belongsToFile:
 				ended, rest = true, brokenTail
 			default:
 				ended = true
@@ -116,8 +119,9 @@ func scanChunks(r io.Reader, log uint32, record func(start []byte)) (intact int6
 	return intact, rest, nil
 }
 
-// firstNeededLog reads from a manifest record the number of the oldest log whose writes are not in tables yet. It
-// returns 0 if the record lacks that field. Only the name of the comparer can precede the field in a record.
+// firstNeededLog parses a manifest record, and returns the number of the oldest log that has not been flushed to
+// tables. It returns 0 if the record lacks that field. The parser skips only the comparer's name, because no other
+// field can come first.
 func firstNeededLog(record []byte) uint64 {
 	const comparerTag, logTag = 1, 2
 	if len(record) > 1 && record[0] == comparerTag {

@@ -13,21 +13,23 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// Copy transfers the data of some tasks to another DB while they keep writing. Next returns batches for an Intake of
-// that DB: parts of the existing data, interleaved with new writes, until End. A write that a part already contains may
-// be returned again, together with all writes that followed it.
+// Copy transfers the data of some tasks to another DB while the tasks keep writing. The caller passes each batch from
+// Next to an Intake of the destination DB. Batches of existing data are interleaved with batches of new writes, until
+// End is called.
+//
+// A write may be sent twice: first as existing data, and then as a new write. In that case, all later writes follow it.
 type Copy struct {
 	db     *DB
 	module uint32
 	tasks  []int // sorted
 
-	// The left slice lists the tasks that remain to be copied. Only the goroutine that calls Next uses this group of
+	// remaining lists the tasks that have not been fully copied. Only the goroutine that calls Next uses this group of
 	// fields.
-	left []int
-	// The at field is the next key to copy from the task left[0].
-	at    []byte
-	parts bool           // the last batch held existing data
-	sent  *xxhash.Digest // checksum of the batches returned so far
+	remaining []int
+	// nextKey is the key at which copying resumes in the task remaining[0].
+	nextKey []byte
+	parts   bool           // the last batch held existing data
+	sent    *xxhash.Digest // checksum of the batches returned so far
 
 	mu        sync.Mutex
 	newWrites *Batch        // concurrent writes that Next has not returned yet
@@ -52,7 +54,9 @@ var ErrTooSlow = errors.New("data is being written faster than it can be copied"
 // Copy starts copying a module's data for the given tasks. The caller must call Close.
 func (db *DB) Copy(module uint32, tasks []int) *Copy {
 	tasks = slices.Sorted(slices.Values(tasks))
-	c := &Copy{db: db, module: module, tasks: tasks, left: tasks, newWrites: db.NewBatch(), change: make(chan struct{})}
+	c := &Copy{
+		db: db, module: module, tasks: tasks, remaining: tasks, newWrites: db.NewBatch(), change: make(chan struct{}),
+	}
 	c.sent = xxhash.New()
 	db.copying.Lock()
 	defer db.copying.Unlock()
@@ -82,7 +86,7 @@ func (c *Copy) abort(why error) {
 	if c.abortErr == nil {
 		c.abortErr = why
 		c.newWrites.Close()
-		c.changed()
+		c.notifyChange()
 	}
 }
 
@@ -92,13 +96,13 @@ func (c *Copy) End() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.ended = true
-	c.changed()
+	c.notifyChange()
 }
 
 // Caught reports whether Next has returned all of the initial data, so that only new writes remain.
-func (c *Copy) Caught() bool { return len(c.left) == 0 }
+func (c *Copy) Caught() bool { return len(c.remaining) == 0 }
 
-func (c *Copy) changed() {
+func (c *Copy) notifyChange() {
 	close(c.change)
 	c.change = make(chan struct{})
 }
@@ -127,16 +131,16 @@ func (c *Copy) next(ctx context.Context) ([]byte, error) {
 			b := c.queue[0]
 			c.queue = c.queue[1:]
 			return b, nil
-		case c.parts && len(c.left) > 0:
+		case c.parts && len(c.remaining) > 0:
 			c.mu.Unlock()
-			return c.part()
+			return c.readPart()
 		case !c.newWrites.Empty():
 			b := bytes.Clone(pebbleBatch(c.newWrites).Repr())
 			c.newWrites.Reset()
-			c.changed()
+			c.notifyChange()
 			c.mu.Unlock()
 			return b, nil
-		case len(c.left) > 0:
+		case len(c.remaining) > 0:
 			c.mu.Unlock()
 			continue
 		case c.ended:
@@ -152,16 +156,17 @@ func (c *Copy) next(ctx context.Context) ([]byte, error) {
 	}
 }
 
-// part reads the next batch of existing data.
-func (c *Copy) part() ([]byte, error) {
+// readPart reads the next batch of existing data.
+func (c *Copy) readPart() ([]byte, error) {
 	b := c.db.NewBatch()
 	defer b.Close()
-	for len(c.left) > 0 && pebbleBatch(b).Len() < partLen {
-		task := taskPrefix(c.module, c.left[0])
-		if c.at == nil {
-			c.at = task
+	for len(c.remaining) > 0 && pebbleBatch(b).Len() < partLen {
+		task := taskPrefix(c.module, c.remaining[0])
+		if c.nextKey == nil {
+			c.nextKey = task
 		}
-		it, err := c.db.Iter(c.at, TaskPrefix(c.module, c.left[0], SpaceScratch)) // omit spilled rows
+		// Stop before the scratch space, which holds only temporary rows spilled from memory.
+		it, err := c.db.Iter(c.nextKey, TaskPrefix(c.module, c.remaining[0], SpaceScratch))
 		if err != nil {
 			return nil, err
 		}
@@ -170,9 +175,9 @@ func (c *Copy) part() ([]byte, error) {
 			b.Set(it.Key(), it.Value())
 		}
 		if ok {
-			c.at = bytes.Clone(it.Key())
+			c.nextKey = bytes.Clone(it.Key())
 		} else {
-			c.left, c.at = c.left[1:], nil
+			c.remaining, c.nextKey = c.remaining[1:], nil
 		}
 		if err := it.Close(); err != nil {
 			return nil, err
@@ -181,7 +186,7 @@ func (c *Copy) part() ([]byte, error) {
 	return bytes.Clone(pebbleBatch(b).Repr()), nil
 }
 
-// The wrote method queues an applied batch that has the given number of writes. It blocks while the queue is too large.
+// wrote queues the writes of a batch that the source DB has applied. It blocks while the queue is too large.
 func (c *Copy) wrote(encoded []byte, writes int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -198,7 +203,7 @@ func (c *Copy) wrote(encoded []byte, writes int) {
 		return
 	}
 	if !c.newWrites.Empty() {
-		c.changed()
+		c.notifyChange()
 	}
 	if pebbleBatch(c.newWrites).Len() <= maxNewWrites {
 		return

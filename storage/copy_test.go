@@ -14,14 +14,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-const copied = 7 // the module of these tests
+const testModule = 7 // the ID of the module that these tests copy
 
 func row(task, n int) []byte {
-	return binary.BigEndian.AppendUint32(storage.ObjectPrefix(copied, task, storage.SpaceRows, 1), uint32(n))
+	return binary.BigEndian.AppendUint32(storage.ObjectPrefix(testModule, task, storage.SpaceRows, 1), uint32(n))
 }
 
-// A copy matches its source in the end, although several goroutines write and delete during the
-// copy.
+// Check that a finished copy matches its source, although several goroutines write and delete during the copy.
 func TestCopyUnderWay(t *testing.T) {
 	both(t, func(t *testing.T, from *storage.DB) {
 		const tasks, rows = 4, 1500
@@ -33,11 +32,11 @@ func TestCopyUnderWay(t *testing.T) {
 			})
 		}
 		apply(t, from, func(b *storage.Batch) {
-			b.Set(append(storage.TaskPrefix(copied, 1, storage.SpaceScratch), 1), []byte("not needed"))
-			b.Set(append(storage.TaskPrefix(copied+1, 1, storage.SpaceRows), 1), []byte("of another module"))
+			b.Set(append(storage.TaskPrefix(testModule, 1, storage.SpaceScratch), 1), []byte("not needed"))
+			b.Set(append(storage.TaskPrefix(testModule+1, 1, storage.SpaceRows), 1), []byte("of another module"))
 		})
 		moved := []int{3, 1}
-		c := from.Copy(copied, moved)
+		c := from.Copy(testModule, moved)
 		defer c.Close()
 
 		var writers sync.WaitGroup
@@ -60,16 +59,17 @@ func TestCopyUnderWay(t *testing.T) {
 			t.Error("all parts were given, and it has not caught up")
 		}
 		for task := range tasks {
-			lower, upper := storage.TaskPrefix(copied, task, storage.SpaceDepot), storage.TaskPrefix(copied, task+1, 0)
+			lower := storage.TaskPrefix(testModule, task, storage.SpaceDepot)
+			upper := storage.TaskPrefix(testModule, task+1, 0)
 			want := ""
 			if task == 1 || task == 3 {
-				want = keys(t, from, string(lower), string(storage.TaskPrefix(copied, task, storage.SpaceScratch)))
+				want = keys(t, from, string(lower), string(storage.TaskPrefix(testModule, task, storage.SpaceScratch)))
 			}
 			if got := keys(t, to, string(lower), string(upper)); got != want {
 				t.Errorf("task %d has %d bytes of rows, and should have %d", task, len(got), len(want))
 			}
 		}
-		if n, err := to.Count(storage.ModulePrefix(copied+1), nil); n > 0 || err != nil {
+		if n, err := to.Count(storage.ModulePrefix(testModule+1), nil); n > 0 || err != nil {
 			t.Error("there are rows of another module", n, err)
 		}
 	})
@@ -107,10 +107,10 @@ func take(t *testing.T, c *storage.Copy, to *storage.DB) {
 	}
 }
 
-// If nothing reads from a copy, writes block until the copy is aborted.
+// Check that, if nothing reads from a copy, writes block until the copy is aborted.
 func TestCopyGivenUp(t *testing.T) {
 	db := open(t, "")
-	c := db.Copy(copied, []int{0})
+	c := db.Copy(testModule, []int{0})
 	wrote := make(chan bool)
 	go func() {
 		defer close(wrote)

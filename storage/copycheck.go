@@ -12,23 +12,24 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// A Copy is verified in two steps. While writes continue, both stores compute a digest of a snapshot that each takes at
-// the same position in the stream of batches. At the end, a checksum of the whole stream covers the later writes. Only
-// the second step delays the switch to the copy, and it takes constant time.
+// A Copy is verified in two steps. First, both stores take a snapshot at the same position in the stream of batches,
+// and the digests of the snapshots are compared. Writes continue meanwhile. Second, a checksum of the whole stream
+// verifies the writes after that position. Only the second step delays the switch to the copy, and it takes constant
+// time.
 //
 // Each verification message begins with one of the following bytes, which distinguishes it from an encoded batch. A
 // batch begins with a zero.
 const (
-	positionMessage = 'P' // the module
-	digestMessage   = 'D' // the digest of the source at that position
-	checksumMessage = 'S' // the checksum of all batches
+	positionMessage = 'P' // marks the snapshot position; carries the module ID
+	digestMessage   = 'D' // carries the digest of the source's snapshot
+	checksumMessage = 'S' // carries the checksum of all batches
 )
 
 // ErrCopyDiffers means that the verification of a Copy has failed.
 var ErrCopyDiffers = errors.New("the copy differs from the original")
 
-// Verify makes Next return the messages with which Intake.Verified checks the copy. It must be called after Caught has
-// returned true, while another goroutine calls Next. It reads all data of the tasks.
+// Verify computes a digest of all data of the tasks, and sends it through Next for Intake.Verified to compare. Call
+// Verify after Caught has returned true, while another goroutine keeps calling Next.
 func (c *Copy) Verify(ctx context.Context) {
 	thaw := c.db.Freeze()
 	snapshot := c.db.Snapshot()
@@ -50,7 +51,7 @@ func (c *Copy) Verify(ctx context.Context) {
 	c.abort(err)
 }
 
-// enqueue adds a message after all writes so far.
+// enqueue queues a verification message. Next returns the message after all writes that are already queued.
 func (c *Copy) enqueue(message []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -62,13 +63,14 @@ func (c *Copy) enqueue(message []byte) {
 		c.newWrites.Reset()
 	}
 	c.queue = append(c.queue, message)
-	c.changed()
+	c.notifyChange()
 }
 
 // Checksum returns the last message of a verified copy. Call it after Next has returned io.EOF.
 func (c *Copy) Checksum() []byte { return c.sent.Sum([]byte{checksumMessage}) }
 
-// digestTasks returns the digest of what a Copy contains. It stops when the callback returns an error.
+// digestTasks returns a digest of the data that a Copy of the given tasks transfers. It stops when the callback returns
+// an error.
 func digestTasks(r Reader, module uint32, tasks []int, interrupted func() error) (uint64, error) {
 	d := newDigest()
 	for _, task := range tasks {
@@ -94,13 +96,13 @@ type Intake struct {
 	tasks []int
 	taken *xxhash.Digest
 
-	// The ours field is this store's digest. It is valid once the computed channel is closed. The theirs channel
-	// receives the digest of the source store.
-	ours     uint64
-	err      error
-	computed chan struct{}
-	theirs   chan uint64
-	begun    bool
+	// localDigest is this store's digest. It is valid once the computed channel is closed. sourceDigest receives the
+	// digest of the source store.
+	localDigest  uint64
+	err          error
+	computed     chan struct{}
+	sourceDigest chan uint64
+	begun        bool
 
 	alive   context.Context
 	cancel  context.CancelFunc
@@ -111,7 +113,7 @@ type Intake struct {
 func (db *DB) Intake(tasks []int) *Intake {
 	in := &Intake{
 		db: db, tasks: slices.Sorted(slices.Values(tasks)), taken: xxhash.New(), computed: make(chan struct{}),
-		theirs: make(chan uint64, 1),
+		sourceDigest: make(chan uint64, 1),
 	}
 	in.alive, in.cancel = context.WithCancel(context.Background())
 	return in
@@ -126,11 +128,11 @@ func (in *Intake) Take(message []byte) error {
 		in.running.Go(func() {
 			defer close(in.computed)
 			defer snapshot.Close()
-			in.ours, in.err = digestTasks(snapshot, module, in.tasks, in.alive.Err)
+			in.localDigest, in.err = digestTasks(snapshot, module, in.tasks, in.alive.Err)
 		})
 		return nil
-	case len(message) == 9 && message[0] == digestMessage && len(in.theirs) == 0:
-		in.theirs <- binary.BigEndian.Uint64(message[1:])
+	case len(message) == 9 && message[0] == digestMessage && len(in.sourceDigest) == 0:
+		in.sourceDigest <- binary.BigEndian.Uint64(message[1:])
 		return nil
 	case len(message) == 9 && message[0] == checksumMessage:
 		if !bytes.Equal(message[1:], in.taken.Sum(nil)) {
@@ -151,7 +153,7 @@ func (in *Intake) Take(message []byte) error {
 func (in *Intake) Verified() error {
 	var theirs uint64
 	select {
-	case theirs = <-in.theirs:
+	case theirs = <-in.sourceDigest:
 	case <-in.alive.Done():
 		return in.alive.Err()
 	}
@@ -160,7 +162,7 @@ func (in *Intake) Verified() error {
 	case <-in.alive.Done():
 		return in.alive.Err()
 	}
-	if in.err == nil && in.ours != theirs && checksCopies {
+	if in.err == nil && in.localDigest != theirs && checksCopies {
 		return fmt.Errorf("%w: the digests of their data do not match", ErrCopyDiffers)
 	}
 	return in.err

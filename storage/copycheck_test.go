@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A Copy also receives large batches. These are a special case, because Pebble empties a batch when applying it if the
-// batch would fill half of a write buffer, by its bytes or by its number of rows.
+// Check that a Copy also receives large batches. They are a special case, because Pebble empties a large batch while
+// applying it. A batch is large if it would fill half of a write buffer, with either big rows or many rows.
 func TestCopySeesLargeBatches(t *testing.T) {
 	for _, size := range []struct{ rows, bytes int }{{1, 1 << 20}, {8000, 1}, {10, 1}} {
 		from, err := storage.Open(storage.Options{Dir: t.TempDir(), MemTable: 1 << 20})
@@ -19,7 +19,7 @@ func TestCopySeesLargeBatches(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer from.Close()
-		c, to := from.Copy(copied, []int{0}), open(t, "")
+		c, to := from.Copy(testModule, []int{0}), open(t, "")
 		defer c.Close()
 		if _, err := c.Next(t.Context()); err != nil || !c.Caught() {
 			t.Fatal("the empty store was not copied in one part:", err)
@@ -49,7 +49,7 @@ func TestCopyIsVerified(t *testing.T) {
 					}
 				})
 			}
-			c, in := from.Copy(copied, tasks), to.Intake(tasks)
+			c, in := from.Copy(testModule, tasks), to.Intake(tasks)
 			verified, result := make(chan struct{}), make(chan error, 1)
 			var running sync.WaitGroup
 			defer running.Wait()

@@ -23,9 +23,9 @@ func (d *digest) add(key, val []byte) {
 	d.Write(val)
 }
 
-// Digest hashes about size bytes of an export that has not been read yet. The from argument is the first key to hash,
-// and the skip argument is a key to omit. The second result is the key at which hashing stopped, or nil at the end of
-// the data.
+// Digest hashes roughly the given number of bytes of the export. Call it only on an export that has not been read yet.
+// The from argument is the first key to hash, and the skip argument is a key to omit. The second result is the key at
+// which hashing stopped, or nil at the end of the data.
 func (e *Export) Digest(from, skip []byte, size int) (sum uint64, next []byte, err error) {
 	d := newDigest()
 	e.begun, e.valid = true, e.it.SeekGE(from)

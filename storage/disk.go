@@ -14,11 +14,12 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// disk wraps the file system to hide write errors from Pebble, which cannot handle them: it panics
-// while holding locks, retries forever, or exits the process. The first failed write stops the DB.
-// All later changes are discarded but reported to Pebble as successful. The directory then looks as
-// if the process had crashed at that moment, and Pebble can be closed normally. A write that Pebble
-// reports as successful is durable only if the DB has not stopped.
+// disk wraps the file system to hide write errors from Pebble. On such an error, Pebble would panic while holding
+// locks, retry forever, or exit the process.
+//
+// Instead, the first failed write stops the DB. All later changes are discarded, but reported to Pebble as successful.
+// The directory then looks as if the process had crashed at that moment, and Pebble can be closed normally. As a
+// result, a write that Pebble reports as successful is durable only if the DB has not stopped.
 //
 // Read errors are passed through and do not stop the DB.
 type disk struct {
@@ -26,7 +27,7 @@ type disk struct {
 	dir  string // the DB's directory; other paths, such as checkpoints, pass through
 	fail *failure
 
-	simulated bool // syncs take no time
+	simulated bool // set for a simulated disk, whose syncs take no time
 	synced    synced
 }
 
@@ -34,9 +35,9 @@ func (d *disk) isOutside(name string) bool {
 	return name != d.dir && filepath.Dir(name) != d.dir
 }
 
-// change runs the modification f unless the DB has stopped. An error from f stops the DB and is not
+// modify runs the modification f unless the DB has stopped. An error from f stops the DB and is not
 // returned.
-func (d *disk) change(name string, f func() error) error {
+func (d *disk) modify(name string, f func() error) error {
 	if d.isOutside(name) {
 		return f()
 	}
@@ -48,14 +49,14 @@ func (d *disk) change(name string, f func() error) error {
 	return nil
 }
 
-// open is like change, for operations that return a writable file.
+// open is like disk.modify, for operations that return a writable file.
 func (d *disk) open(name string, log bool, f func() (vfs.File, error)) (vfs.File, error) {
 	if d.isOutside(name) {
 		return f()
 	}
 	out := &file{d: d, name: name, log: log, table: filepath.Ext(name) == ".sst"}
 	out.extent, out.tracked = extentOf(filepath.Base(name))
-	return out, d.change(name, func() (err error) {
+	return out, d.modify(name, func() (err error) {
 		in, err := f()
 		if err == nil {
 			out.File = in
@@ -72,7 +73,7 @@ const markerPrefix = "marker."
 
 func (d *disk) Create(name string, c vfs.DiskWriteCategory) (vfs.File, error) {
 	if strings.HasPrefix(filepath.Base(name), markerPrefix) {
-		if err := d.change(name, d.syncDir); err != nil {
+		if err := d.modify(name, d.syncDir); err != nil {
 			return nil, err
 		}
 	}
@@ -87,9 +88,9 @@ func (d *disk) OpenReadWrite(name string, c vfs.DiskWriteCategory, opts ...vfs.O
 	return d.open(name, false, func() (vfs.File, error) { return d.FS.OpenReadWrite(name, c, opts...) })
 }
 
-// syncDir makes the directory entries durable. Pebble syncs the directory after creating a marker,
-// but not before. After a power loss, the marker could then exist without the file that it names,
-// and the store would not open.
+// syncDir makes the directory entries durable. It must run before a marker file is created, because Pebble syncs the
+// directory only afterwards. A power loss could otherwise leave a marker that names a missing file, and the store would
+// not open.
 func (d *disk) syncDir() error {
 	f, err := d.FS.OpenDir(d.dir)
 	if err != nil {
@@ -123,15 +124,15 @@ func (d *disk) Link(old, name string) error {
 	if d.fail.stopped() || d.FS.Link(old, name) == nil {
 		return nil
 	}
-	return d.change(name, func() error { return vfs.Copy(d, old, name) })
+	return d.modify(name, func() error { return vfs.Copy(d, old, name) })
 }
 
 func (d *disk) Rename(old, name string) error {
-	return d.change(name, func() error { return d.FS.Rename(old, name) })
+	return d.modify(name, func() error { return d.FS.Rename(old, name) })
 }
 
 func (d *disk) MkdirAll(name string, perm os.FileMode) error {
-	return d.change(name, func() error { return d.FS.MkdirAll(name, perm) })
+	return d.modify(name, func() error { return d.FS.MkdirAll(name, perm) })
 }
 
 // Remove can fail without stopping the DB. A leftover file is harmless and is removed at the next
@@ -150,8 +151,8 @@ func (d *disk) RemoveAll(name string) error {
 	return d.FS.RemoveAll(name)
 }
 
-// List hides errors from Pebble, because pebble.Open leaks goroutines if it fails partway. Reporting an empty directory
-// is safe, since a stopped DB writes nothing.
+// List stops the DB on an error and reports an empty directory, because pebble.Open leaks goroutines if it fails
+// partway. The empty result is safe, since a stopped DB writes nothing.
 func (d *disk) List(name string) ([]string, error) {
 	ls, err := d.FS.List(name)
 	if err != nil && !d.isOutside(name) {
@@ -161,8 +162,8 @@ func (d *disk) List(name string) ([]string, error) {
 	return ls, err
 }
 
-// Lock does not hide errors, because without the lock two processes could write to the directory.
-// Pebble takes the lock before it reads any file, so this is also where its logs are checked.
+// Lock locks the directory and checks the logs. The check is made here because Pebble takes the lock before it reads
+// any file. Lock returns its errors to Pebble, because two processes could write to an unlocked directory.
 func (d *disk) Lock(name string) (io.Closer, error) {
 	if err := d.fail.get(); err != nil {
 		return nil, err
@@ -173,7 +174,7 @@ func (d *disk) Lock(name string) (io.Closer, error) {
 	}
 	held := heldLock{lock, &d.synced}
 	if err := d.synced.open(); err != nil {
-		_ = held.Close() // the first error is the cause
+		_ = held.Close() // report the earlier error instead
 		return nil, err
 	}
 	return held, nil
@@ -204,18 +205,18 @@ type file struct {
 	reserved, length int64
 }
 
-// change runs the given modification unless the DB has stopped. An error stops the DB and is not returned.
-func (f *file) change(do func() error) error {
+// modify runs the given modification unless the DB has stopped. An error stops the DB and is not returned.
+func (f *file) modify(do func() error) error {
 	if !f.d.fail.stopped() {
 		if err := do(); err != nil {
-			f.d.fail.set(f.explain(err))
+			f.d.fail.set(f.withFileName(err))
 		}
 	}
 	return nil
 }
 
-// explain adds the file name to an error that lacks it, such as the bare errno of a failed sync.
-func (f *file) explain(err error) error {
+// withFileName adds the file name to an error that lacks it, such as the bare errno of a failed sync.
+func (f *file) withFileName(err error) error {
 	var named *fs.PathError
 	if errors.As(err, &named) {
 		return err
@@ -229,7 +230,7 @@ func (f *file) Write(p []byte) (int, error) {
 			f.reserve()
 		}
 		if _, err := f.File.Write(p); err != nil {
-			f.d.fail.set(f.explain(err))
+			f.d.fail.set(f.withFileName(err))
 		} else if f.table {
 			f.paceTable()
 		}
@@ -238,14 +239,14 @@ func (f *file) Write(p []byte) (int, error) {
 }
 
 func (f *file) WriteAt(p []byte, off int64) (int, error) {
-	return len(p), f.change(func() error { _, err := f.File.WriteAt(p, off); return err })
+	return len(p), f.modify(func() error { _, err := f.File.WriteAt(p, off); return err })
 }
 
-func (f *file) Sync() error { return f.change(func() error { return f.recordSync(f.File.Sync()) }) }
+func (f *file) Sync() error { return f.modify(func() error { return f.recordSync(f.File.Sync()) }) }
 
 // recordSync records the file's length in SYNCED after a successful sync. err is the result of that sync.
 func (f *file) recordSync(err error) error {
-	// The last condition skips a log that holds only its trailer. Such a log may be deleted without losing data.
+	// A log of at most oldLogHeader bytes is not recorded. It holds only its trailer, so deleting it loses no data.
 	if err != nil || !f.tracked || f.extent.length == f.size || f.size <= oldLogHeader {
 		return err
 	}
@@ -256,9 +257,9 @@ func (f *file) recordSync(err error) error {
 // SyncData makes a log durable. It stops the DB if the log has been deleted, because the synced
 // data would be lost.
 func (f *file) SyncData() error {
-	return f.change(func() error {
+	return f.modify(func() error {
 		if f.log {
-			f.extend()
+			f.padWithZeros()
 		}
 		f.synced = f.size
 		if err := f.recordSync(f.File.SyncData()); err != nil || !f.log || !f.removed() {
@@ -272,16 +273,17 @@ func (f *file) removed() bool {
 	if info, err := f.File.Stat(); err != nil || !unlinked(info) {
 		return false
 	}
-	_, err := f.d.FS.Stat(f.name) // some file systems do not report link counts
+	// Confirm that the name is gone, because some file systems do not report link counts.
+	_, err := f.d.FS.Stat(f.name)
 	return errors.Is(err, fs.ErrNotExist)
 }
 
 func (f *file) SyncTo(length int64) (full bool, err error) {
-	return full, f.change(func() (err error) { full, err = f.File.SyncTo(length); return err })
+	return full, f.modify(func() (err error) { full, err = f.File.SyncTo(length); return err })
 }
 
-// Preallocate does nothing, because Pebble requests the maximum size (70 MB) for every log. reserve
-// allocates incrementally instead.
+// Preallocate ignores Pebble's request, which is for the maximum size (70 MB) of every log. file.reserve allocates the
+// space incrementally instead.
 func (f *file) Preallocate(int64, int64) error { return nil }
 
 func (f *file) Prefetch(int64, int64) error { return nil }
@@ -301,7 +303,7 @@ func (f *file) Stat() (vfs.FileInfo, error) {
 			f.length = info.Size()
 			return info, nil
 		}
-		f.d.fail.set(f.explain(err))
+		f.d.fail.set(f.withFileName(err))
 	}
 	return emptyFile(f.name), nil
 }
@@ -316,7 +318,7 @@ func (f *file) Close() error {
 		return nil
 	}
 	if err := f.File.Close(); err != nil && !f.d.fail.stopped() {
-		f.d.fail.set(f.explain(err))
+		f.d.fail.set(f.withFileName(err))
 	}
 	return nil
 }
@@ -327,9 +329,8 @@ type readFile struct {
 	name string
 }
 
-// ReadAt reports every error as corruption, including a short read, because Pebble reads only known
-// ranges of a table. Pebble backs off from corrupt tables, but would retry other errors
-// immediately.
+// ReadAt reports every error as corruption, because Pebble backs off from corrupt tables but retries other errors
+// immediately. A short read is also corruption, because Pebble reads only ranges that must exist in the table.
 func (f *readFile) ReadAt(p []byte, off int64) (int, error) {
 	n, err := f.File.ReadAt(p, off)
 	if err == nil {

@@ -141,8 +141,8 @@ func check(fs vfs.FS, states []string, acked, begun int64) error {
 	return fmt.Errorf("not state %d to %d, but %.30q", acked, begun, got)
 }
 
-// inTime fails the test when f does not return, or leaves goroutines behind.
-func inTime(t *testing.T, what string, f func() error) {
+// runWithTimeout fails the test when f does not return, or leaves goroutines behind.
+func runWithTimeout(t *testing.T, what string, f func() error) {
 	t.Helper()
 	before := runtime.NumGoroutine()
 	done := make(chan error, 1)
@@ -184,8 +184,8 @@ var (
 	}
 )
 
-// Any file system operation may fail, once or permanently. Acknowledged writes survive, even after
-// a power loss. No result is wrong, no call hangs and no goroutine leaks.
+// Make each file system operation fail, once or permanently. Check that acknowledged writes survive, even after a power
+// loss, and that no result is wrong, no call hangs and no goroutine leaks.
 func TestEveryFailure(t *testing.T) {
 	states := allStates()
 	for _, kind := range changes {
@@ -198,7 +198,7 @@ func TestEveryFailure(t *testing.T) {
 }
 
 func everyFailure(t *testing.T, states []string, kind errorfs.OpKind, stays bool) {
-	for n := int64(1); ; n += suite.Size(1+n/3, 1) { // the default suite takes growing steps
+	for n := int64(1); ; n += suite.Size(1+n/3, 1) { // the default suite tries only some values of n
 		mem := vfs.NewCrashableMem()
 		var count atomic.Int64
 		s := &script{fs: errorfs.Wrap(mem, errorfs.InjectorFunc(func(op errorfs.Op) error {
@@ -211,13 +211,13 @@ func everyFailure(t *testing.T, states []string, kind errorfs.OpKind, stays bool
 			return nil
 		}))}
 		what := fmt.Sprintf("operation %d, time %d, stays %v", kind, n, stays)
-		inTime(t, what, func() error { return s.play(states) })
+		runWithTimeout(t, what, func() error { return s.play(states) })
 		left := []vfs.FS{mem.CrashClone(vfs.CrashCloneCfg{})}
 		if kind.ReadOrWrite() == errorfs.OpIsWrite {
 			left = append(left, mem)
 		}
 		for _, fs := range left {
-			inTime(t, what+", then", func() error { return check(fs, states, s.acked.Load(), s.begun.Load()) })
+			runWithTimeout(t, what+", then", func() error { return check(fs, states, s.acked.Load(), s.begun.Load()) })
 		}
 		if count.Load() >= n {
 			continue
@@ -242,7 +242,7 @@ func (f lockedReuse) ReuseForWrite(old, name string, c vfs.DiskWriteCategory) (v
 	return f.FS.ReuseForWrite(old, name, c)
 }
 
-// Acknowledged writes survive a power loss at any point.
+// Check that acknowledged writes survive a power loss at any point.
 func TestEveryCrash(t *testing.T) {
 	states := allStates()
 	type crash struct {
@@ -265,11 +265,11 @@ func TestEveryCrash(t *testing.T) {
 		}
 		return nil
 	}))
-	inTime(t, "play", func() error { return s.play(states) })
+	runWithTimeout(t, "play", func() error { return s.play(states) })
 	if s.acked.Load() != sessions*batches {
 		t.Fatalf("only %d batches", s.acked.Load())
 	}
 	for i, c := range crashes {
-		inTime(t, fmt.Sprint("crash ", i), func() error { return check(c.fs, states, c.acked, c.begun) })
+		runWithTimeout(t, fmt.Sprint("crash ", i), func() error { return check(c.fs, states, c.acked, c.begun) })
 	}
 }

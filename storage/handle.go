@@ -1,12 +1,12 @@
 package storage
 
-// A Committer replicates the writes of a handle, which is a DB that DB.Through returns. Its methods may be called from
-// several goroutines, and block.
+// A Committer replicates the writes of a DB returned by DB.Through. Its methods block, and may be called concurrently.
 type Committer interface {
 	// Commit returns when an encoded batch is durable on a quorum and has been applied to the local store. It must not
 	// keep the slice. After an error, the batch may or may not be committed.
 	Commit(batch []byte) error
-	// Confirm returns when a quorum has confirmed, after the call began, that no other writer has taken over.
+	// Confirm blocks until a quorum confirms that no other writer has taken over. Only confirmations made after the
+	// call began count.
 	Confirm() error
 }
 

@@ -6,8 +6,9 @@ import "github.com/cockroachdb/pebble/v2"
 // overwritten values that it skipped.
 func (i *Iter) Passed() int { return int(pebbleIter(i).Stats().InternalStats.PointCount) }
 
-// The next four methods are like their counterparts without To, but stop at limit unless it is nil. If they find no key
-// before the limit, the limited result reports that keys may exist beyond it, and the next call must be a seek.
+// The next four methods are like SeekGE, SeekLT, Next and Prev, but stop at a limit. A nil limit means no limit. If
+// limited is true, the iterator reached the limit without finding a key. Keys may exist beyond the limit, and the next
+// call must be a seek.
 
 // SeekGETo moves to the first key at or above key and below limit.
 func (i *Iter) SeekGETo(key, limit []byte) (ok, limited bool) {

@@ -11,14 +11,14 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// loss is the error for a log or manifest that has lost synced data.
-type loss struct {
+// lostDataError is the error for a log or manifest that has lost synced data.
+type lostDataError struct {
 	extent
 	intact  int64
 	missing bool
 }
 
-func (l *loss) Error() string {
+func (l *lostDataError) Error() string {
 	what := "acknowledged writes"
 	if l.manifest {
 		what = "the list of the store's files"
@@ -33,15 +33,16 @@ func (l *loss) Error() string {
 // Corruption returns the cause of err, without the advice on how to recover. err is an error from Open that matches
 // ErrCorrupt.
 func Corruption(err error) string {
-	if l := (*loss)(nil); errors.As(err, &l) {
+	if l := (*lostDataError)(nil); errors.As(err, &l) {
 		return l.Error()
 	}
 	return "a file is corrupt or missing"
 }
 
-// checkLogs returns a *loss if the current manifest, or a log that is still needed, has fewer intact bytes than were
-// synced. Otherwise it returns the extents of those files, and the most severe kind of tail that any of the logs has.
-func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, rest tail, err error) {
+// checkLogs checks the current manifest and the logs that are still needed. It returns a *lostDataError if one of these
+// files has fewer intact bytes than were synced. Otherwise it returns the extents of the files, and the worst tailKind
+// among the logs.
+func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, rest tailKind, err error) {
 	names, err := files.List(dir)
 	if err != nil {
 		return nil, rest, err
@@ -74,7 +75,7 @@ func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, res
 	check := func(e extent, log uint32, record func([]byte)) error {
 		f, err := files.Open(files.PathJoin(dir, e.name()))
 		if errors.Is(err, fs.ErrNotExist) && e.length > 0 {
-			return &loss{extent: e, missing: true}
+			return &lostDataError{extent: e, missing: true}
 		} else if errors.Is(err, fs.ErrNotExist) {
 			return nil
 		} else if err != nil {
@@ -83,7 +84,7 @@ func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, res
 		defer f.Close()
 		intact, more, err := scanChunks(f, log, record)
 		if rest = max(rest, more); err == nil && intact < e.length {
-			return &loss{extent: e, intact: intact}
+			return &lostDataError{extent: e, intact: intact}
 		} else if e.length > 0 {
 			needed = append(needed, e)
 		}

@@ -2,10 +2,13 @@ package storage
 
 import "github.com/cockroachdb/pebble/v2"
 
-// To reduce compile time, DB, Snapshot, Batch and Iter hold Pebble's objects in fields of type any, and no method of
-// theirs has one of those objects in its signature. The Go compiler compiles the methods of every generic type that it
-// can reach from an imported type, again for each importing package. Pebble has many, which would add about a second to
-// the compilation of each package above this one. TestGenericsStayHidden in internal/lint checks this.
+// DB, Snapshot, Batch and Iter hide Pebble's types to reduce compile time. They hold Pebble's objects in empty
+// interfaces, and their method signatures never mention those objects. TestGenericsStayHidden in internal/lint checks
+// this.
+//
+// For each importing package, the Go compiler recompiles the methods of every generic type that is reachable from an
+// imported type. Pebble has many generic types, which would add about a second for each package that depends on
+// storage.
 
 func pebbleDB(db *DB) *pebble.DB { return db.p.(*pebble.DB) }
 

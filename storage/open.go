@@ -22,8 +22,8 @@ type Options struct {
 	// Dir is the data directory. If it is "", the store is in memory and has no write-ahead log or
 	// syncs.
 	Dir string
-	// Memory is the size in bytes of the write buffers and the block cache together; 0 means 128 MB.
-	// The write buffers alone can take 9/8 of it while flushes fall behind.
+	// Memory is the combined size in bytes of the write buffers and the block cache; 0 means 128 MB. If flushes fall
+	// behind, the write buffers alone can grow to 9/8 of Memory.
 	Memory int
 	// MemTable is the size in bytes to which a write buffer grows. 0 means 3/8 of Memory, and at most 64 MB.
 	MemTable int
@@ -33,7 +33,8 @@ type Options struct {
 	// Tap, if set, is called with each batch before it is applied, on the goroutine that calls
 	// Apply.
 	Tap func(b *Batch)
-	// Restart is what the user has to do after a write has failed. The default is "close and reopen the cluster".
+	// Restart is the recovery advice in the error message for a failed write. The default is "close and reopen the
+	// cluster".
 	Restart string
 	// Disk, if not nil, is a simulated disk that is used instead of the machine's file system. Dir is a directory on
 	// that disk.
@@ -50,11 +51,11 @@ const (
 	maxMemTables = 3
 )
 
-// Open opens the store in o.Dir, which it creates, or a new one in memory.
+// Open opens the store in o.Dir, creating it if necessary. If o.Dir is "", Open creates a store in memory.
 func Open(o Options) (*DB, error) {
 	db := &DB{opts: o, write: pebble.Sync, fail: newFailure()}
 	db.fail.restart = o.Restart
-	// Pebble charges the write buffers to the cache, and caches blocks in what remains.
+	// Give the whole budget to the block cache, because Pebble subtracts the write buffers from the cache's size.
 	memory := cmp.Or(o.Memory, defaultMemory)
 	po := &pebble.Options{
 		Logger:                      logger{},
@@ -103,7 +104,8 @@ func Open(o Options) (*DB, error) {
 		}
 	}
 	db.files, db.dir = po.FS, o.Dir
-	reclaims := o.Dir != "" && o.Disk == nil // a simulated disk must not depend on real time
+	// Disable the reclaimer on a simulated disk, because the reclaimer uses real timers.
+	reclaims := o.Dir != "" && o.Disk == nil
 	if reclaims {
 		followFlushes(&db.reclaim, po, cmp.Or(o.reclaimDelay, reclaimDelay))
 	}
@@ -116,8 +118,8 @@ func Open(o Options) (*DB, error) {
 		err = s.cause
 	}
 	if err == nil && isNew {
-		// Replace the first log. It uses Pebble's oldest format, in which corruption looks like the
-		// end of the log.
+		// Flush a new store to make Pebble start another log. The first log uses Pebble's oldest format, in which
+		// corruption looks like the end of the log.
 		err = pebbleDB(db).Flush()
 	}
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Open suggests a fix if the directory is in use or has a corrupt file.
+// Check that Open suggests a fix if the directory is in use or has a corrupt file.
 func TestOpenSaysWhatHelps(t *testing.T) {
 	dir := t.TempDir()
 	db, err := storage.Open(storage.Options{Dir: dir})

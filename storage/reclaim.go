@@ -17,19 +17,20 @@ import (
 
 const (
 	// reclaimDelay is the longest time that a range deletion stays in the write buffer before it is flushed. The
-	// reclaimer then sweeps once there has been no flush for reclaimDelay/2, or after overdue*reclaimDelay at the
-	// latest.
-	reclaimDelay = 10 * time.Second
-	overdue      = 6
+	// reclaimer then sweeps once there has been no flush for reclaimDelay/2, or after maxDelayFactor*reclaimDelay at
+	// the latest.
+	reclaimDelay   = 10 * time.Second
+	maxDelayFactor = 6
 	// A range is compacted if that rewrites at most maxRewritten bytes for each byte that it frees.
 	maxRewritten = 8
 	// edgeBytes approximates the live data that shares tables with the two ends of a range.
 	edgeBytes = 4 << 20
-	// longestSweep limits the size of merged ranges, so that other compactions do not wait for long.
-	longestSweep = 64 << 20
+	// maxSweepBytes limits the bytes that are merged into one compaction, so that other compactions are not blocked for
+	// long.
+	maxSweepBytes = 64 << 20
 	// maxLogs is how many old write-ahead logs Pebble keeps for reuse.
 	maxLogs = maxMemTables + 1
-	// smallLogs is the total size up to which the write-ahead logs are too small to be worth replacing.
+	// smallLogs is the total size of the write-ahead logs up to which shrinkLogs is not worth running.
 	smallLogs = 256 << 10
 )
 
@@ -42,8 +43,8 @@ type reclaimer struct {
 	flushed chan struct{}
 	// discardLogs is set while old write-ahead logs are deleted instead of reused.
 	discardLogs atomic.Bool
-	// plain holds the tables that are known to have no range deletions.
-	plain map[pebble.TableNum]bool
+	// withoutDeletions holds the tables that are known to have no range deletions.
+	withoutDeletions map[pebble.TableNum]bool
 
 	cancel  context.CancelFunc
 	running sync.WaitGroup
@@ -105,7 +106,7 @@ func (r *reclaimer) wait(ctx context.Context) (due, quiet bool) {
 		select {
 		case <-r.flushed:
 			if pause = time.After(r.delay / 2); latest == nil {
-				latest = time.After(overdue * r.delay)
+				latest = time.After(maxDelayFactor * r.delay)
 			}
 		case <-pause:
 			return true, true
@@ -119,7 +120,8 @@ func (r *reclaimer) wait(ctx context.Context) (due, quiet bool) {
 	}
 }
 
-// sweep compacts the deleted ranges that are worth it, and reports whether there were any.
+// sweep compacts each deleted range that would free enough space (see maxRewritten). It reports whether it compacted
+// any range.
 func (r *reclaimer) sweep(ctx context.Context, db *DB) (freed bool, err error) {
 	ranges, err := r.deletedRanges(ctx, db)
 	usage := func(lower, upper []byte) uint64 {
@@ -128,10 +130,11 @@ func (r *reclaimer) sweep(ctx context.Context, db *DB) (freed bool, err error) {
 		return n
 	}
 	for len(ranges) > 0 && err == nil && ctx.Err() == nil {
-		// Neighbours are compacted together if they share tables, as the partitions of a small depot do.
+		// Merge neighbouring ranges that share tables into one compaction. For example, the partitions of a small depot
+		// share tables.
 		merged := ranges[0]
 		dead, live := usage(merged.lower, merged.upper), uint64(0)
-		for ranges = ranges[1:]; len(ranges) > 0 && dead+live < longestSweep; ranges = ranges[1:] {
+		for ranges = ranges[1:]; len(ranges) > 0 && dead+live < maxSweepBytes; ranges = ranges[1:] {
 			gap := usage(merged.upper, ranges[0].lower)
 			if gap > edgeBytes {
 				break
@@ -145,8 +148,9 @@ func (r *reclaimer) sweep(ctx context.Context, db *DB) (freed bool, err error) {
 	return freed, err
 }
 
-// deletedRanges returns the range deletions in the tables, sorted and without overlaps. It omits the last level, where
-// only a snapshot can retain deleted data, and Pebble frees that when the snapshot is closed.
+// deletedRanges returns the range deletions in the tables, sorted and without overlaps. It skips the last level.
+// Deleted data remains in that level only while a snapshot needs it, and Pebble frees the data when the snapshot is
+// closed.
 func (r *reclaimer) deletedRanges(ctx context.Context, db *DB) ([]keyRange, error) {
 	levels, err := pebbleDB(db).SSTables()
 	if err != nil {
@@ -155,7 +159,7 @@ func (r *reclaimer) deletedRanges(ctx context.Context, db *DB) ([]keyRange, erro
 	var all []keyRange
 	plain := map[pebble.TableNum]bool{}
 	for _, t := range slices.Concat(levels[:len(levels)-1]...) {
-		if r.plain[t.FileNum] {
+		if r.withoutDeletions[t.FileNum] {
 			plain[t.FileNum] = true
 			continue
 		}
@@ -163,12 +167,12 @@ func (r *reclaimer) deletedRanges(ctx context.Context, db *DB) ([]keyRange, erro
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		if errors.Is(err, fs.ErrNotExist) { // a compaction has moved its deletions to another table
+		if errors.Is(err, fs.ErrNotExist) { // a compaction replaced the table and moved its deletions
 			r.wake()
 		}
 		all, plain[t.FileNum] = append(all, ranges...), err == nil && len(ranges) == 0
 	}
-	r.plain = plain
+	r.withoutDeletions = plain
 	slices.SortFunc(all, func(a, b keyRange) int { return bytes.Compare(a.lower, b.lower) })
 	var merged []keyRange
 	for _, k := range all {
@@ -199,8 +203,8 @@ func tableDeletions(ctx context.Context, files vfs.FS, name string) (ranges []ke
 	return ranges, err
 }
 
-// shrinkLogs replaces the write-ahead logs, each of which can be as large as a write buffer, with empty ones. Every
-// flush starts a new log in place of the oldest.
+// shrinkLogs replaces the write-ahead logs with empty ones, because each log can be as large as a write buffer. It does
+// so by flushing repeatedly: every flush replaces the oldest log.
 func (r *reclaimer) shrinkLogs(ctx context.Context, db *DB) {
 	r.discardLogs.Store(true)
 	defer r.discardLogs.Store(false)

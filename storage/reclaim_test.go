@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// Deleted ranges give their disk space back without further writes, although every table also holds live data.
+// Check that the disk space of deleted ranges is freed without further writes, even if every table also holds live
+// data.
 func TestReclaim(t *testing.T) {
 	const partitions, rows, kept, size = 32, 64, 2, 4000
 	key := func(partition, row int) []byte { return fmt.Appendf(nil, "%03d/%03d", partition, row) }

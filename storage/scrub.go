@@ -19,7 +19,7 @@ import (
 // Scrub reads the logs, the manifest and the tables of a store on disk, bypassing the block cache, and verifies their
 // checksums. It returns the size of those files. An error that matches ErrCorrupt is also recorded for Damage.
 //
-// pause, if not nil, is called after each file with the time that the file took.
+// If pause is not nil, Scrub calls it between files with the time spent on the previous file.
 func (db *DB) Scrub(ctx context.Context, pause func(worked time.Duration)) (size int64, err error) {
 	if db.synced == nil {
 		return 0, nil
@@ -52,14 +52,15 @@ func (db *DB) scrubLogs() (size int64, err error) {
 		extents := slices.Clone(s.extents)
 		s.mu.Unlock()
 		needed, _, err := checkLogs(s.d.FS, db.dir, extents)
-		var l *loss
+		var l *lostDataError
 		if !errors.As(err, &l) {
 			for _, e := range needed {
 				size += e.length
 			}
 			return size, err
 		}
-		if l.name() != suspect { // it may have become obsolete during the check
+		// Check a second time before reporting the loss, because the file may have become obsolete during the check.
+		if l.name() != suspect {
 			suspect = l.name()
 			continue
 		}
@@ -97,7 +98,8 @@ func (db *DB) scrubTable(ctx context.Context, name string) (size int64, err erro
 	if err == nil || ctx.Err() != nil {
 		return size, err
 	}
-	if inUse, listErr := db.tables(); listErr != nil || !slices.Contains(inUse, name) { // a compaction has replaced it
+	// A compaction may have replaced the table during the check, which is not damage.
+	if inUse, listErr := db.tables(); listErr != nil || !slices.Contains(inUse, name) {
 		return 0, listErr
 	}
 	var read *unreadable
@@ -106,7 +108,7 @@ func (db *DB) scrubTable(ctx context.Context, name string) (size int64, err erro
 		return 0, corrupt{fmt.Errorf("%s is missing", name)}
 	case errors.As(err, &read):
 		return 0, corrupt{read}
-	case errors.As(err, new(syscall.Errno)): // such as a lack of file descriptors
+	case errors.As(err, new(syscall.Errno)): // a system error, such as too many open files
 		return 0, err
 	}
 	// Remove the file number from Pebble's message. A reader without the block cache does not know the real number.

@@ -18,12 +18,13 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Pebble mistakes damage in its newest log or in its manifest for the end of that file, and does not notice a missing
-// log. It would open such a store without the affected writes. The file SYNCED therefore records how much of each log
-// and manifest has been synced.
+// The file SYNCED records how much of each log and manifest has been synced, so that Open can detect lost writes.
+// Pebble alone would open the store without those writes. It treats damage in its newest log or its manifest as the end
+// of the file, and does not notice a missing log.
 //
-// SYNCED is written after each sync and before the acknowledgement, so it never claims too much. It is exact after the
-// process has crashed. After a power loss it can be syncedDelay behind, because no write waits for it to be synced.
+// SYNCED is updated after each sync and before the write is acknowledged, so it never overstates a length. After a
+// process crash, it is exact. After a power loss, it can be out of date by up to syncedDelay, because SYNCED itself is
+// synced in the background.
 //
 // The file is one sector: a checksum (4 bytes), the format (1), the torn flag (1), the number of extents (1), the boot
 // ID (8), and for each extent its kind (1), file number (8) and length (8).
@@ -81,7 +82,7 @@ type synced struct {
 	buf     [syncedSize]byte
 	timer   *time.Timer // set while a sync is scheduled
 
-	syncing sync.Mutex // held during a sync, which must not block writers
+	syncing sync.Mutex // held instead of mu during a sync, so that writers can continue
 }
 
 // bootID identifies the machine's current boot. It is 0 if that is unknown.
@@ -101,13 +102,13 @@ func (s *synced) open() error {
 		return err
 	}
 	if checksLogs {
-		var rest tail
+		var rest tailKind
 		if s.extents, rest, err = checkLogs(s.d.FS, s.d.dir, s.extents); err != nil {
 			return s.explain(err)
 		}
-		// Intact chunks after a damaged one (holedTail) always mark the store as torn, because a killed process cannot
-		// cause them. A killed process can leave one incomplete chunk (brokenTail), which is harmless if SYNCED is
-		// exact.
+		// Mark the store as torn (see DB.Torn) unless a killed process explains the end of the log. A kill can leave
+		// one incomplete chunk (brokenTail), which is harmless if SYNCED is up to date. A kill cannot leave intact
+		// chunks after a damaged one (holedTail).
 		s.torn = s.torn || rest == holedTail || rest == brokenTail && !exact
 	}
 	if s.file, err = s.d.FS.OpenReadWrite(s.path(), vfs.WriteCategoryUnspecified); err != nil {
@@ -122,9 +123,9 @@ func (s *synced) open() error {
 
 func (s *synced) path() string { return s.d.FS.PathJoin(s.d.dir, SyncedFile) }
 
-// explain adds advice on how to recover if err is a *loss.
+// explain adds advice on how to recover if err is a *lostDataError.
 func (s *synced) explain(err error) error {
-	var l *loss
+	var l *lostDataError
 	if !errors.As(err, &l) {
 		return err
 	}
@@ -141,9 +142,9 @@ func (s *synced) explain(err error) error {
 		"after the damage; the data was not modified", l, when, SyncedFile)}
 }
 
-// load reads SYNCED. The file is missing if an earlier release wrote the store, and empty if its creation was
-// interrupted. The result is true if the machine has not rebooted since the file was written, so that the file is up to
-// date.
+// load reads SYNCED, and reports whether the file is known to be up to date. That is the case if the machine has not
+// rebooted since the file was written. The file may be missing (an earlier release wrote the store) or empty (its
+// creation was interrupted).
 func (s *synced) load() (exact bool, err error) {
 	f, err := s.d.FS.Open(s.path())
 	if errors.Is(err, fs.ErrNotExist) {
@@ -169,7 +170,7 @@ func (s *synced) load() (exact bool, err error) {
 	return exact, nil
 }
 
-// write overwrites the file. s.mu is held.
+// write overwrites the file. The caller must hold s.mu.
 func (s *synced) write() error {
 	flag := func(set bool) byte {
 		if set {
@@ -229,7 +230,7 @@ func (s *synced) sync() {
 	s.timer = nil
 	s.mu.Unlock()
 	if f != nil {
-		_ = s.d.change(s.path(), f.SyncData) // a failure stops the DB
+		_ = s.d.modify(s.path(), f.SyncData) // a failure stops the DB
 	}
 }
 
@@ -245,14 +246,14 @@ func (s *synced) Close() error {
 	}
 	if s.timer != nil {
 		s.timer.Stop()
-		_ = s.d.change(s.path(), f.SyncData) // as in sync
+		_ = s.d.modify(s.path(), f.SyncData) // a failure stops the DB
 	}
 	return f.Close()
 }
 
-// Torn reports whether Open found an incomplete or damaged write at the end of a log, after the part that is known to
-// have been synced. That is usually a write that a power loss interrupted, but it could be damage to a write that was
-// acknowledged shortly before. The result stays true, also across restarts, until ClearTorn is called.
+// Torn reports whether Open found an incomplete or damaged write at the end of a log, beyond the length recorded as
+// synced. Usually a power loss interrupted the write. However, the write could also have been acknowledged just before
+// the power loss, and damaged later. Torn returns true, even across restarts, until ClearTorn is called.
 func (db *DB) Torn() bool {
 	if db.synced == nil {
 		return false

@@ -36,8 +36,9 @@ func fill(t *testing.T, db *DB, from, count, size int) {
 	}
 }
 
-// The crashed helper returns a copy of an idle store's directory, as a killed process leaves it.
-func crashed(t *testing.T, dir string) string {
+// crashCopy copies the directory of an open, idle store, and returns the copy's path. The copy looks as if the process
+// had been killed.
+func crashCopy(t *testing.T, dir string) string {
 	t.Helper()
 	to := t.TempDir()
 	ok(t, os.CopyFS(to, os.DirFS(dir)))
@@ -66,7 +67,8 @@ func overwrite(t *testing.T, name string, at int64, change func(b []byte)) {
 
 func flipBit(b []byte) { b[0] ^= 4 }
 
-// Whatever happens to the synced part of a log or manifest, the store either has all writes or refuses to open.
+// Check that, after any damage to the synced part of a log or manifest, the store either has all writes or refuses to
+// open.
 func TestLostWritesAreNoticed(t *testing.T) {
 	for _, c := range []struct{ count, size int }{{40, 50}, {12, 9000}, {2, 60_000}} {
 		db := openForTest(t, Options{Dir: t.TempDir()})
@@ -86,10 +88,10 @@ func TestLostWritesAreNoticed(t *testing.T) {
 				faults[fmt.Sprint("zeroed at ", at)] = func(name string) { overwrite(t, name, at, func(b []byte) { clear(b) }) }
 			}
 			for what, fault := range faults {
-				dir := crashed(t, db.dir)
+				dir := crashCopy(t, db.dir)
 				fault(filepath.Join(dir, e.name()))
 				again, err := Open(Options{Dir: dir})
-				if err == nil { // the fault has hit padding
+				if err == nil { // the damage affected only padding
 					if n, err := again.Count(nil, nil); n != c.count+1 || err != nil {
 						t.Errorf("%s %s: opened with %d of %d writes: %v", e.name(), what, n, c.count+1, err)
 					}
@@ -107,10 +109,10 @@ func TestLossCanBeAccepted(t *testing.T) {
 	fill(t, db, 0, 5, 100)
 	first := newest(db, false)
 	fill(t, db, 5, 5, 100)
-	dir := crashed(t, db.dir)
+	dir := crashCopy(t, db.dir)
 	overwrite(t, filepath.Join(dir, first.name()), first.length+30, flipBit)
 	want := fmt.Sprintf("at byte %d, which loses %d bytes of acknowledged writes", first.length, first.length)
-	for range 2 { // a refusal changes nothing
+	for range 2 { // a failed Open must not change the outcome of the next one
 		if _, err := Open(Options{Dir: dir}); err == nil || !strings.Contains(err.Error(), want) ||
 			!strings.Contains(err.Error(), "copy the directory and then delete the file SYNCED") {
 			t.Fatalf("got %v, want %q", err, want)
@@ -135,11 +137,11 @@ func TestLogsOfClosedStoreMayBeDeleted(t *testing.T) {
 	}
 }
 
-// The rebooted type wraps the real file system. A store on a wrapped file system has no boot ID, so it must assume that
-// the machine has restarted.
-type rebooted struct{ vfs.FS }
+// rebootedFS wraps the real file system to simulate a reboot. A store on a wrapped file system has no boot ID, so it
+// assumes that the machine has restarted.
+type rebootedFS struct{ vfs.FS }
 
-// After a power loss, SYNCED may not cover the last writes.
+// Check when Torn reports damage to writes that SYNCED does not cover, as can happen after a power loss.
 func TestTorn(t *testing.T) {
 	db := openForTest(t, Options{Dir: t.TempDir()})
 	fill(t, db, 0, 5, 100)
@@ -159,11 +161,11 @@ func TestTorn(t *testing.T) {
 		"hole in the middle":        {2 * blockSize, func(b []byte) { clear(b[:512]) }, true},
 		"last write damaged":        {end - 1, flipBit, true},
 	} {
-		dir := crashed(t, db.dir)
+		dir := crashCopy(t, db.dir)
 		ok(t, os.WriteFile(filepath.Join(dir, SyncedFile), record, 0o644))
 		overwrite(t, filepath.Join(dir, known.name()), c.at, c.change)
 		for range 2 {
-			again := openForTest(t, Options{Dir: dir, fs: rebooted{vfs.Default}})
+			again := openForTest(t, Options{Dir: dir, fs: rebootedFS{vfs.Default}})
 			if again.Torn() != c.torn {
 				t.Errorf("%s: Torn() = %v", what, again.Torn())
 			}
@@ -174,13 +176,13 @@ func TestTorn(t *testing.T) {
 			t.Errorf("%s: torn after ClearTorn", what)
 		}
 	}
-	killed := crashed(t, db.dir)
+	killed := crashCopy(t, db.dir)
 	ok(t, os.WriteFile(filepath.Join(killed, SyncedFile), record, 0o644))
 	ok(t, os.Truncate(filepath.Join(killed, known.name()), 4096))
 	if bootID() != 0 && openForTest(t, Options{Dir: killed}).Torn() {
 		t.Error("a process that was killed during a write has left a torn store")
 	}
-	dir := crashed(t, db.dir)
+	dir := crashCopy(t, db.dir)
 	if overwrite(t, filepath.Join(dir, SyncedFile), 20, flipBit); !openForTest(t, Options{Dir: dir}).Torn() {
 		t.Error("a damaged SYNCED proves that the logs are complete")
 	}
@@ -198,7 +200,7 @@ func TestScrub(t *testing.T) {
 			fill(t, db, 0, 3, 20_000)
 			ok(t, pebbleDB(db).Flush())
 			fill(t, db, 3, 3, 1000)
-			_, err := db.Count(nil, nil) // the table is in the block cache now
+			_, err := db.Count(nil, nil) // load the table into the block cache
 			ok(t, err)
 			if size, err := db.Scrub(t.Context(), nil); size < 63_000 || err != nil || db.Damage() != nil {
 				t.Fatalf("an intact store: %d bytes, %v", size, err)
@@ -216,7 +218,8 @@ func TestScrub(t *testing.T) {
 				db.Damage() == nil || strings.Contains(err.Error(), "file 000000") {
 				t.Errorf("%s %s: %v", kind, what, err)
 			}
-			// A store does not recover by itself from the deletion of its log.
+			// Expect ErrSaved only for a damaged log that still exists. A store cannot recover by itself if its log is
+			// deleted.
 			if errors.Is(db.Damage(), ErrSaved) != (kind == "log" && what != "deleted") {
 				t.Errorf("%s %s: the damage is %v", kind, what, db.Damage())
 			}
@@ -224,7 +227,7 @@ func TestScrub(t *testing.T) {
 	}
 }
 
-// Flushes, compactions and the reuse of logs are not mistaken for damage.
+// Check that Scrub does not mistake flushes, compactions or recycled logs for damage.
 func TestScrubDuringWrites(t *testing.T) {
 	db := openForTest(t, Options{Dir: dir, MemTable: 32 << 10, fs: vfs.NewMem()})
 	done := make(chan struct{})

@@ -7,8 +7,8 @@ import "runtime"
 const (
 	// smallSync is the size below which a sync is dominated by the file system's metadata rather than by the data.
 	smallSync = 64 << 10
-	// tableSync is how much of a table is written between two syncs. A sync of the log queues behind those of tables,
-	// and syncing a whole table at once blocks the disk for several milliseconds.
+	// tableSync is the number of bytes written to a table between two syncs. Syncing a whole table at once would block
+	// the disk for several milliseconds, and delay the syncs of the log.
 	tableSync = 128 << 10
 )
 
@@ -26,10 +26,10 @@ func (f *file) reserve() {
 	}
 }
 
-// extend appends zeros to a log that has grown by a small amount. The next writes then change neither the length of the
-// file nor its blocks, so ext4 and XFS sync them without a journal commit, in about half the time. Pebble treats zeros
-// like the stale contents of a recycled log: as the end.
-func (f *file) extend() {
+// padWithZeros speeds up small syncs by writing zeros ahead of a log's end. Later writes then neither grow the file nor
+// allocate blocks, so ext4 and XFS sync them without a journal commit, in about half the time. Pebble treats the zeros
+// as the end of the log.
+func (f *file) padWithZeros() {
 	if runtime.GOOS != "linux" || f.d.simulated || f.size < f.length || f.size-f.synced > smallSync {
 		return
 	}

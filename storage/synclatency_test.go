@@ -9,7 +9,8 @@ import (
 	"testing"
 )
 
-// A directory that is copied while the store is open looks like one after a crash, and its log ends in zeros.
+// Check that a store opens after a crash although its log ends in zeros. The test simulates the crash by copying the
+// directory of an open store.
 func TestLogExtendedWithZerosOpens(t *testing.T) {
 	dir := t.TempDir()
 	db, err := Open(Options{Dir: dir})
@@ -18,7 +19,7 @@ func TestLogExtendedWithZerosOpens(t *testing.T) {
 	}
 	defer db.Close()
 	b, written, extended := db.NewBatch(), 0, 0
-	for range 8 { // the write buffer is replaced twice, so older logs have zeros after their end too
+	for range 8 { // fill two write buffers, so that older logs also end in zeros
 		for range 7 {
 			b.Set(fmt.Append(nil, "key", written), bytes.Repeat([]byte{'v'}, 20_000+written))
 			if err := db.Apply(b); err != nil {

@@ -13,8 +13,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Export reads the metadata, the tasks' data and the group state of a store as they were at one moment, in key order.
-// It omits spilled rows. An Export belongs to one goroutine at a time.
+// Export reads a point-in-time view of a store in key order: the metadata, the tasks' data and the state of the
+// replication group. It omits temporary rows spilled from memory. An Export is not safe for concurrent use.
 type Export struct {
 	it    *Iter
 	begun bool
@@ -56,19 +56,19 @@ func (e *Export) err() error {
 // Close releases the export.
 func (e *Export) Close() { _ = e.it.Close() } // Next has reported any error
 
-// Import writes sorted tables that replace everything in a store except the keys of ReplicaKey. A store supports one
-// Import at a time.
+// Import replaces the contents of a store by writing sorted tables and installing them. Only the keys built by
+// ReplicaKey are preserved. A store supports one Import at a time.
 type Import struct {
 	db     *DB
 	tables []string
 	w      tableWriter
-	size   int // of the current table
+	size   int // size of the current table
 }
 
 const (
 	importSuffix = ".import"
-	// importTable is the size from which an Import starts another table.
-	importTable = 64 << 20
+	// importTableSize is the size from which an Import starts another table.
+	importTableSize = 64 << 20
 )
 
 // Import begins an import, and deletes the files of any earlier one that was interrupted.
@@ -84,7 +84,7 @@ func (db *DB) Import() (*Import, error) {
 
 // Set adds a key. Keys must be added in ascending order.
 func (i *Import) Set(key, val []byte) error {
-	if i.size >= importTable {
+	if i.size >= importTableSize {
 		if err := i.endTable(); err != nil {
 			return err
 		}

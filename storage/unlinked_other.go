@@ -4,5 +4,5 @@ package storage
 
 import "io/fs"
 
-// unlinked reports whether an open file has been deleted, which is not possible on these systems.
+// unlinked always returns false, because an open file cannot be deleted on these systems.
 func unlinked(fs.FileInfo) bool { return false }

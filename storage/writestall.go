@@ -11,9 +11,9 @@ import (
 // maxSublevels is the number of L0 sublevels at which writes stall until a compaction finishes.
 const maxSublevels = 12
 
-// The levels type stalls writes while Pebble's level 0 has too many sublevels. It replaces Pebble's own stall, which
-// lasts forever if a corrupt table cannot be compacted. This implementation lets writes continue in that case, and
-// reads become slower.
+// levels blocks writes while Pebble's level 0 has too many sublevels. It replaces Pebble's own stall, which lasts
+// forever if a corrupt table cannot be compacted. This implementation lets writes continue in that case, at the cost of
+// slower reads.
 type levels struct {
 	needsCheck atomic.Bool // the number of sublevels must be checked
 

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// Reading a corrupt table returns an error. Other data stays readable, and writes continue even
-// when compactions fail.
+// Check that reading a corrupt table returns an error, that other data stays readable, and that writes continue
+// although compactions fail.
 func TestDamagedTable(t *testing.T) {
 	dir := t.TempDir()
 	session := func(f func(db *DB)) {

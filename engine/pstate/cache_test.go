@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 )
 
-// tinyCache limits the decoded rows, so that most reads use the encoded cache.
+// tinyCache shrinks the cache of decoded rows, so that most reads use the encoded cache.
 func (s *state) tinyCache(decoded int) {
 	s.p.Share(new(pstate.NewBudget(0, decoded, pstate.NewEncodedCache(1<<20))))
 }
@@ -92,7 +92,7 @@ func TestAppendsDoNotRead(t *testing.T) {
 	}
 }
 
-// Skipping the read before an insert never counts an element twice.
+// Check that a collection's size stays correct when ascending inserts skip the existence check (see insert.go).
 func TestSizeAfterAscendingInserts(t *testing.T) {
 	s := open(t, mapOf(long, sub(mapOf(long, long))))
 	s.tinyCache(1500)

@@ -17,17 +17,19 @@ type edit struct {
 // changed elements.
 var smallElems = 32
 
-// onlyEdited validates the value v, which is being written to the given location, by checking only the parts that the
-// running transform changed. The rest was validated when it was written. This avoids rechecking a growing collection
-// for every new element. A false result is inconclusive: v may still match the schema.
+// onlyEdited checks the value v, which is being written to the given location, against the schema s. It examines only
+// the parts that the running transform changed, because earlier writes validated the rest. A growing collection is thus
+// not rechecked for every new element.
+//
+// A true result means that v is valid. A false result is inconclusive.
 func (p *Partition) onlyEdited(s *Schema, v any, at []any) bool {
-	return p.mig == nil && s.edited(steps{nav: p.doing.nav}, p.doing.args, v, at, false)
+	return p.mig == nil && s.checkEdited(steps{nav: p.doing.nav}, p.doing.args, v, at, false)
 }
 
-// edited implements onlyEdited for the path t. fork is true if t is one of several branches of the
+// checkEdited implements onlyEdited for the path t. fork is true if t is one of several branches of the
 // transform.
-func (s *Schema) edited(t steps, args []any, v any, at []any, fork bool) bool {
-	// The made flag is set if NilToVal may have introduced a value that has not been validated.
+func (s *Schema) checkEdited(t steps, args []any, v any, at []any, fork bool) bool {
+	// The made flag is set if a NilToVal navigator may have inserted a default value, which has not been validated.
 	made := false
 	for {
 		switch k, isKey := t.key(); {
@@ -42,7 +44,7 @@ func (s *Schema) edited(t steps, args []any, v any, at []any, fork bool) bool {
 			}
 			at = at[1:]
 		case isKey:
-			in, e, known := s.inside(v, filled(k, args))
+			in, e, known := s.elementAt(v, filled(k, args))
 			if made || !known {
 				return false
 			}
@@ -54,7 +56,7 @@ func (s *Schema) edited(t steps, args []any, v any, at []any, fork bool) bool {
 			made = made || t.nav[0].Name == "NilToVal" && (len(at) > 0 || s.check(filled(t.nav[0].Args[0], args)) != nil)
 		case t.nav[0].Name == "MultiPath" && len(t.nav) == 1 && !made:
 			return !slices.ContainsFunc(t.nav[0].Paths, func(way []path.Nav) bool {
-				return !s.edited(steps{nav: way}, args, v, at, true)
+				return !s.checkEdited(steps{nav: way}, args, v, at, true)
 			})
 		case len(at) > 0, made && t.nav[0].Name != "Term" && t.nav[0].Name != "TermVal":
 			return false
@@ -65,9 +67,9 @@ func (s *Schema) edited(t steps, args []any, v any, at []any, fork bool) bool {
 	}
 }
 
-// The inside method returns the element of v at the key k, and the element's schema. The schema is nil if the element
-// does not exist. The known result is true if k is a valid key for v under the schema s.
-func (s *Schema) inside(v, k any) (in *Schema, e any, known bool) {
+// elementAt returns the element of v at the key k, and the element's schema. The schema is nil if the element does not
+// exist. The last result reports whether s allows k as a key of v.
+func (s *Schema) elementAt(v, k any) (in *Schema, e any, known bool) {
 	switch v := v.(type) {
 	case *value.Map:
 		switch s.Kind {
@@ -90,8 +92,8 @@ func (s *Schema) inside(v, k any) (in *Schema, e any, known bool) {
 	return nil, nil, false
 }
 
-// checkPathEnd validates what the last navigators of a path wrote: either all of v, or the one element
-// that they added.
+// checkPathEnd validates the data written by nav, the last navigators of a path. That data is either all of v, or a
+// single element added to v.
 func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, fork bool) bool {
 	switch nav[0].Name {
 	case "None":
@@ -128,7 +130,7 @@ func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, fork bool) bool
 	return false
 }
 
-// The quick method reports whether validating all of v is cheap, because v is small and has no nested collections.
+// quick reports whether v is small and has no nested collections, so that validating all of v is cheap.
 func (s *Schema) quick(v any) bool {
 	n := 0
 	switch v := v.(type) {

@@ -10,8 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Validating only the changed parts accepts and rejects the same transforms as validating the whole
-// value.
+// Check that incremental validation accepts and rejects the same transforms as validating the whole value.
 func TestOnlyEdited(t *testing.T) {
 	defer func(n int) { smallElems = n }(smallElems)
 	smallElems = -1
@@ -60,13 +59,13 @@ func TestOnlyEdited(t *testing.T) {
 					nav, at = append(nav, path.Nav{Name: add}), at.Elem
 				}
 			case 3:
-				nav = append(nav, path.Nav{Name: "NilToVal", Args: []any{fitting(t, at)}})
+				nav = append(nav, path.Nav{Name: "NilToVal", Args: []any{genMatching(t, at)}})
 				if at.Elem != nil && at.Kind != SetSchema {
 					nav, at = append(nav, path.Nav{Name: "Key", Args: []any{keys.Draw(t, "inside")}}), at.Elem
 				}
 			}
 			if val.Name == "TermVal" {
-				val.Args = []any{fitting(t, at)}
+				val.Args = []any{genMatching(t, at)}
 			}
 			nav = append(nav, val)
 			c, err := path.Compile(nav)
@@ -101,8 +100,8 @@ func TestOnlyEdited(t *testing.T) {
 	}
 }
 
-// fitting generates a value that usually matches a schema.
-func fitting(t *rapid.T, s *Schema) any {
+// genMatching generates a value that usually matches a schema.
+func genMatching(t *rapid.T, s *Schema) any {
 	one := rapid.IntRange(0, 2)
 	if rapid.IntRange(0, 9).Draw(t, "misfit") == 0 {
 		return rapid.SampledFrom([]any{nil, 0.5, value.NewList(0.5), value.NewSet(0.5)}).Draw(t, "what")
@@ -112,9 +111,10 @@ func fitting(t *rapid.T, s *Schema) any {
 	for range one.Draw(t, "elements") {
 		switch s.Kind {
 		case MapSchema:
-			es = append(es, value.Entry{K: rapid.SampledFrom([]any{"a", "b", "c"}).Draw(t, "key"), V: fitting(t, s.Elem)})
+			es = append(es,
+				value.Entry{K: rapid.SampledFrom([]any{"a", "b", "c"}).Draw(t, "key"), V: genMatching(t, s.Elem)})
 		case SetSchema, ListSchema:
-			vs = append(vs, fitting(t, s.Elem))
+			vs = append(vs, genMatching(t, s.Elem))
 		}
 	}
 	switch s.Kind {
@@ -127,7 +127,7 @@ func fitting(t *rapid.T, s *Schema) any {
 	case FixedSchema:
 		for _, f := range s.Fields {
 			if one.Draw(t, "field") > 0 {
-				es = append(es, value.Entry{K: f.Key, V: fitting(t, f.Schema)})
+				es = append(es, value.Entry{K: f.Key, V: genMatching(t, f.Schema)})
 			}
 		}
 		return value.NewMap(es...)

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A read error partway through a scan is reported to every reader, not treated as the end of the
+// Check that a read error partway through a scan is reported to every reader, and is not mistaken for the end of the
 // rows.
 func TestDamagedTable(t *testing.T) {
 	dir := t.TempDir()
@@ -24,7 +24,8 @@ func TestDamagedTable(t *testing.T) {
 		t.Fatal(err)
 	}
 	s = openIn(t, storage.Options{Dir: dir}, mapOf(long, sub(mapOf(long, str))))
-	s.want(`["`+strings.Repeat("text ", 20)+`"]`, n("Key", 1, 1)) // the table is open now
+	// This read opens the table file.
+	s.want(`["`+strings.Repeat("text ", 20)+`"]`, n("Key", 1, 1))
 	tables, err := filepath.Glob(filepath.Join(dir, "*.sst"))
 	if err != nil || len(tables) == 0 {
 		t.Fatal("no table was written", err)

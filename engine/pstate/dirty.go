@@ -5,11 +5,11 @@ import (
 	"strings"
 )
 
-// dirtyRows are the rows that the running batch has changed. Most batches need them in order only once, at the end, so
-// the rows are kept in a slice until a scan asks for the tree.
+// dirtyRows holds the rows that the running batch has changed. New rows go into an unsorted slice, and move to the tree
+// only when a scan needs them in key order. Most batches can therefore sort their rows just once, at the end.
 type dirtyRows struct {
 	tree   tree[*row]
-	recent []*row // not in the tree
+	recent []*row // rows not yet added to the tree
 }
 
 func (d *dirtyRows) len() int { return d.tree.Len() + len(d.recent) }

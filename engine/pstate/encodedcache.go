@@ -13,8 +13,8 @@ import (
 // EncodedCache holds committed rows that partitions have evicted from their caches of decoded rows. All threads share
 // the cache. Its memory is allocated as it fills, and contains no pointers for the garbage collector to scan.
 //
-// An entry may be stale only while its partition has the decoded row, which is looked up first. A partition therefore
-// replaces or removes the entry whenever it drops a decoded row that has changed.
+// A partition looks for a decoded row before it consults this cache, so a stale entry is harmless while the decoded row
+// is cached. When a partition drops a decoded row that has changed, it must replace or remove the entry here.
 type EncodedCache struct {
 	shards     [cacheShards]cacheShard
 	namespaces atomic.Uint64
@@ -57,7 +57,7 @@ func (s *cacheShard) chunk(position uint64) *[]byte {
 	return &s.chunks[position/s.chunkSize%uint64(len(s.chunks))]
 }
 
-// lock returns the locked shard of a key, and the key's hash.
+// lock locks the shard that holds a key. It returns the shard and the key's hash.
 func (c *EncodedCache) lock(key []byte) (*cacheShard, uint64) {
 	h := xxhash.Sum64(key)
 	s := &c.shards[h%cacheShards]
@@ -153,8 +153,8 @@ func (r *rows) loadEncoded(w *row) (ok bool, err error) {
 // largestEncoded is the decoded size above which a row is not worth encoding for the cache.
 const largestEncoded = 128 << 10
 
-// evict moves a row that is not dirty from the cache of decoded rows to the EncodedCache. Rows that were written but
-// never read, as in a bulk load or a log, are dropped: they would displace the rows that are in use.
+// evict moves a clean row from the cache of decoded rows to the EncodedCache. A row that was written but never read, as
+// in a bulk load or a log, is dropped instead, so that it does not displace rows that are in use.
 func (r *rows) evict(w *row) {
 	c := r.budget.encoded
 	if c != nil && !w.encoded && w.wanted && w.size <= largestEncoded {

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Entry is a part of a partition that is stored as one value, or an empty subindexed structure.
+// Entry is the unit in which a partition is exported. It is either one stored value or an empty subindexed structure.
 type Entry struct {
 	// Path has the keys and list indexes that lead to the entry. It is empty if the PState is a single value.
 	Path  []any

@@ -2,11 +2,12 @@ package pstate
 
 import "github.com/ramaworkshop/ramaworkshop/storage"
 
-// Tombstones and overwritten values stay in storage until compaction, and an iterator steps over
-// them one at a time. For example, the head of a queue comes after every element that was ever
-// removed. A scan that crosses a long run of dead entries therefore records it as a gap, and later
-// scans seek past it. Writes keep the gaps accurate. Gaps are only an optimization, so dropping one
-// is always safe.
+// A gap is a key range that is known to contain no live rows. Scans use gaps to skip dead entries: tombstones and
+// overwritten values, which stay in storage until compaction. An iterator steps over dead entries one at a time. To
+// find the head of a queue, for example, it would step over every removed element.
+//
+// A scan that crosses a long run of dead entries records the run as a gap, and later scans seek past the gap. Writes
+// keep the gaps accurate. Gaps are only an optimization, so dropping one is always safe.
 
 // maxGaps is the maximum number of gaps per view.
 const maxGaps = 4096
@@ -40,9 +41,9 @@ func (t *spans) addGap(g span) {
 	t.add(g)
 }
 
-// chargeSeek subtracts the cost of one seek from g.worth, and drops the gap when nothing is left. By then, the seeks
-// have cost as much as the scan that found the gap. Stepping through the gap may have become faster than seeking,
-// because storage has been compacted or only a small part of the gap remains.
+// chargeSeek deducts the cost of one seek from g.worth. It drops the gap once the seeks have cost as much as the scan
+// that found the gap. Gaps expire in this way because stepping can become cheaper than seeking, after a compaction or
+// when only a small part of the gap remains.
 func (r *rows) chargeSeek(g *span) {
 	if g.worth -= longGap / 2; g.worth > 0 {
 		return
@@ -96,8 +97,8 @@ type erased struct {
 	large bool // the flush also used range deletions
 }
 
-// settleErased runs at the end of a batch. If keep is true, it evicts the cached rows that the
-// batch cleared and did not rewrite.
+// settleErased resets r.erased at the end of a batch. If the batch was committed (keep is true), it also evicts the
+// cached rows that the batch cleared and did not rewrite.
 func (r *rows) settleErased(keep bool) {
 	e := r.erased
 	r.erased = erased{}
@@ -121,10 +122,10 @@ func (r *rows) settleErased(keep bool) {
 	}
 }
 
-// smallRangeKeys returns the keys of the committed rows in a range. all is false if there are too many or a
-// read fails.
+// smallRangeKeys returns the keys of the committed rows in a range. The second result is false if the range has too
+// many rows or a read fails.
 func (r *rows) smallRangeKeys(g span) (keys []string, all bool) {
-	s, err := r.begin(g.lo, g.hi, false, Committed)
+	s, err := r.newScan(g.lo, g.hi, false, Committed)
 	if err != nil {
 		return nil, false
 	}
@@ -133,5 +134,5 @@ func (r *rows) smallRangeKeys(g span) (keys []string, all bool) {
 		keys = append(keys, s.key)
 		s.step()
 	}
-	return keys, len(keys) <= maxPointDeletes && s.end() == nil
+	return keys, len(keys) <= maxPointDeletes && s.closeIter() == nil
 }

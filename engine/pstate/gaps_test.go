@@ -10,8 +10,8 @@ import (
 // dead returns the number of deleted or overwritten entries that scans have skipped.
 func (s *state) dead() int { return s.p.Reads().Dead }
 
-// Finding the head of a queue does not scan all removed elements, in any view, even if one batch
-// removes many. Each deleted entry is skipped at most a few times.
+// Check that finding the head of a queue does not rescan the removed elements: scans may step over each deleted entry
+// only a few times. This must hold in every view, and also if one batch removes many elements.
 func TestQueue(t *testing.T) {
 	for name, each := range map[string]int{"a batch each": 1, "one batch": 20000} {
 		s := open(t, mapOf(str, sub(mapOf(long, long))))
@@ -42,7 +42,7 @@ func TestQueue(t *testing.T) {
 	}
 }
 
-// Deleted ranges and frequently overwritten rows slow down only the first scan that crosses them.
+// Check that deleted ranges and frequently overwritten rows slow down only the first scan that crosses them.
 func TestGapsInTheMiddle(t *testing.T) {
 	s := open(t, mapOf(str, sub(mapOf(long, long))))
 	for i := range 5000 {
@@ -53,7 +53,7 @@ func TestGapsInTheMiddle(t *testing.T) {
 		s.must(n("Key", "m", i), n("None"))
 	}
 	s.commit()
-	for range 3000 { // a counter
+	for range 3000 { // overwrite one row many times, as a counter does
 		s.must(n("Key", "m", 4995), n("Term", inc))
 		s.commit()
 	}
@@ -78,8 +78,8 @@ func TestGapsInTheMiddle(t *testing.T) {
 	}
 }
 
-// Deleted structures, large or small, disappear from both storage and the cache. Rows written
-// afterwards remain.
+// Check that deleted structures of any size disappear from both storage and the cache, and that rows written afterwards
+// remain.
 func TestClearedStructures(t *testing.T) {
 	for _, size := range []int{10, 3000} {
 		s := open(t, mapOf(str, sub(mapOf(long, long))))

@@ -6,8 +6,10 @@ import "slices"
 // read. Lists, logs and time series mostly add elements after the last one. Such an element is certainly new, so the
 // code in this file skips the read.
 
-// tail describes the end of a collection. It is dropped when the collection's size row is evicted, rolled back, or
-// written by anything but resize. Every insert writes that row, so no insert goes unnoticed.
+// tail tracks the last key of a collection, so that inserts after that key can skip the existence check.
+//
+// Every insert writes the row that holds the collection's size. The tail is dropped if anything except resize writes
+// that row, so the tail cannot miss an insert. It is also dropped if that row is evicted or rolled back.
 type tail struct {
 	// last is the row key of the latest insert. Once the run counter has reached tailRun, no element has a greater key.
 	last []byte
@@ -18,8 +20,8 @@ type tail struct {
 // tailRun is the number of ascending inserts after which a scan for the last element is likely to pay off.
 const tailRun = 8
 
-// maxScanned limits how many recently scanned keys rows.scanned remembers. A transform of a range writes the rows that
-// it has just scanned, so this list saves the reads that would check whether those rows exist.
+// maxScanned is the maximum length of rows.scanned, the list of recently scanned keys. A transform of a range writes
+// the rows that it has just scanned. The list proves that those rows exist, which saves a read for each.
 const maxScanned = 32
 
 func (r *rows) dropTail(key string) {
@@ -28,7 +30,8 @@ func (r *rows) dropTail(key string) {
 	}
 }
 
-// exists reports whether the element k, whose row has the given key, exists. It avoids the read if it can.
+// exists reports whether the collection contains the element k, without reading storage if possible. The key argument
+// is the element's row key.
 func (c *coll) exists(k any, key []byte) (bool, error) {
 	r := rowsOf(c.p)
 	// The shortcuts below skip the read. They are disabled while costs are counted, because the counts must not depend
@@ -68,7 +71,7 @@ func (c *coll) resize(key []byte, by int64) error {
 		t = &tail{}
 	}
 	if by > 0 {
-		if err := c.extend(t, key); err != nil {
+		if err := c.updateTail(t, key); err != nil {
 			return err
 		}
 	}
@@ -79,8 +82,8 @@ func (c *coll) resize(key []byte, by int64) error {
 	return nil
 }
 
-// extend updates a tail for an insert.
-func (c *coll) extend(t *tail, key []byte) error {
+// updateTail records in t that a row with the given key is being inserted.
+func (c *coll) updateTail(t *tail, key []byte) error {
 	ascending := string(key) > string(t.last)
 	if ascending || t.run < tailRun {
 		t.last = append(t.last[:0], key...)

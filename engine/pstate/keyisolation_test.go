@@ -52,8 +52,10 @@ var anyKey = rapid.Custom(func(t *rapid.T) any {
 	return value.NewList(in...)
 })
 
-// whole reads a stored structure as a single value.
-var whole = &path.Func{Name: "whole", Stored: true, Call1: func(_ *path.Env, v any) (any, error) { return allIn(v) }}
+// readWhole reads a stored structure as a single value.
+var readWhole = &path.Func{Name: "whole", Stored: true, Call1: func(_ *path.Env, v any) (any, error) {
+	return allIn(v)
+}}
 
 func allIn(v any) (any, error) {
 	s, ok := v.(path.Struct)
@@ -86,14 +88,14 @@ var size = &path.Func{Name: "size", Stored: true, Call1: func(_ *path.Env, v any
 	return count.Call1(nil, v)
 }}
 
-// The both type pairs a PState with its expected plain value.
-type both struct {
+// modelPair pairs a PState with the plain value that it is expected to hold.
+type modelPair struct {
 	rt    *rapid.T
 	s     *state
 	plain any
 }
 
-func (b *both) transform(ns ...nav) {
+func (b *modelPair) transform(ns ...nav) {
 	c, err := path.Compile(ns)
 	if err == nil {
 		err = b.s.p.Transform(c, &path.Env{})
@@ -106,9 +108,9 @@ func (b *both) transform(ns ...nav) {
 	}
 }
 
-// This method checks that a path selects equal values from the PState and from the given plain value.
-func (b *both) same(plain any, ns ...nav) {
-	ns = append(ns, n("View", whole))
+// checkSelect checks that a path selects equal values from the PState and from the given plain value.
+func (b *modelPair) checkSelect(plain any, ns ...nav) {
+	ns = append(ns, n("View", readWhole))
 	c, err := path.Compile(ns)
 	if err != nil {
 		b.rt.Fatal(err)
@@ -122,7 +124,8 @@ func (b *both) same(plain any, ns ...nav) {
 	}
 }
 
-// No write, removal, clear, count or range under one key affects the data under other keys.
+// Check that keys are isolated: a write, removal, clear, count or range under one key never touches data under other
+// keys.
 func TestKeysStandApart(t *testing.T) {
 	for name, schema := range map[string]func() *schema{
 		"sized":   func() *schema { return mapOf(any_, sub(mapOf(any_, sub(setOf(any_))))) },
@@ -130,7 +133,7 @@ func TestKeysStandApart(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			rapid.Check(t, func(rt *rapid.T) {
-				b := &both{rt, open(t, schema()), value.EmptyMap}
+				b := &modelPair{rt, open(t, schema()), value.EmptyMap}
 				defer b.s.db.Close()
 				committed := b.plain
 				key := rapid.SampledFrom(rapid.SliceOfN(anyKey, 2, 6).Draw(rt, "keys"))
@@ -163,11 +166,12 @@ func TestKeysStandApart(t *testing.T) {
 						b.s.p.Abort()
 						b.plain = committed
 					}
-					b.same(b.plain)
-					b.same(b.plain, n("Key", k), n("View", size))
-					b.same(b.plain, n("SortedMapRange", k, in, limits))
-					b.same(b.plain, n("SortedMapRangeTo", k, limits), n("MapVals"), n("SortedMapRangeFrom", in, limits))
-					b.same(b.plain, n("Key", k, in), n("SortedSetRange", e, f, limits))
+					b.checkSelect(b.plain)
+					b.checkSelect(b.plain, n("Key", k), n("View", size))
+					b.checkSelect(b.plain, n("SortedMapRange", k, in, limits))
+					b.checkSelect(b.plain, n("SortedMapRangeTo", k, limits), n("MapVals"),
+						n("SortedMapRangeFrom", in, limits))
+					b.checkSelect(b.plain, n("Key", k, in), n("SortedSetRange", e, f, limits))
 				}
 				if err := b.s.p.Clear(&path.Env{}); err != nil {
 					rt.Fatal(err)
@@ -181,7 +185,7 @@ func TestKeysStandApart(t *testing.T) {
 	}
 }
 
-// A migration visits exactly the rows of its location, for any keys.
+// Check that a migration visits exactly the rows of the migrated location, for arbitrary keys.
 func TestKeysStandApartInMigrations(t *testing.T) {
 	text := func() *schema { return migrated(class(value.KindString), "m", toText) }
 	for name, schemas := range map[string][2]func() *schema{
@@ -193,7 +197,7 @@ func TestKeysStandApartInMigrations(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			rapid.Check(t, func(rt *rapid.T) {
-				b := &both{rt, open(t, schemas[0]()), value.EmptyMap}
+				b := &modelPair{rt, open(t, schemas[0]()), value.EmptyMap}
 				defer b.s.db.Close()
 				depth := map[string]int{"elements": 2, "beside others": 3}[name]
 				key := rapid.SampledFrom(rapid.SliceOfN(anyKey, 2, 6).Draw(rt, "keys"))
@@ -219,7 +223,7 @@ func TestKeysStandApartInMigrations(t *testing.T) {
 						b.transform(n("Key", keys(depth-1)...), n("None"))
 					}
 					b.s.commit()
-					b.same(mapped(b.plain, depth, toText))
+					b.checkSelect(mapped(b.plain, depth, toText))
 				}
 			})
 		})

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// spot is where a structure is stored.
+// spot identifies a stored structure by its position in the schema and its row key.
 type spot struct {
 	pl  *place
 	key []byte
@@ -31,9 +31,9 @@ func (f *fields) Is(s path.Struct) bool { return f.spot().holds(s) }
 // Is implements path.Struct.
 func (u *unmoved) Is(s path.Struct) bool { return u.spot().holds(s) }
 
-// putBack handles a write that puts stored structures back where they already are. It writes v to the element k of s if
-// v is the structure at that location, or contains references to the structures there. The rows of those structures are
-// left unchanged. For any other value, putBack returns false.
+// putBack handles a write that assigns a stored structure to its own location. It applies if v is the structure stored
+// at the key k of s, or contains references to structures stored there. In that case, putBack writes v without
+// rewriting the rows of those structures. For any other value, it returns false.
 func putBack(s path.Struct, k, v any) (done bool, err error) {
 	in, isStruct := v.(path.Struct)
 	if !isStruct && value.ReferenceIn(v) == nil {

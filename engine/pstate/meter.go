@@ -10,8 +10,7 @@ type Meter interface {
 // Measure sets the partition's Meter. It must be called before the partition is used.
 func (p *Partition) Measure(m Meter) { rowsOf(p).meter = m }
 
-// unmetered suspends the Meter until resume is called. Reads that serve only Observe do not count
-// toward the cost.
+// unmetered suspends the Meter until resume is called. It keeps reads made only for Observe out of the measured cost.
 func (p *Partition) unmetered() (resume func()) {
 	r := rowsOf(p)
 	m := r.meter

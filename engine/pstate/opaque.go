@@ -1,6 +1,5 @@
 package pstate
 
-// rowsOf returns a partition's rows. The field Partition.rows has type any to reduce compile time. The rows contain
-// generic B-trees, whose methods would otherwise be compiled again for each package that can reach them from a
-// Partition.
+// rowsOf returns p.rows with its real type. The field is an empty interface to reduce compile time: the rows contain
+// generic B-trees, whose methods would otherwise be recompiled for each package that uses Partition.
 func rowsOf(p *Partition) *rows { return p.rows.(*rows) }

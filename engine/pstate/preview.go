@@ -25,8 +25,9 @@ func (e PreviewElem) Unmarked() bool {
 	return e.Cut && value.Equal(e.Key, value.Unmarked(e.Key)) && value.Equal(e.Value, value.Unmarked(e.Value))
 }
 
-// Preview returns the first committed elements. The parameter named most limits their number, and the room parameter
-// limits the approximate printed size of each in bytes. The cost does not depend on the partition's size.
+// Preview returns the first committed elements of the partition. The first argument limits the number of elements. The
+// second limits the printed size of each element, approximately, in bytes. The cost does not depend on the partition's
+// size.
 func (p *Partition) Preview(most, room int) (g Preview, err error) {
 	root, err := p.root(Committed)
 	if err != nil {
@@ -59,7 +60,8 @@ func (p *Partition) Preview(most, room int) (g Preview, err error) {
 // TracksLen implements path.Tracker.
 func (c *coll) TracksLen() bool { return c.tracked() }
 
-// TracksLen implements path.Tracker: the schema bounds the number of fields.
+// TracksLen implements path.Tracker. It returns true because the schema limits the number of fields, so counting them
+// is cheap.
 func (*fields) TracksLen() bool { return true }
 
 // TracksLen implements path.Tracker.

@@ -30,8 +30,7 @@ func preview(t *testing.T, p *pstate.Partition, most, room int) string {
 	return strings.Join(out, "\n")
 }
 
-// A preview shows the first committed elements of a partition, including those of subindexed
-// structures.
+// Check that a preview shows the first committed elements of a partition, including those of subindexed structures.
 func TestPreview(t *testing.T) {
 	user := fixed(map[string]*schema{
 		"name": str, "lists": sub(setOf(long)), "log": sub(listOf(str)), "by": sub(mapOf(str, sub(mapOf(str, long)))),
@@ -63,7 +62,7 @@ func TestPreview(t *testing.T) {
 	}
 }
 
-// The cost of a preview does not depend on the partition's size.
+// Check that the cost of a preview does not depend on the partition's size.
 func TestPreviewReads(t *testing.T) {
 	var reads []pstate.Reads
 	for _, size := range []int{100, 1000} {

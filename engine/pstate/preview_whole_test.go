@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// A subindexed structure that does not fit shows whole entries, and counts the rest.
+// Check that the preview of a large subindexed structure shows only complete entries, and counts the omitted ones.
 func TestPreviewShowsWholeEntries(t *testing.T) {
 	ids, credits := open(t, mapOf(str, sub(setOf(str)))), open(t, mapOf(str, sub(mapOf(str, mapOf(str, long)))))
 	for i := range 10 {

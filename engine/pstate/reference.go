@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// reference is a read-only view of the structure at a location of a partition. It looks the structure up for every
-// read, so it sees later writes and outlives the select that created it, including the snapshot of a paged select.
+// reference is a read-only handle to a structure in a partition. Every read looks the structure up again by its keys. A
+// reference therefore sees later writes, and stays valid after its select has ended and released any snapshot.
 type reference struct {
 	p    *Partition
 	view View
@@ -25,7 +25,8 @@ var (
 
 // refer returns a reference to a structure that was found through p with the view v.
 func (p *Partition) refer(v View, at []any, loc spot) *reference {
-	// The reference may outlive the pending writes that are shown now, and must not expose later pending writes.
+	// If Show has made the pending writes visible to all readers, use the Committed view. The reference may outlive the
+	// current batch, and must not expose the pending writes of a later batch.
 	if p.shown {
 		v = Committed
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// After any writes, deletes, clears and commits, both views and their snapshots match an ordered
-// map. The runs are long enough for gaps to be recorded, split and merged.
+// Check the committed view, the pending view and their snapshots against an ordered map, after random writes, deletes,
+// clears and commits. The sequences are long enough for gaps to be recorded, split and merged.
 func TestRowsAreAMap(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		db, err := storage.Open(storage.Options{MemTable: 1 << 20})
@@ -136,7 +136,7 @@ func commit(must func(error), db *storage.DB, r *rows) {
 	r.settle(true)
 }
 
-// A scan sees the rows as of its start, despite writes during the scan.
+// Check that a scan does not see writes that are made after it starts.
 func TestWritesInAScan(t *testing.T) {
 	db, err := storage.Open(storage.Options{})
 	if err != nil {

@@ -16,13 +16,13 @@ type scan struct {
 	view     View
 	lo, hi   string
 	backward bool
-	at       string // the last key returned, or ""
+	lastKey  string // the last key returned, or ""
 	writes   int    // r.writes when the scan started
-	counted  int    // it.Passed() when the last row was returned
+	counted  int    // the iterator's Passed count at the last returned row
 
 	it    *storage.Iter // nil if the range is known to be empty
 	key   string        // the iterator's current key
-	valid bool          // key is valid
+	valid bool          // whether the key field is valid
 
 	dirty        btree.Map[string, *row]
 	pending      btree.MapIter[string, *row]
@@ -38,7 +38,7 @@ type scan struct {
 func (r *rows) scan(
 	lo, hi string, backward bool, v View, visit func(key string, val any) (bool, error),
 ) error {
-	s, err := r.begin(lo, hi, backward, v)
+	s, err := r.newScan(lo, hi, backward, v)
 	if err != nil {
 		return err
 	}
@@ -57,8 +57,8 @@ func (r *rows) scan(
 	}
 }
 
-// begin returns a scan that is positioned before its first row. The caller must close it.
-func (r *rows) begin(lo, hi string, backward bool, v View) (*scan, error) {
+// newScan returns a scan that is positioned before its first row. The caller must close it.
+func (r *rows) newScan(lo, hi string, backward bool, v View) (*scan, error) {
 	r.reads.Scans++
 	r.scanned = r.scanned[:0]
 	s := &scan{r: r, view: v, lo: lo, hi: hi, backward: backward, writes: r.writes}
@@ -95,7 +95,8 @@ func (r *rows) begin(lo, hi string, backward bool, v View) (*scan, error) {
 
 func (s *scan) close() {
 	s.r.release()
-	s.end() // an iterator that still has rows has no error to report
+	// Ignore the error, because an iterator that still has rows has not failed.
+	s.closeIter()
 }
 
 // start returns the bound at which the scan starts.
@@ -109,17 +110,17 @@ func (s *scan) start() string {
 // next returns the next row. ok is false at the end.
 func (s *scan) next() (key string, val any, ok bool, err error) {
 	dead := 0
-	if s.valid && s.key == s.at {
+	if s.valid && s.key == s.lastKey {
 		s.step()
 	}
-	if s.pendingValid && s.pending.Key() == s.at {
+	if s.pendingValid && s.pending.Key() == s.lastKey {
 		s.stepPending()
 	}
 	for s.valid || s.pendingValid {
 		if s.pendingValid && (!s.valid || !s.before(s.key, s.pending.Key())) {
 			k, w := s.pending.Key(), s.pending.Value()
 			if w.has {
-				s.found(k, dead+s.passed())
+				s.maybeRecordGap(k, dead+s.entriesExamined())
 				return k, w.val, true, nil
 			}
 			if s.valid && s.key == k {
@@ -141,23 +142,23 @@ func (s *scan) next() (key string, val any, ok bool, err error) {
 		if val, err = value.Decode(s.it.Value()); err != nil {
 			return "", nil, false, fmt.Errorf("row %x: %w", s.it.Key(), err)
 		}
-		s.found(s.key, dead+s.passed())
+		s.maybeRecordGap(s.key, dead+s.entriesExamined())
 		if len(s.r.scanned) < maxScanned && s.writes == s.r.writes {
 			s.r.scanned = append(s.r.scanned, s.key)
 		}
 		return s.key, val, true, nil
 	}
-	dead += s.passed()
-	if err := s.end(); err != nil {
+	dead += s.entriesExamined()
+	if err := s.closeIter(); err != nil {
 		return "", nil, false, err
 	}
-	s.found("", dead)
+	s.maybeRecordGap("", dead)
 	return "", nil, false, nil
 }
 
-// end closes the iterator and returns its error. A failed iterator looks exhausted, and only Close
+// closeIter closes the iterator and returns its error. A failed iterator looks exhausted, and only Close
 // reveals the failure.
-func (s *scan) end() error {
+func (s *scan) closeIter() error {
 	it := s.it
 	if s.it = nil; it == nil {
 		return nil
@@ -172,8 +173,8 @@ func (s *scan) before(a, b string) bool {
 	return a < b
 }
 
-// passed returns the number of storage entries that the iterator has examined since the last call.
-func (s *scan) passed() int {
+// entriesExamined returns the number of storage entries that the iterator has examined since the last call.
+func (s *scan) entriesExamined() int {
 	if s.it == nil {
 		return 0
 	}
@@ -186,21 +187,21 @@ func (s *scan) passed() int {
 // as stepping over half that many entries.
 const longGap = 32
 
-// The found method is called when the scan reaches the row k, or the end if k is "". It records a gap if enough dead
-// entries were skipped.
-func (s *scan) found(k string, dead int) {
+// maybeRecordGap records a gap if the scan skipped at least longGap dead entries on its way to the row k. An empty k
+// means the end of the range.
+func (s *scan) maybeRecordGap(k string, dead int) {
 	if dead >= longGap && s.writes == s.r.writes {
 		g := span{s.lo, s.hi, dead}
 		if s.backward {
-			if s.at != "" {
-				g.hi = s.at
+			if s.lastKey != "" {
+				g.hi = s.lastKey
 			}
 			if k != "" {
 				g.lo = keyAfter(k)
 			}
 		} else {
-			if s.at != "" {
-				g.lo = keyAfter(s.at)
+			if s.lastKey != "" {
+				g.lo = keyAfter(s.lastKey)
 			}
 			if k != "" {
 				g.hi = k
@@ -210,7 +211,7 @@ func (s *scan) found(k string, dead int) {
 			s.r.recordGap(g, s.view)
 		}
 	}
-	s.at = k
+	s.lastKey = k
 }
 
 // nextGap returns the first gap at or after from in scan order, or nil.
@@ -254,11 +255,11 @@ func (s *scan) step() {
 	default:
 		s.valid, limited = s.it.NextTo(s.r.stored(nil, g.lo))
 	}
-	s.arrive(g, limited)
+	s.afterMove(g, limited)
 }
 
-// seek moves the storage iterator to the first row at or after a key or, in a backward scan, to the
-// last row before it.
+// seek moves the storage iterator to the first row at or after the given key. In a backward scan, it moves to the last
+// row before the key.
 func (s *scan) seek(to string) {
 	if s.it == nil {
 		return
@@ -276,11 +277,12 @@ func (s *scan) seek(to string) {
 	} else {
 		s.valid, limited = s.it.SeekGETo(s.r.stored(nil, to), limit)
 	}
-	s.arrive(g, limited)
+	s.afterMove(g, limited)
 }
 
-// arrive loads the iterator's current key, or seeks past the gap g if the iterator stopped there.
-func (s *scan) arrive(g *span, limited bool) {
+// afterMove updates the scan after the storage iterator has moved. If the iterator stopped at the gap g (limited is
+// true), it seeks past the gap. Otherwise it loads the current key.
+func (s *scan) afterMove(g *span, limited bool) {
 	if limited {
 		s.valid = false
 		s.r.chargeSeek(g)
@@ -298,15 +300,16 @@ func (s *scan) arrive(g *span, limited bool) {
 	}
 }
 
-// seekBefore moves directly to the row before a gap, if the gap's lower bound identifies that row.
-// A backward seek would first step over all older versions of the row.
+// seekBefore tries to seek directly to the row that precedes a gap, given the gap's lower bound. This works only if the
+// bound is keyAfter of that row's key. It avoids a backward seek, which would first step over all older versions of the
+// row.
 func (s *scan) seekBefore(gap string) bool {
 	k := gap[:len(gap)-1]
 	if keyAfter(k) != gap || k < s.lo {
 		return false
 	}
 	if s.valid, _ = s.it.SeekGETo(s.r.stored(nil, k), s.r.stored(nil, gap)); s.valid {
-		s.arrive(nil, false)
+		s.afterMove(nil, false)
 	}
 	return s.valid
 }
@@ -318,7 +321,7 @@ func (s *scan) stepPending() {
 	} else {
 		s.pendingValid = s.pending.Next()
 	}
-	s.arrivePending()
+	s.afterPendingMove()
 }
 
 // seekPending is like seek, for the pending rows.
@@ -330,12 +333,12 @@ func (s *scan) seekPending(to string) {
 	case s.backward:
 		s.pendingValid = s.pending.Last()
 	}
-	s.arrivePending()
+	s.afterPendingMove()
 }
 
-// arrivePending stops the iterator over pending rows at the end of the range, or moves it past a
-// gap.
-func (s *scan) arrivePending() {
+// afterPendingMove must be called after the iterator over pending rows has moved. It invalidates the iterator at the
+// end of the range, and moves it past a gap.
+func (s *scan) afterPendingMove() {
 	if !s.pendingValid {
 		return
 	}

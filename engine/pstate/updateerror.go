@@ -32,7 +32,7 @@ func (e *UpdateError) Error() string {
 	return s + ": " + e.Do
 }
 
-// The maximum number of characters that an error quotes of a schema and of a location.
+// An error message truncates a schema and a location to these numbers of characters.
 const (
 	mostSchema = 120
 	mostPlace  = 300

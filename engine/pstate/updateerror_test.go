@@ -18,8 +18,8 @@ func wideSchema(n int, class value.Kind) *Schema {
 	return s
 }
 
-// An update's error message fits on a screen however many problems there are, and errors.As still
-// finds all of them.
+// Check that an update's error message fits on a screen for any number of problems, and that errors.As still finds all
+// of them.
 func TestUpdateErrorsAreShort(t *testing.T) {
 	const screen = 24 * 80
 	define := func(s *Schema) *Definition {
@@ -51,7 +51,7 @@ func TestUpdateErrorsAreShort(t *testing.T) {
 	if !errors.Is(fmt.Errorf("update M: %w", Join(nil, errors.New("another"), err)), last) {
 		t.Error("the last reason is not found")
 	}
-	// One change of a large schema.
+	// Check that a single change to a large schema also gives a short message.
 	err = evolve(wideSchema(200, value.KindString), &Schema{Kind: ListSchema, Elem: wideSchema(200, value.KindLong)})
 	var u *UpdateError
 	if !errors.As(err, &u) || len(err.Error()) > screen || !strings.Contains(err.Error(), `was FixedKeys{"k000": String, `) {
@@ -65,7 +65,7 @@ func TestUpdateErrorsAreShort(t *testing.T) {
 	}
 }
 
-// If a schema has many keys, the error lists the closest match and a few others.
+// Check that the error for an unknown key lists only the closest match and a few other keys of a large schema.
 func TestSchemaErrorsAreShort(t *testing.T) {
 	s := wideSchema(200, value.KindString)
 	if err := s.check(value.MapOf("k1500", "x")); err == nil || err.Error() !=

@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// watch subscribes to a path, and returns a copy of the value to which it applies each diff.
+// watch subscribes to a path. It returns a pointer to a copy of the value, and keeps the copy up to date by applying
+// each diff.
 func (s *state) watch(ns ...nav) *any {
 	s.t.Helper()
 	c, err := path.Compile(ns)
@@ -33,7 +34,7 @@ func (s *state) watch(ns ...nav) *any {
 	return &copied
 }
 
-// A write allocates no more with a thousand watches on other keys than with one.
+// Check that the allocations of a write do not grow with the number of watches on other keys.
 func TestWatchesOnOtherKeys(t *testing.T) {
 	per := func(watches int) float64 {
 		s := open(t, mapOf(str, mapOf(long, long)))
@@ -55,7 +56,7 @@ func TestWatchesOnOtherKeys(t *testing.T) {
 	}
 }
 
-// A watch on a large range rereads only the rows that were written.
+// Check that a watch on a large range rereads only the rows that were written.
 func TestWatchOnRange(t *testing.T) {
 	s := open(t, mapOf(str, sub(mapOf(long, long))))
 	for i := range 2000 {
@@ -77,7 +78,7 @@ func TestWatchOnRange(t *testing.T) {
 	}
 }
 
-// After any writes, each watch has received diffs that produce its current value.
+// Check that, after random writes, the diffs sent to each watch reproduce the current value.
 func TestWatchesAreTold(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		s := open(t, mapOf(str, fixed(map[string]*schema{

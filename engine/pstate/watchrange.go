@@ -8,12 +8,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// partOf is the last navigator of a watched path, if it selects elements by key alone. It treats
-// each element independently, so an update needs to examine only the changed elements.
+// partOf is a navigator that ends a watched path and selects a range of keys. Whether an element is selected depends
+// only on its own key, so after a write only the changed elements need to be examined.
 type partOf struct{ take *path.Compiled }
 
-// The of method applies the navigator to the collection elems.
-func (t *partOf) of(elems any) (part any) {
+// apply returns the part of the collection elems that the navigator selects.
+func (t *partOf) apply(elems any) (part any) {
 	if t.take.Select(&path.Env{}, elems, func(v any) error { part = v; return nil }) != nil {
 		return nil
 	}
@@ -38,15 +38,15 @@ func partFor(nav []path.Nav) *partOf {
 	return &partOf{c}
 }
 
-// noted lists the rows written since the watches were last notified. If its many flag is set, all rows count as
-// changed.
+// noted lists the rows written since the watches were last notified. If there were too many rows to list, all rows
+// count as changed.
 type noted struct {
 	keys []string
 	many bool
 }
 
-// maxNotedRows is the number of changes that package diff reports individually, regardless of the
-// collection's size.
+// maxNotedRows limits the list of written rows. It equals the number of changes that package diff reports individually
+// for a collection of any size.
 const maxNotedRows = 8
 
 func (n *noted) note(k string) {
@@ -108,7 +108,7 @@ func (p *Partition) partChanged(w *Watch) (v any, d diff.Diff, changed, ok bool)
 	switch now := w.now.(type) {
 	case *value.Map:
 		old := value.NewMap(olds...)
-		part, ok := w.part.of(value.NewMap(news...)).(*value.Map)
+		part, ok := w.part.apply(value.NewMap(news...)).(*value.Map)
 		if !ok {
 			break
 		}
@@ -122,7 +122,7 @@ func (p *Partition) partChanged(w *Watch) (v any, d diff.Diff, changed, ok bool)
 		return now, d, changed, true
 	case *value.Set:
 		old := keysOf(olds)
-		part, ok := w.part.of(keysOf(news)).(*value.Set)
+		part, ok := w.part.apply(keysOf(news)).(*value.Set)
 		if !ok {
 			break
 		}

@@ -60,11 +60,11 @@ func fromMarshaler(r reflect.Value, p *structPlan, w walk) (any, error) {
 		*w.lost = true
 		return NewRecord(p.record, vals...), nil
 	}
-	return fromFields(r, p, w) // for its warnings
+	return fromFields(r, p, w) // fromFields warns about the dropped data
 }
 
-// binaryInstead converts a Go value whose ordinary conversion failed to a record that has only BinaryField. It returns
-// the error of that conversion if the value's type has no binary methods.
+// binaryInstead is the fallback for a Go value whose ordinary conversion failed. It returns a record that has only
+// BinaryField, or the original error if the type has no binary methods.
 func binaryInstead(r reflect.Value, failure error) (any, error) {
 	t := r.Type()
 	var e *ConvertError
@@ -87,7 +87,7 @@ func binaryInstead(r reflect.Value, failure error) (any, error) {
 	if !ok {
 		return nil, failure
 	}
-	if err := refusedClash(claimName(t)); err != nil {
+	if err := clashError(claimName(t)); err != nil {
 		return nil, err
 	}
 	Register(t)
@@ -96,9 +96,9 @@ func binaryInstead(r reflect.Value, failure error) (any, error) {
 
 // marshal calls MarshalBinary on a copy of r.
 //
-// A method that is promoted from an embedded field encodes only that field, so ok is false for such a method. The
-// exception is an embedded field that is the one field that needs encoding. The caller passes the index of that one
-// field as the second argument.
+// ok is false if MarshalBinary is promoted from an embedded field, because the method then encodes only that field. A
+// promoted method is accepted if no other field needs encoding. The caller indicates this by passing the field's index
+// as the second argument.
 //
 // Reflection does not reveal whether a method is promoted. A method counts as promoted if the embedded field is nil or
 // has the same encoding as the whole struct.
@@ -147,13 +147,14 @@ func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 		return true, &ConvertError{"", fmt.Sprintf("cannot convert %s to Go type %s: the record was encoded by "+
 			"MarshalBinary, and the type has no UnmarshalBinary method", Describe(r), t)}
 	}
-	last := r.At(len(r.vals) - 1) // a copy, which the method may keep
+	last := r.At(len(r.vals) - 1) // At returns a copy, which UnmarshalBinary may keep
 	data, ok := last.([]byte)
 	if !ok {
 		return true, within("."+BinaryField, misfit(last, reflect.TypeFor[[]byte]()))
 	}
 	p := reflect.New(t)
-	if t.Kind() == reflect.Map { // the method may have a value receiver
+	// Allocate the map first, because an UnmarshalBinary with a value receiver cannot do so.
+	if t.Kind() == reflect.Map {
 		p.Elem().Set(reflect.MakeMap(t))
 	}
 	if err := p.Interface().(encoding.BinaryUnmarshaler).UnmarshalBinary(data); err != nil {
@@ -168,8 +169,8 @@ func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 	return true, nil
 }
 
-// storeChanged sets the exported fields of dst that differ from the record's. A path may have changed a field after the
-// record was encoded, and MarshalBinary need not encode every field.
+// storeChanged copies the fields of r to the exported fields of dst wherever they differ. UnmarshalBinary alone is not
+// enough: MarshalBinary may omit fields, and a path may have changed a field since the record was encoded.
 func storeChanged(dst reflect.Value, r *Record) error {
 	p := planOf(dst.Type())
 	for i, f := range p.index {

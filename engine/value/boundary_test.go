@@ -57,7 +57,8 @@ func scribble(v any) {
 	}
 }
 
-// containers returns every way to put v into a collection or record, small or large, and to derive another from it.
+// containers returns small and large collections and records that contain v. They cover every way to build a container
+// or to derive one from another.
 func containers(v any) map[string]any {
 	var longs []any
 	for i := range 100 {
@@ -167,7 +168,7 @@ func TestByteTypesRoundTrip(t *testing.T) {
 	}
 }
 
-// filter keeps the slices that its methods receive and return.
+// filter has binary methods that deliberately share its bytes with the caller instead of copying them.
 type filter struct {
 	K    int
 	bits []byte
@@ -194,12 +195,17 @@ func (c *counter) MarshalBinary() ([]byte, error) {
 
 func (c *counter) UnmarshalBinary(b []byte) error { c.n = b[0]; return nil }
 
-// The words type can hold numbers that are too large for a Long.
-type words []uint64
+// uint64Slice can hold numbers that are too large for a Long.
+type uint64Slice []uint64
 
-func (w words) MarshalBinary() ([]byte, error) { return binary.BigEndian.AppendUint64(nil, w[0]), nil }
+func (w uint64Slice) MarshalBinary() ([]byte, error) {
+	return binary.BigEndian.AppendUint64(nil, w[0]), nil
+}
 
-func (w *words) UnmarshalBinary(b []byte) error { *w = words{binary.BigEndian.Uint64(b)}; return nil }
+func (w *uint64Slice) UnmarshalBinary(b []byte) error {
+	*w = uint64Slice{binary.BigEndian.Uint64(b)}
+	return nil
+}
 
 type partial struct {
 	A int
@@ -241,8 +247,8 @@ func TestBinaryRoundTrip(t *testing.T) {
 		{filter{K: 3}, "filter{k: 3}"},
 		{counter{}, "counter{@binary: 0x00}"},
 		{&counter{7}, "counter{@binary: 0x07}"},
-		{words{1}, "[1]"},
-		{words{math.MaxUint64}, "words{@binary: 0xffffffffffffffff}"},
+		{uint64Slice{1}, "[1]"},
+		{uint64Slice{math.MaxUint64}, "words{@binary: 0xffffffffffffffff}"},
 		{wrapper{partial{1, 2}}, "wrapper{p: partial{a: 1}, @binary: 0x02}"},
 		{embedsFilter{"n", filter{0, []byte{1}}}, `embedsFilter{name: "n", @binary: 0x01}`},
 		{netip.MustParseAddr("1.2.3.4"), "Addr{@binary: 0x01020304}"},
@@ -295,7 +301,8 @@ func TestBinaryRecord(t *testing.T) {
 	}
 }
 
-// Earlier releases stored only the exported fields of a type with binary methods.
+// Check that a record without BinaryField can still be read. Earlier releases stored only the exported fields of a type
+// with binary methods.
 func TestBinaryRecordOfEarlierRelease(t *testing.T) {
 	warnings := collectWarnings(t)
 	old := value.NewRecord(value.RecordTypeOf("value_test.filter", "k"), int64(3))

@@ -7,7 +7,7 @@ import (
 	"github.com/tinylib/msgp/msgp"
 )
 
-// rowMax is the size up to which a map is treated as a row with named fields.
+// rowMax is the size up to which a decoded map is assumed to be struct-like, with field names as its keys.
 const rowMax = 32
 
 // readMap reads the n entries of a map.
@@ -32,8 +32,8 @@ func readMap(b []byte, n, depth int) (any, []byte, error) {
 	return NewMap(es...), b, nil
 }
 
-// fieldNames caches recently decoded map keys by their hash. Rows repeat the same few keys, each of which would
-// otherwise take two allocations.
+// fieldNames interns recently decoded map keys, indexed by hash. Rows repeat the same few keys, so interning saves two
+// allocations per key.
 var fieldNames [4096]atomic.Value
 
 func fieldName(name []byte) any {

@@ -2,10 +2,9 @@ package value
 
 import "fmt"
 
-// MaxDepth limits how deeply collections can be nested. It is far more than real data needs, and
-// keeps recursive traversals from overflowing the stack, which Go cannot recover from. Every
-// collection stores an upper bound on its depth. Code that builds collections checks it with
-// Nested.
+// MaxDepth limits how deeply collections can be nested. The limit is far above the needs of real data. It keeps
+// recursive traversals from overflowing the stack, which is fatal in Go. Every collection stores an upper bound on its
+// depth, and code that builds collections calls Nested to check that bound.
 const MaxDepth = 1000
 
 const (
@@ -56,13 +55,13 @@ func levelsAround(levels int, vs []any) int {
 	return levels
 }
 
-// TooDeep reports whether collections nest deeper than MaxDepth in v, so that it may not be stored or sent.
+// TooDeep reports whether v is nested deeper than MaxDepth. Such a value must not be stored or sent.
 func TooDeep(v any) bool {
 	return levelsOf(v) > MaxDepth && exactLevels(v, map[any]int{}) > MaxDepth
 }
 
-// Nested returns the newly built value v, or ErrTooDeep. It takes constant time, unless the stored
-// upper bound exceeds the limit and the depth must be recounted.
+// Nested checks the depth of the newly built value v, and returns either v or ErrTooDeep. It takes constant time,
+// unless v's stored upper bound exceeds the limit and the exact depth must be computed.
 func Nested(v any) (any, error) {
 	if levelsOf(v)&^referenceLevels <= buildDepth {
 		return v, nil

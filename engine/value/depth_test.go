@@ -49,8 +49,8 @@ func TestNested(t *testing.T) {
 	}
 }
 
-// TestTakenOut repeatedly nests the previous value after removing that value's own nested part, so
-// the real depth stays constant.
+// Check that removed elements do not count toward the depth limit. Each step removes the nested part of a value and
+// then wraps the value again, so the real depth stays constant.
 func TestTakenOut(t *testing.T) {
 	for name, n := range map[string]int{"small": 2, "large": 100} {
 		m, l := value.EmptyMap, value.EmptyList
@@ -71,7 +71,8 @@ func TestTakenOut(t *testing.T) {
 	}
 }
 
-// TestNestedOften uses a value whose child occurs twice at each of many levels.
+// Check that computing the depth visits a shared child only once. Each level contains its child twice, so a naive
+// traversal would take exponential time.
 func TestNestedOften(t *testing.T) {
 	var v any = value.EmptyList
 	for range value.MaxDepth {

@@ -39,7 +39,7 @@ func (s *sorted) detach() sorted {
 	return holding(flatOf(es, s.levels()), true)
 }
 
-// ownedBytes is a []byte that belongs to the program and is not a value.
+// ownedBytes marks a []byte that belongs to the user's program and must not be copied. See Owned.
 type ownedBytes []byte
 
 // Owned marks a Go value that the program owns, such as a task global, so that ToGo and ToType do not copy it.

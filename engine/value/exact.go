@@ -28,7 +28,8 @@ func ParseExact(s string) (any, error) {
 	return nil, fmt.Errorf("%w at or before %s", ErrParse, position([]byte(s), len(s)-len(p.rest)))
 }
 
-// appendName appends the name of a record type or field. For Exact, it quotes all but the plainest names.
+// appendName appends the name of a record type or field. If exact is true, it quotes any name that is not a plain
+// identifier, with or without dots.
 func appendName(b []byte, name string, exact bool) []byte {
 	special := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '_' && r != '.' }
 	if exact && (name == "" || strings.ContainsFunc(name, special)) {

@@ -13,7 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
 )
 
-// Any value, in a record with any type and field names, survives being saved in a JSON string.
+// Check that any value survives a round trip through Exact and a JSON string, even inside a record with arbitrary type
+// and field names.
 func TestExactProperty(t *testing.T) {
 	name := rapid.OneOf(rapid.String(), rapid.SampledFrom([]string{"", "nil", "1", "0x", "a: b", "}", "\xff", "p.T"}))
 	rapid.Check(t, func(t *rapid.T) {
@@ -32,7 +33,7 @@ func TestExactProperty(t *testing.T) {
 	})
 }
 
-// Saved files depend on this notation.
+// Check the notation of Exact. It must not change, because saved files use it.
 func TestExact(t *testing.T) {
 	pair := value.RecordTypeOf("p.Pair[int,p.Item]", "first-one", "second")
 	for want, v := range map[string]any{

@@ -13,8 +13,8 @@ var registered = struct {
 	types map[string][]reflect.Type
 }{types: map[string][]reflect.Type{}}
 
-// Register makes a named Go type known, so that its records can be stored in an interface that the type implements.
-// Converting a struct in either direction registers its type.
+// Register registers a named Go type, so that its records can be converted to any interface that the type implements.
+// Converting a struct to or from a record registers its type automatically.
 func Register(t reflect.Type) {
 	name := t.String()
 	if t.Name() == "" || slices.Contains(registeredTypes(name), t) {
@@ -31,7 +31,8 @@ func registeredTypes(name string) []reflect.Type {
 	return registered.types[name]
 }
 
-// Interface describes an interface with methods that an interpreted program declares. Reflection sees it as any.
+// Interface describes a non-empty interface type declared by an interpreted program. Reflection sees such a type as the
+// empty interface.
 type Interface struct {
 	Name string
 	// ImplementedBy reports whether a compiled type implements the interface.
@@ -40,14 +41,16 @@ type Interface struct {
 	Types []reflect.Type
 }
 
-var declared sync.Map // reflect.Type → []*Interface
+var declaredInterfaces sync.Map // reflect.Type → []*Interface
 
-// DeclareInterfaces records which parts of type t are interfaces of an interpreted program. The slice has one element
-// per part, which is nil if the part is not such an interface. The parts are a struct's fields, a function's parameters
-// followed by its results, a map's key and element, or the element of another type.
+// DeclareInterfaces records where the type t uses interfaces declared by an interpreted program. The slice has one
+// element for each part of t, with nil for parts of other types.
 //
-// The programs of a session share types, and may each have only some of the declarations. The implementations that were
-// declared earlier therefore remain, with lower priority.
+// The parts of a struct are its fields. The parts of a function are its parameters, followed by its results. The parts
+// of a map are its key and element. Any other type has its element as the only part.
+//
+// Implementations from earlier calls are kept, with lower priority, because the programs of a session share types and
+// each program may declare only some of the implementations.
 func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 	parts = slices.Clone(parts)
 	for i, p := range parts {
@@ -58,12 +61,12 @@ func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 			parts[i] = &Interface{p.Name, p.ImplementedBy, slices.Concat(p.Types, earlier)}
 		}
 	}
-	declared.Store(t, parts)
+	declaredInterfaces.Store(t, parts)
 }
 
 // declaredInterface returns the Interface that DeclareInterfaces recorded for part i of type t, or nil.
 func declaredInterface(t reflect.Type, i int) *Interface {
-	if parts, ok := declared.Load(t); ok {
+	if parts, ok := declaredInterfaces.Load(t); ok {
 		return parts.([]*Interface)[i]
 	}
 	return nil
@@ -72,13 +75,14 @@ func declaredInterface(t reflect.Type, i int) *Interface {
 // accepts reports whether the interface may hold g, a result of ToGo.
 func (in *Interface) accepts(g any) bool {
 	t := reflect.TypeOf(g)
-	if slices.Contains(in.Types, t) || slices.Contains(in.Types, named(t)) { // a task global
+	// G kept its Go type, as a task global does.
+	if slices.Contains(in.Types, t) || slices.Contains(in.Types, derefType(t)) {
 		return true
 	}
 	if _, isRecord := g.(*Record); !isRecord {
-		// Only structs keep their type name when they are stored. If the interface has an implementation that is not a
-		// struct, g may have come from that type.
-		if slices.ContainsFunc(in.Types, func(i reflect.Type) bool { return named(i).Kind() != reflect.Struct }) {
+		// Accept g if any implementation is not a struct. Only structs keep their type name when they are stored, so g
+		// may have come from that implementation.
+		if slices.ContainsFunc(in.Types, func(i reflect.Type) bool { return derefType(i).Kind() != reflect.Struct }) {
 			return true
 		}
 	}
@@ -125,13 +129,13 @@ func storeInterface(dst reflect.Value, v any, in *Interface) error {
 	return &ConvertError{"", reason}
 }
 
-// implementation returns the Go type in which an interface holds records of type rt, or nil. Of several types with the
-// same name, it prefers one that has the record's fields.
+// implementation returns the Go type to which records of type rt are converted for the given interface, or nil. If
+// several types have the record's name, it prefers one that has the record's fields.
 func implementation(rt *RecordType, iface reflect.Type, in *Interface) reflect.Type {
 	var found []reflect.Type
 	if in != nil {
 		for _, t := range in.Types {
-			if named(t).String() == rt.Name {
+			if derefType(t).String() == rt.Name {
 				found = append(found, t)
 			}
 		}
@@ -148,15 +152,15 @@ func implementation(rt *RecordType, iface reflect.Type, in *Interface) reflect.T
 		return nil
 	}
 	for _, t := range found {
-		if s := named(t); s.Kind() == reflect.Struct && (planOf(s).record == rt || planOf(s).withBinary == rt) {
+		if s := derefType(t); s.Kind() == reflect.Struct && (planOf(s).record == rt || planOf(s).withBinary == rt) {
 			return t
 		}
 	}
 	return found[0]
 }
 
-// named returns T for a type T or *T.
-func named(t reflect.Type) reflect.Type {
+// derefType returns T for a type T or *T.
+func derefType(t reflect.Type) reflect.Type {
 	if t.Kind() == reflect.Pointer {
 		return t.Elem()
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// A map is an object with one member for each entry, whatever its keys are.
+// Check that a map becomes a JSON object with one member per entry, for keys of any kind.
 func TestJSONKeys(t *testing.T) {
 	one := int64(1)
 	for want, m := range map[string]*value.Map{

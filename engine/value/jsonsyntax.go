@@ -90,19 +90,19 @@ func duplicateKey(b []byte) error {
 	return nil
 }
 
-// position describes the place of b[i]. Lines and columns start at 1, and columns count characters.
+// position formats the line and column of b[i]. Both start at 1, and columns count characters.
 func position(b []byte, i int) string {
 	line := b[bytes.LastIndexByte(b[:i], '\n')+1 : i]
 	return fmt.Sprintf("line %d, column %d", 1+bytes.Count(b[:i], []byte("\n")), 1+utf8.RuneCount(line))
 }
 
-// syntaxError explains the message with which encoding/json rejected b[i].
+// syntaxError turns encoding/json's message about b[i] into an error with a position and advice.
 func syntaxError(b []byte, i int, message string) error {
 	at := func(i int, what, advice string) error {
 		return fmt.Errorf("%s at %s: %s", what, position(b, i), advice)
 	}
 	r, _ := utf8.DecodeRune(b[i:])
-	// encoding/json quotes only the first byte of a character.
+	// Put the whole character in the message, because encoding/json quotes only its first byte.
 	message = strings.Replace(message, strconv.QuoteRune(rune(b[i])), strconv.QuoteRune(r), 1)
 	before := bytes.TrimRight(b[:i], jsonSpace)
 	start, word := wordAt(b, i)
@@ -133,7 +133,8 @@ func syntaxError(b []byte, i int, message string) error {
 	return fmt.Errorf("%s at %s", message, position(b, i))
 }
 
-// wordAt returns the run of ASCII letters and signs that includes b[i] or ends just before it, and where it starts.
+// wordAt returns the start and the text of the word that includes b[i] or ends just before it. A word consists of ASCII
+// letters, '+' and '-'.
 func wordAt(b []byte, i int) (start int, word string) {
 	inWord := func(r rune) bool { return r < utf8.RuneSelf && unicode.IsLetter(r) || r == '+' || r == '-' }
 	start = len(bytes.TrimRightFunc(b[:i], inWord))

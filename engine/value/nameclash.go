@@ -8,9 +8,11 @@ import (
 	"sync/atomic"
 )
 
-// A record's type name has the name of its package, but not the import path. The Go types billing/events.Created and
-// audit/events.Created are therefore namesakes: their records cannot be told apart. A name belongs to the first type
-// that becomes a record or describes one. Reading a record into a type does not claim its name.
+// A record's type name includes the package name, but not the import path. For example, the records of
+// billing/events.Created and audit/events.Created cannot be told apart. Such types are called namesakes.
+//
+// A record name is owned by the first Go type that is converted to a record or passed to RecordTypeFor. Converting a
+// record to a Go type does not claim the name.
 
 var (
 	nameOwners       sync.Map // record name → reflect.Type
@@ -18,8 +20,9 @@ var (
 	refusesNamesakes atomic.Bool
 )
 
-// RefuseNamesakes makes it an error to convert a Go value whose record name belongs to a type of another package. It is
-// for a process that runs one module. Other programs may use namesakes in different modules, and only get a warning.
+// RefuseNamesakes makes it an error to convert a Go value if a type from another package already uses the same record
+// name. Call it in a process that runs only one module. By default, a clash is only a warning, because the two types
+// may be used in different modules.
 func RefuseNamesakes() { refusesNamesakes.Store(true) }
 
 // FirstNameClash returns an error if two Go types with the same record name have been used. This includes uses by
@@ -54,8 +57,8 @@ func claimName(t reflect.Type) error {
 		return nil
 	}
 	firstClash.CompareAndSwap(nil, &err)
-	// Only two compiled types can clash. An interpreted package has no import path, and may be a copy of a compiled
-	// one.
+	// Warn only if both types are compiled. An interpreted package, which has no import path, may just be a copy of the
+	// compiled package.
 	compiled := strings.Contains(t.PkgPath(), "/") && strings.Contains(owner.(reflect.Type).PkgPath(), "/")
 	if compiled && !refusesNamesakes.Load() && firstWarning(t) {
 		Warn(err.Error())
@@ -63,8 +66,9 @@ func claimName(t reflect.Type) error {
 	return err
 }
 
-// refusedClash returns the error of a conversion, given the result of claimName.
-func refusedClash(clash error) error {
+// clashError turns an error from claimName into a conversion error. It returns nil unless RefuseNamesakes has been
+// called.
+func clashError(clash error) error {
 	if clash == nil || !refusesNamesakes.Load() {
 		return nil
 	}

@@ -8,7 +8,8 @@ import (
 	texttemplate "text/template"
 )
 
-// Both template packages declare a struct type Template.
+// Check the handling of two types with the same record name, using the Template types of text/template and
+// html/template.
 func TestNamesakes(t *testing.T) {
 	var warnings []string
 	old := Warn

@@ -1,6 +1,6 @@
 package value
 
-// What the parts of a decoded value occupy in addition to their contents, in bytes.
+// These constants are the memory overhead of each part of a decoded value, in bytes.
 const (
 	slotBytes       = 16 // an interface in a collection
 	collectionBytes = 64

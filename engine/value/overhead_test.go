@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The encoded size plus the overhead is within a factor of two of the memory that decoding retains.
+// Check that the encoded size plus Overhead is within a factor of two of the decoded value's real memory use.
 func TestOverhead(t *testing.T) {
 	var numbers, entries, nested []any
 	for i := range int64(20_000) {
@@ -23,7 +23,7 @@ func TestOverhead(t *testing.T) {
 		"list": NewList(numbers...), "set": NewSet(numbers...), "map": MapOf(entries...), "nested": NewList(nested...),
 	} {
 		b := Encode(nil, v)
-		before := min(live(), live()) // the second collection empties the pools
+		before := min(live(), live()) // it takes two garbage collections to empty a sync.Pool
 		decoded, err := Decode(b)
 		used := live() - before
 		if estimate := len(b) + Overhead(decoded); err != nil || estimate < used/2 || estimate > 2*used {

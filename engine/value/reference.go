@@ -2,21 +2,21 @@ package value
 
 import "fmt"
 
-// A Reference stands for a subindexed structure of a PState in a variable, alone or inside a collection. It is not
-// data: it is valid only on the task that has the structure, and it cannot be encoded.
+// A Reference is a handle to a subindexed structure of a PState. A dataflow variable can hold a Reference, directly or
+// inside a collection. A Reference is valid only on the task that stores the structure, and cannot be encoded.
 type Reference interface {
 	fmt.Stringer
 	// Target describes the structure: `subindexed set at ["a"] in $$p`.
 	Target() string
 	// Location returns the name of the PState, followed by the keys that lead to the structure.
 	Location() *List
-	// Unreadable returns the error for code that needs the whole structure as one value. It reads nothing.
+	// Unreadable returns the error to report when code tries to use the whole structure as one value. It does not read
+	// the structure.
 	Unreadable() error
 }
 
-// referenceLevels is the nesting depth that a Reference counts as, which is far above any real depth. Every collection
-// stores an upper bound on its depth. A bound below referenceLevels therefore proves, in constant time, that the
-// collection has no references.
+// referenceLevels is the artificial nesting depth of a Reference, far above any real depth. It allows a constant-time
+// check for references: a collection whose stored depth bound is below referenceLevels contains none.
 const referenceLevels = 1 << 20
 
 // ReferenceIn returns the first Reference in v, which may be v itself, or nil if there is none.

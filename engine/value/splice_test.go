@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestSplice compares lists of many sizes with slices, including small changes near either end.
+// TestSplice checks that splicing a List gives the same result as splicing a slice, for many sizes and for small
+// changes near either end.
 func TestSplice(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range suite.Size(400, 2000) {

@@ -2,8 +2,9 @@ package value
 
 import "github.com/tinylib/msgp/msgp"
 
-// AppendHead appends the start of what AppendBody would append, and returns the values whose bodies have to follow. For
-// a List these are its elements, and for a Map its keys and values. Any other value is appended whole.
+// AppendHead lets a caller encode a large value piece by piece. For a List or a Map, it appends only the header, and
+// returns the elements (or the keys and values) for the caller to encode with AppendBody. Any other value is appended
+// whole.
 func AppendHead(b []byte, v any) (head []byte, rest []any) {
 	switch v := v.(type) {
 	case *List:

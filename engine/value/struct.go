@@ -18,7 +18,7 @@ func fromStruct(r reflect.Value, w walk) (any, error) {
 	case p.hidden:
 		return nil, &ConvertError{"", p.hiddenReason}
 	}
-	if err := refusedClash(p.claim()); err != nil {
+	if err := clashError(p.claim()); err != nil {
 		return nil, err
 	}
 	if p.withBinary != nil {
@@ -27,7 +27,8 @@ func fromStruct(r reflect.Value, w walk) (any, error) {
 	return fromFields(r, p, w)
 }
 
-// fromFields converts a struct to a record of its exported fields, and reports the data that this drops.
+// fromFields converts a struct to a record of its exported fields. It reports any data that is lost in unexported
+// fields.
 func fromFields(r reflect.Value, p *structPlan, w walk) (any, error) {
 	vals := make([]any, len(p.index))
 	for i, f := range p.index {
@@ -106,7 +107,7 @@ func planOf(t reflect.Type) *structPlan {
 	}
 	if p.hidden {
 		p.hiddenReason = fmt.Sprintf("type %s has no exported fields, so none of its data would be stored: %s",
-			p.record.Name, advice(p.record, "start the field names with a capital letter, or give the type "+
+			p.record.Name, suggestFix(p.record, "start the field names with a capital letter, or give the type "+
 				"MarshalBinary and UnmarshalBinary methods"))
 	}
 	Register(t)
@@ -114,15 +115,16 @@ func planOf(t reflect.Type) *structPlan {
 	return got.(*structPlan)
 }
 
-// imported reports whether a struct type is declared outside package main, so that the user may be unable to change it.
-func imported(t *RecordType) bool {
+// isImported reports whether a struct type is declared outside package main, so that the user may be unable to change
+// it.
+func isImported(t *RecordType) bool {
 	return strings.Contains(t.Name, ".") && !strings.HasPrefix(t.Name, "main.")
 }
 
-// advice returns the advice for an error about a struct type. The change argument describes how to change the type. The
-// user may be unable to change an imported type, so for such a type an alternative comes first.
-func advice(t *RecordType, change string) string {
-	if !imported(t) {
+// suggestFix returns the suggested fix for an error about the struct type t. Normally this is the given change to the
+// type. For an imported type, which the user may be unable to edit, an alternative is suggested first.
+func suggestFix(t *RecordType, change string) string {
+	if !isImported(t) {
 		return change
 	}
 	return "convert the value to a string, a []byte or a struct of your own first. If you can change the type, " + change
@@ -147,7 +149,7 @@ func RecordTypeFor(t reflect.Type) (rt *RecordType, ok bool) {
 		return nil, false
 	}
 	p := planOf(t)
-	_ = p.claim() // see FirstNameClash
+	_ = p.claim() // FirstNameClash reports the error later
 	return p.record, true
 }
 
@@ -163,8 +165,8 @@ func pointee(t reflect.Type) reflect.Type {
 	return nil
 }
 
-// FieldKey returns the key of a struct's field: its name with the leading run of capitals
-// lowered, TodoID → todoID, ID → id, URLPath → urlPath.
+// FieldKey returns the record key for a struct field, by lowercasing the leading capitals of its name: TodoID → todoID,
+// ID → id, URLPath → urlPath.
 func FieldKey(name string) string {
 	rs := []rune(name)
 	n := 0

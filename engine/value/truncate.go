@@ -7,15 +7,15 @@ import (
 	"unicode/utf8"
 )
 
-// shortened is the type of the record that replaces a shortened string or collection. As a record it passes through
-// every encoding; no Go type has its name.
-var shortened = RecordTypeOf("(shortened)", "beginning", "omitted")
+// shortenedType is the record type that marks a truncated string or collection. The mark is a record so that every
+// encoding supports it. The parentheses keep its name from clashing with a Go type.
+var shortenedType = RecordTypeOf("(shortened)", "beginning", "omitted")
 
 // Uncounted is the number of omitted entries when counting them would be too expensive.
 const Uncounted = -1
 
-// Shortened marks part as the beginning of a string, byte string or collection, of which omitted bytes or entries are
-// left out. String prints the mark:
+// Shortened marks part as the beginning of a longer string, byte string or collection. The second argument is the
+// number of bytes or entries that were left out. String prints the result like this:
 //
 //	"abc"… (12 more bytes)  #{1 2 … 98 more}
 func Shortened(part any, omitted int) any {
@@ -27,13 +27,13 @@ func Shortened(part any, omitted int) any {
 			omitted = Uncounted
 		}
 	}
-	return NewRecord(shortened, part, int64(omitted))
+	return NewRecord(shortenedType, part, int64(omitted))
 }
 
-// AsShortened returns the arguments of Shortened if v is its result.
+// AsShortened is the inverse of Shortened. ok is false if v is not a result of Shortened.
 func AsShortened(v any) (part any, omitted int, ok bool) {
 	r, ok := v.(*Record)
-	if !ok || TypeOf(r) != shortened {
+	if !ok || TypeOf(r) != shortenedType {
 		return nil, 0, false
 	}
 	n, ok := r.At(1).(int64)
@@ -73,16 +73,16 @@ func Unmarked(v any) any {
 }
 
 const (
-	// neverCut is the length up to which a string is never truncated, because the truncation mark would be longer than
-	// the string.
-	neverCut = 16
-	// worthCutting is the minimum space, in bytes, for showing a truncated entry. With less space, the entry is
+	// maxUntruncatedLen is the length up to which a string is never truncated, because the truncation mark would be
+	// longer than the string.
+	maxUntruncatedLen = 16
+	// minTruncatedSpace is the minimum space, in bytes, for showing a truncated entry. With less space, the entry is
 	// omitted.
-	worthCutting = 64
+	minTruncatedSpace = 64
 )
 
-// Beginning truncates v to about *left bytes of printed text, and subtracts the size from *left.
-// *left ends at 0 or less if anything was omitted. Every incomplete part is marked with Shortened.
+// Beginning truncates v to fit a budget of about *left bytes of printed text, and deducts the bytes used from the
+// budget. If anything was omitted, the remaining budget is 0 or less. Every incomplete part is marked with Shortened.
 func Beginning(v any, left *int) any {
 	if part, omitted, ok := AsShortened(v); ok {
 		return Shortened(Beginning(part, left), omitted)
@@ -91,15 +91,16 @@ func Beginning(v any, left *int) any {
 	e := Excerpt{Left: left}
 	switch v := v.(type) {
 	case string:
-		if *left -= len(v); *left < 0 && len(v) > neverCut {
+		if *left -= len(v); *left < 0 && len(v) > maxUntruncatedLen {
 			n := max(0, len(v)+*left)
 			for n > 0 && !utf8.RuneStart(v[n]) {
 				n--
 			}
-			return Shortened(strings.Clone(v[:n]), len(v)-n) // the copy does not keep a large string alive
+			// Clone the prefix, so that the large string can be garbage collected.
+			return Shortened(strings.Clone(v[:n]), len(v)-n)
 		}
 	case []byte:
-		if *left -= 2 * len(v); *left < -1 && 2*len(v) > neverCut {
+		if *left -= 2 * len(v); *left < -1 && 2*len(v) > maxUntruncatedLen {
 			n := max(0, len(v)+*left/2)
 			return Shortened(bytes.Clone(v[:n]), len(v)-n)
 		}
@@ -137,12 +138,12 @@ func Beginning(v any, left *int) any {
 // An Excerpt collects the first entries of a collection for Beginning. An entry that does not fit is normally omitted.
 // It is instead truncated and marked with Shortened if it is the first entry, or if a useful part of its value fits.
 type Excerpt struct {
-	Left       *int // as in Beginning
+	Left       *int // the remaining budget in bytes; see Beginning
 	keys, vals []any
 }
 
-// Entry adds an entry of a map, or of a set if val is nil, and reports whether it was added. Val returns the beginning
-// of the entry's value.
+// Entry adds a map entry, and reports whether it was added. The val function returns the entry's truncated value. For
+// an element of a set, val is nil.
 func (e *Excerpt) Entry(key any, val func() any) bool {
 	if *e.Left <= 0 {
 		return false
@@ -164,7 +165,7 @@ func (e *Excerpt) Element(val func() any) bool { return *e.Left > 0 && e.add(val
 func (e *Excerpt) add(val func() any) bool {
 	space := *e.Left
 	v := val()
-	if *e.Left <= 0 && e.Len() > 0 && space < worthCutting {
+	if *e.Left <= 0 && e.Len() > 0 && space < minTruncatedSpace {
 		return false
 	}
 	e.vals = append(e.vals, v)

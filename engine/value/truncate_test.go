@@ -35,7 +35,8 @@ func TestBeginningIsMarked(t *testing.T) {
 	}
 }
 
-// For any size limit, every entry shown exists in the original, and the omitted ones are counted.
+// Check, for any size limit, that every entry in the result exists in the original, and that the omitted entries are
+// counted.
 func TestBeginningInventsNothing(t *testing.T) {
 	const size = 20
 	var es []value.Entry

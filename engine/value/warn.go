@@ -37,12 +37,12 @@ func warnUnexported(t reflect.Type, p *structPlan) {
 		methods = "add an UnmarshalBinary method to go with MarshalBinary"
 	}
 	name := p.record.Short()
-	if imported(p.record) {
+	if isImported(p.record) {
 		name = p.record.Name
 	}
 	change := "export them, " + methods + ", or tag them `rama:\"-\"` to drop them without a warning"
 	Warn(fmt.Sprintf("the unexported fields of type %s (%s) are dropped when it becomes a record: %s",
-		name, strings.Join(names, ", "), advice(p.record, change)))
+		name, strings.Join(names, ", "), suggestFix(p.record, change)))
 }
 
 func warnUnkeyed(t *RecordType) {

@@ -4,10 +4,10 @@ package hashing
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"
 
-// version is the line that a redeployment changes.
+// The redeployment benchmark edits this constant to get a new version of the module.
 const version = 1
 
-// Hashing acknowledges each record with the result of as many rounds of hashing as the record asks for.
+// Hashing treats each record as a number of hashing rounds, and returns the resulting hash in the ack.
 var Hashing = Module("Hashing", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*rounds", Random)
 	topologies.Stream("hash").Source("*rounds", "*n", Call(hash, "*n").Out("*sum"), AckReturn("*sum"))
