@@ -21,8 +21,8 @@ func (c *Router) DepotPage(
 	return exportPage[task.Followed](ctx, c, r, m, f)
 }
 
-// PStatePage returns a page of the entries of a partition. The after argument is the path of the last entry of the
-// previous page, or empty for the first page. The page is limited in entries and in bytes.
+// PStatePage returns one page of the entries of a PState partition. For the first page, leave "after" empty. For the
+// next page, set it to the path of the last entry received. The page is limited in entries and in bytes.
 func (c *Router) PStatePage(
 	ctx context.Context, module, name string, partition int, after []any,
 ) (task.EntryPage, error) {

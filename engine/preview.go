@@ -8,20 +8,22 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Preview returns the first elements of a PState partition. The parameter named most limits their number, and the room
-// parameter limits the approximate printed size of each in bytes. The cost does not depend on the partition's size.
-func (c *Router) Preview(ctx context.Context, module, name string, partition, most, room int) (pstate.Preview, error) {
+// Preview returns up to limit elements from the start of a PState partition. Each element is truncated to about
+// maxBytes of printed text. The cost does not depend on the partition's size.
+func (c *Router) Preview(
+	ctx context.Context, module, name string, partition, limit, maxBytes int,
+) (pstate.Preview, error) {
 	r, i, err := c.pstatePartition(module, name, partition)
 	if err != nil {
 		return pstate.Preview{}, err
 	}
-	// A catalog without schemas comes from an earlier release, which does not support Preview either.
+	// Detect workers that are too old to support Preview. Those releases also send no schemas in their catalog.
 	if r.prog.PStates[i].Schema == nil {
 		return pstate.Preview{}, fmt.Errorf("inspect %s: the workers of module %s run an older release that does not "+
 			"support inspection: restart their nodes with the release that you are using", name, module)
 	}
 	f := task.NewFuture()
-	r.sender.Send(&task.Preview{Task: partition, PState: i, Most: most, Room: room, Reply: f})
+	r.sender.Send(&task.Preview{Task: partition, PState: i, Most: limit, Room: maxBytes, Reply: f})
 	v, err := c.sched.Wait(ctx, f)
 	if err != nil {
 		return pstate.Preview{}, fmt.Errorf("inspect %s: %w", name, err)

@@ -19,12 +19,12 @@ func (r *running) queryAt(module, name string) (int, error) {
 	return 0, notFound(module, "query topology", name, names)
 }
 
-// answerSlack is how long a client waits beyond a query's timeout, so that a responsive task thread
-// can report the timeout with more detail.
+// answerSlack is how long a client keeps waiting after a query's timeout. The delay gives the task thread time to send
+// its own timeout error, which has more detail.
 const answerSlack = 50 * time.Millisecond
 
-// Invoke implements Client. If the query starts with a partitioner over its arguments, the client
-// evaluates the partitioner.
+// Invoke implements Client. If the query starts with a partitioner that depends only on the arguments, Invoke evaluates
+// the partitioner and sends the query directly to the target task.
 func (c *Router) Invoke(ctx context.Context, module, query string, args []any) (any, error) {
 	r, err := c.module(module)
 	if err != nil {
@@ -51,7 +51,8 @@ func (c *Router) Invoke(ctx context.Context, module, query string, args []any) (
 		r.sender.Send(ask)
 	}
 	in := ctx
-	if c.sched.RealTime() && r.env != nil { // for a remote module, the worker enforces the timeout
+	// Enforce the timeout here only for a local module. For a remote module, the worker enforces it.
+	if c.sched.RealTime() && r.env != nil {
 		var cancel context.CancelFunc
 		in, cancel = context.WithTimeout(ctx, r.prog.QueryLimit(i)+answerSlack)
 		defer cancel()
@@ -66,8 +67,8 @@ func (c *Router) Invoke(ctx context.Context, module, query string, args []any) (
 	return v.(task.Answered).V, nil
 }
 
-// queryError makes the failure of a query match task.ErrUnanswered if any task that the query needed has crashed. A
-// crash of the task on which the query started returns that error, too.
+// queryError wraps err to match task.ErrUnanswered if the query failed because a task crashed. Callers then get the
+// same error whether the crash hit the query's first task or a later one.
 func queryError(err error) error {
 	var f *task.Failure
 	if errors.As(err, &f) && (f.Cause == task.CauseDied || f.Cause == task.CauseUnanswered) {

@@ -11,13 +11,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// This file implements module updates across processes. The new workers check the module against
-// the old workers' metadata. The old workers then exit, and the new ones take over the data.
-// Removed objects are deleted only when all new workers are running, so the update can be rolled
-// back until then. A worker that restarts can safely repeat every step.
+// This file implements updates in which new worker processes replace the old ones. The new workers check the module
+// against the old workers' metadata. The old workers then exit, and the new workers take over the data.
+//
+// Removed objects are deleted only when all new workers are running, so the update can be rolled back until then. Every
+// step is idempotent, so a worker can restart at any point.
 
-// ModuleMetadata returns the metadata that an update of the module must be compatible with: the numbers of the module's
-// objects, their schemas, and the migrations that have finished.
+// ModuleMetadata returns the encoded metadata against which an update of the module is checked. It contains the numeric
+// IDs and schemas of the module's objects, and the list of finished migrations.
 func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, error) {
 	num, err := loadNumbers(c.db, module)
 	if err != nil {
@@ -36,9 +37,10 @@ func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, er
 	return value.Encode(nil, value.NewList(num.bytes(), value.NewList(ended...))), nil
 }
 
-// pendingMigrations returns the progress of migrations that may be unfinished. If a task does not reply, for
-// example because user code blocks it, pendingMigrations returns nil and all migrations count as unfinished.
-// An update that fixes the code must not wait for that task.
+// pendingMigrations asks the tasks for the progress of any migrations that may be unfinished.
+//
+// If a task does not reply, the result is nil and all migrations count as unfinished. Waiting is not an option: the
+// task may be blocked in faulty user code that the update is meant to fix.
 func (c *Cluster) pendingMigrations(ctx context.Context, module string, num *numbers) ([]Migrating, error) {
 	some := false
 	for _, shape := range num.shapes {
@@ -58,8 +60,8 @@ func (c *Cluster) pendingMigrations(ctx context.Context, module string, num *num
 	return ms, err
 }
 
-// Check validates a launch or, if l.After is set, an update of the module that has that metadata.
-// For a valid update, it returns the topologies and sources that the update adds or removes.
+// Check validates a launch without performing it. If l.After holds the metadata of a running module, Check validates an
+// update of that module instead. It then returns the topologies and sources that the update adds or removes.
 func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	do := "launch"
 	if l.After != nil {
@@ -68,7 +70,7 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	if err := l.check(); err != nil {
 		return nil, fmt.Errorf("%s %s: %w", do, m.Name, err)
 	}
-	b := storage.NewDetachedBatch() // never applied
+	b := storage.NewDetachedBatch() // this is a dry run, so the batch is never applied
 	defer b.Close()
 	num := &numbers{}
 	num.begin()
@@ -110,20 +112,23 @@ func (c *Cluster) Copy(module string, tasks []int) (*storage.Copy, error) {
 	return c.db.Copy(r.prog.ID, tasks), nil
 }
 
-// The succeeds method compiles m as an update of the module whose metadata is l.After. The here argument holds the
-// object numbers of this process's data. Deletions of obsolete data are added to the batch named left. Deletions of
-// data from an earlier failed update are added to b.
+// succeeds compiles m as the successor of the module whose metadata is l.After. local holds the object numbers in this
+// process's store.
 //
-// The others callback checks that the program still provides what dependent modules need. A starting worker passes nil,
-// because the check asks the workers of those modules, which may be waiting for this worker.
+// It adds deletions to two batches. b deletes the leftovers of an earlier failed update. obsolete deletes the data that
+// m no longer uses.
+//
+// checkDependents, if not nil, verifies that m still provides the objects that other modules mirror. A starting worker
+// passes nil to avoid a deadlock: the check contacts the other modules' workers, which may be waiting for this worker.
 func (c *Router) succeeds(
-	m *Module, l Launch, here *numbers, b, left *storage.Batch, others func(*task.Program) error, journaled bool,
+	m *Module, l Launch, local *numbers, b, obsolete *storage.Batch,
+	checkDependents func(*task.Program) error, journaled bool,
 ) (*task.Program, *numbers, error) {
 	num, ended, err := readMetadata(m.Name, l.After)
 	if err != nil {
 		return nil, nil, err
 	}
-	num.options = here.options
+	num.options = local.options
 	first := num.next
 	if l.Tasks != num.tasks {
 		return nil, nil, fmt.Errorf("update %s: %w: the module has %d tasks, and the number of tasks cannot be "+
@@ -141,16 +146,16 @@ func (c *Router) succeeds(
 		return !on, nil
 	}
 	var needed error
-	if others != nil {
-		needed = others(prog)
+	if checkDependents != nil {
+		needed = checkDependents(prog)
 	}
-	if err := pstate.Join(num.deletable(l.Delete), needed, c.evolve(prog, num, left, done)); err != nil {
+	if err := pstate.Join(num.deletable(l.Delete), needed, c.evolve(prog, num, obsolete, done)); err != nil {
 		return nil, nil, fmt.Errorf("update %s: %w", m.Name, err)
 	}
-	num.forget(left, prog, m.Name)
-	for _, name := range here.names() {
-		if i := here.objects[name]; i >= first && num.objects[name] != i {
-			here.empty(b, prog, name)
+	num.forget(obsolete, prog, m.Name)
+	for _, name := range local.names() {
+		if i := local.objects[name]; i >= first && num.objects[name] != i {
+			local.empty(b, prog, name)
 		}
 	}
 	return prog, num, nil

@@ -6,18 +6,19 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// askedModules is a cluster with one other module. It counts the requests for that module.
-type askedModules struct{ requests int }
+// countingElsewhere is a fake Elsewhere with one module. It counts the requests for that module.
+type countingElsewhere struct{ requests int }
 
-func (a *askedModules) Modules() []string { return []string{"Other"} }
+func (a *countingElsewhere) Modules() []string { return []string{"Other"} }
 
-func (a *askedModules) Module(string) (*task.Program, task.Sender, error) {
+func (a *countingElsewhere) Module(string) (*task.Program, task.Sender, error) {
 	a.requests++
 	return nil, nil, ErrModuleNotFound
 }
 
-// The client that checks an update asks the other modules what they mirror. The new worker must not ask again: two
-// modules that are updated at the same time would wait for each other.
+// TestUpdatedWorkerDoesNotWaitForOtherModules checks that a new worker does not ask other modules which objects they
+// mirror. The client has already asked when it validated the update. If workers asked too, two modules that are updated
+// at the same time would deadlock.
 func TestUpdatedWorkerDoesNotWaitForOtherModules(t *testing.T) {
 	open := func(others Elsewhere) *Cluster {
 		c, err := New(Config{Elsewhere: others})
@@ -36,7 +37,7 @@ func TestUpdatedWorkerDoesNotWaitForOtherModules(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var byClient, byWorker askedModules
+	var byClient, byWorker countingElsewhere
 	if _, err := open(&byClient).Check(m, l); err != nil || byClient.requests == 0 {
 		t.Errorf("Check sent %d requests to the other module and returned %v, want a request", byClient.requests, err)
 	}

@@ -6,9 +6,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// CheckRestore returns an error if the mirrors of a restored module are incompatible with this
-// cluster. l.After is the metadata in the module's backup. Offsets in a mirrored depot are valid
-// only for the launch of the module that they were read from.
+// CheckRestore returns an error if the mirrors of a module cannot be restored in this cluster. l.After is the metadata
+// from the module's backup. The backup contains offsets into mirrored depots, and those offsets become invalid if the
+// module that owns the depot is launched again.
 func (c *Router) CheckRestore(m *Module, l Launch) error {
 	num, _, err := readMetadata(m.Name, l.After)
 	if err != nil {
@@ -27,8 +27,8 @@ func (c *Router) CheckRestore(m *Module, l Launch) error {
 		sources = append(sources, mb.Sources...)
 	}
 	for _, s := range sources {
-		// A source's object number is stored under a name that includes the ID of the mirrored module. A number that
-		// the backup does not know therefore means that the mirrored module has a new ID.
+		// Detect a mirrored module that was launched again. Such a module has a new ID. The ID is part of the source's
+		// stored name, so the source has just received a new object number, which the backup does not contain.
 		if of := prog.Depots[s.Depot].Mirror; of != nil && s.Object >= known {
 			return fmt.Errorf("module %s has been launched again since the backup, so the saved offsets do not apply to its "+
 				"depot %s: restore %[1]s from its backup first", of.Module, of.Object)

@@ -30,7 +30,7 @@ type Router struct {
 	elsewhere Elsewhere // may be nil
 	print     func(text string)
 
-	// modules are the modules in this process. The map is replaced as a whole, so that calls read it without a lock.
+	// modules holds the modules that run in this process. The map is copied on write, so readers need no lock.
 	modules atomic.Pointer[map[string]*running]
 	random  atomic.Uint64
 	closed  atomic.Bool
@@ -54,11 +54,12 @@ func (c *Router) Close() error {
 	return nil
 }
 
-// The running type represents a launched module.
+// running represents a launched module.
 type running struct {
 	prog   *task.Program
 	sender task.Sender
-	// pool and env are nil for a module that runs in other processes. Otherwise pool is also the sender.
+	// pool and env are nil if the module runs in other processes. For a local module, pool and sender are the same
+	// object.
 	pool sched.Pool
 	env  *task.Env
 	// replication has the number of workers and replicas that the module was launched with.

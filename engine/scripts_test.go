@@ -23,7 +23,7 @@ import (
 // The scripts in testdata/modules test the lifecycle of modules and their data. Their commands are:
 //
 //   - launch tasks=N, update delete=(OBJECT, ...): launch or update the module M that the input
-//     declares (see declared)
+//     declares (see parseModule)
 //   - append DEPOT: append the input
 //   - select PSTATE: print a PState's values, one line per partition
 //   - destroy: destroy the module
@@ -49,13 +49,13 @@ func TestModuleScripts(t *testing.T) {
 				case "launch":
 					var tasks int
 					d.ScanArgs(t, "tasks", &tasks)
-					err = c.Launch(t.Context(), declared(d.Input), Launch{Tasks: tasks})
+					err = c.Launch(t.Context(), parseModule(d.Input), Launch{Tasks: tasks})
 				case "update":
 					var o UpdateOptions
 					for _, a := range d.CmdArgs {
 						o.Delete = a.Vals
 					}
-					err = c.Update(t.Context(), declared(d.Input), o)
+					err = c.Update(t.Context(), parseModule(d.Input), o)
 				case "append":
 					v, bad := value.Parse(d.Input)
 					if bad != nil {
@@ -90,10 +90,10 @@ func TestModuleScripts(t *testing.T) {
 	}
 }
 
-// declared builds the module M from lines of text. "DEPOT PSTATE" declares a topology, named after
+// parseModule builds the module M from lines of text. "DEPOT PSTATE" declares a topology, named after
 // the depot, that counts the depot's records in the PState. "DEPOT" alone declares a depot without
 // a topology.
-func declared(text string) *ModuleDef {
+func parseModule(text string) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		for line := range strings.Lines(text) {
 			names := strings.Fields(line)
@@ -108,7 +108,7 @@ func declared(text string) *ModuleDef {
 	})
 }
 
-// stored is a copy of the store's contents, built from its batches.
+// stored is an in-memory copy of the store's contents. It is built by replaying the store's write batches.
 type stored map[string][]byte
 
 func (s stored) apply(b *storage.Batch) {
@@ -124,7 +124,7 @@ func (s stored) apply(b *storage.Batch) {
 	})
 }
 
-// String lists the objects of each module with their numbers, and how many rows each has.
+// String lists the objects of each module, with each object's numeric ID and row count.
 func (s stored) String() string {
 	var b strings.Builder
 	names := map[string]string{}

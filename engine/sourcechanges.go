@@ -9,12 +9,12 @@ import (
 // Reading identifies a topology or, if Depot is set, one of its sources.
 type Reading struct{ Topology, Depot string }
 
-// Readings lists the changes of an update that affect existing records. Gone has the removed
-// topologies and sources. New has the added sources that skip existing records.
+// Readings describes how an update changes the processing of existing depot records. Gone lists the removed topologies
+// and sources. New lists the added sources that will skip the existing records.
 type Readings struct{ Gone, New []Reading }
 
-// removedSources compares a module before an update (n) and after it (now). It returns the removed topologies, and the
-// sources that were removed from the remaining topologies.
+// removedSources returns the topologies that an update removes, and the sources that it removes from the remaining
+// topologies. The receiver describes the module before the update, and the argument describes it afterwards.
 func (n *numbers) removedSources(now *numbers) []Reading {
 	var out []Reading
 	for _, name := range n.names() {

@@ -5,8 +5,9 @@ import (
 	"testing"
 )
 
-// An update reports removed topologies, and removed sources whose topology and depot both remain.
-func TestGone(t *testing.T) {
+// TestRemovedSources checks that an update reports the topologies and sources that it removes. A source is reported
+// only if its topology and its depot still exist.
+func TestRemovedSources(t *testing.T) {
 	numbered := func(names ...string) *numbers {
 		n := &numbers{}
 		n.begin()

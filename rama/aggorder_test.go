@@ -22,19 +22,23 @@ import (
 // orderDependent lists the functions of package aggs whose result may depend on the order of the rows.
 var orderDependent = []string{"First", "Last", "VecAgg", "MapAgg", "Merge", "Combiner", "Accumulator"}
 
-// orderFreeCase is a use of an aggregator whose result must not depend on the order or the placement of the rows.
+// orderFreeCase is a test case for one aggregator. The result must not depend on the order of the rows, or on the tasks
+// that hold them.
 type orderFreeCase struct {
-	values L                            // *v is drawn from these
-	forms  map[string]func(string) Stmt // query bodies that bind *result, given the name of the temporary PState
+	values L // the possible values of *v
+	// Each function in forms builds a query body that binds *result. Its argument is the name of the query's temporary
+	// PState.
+	forms map[string]func(string) Stmt
 }
 
-// scatter binds *k and *v for each of the query's rows, on the task that the row names.
+// scatter sends each [task k v] row of the query's input to its task, and binds *k and *v there.
 func scatter() Stmt {
 	return Do(ops.Explode("*rows").Out(Elems("*task", "*k", "*v")),
-		DirectPartition("*task"), ops.CurrentTaskID().Out("*here")) // the read keeps the planner from skipping the hop
+		// Read the task ID, so that the planner cannot optimize the hop away.
+		DirectPartition("*task"), ops.CurrentTaskID().Out("*here"))
 }
 
-// boundForms returns the ways to bind an aggregator's result.
+// boundForms returns query bodies that bind the result of the aggregator a to a variable, each in a different way.
 func boundForms(a func() *Expr) map[string]func(string) Stmt {
 	return map[string]func(string) Stmt{
 		"Out": func(string) Stmt { return Do(scatter(), OriginPartition(), a().Out("*result")) },
@@ -45,7 +49,8 @@ func boundForms(a func() *Expr) map[string]func(string) Stmt {
 	}
 }
 
-// allForms adds the ways to use an aggregator on a PState and in a template.
+// allForms returns the query bodies of boundForms, plus bodies that use the aggregator with Into, Compound and
+// CompoundOf.
 func allForms(a func() *Expr) map[string]func(string) Stmt {
 	stored := func(write func(temp string) Stmt) func(string) Stmt {
 		return func(temp string) Stmt {
@@ -65,10 +70,11 @@ func allForms(a func() *Expr) map[string]func(string) Stmt {
 }
 
 func orderFreeCases() map[string][]orderFreeCase {
-	// The Doubles are exact in binary, so their sums are not rounded.
+	// Use Doubles that are exact in binary, so that rounding cannot make a sum depend on the order.
 	numbers := L{-3, 0, 1, 1.0, 2.5, 7, 7.0, -3.0}
 	bools, mixed := L{true, true, true, false}, L{nil, 1, 1.0, "a", L{1}}
-	var entries L // several scores for each ID, and several entries for each score
+	// Generate entries with both duplicate IDs and tied scores.
+	var entries L
 	for i := range 36 {
 		entries = append(entries, L{i % 6, i, i / 12})
 	}
@@ -97,7 +103,7 @@ func orderFreeCases() map[string][]orderFreeCase {
 		"Avg":      {{numbers, boundForms(func() *Expr { return aggs.Avg("*v") })}},
 		"Min":      {of(aggs.Min, numbers), of(aggs.Min, L{"b", "a", "c"})},
 		"Max":      {of(aggs.Max, numbers), of(aggs.Max, L{1, 2.5, math.NaN()})},
-		"And":      {of(aggs.And, bools)}, // for Bools only
+		"And":      {of(aggs.And, bools)}, // order-independent only for Bools
 		"Or":       {of(aggs.Or, L{false, false, false, true})},
 		"SetAgg":   {of(aggs.SetAgg, mixed)},
 		"MultiSet": {of(aggs.MultiSet, mixed)},
@@ -107,7 +113,7 @@ func orderFreeCases() map[string][]orderFreeCase {
 			top(aggs.TopOptions{ID: ops.First, Sort: ops.Last}),
 			top(aggs.TopOptions{ID: ops.First, Sort: ops.Last, Ascending: true}),
 		},
-		"Limit":     {limit(false), limit(true)}, // with Sort only
+		"Limit":     {limit(false), limit(true)}, // order-independent only with Sort
 		"SetRemove": {removal(M{"*k": aggs.SetRemove("*v")})},
 		"Remove":    {removal(M{"*v": aggs.Remove()})},
 	}
@@ -142,9 +148,10 @@ func TestEveryAggregatorIsClassified(t *testing.T) {
 	}
 }
 
-// An aggregator that does not depend on order gives the same result for any task count, placement and order of rows.
+// TestAggregatorsIgnorePartitioning checks that order-independent aggregators give the same result for any number of
+// tasks, and for any distribution and order of the rows.
 func TestAggregatorsIgnorePartitioning(t *testing.T) {
-	values := map[string]L{} // by query
+	values := map[string]L{} // maps a query's name to its possible input values
 	m := Module("M", func(_ *Setup, topologies *Topologies) {
 		cases := orderFreeCases()
 		for _, name := range slices.Sorted(maps.Keys(cases)) {
@@ -190,8 +197,8 @@ func TestAggregatorsIgnorePartitioning(t *testing.T) {
 	}
 }
 
-// feedOneMicrobatch appends records to the module M so that one microbatch takes them all. total is the number of
-// records that the topology has processed afterwards.
+// feedOneMicrobatch appends records to the module M so that a single microbatch processes all of them. It then waits
+// until the topology's overall record count reaches total.
 func feedOneMicrobatch(t *testing.T, c *Cluster, total int, records ...any) {
 	t.Helper()
 	ctx := t.Context()
@@ -210,7 +217,8 @@ func feedOneMicrobatch(t *testing.T, c *Cluster, total int, records ...any) {
 	}
 }
 
-// After each Batch, a stored ranking is sorted, pruned, and holds the best entry of each ID.
+// TestTopMonotonicIsExactAfterBatch checks that a stored ranking is sorted and pruned after each Batch, and holds the
+// best entry of each ID.
 func TestTopMonotonicIsExactAfterBatch(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		top := func() *Expr { return aggs.TopMonotonic(3, "*e", aggs.TopOptions{ID: ops.First, Sort: ops.Last}) }

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// newAgg returns the expression for an aggregator. The expression has no value for a single record:
-// Into and Compound turn it into a transform whose path the aggregator provides.
+// newAgg returns the expression for an aggregator. The expression cannot be evaluated on its own. Into and Compound
+// convert it to a PState transform, using a path that the aggregator provides.
 
 func newAgg(a *agg.Agg, vs []any) *Expr {
 	reason := fmt.Sprintf("%s is an aggregator and has no value for a single record. To aggregate into a PState, use "+
@@ -144,7 +144,8 @@ func NewAggregator(start, fn any, combiner, grows bool) func(vs ...any) *Expr {
 	}
 	return func(vs ...any) *Expr {
 		var e *Expr
-		at := func() dataflow.Pos { // evaluated lazily, because the loader sets the position later
+		// Look up the source position lazily, because the loader sets it only after the expression is built.
+		at := func() dataflow.Pos {
 			if e.into != nil {
 				return e.into.call.At
 			}
@@ -193,9 +194,10 @@ func (e *Expr) isInvalidExpr() bool {
 	return bad && e.agg == nil
 }
 
-// NewVal binds the final value at an aggregator's location in a Compound template, inside a Batch. The statements that
-// follow run once for each updated location, with its keys bound. NewVal works with every aggregator that Compound
-// accepts. If several aggregators have a NewVal, one of them must lie under all the keys of the others.
+// NewVal binds the variable v to an aggregator's updated value. Use it in a Compound template inside a Batch. The
+// statements that follow run once for each updated location, with the location's keys bound. NewVal works with every
+// aggregator that Compound accepts. If several aggregators have a NewVal, the keys of the most deeply nested one must
+// include the keys of all the others.
 //
 //	Compound("$$counts", M{"*word": aggs.Count().NewVal("*count")})
 func (e *Expr) NewVal(v string) *Expr {

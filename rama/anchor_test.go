@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// wantLines runs statements and compares the lines that they print, joined with "|", with want.
+// wantLines runs body and checks its printed output. In want, lines are separated by "|".
 func wantLines(t *testing.T, name, want string, body ...Stmt) {
 	t.Helper()
 	if got := strings.ReplaceAll(strings.TrimSpace(output(t, body...)), "\n", "|"); got != want {
@@ -94,7 +94,8 @@ func TestAnchorsInBranchesMistakes(t *testing.T) {
 	wantFailure(t, "<a> is not defined", LocalOp("%f", In(), Anchor("<a>")), Hook("<a>"))
 }
 
-// Each hop carries the variables that the chains outside the branch need.
+// TestAnchorsInBranchesCrossTasks checks that a hop inside an If branch carries the variables that are needed only by
+// code attached to the branch's anchor.
 func TestAnchorsInBranchesCrossTasks(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 4, Random, counts, Keys("*k", "*tag"),

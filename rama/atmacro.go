@@ -5,9 +5,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// inherited is the position of a macro call. When an interpreted program calls a compiled macro, the statements that
-// the macro builds have no position of their own, so they inherit this one. Only the kinds of statement that compiled
-// macros use are handled.
+// inherited is the source position of a macro call. (A macro is a Go function that returns statements.) When an
+// interpreted program calls a compiled macro, the returned statements have no positions, so they inherit the position
+// of the call. The methods handle only the kinds of statement that compiled macros use.
 type inherited dataflow.Pos
 
 // parts assigns the macro call's position to every part of s that has no position.
@@ -19,8 +19,8 @@ func (at inherited) parts(s dataflow.Stmt) {
 	}
 }
 
-// take sets *p to the macro call's position if *p is empty, and reports whether it did.
-func (at inherited) take(p *dataflow.Pos) bool {
+// setIfEmpty sets *p to the macro call's position if *p is empty, and reports whether it did.
+func (at inherited) setIfEmpty(p *dataflow.Pos) bool {
 	if *p != "" {
 		return false
 	}
@@ -30,20 +30,21 @@ func (at inherited) take(p *dataflow.Pos) bool {
 
 func (at inherited) body(body []dataflow.Stmt) {
 	for _, s := range body {
-		if branch, ok := s.(*dataflow.If); ok && at.take(&branch.At) {
+		if branch, ok := s.(*dataflow.If); ok && at.setIfEmpty(&branch.At) {
 			at.args(branch.Cond)
 			at.body(branch.Then)
 			at.body(branch.Else)
-		} else if atomic, ok := s.(*dataflow.Atomic); ok && at.take(&atomic.At) {
+		} else if atomic, ok := s.(*dataflow.Atomic); ok && at.setIfEmpty(&atomic.At) {
 			at.body(atomic.Body)
-		} else if call, ok := s.(*dataflow.Call); !ok || !isInvalid(call) && at.take(&call.At) {
+		} else if call, ok := s.(*dataflow.Call); !ok || !isInvalid(call) && at.setIfEmpty(&call.At) {
 			at.parts(s)
 		}
 	}
 }
 
-// isInvalid reports whether a call stands for a mistake, such as a nil statement. Such a call does not inherit the
-// macro's position. The checker reports it at the preceding statement, which is more precise.
+// isInvalid reports whether c is a placeholder for an error, such as a nil statement. A placeholder does not inherit
+// the macro's position. The checker then reports the error at the preceding statement, which is a more precise
+// position.
 func isInvalid(c *dataflow.Call) bool {
 	_, ok := c.Op.(dataflow.InvalidOp)
 	return ok
@@ -70,7 +71,7 @@ func (at inherited) path(navs []path.Nav) {
 
 func (at inherited) args(args ...any) {
 	for _, a := range args {
-		if call, ok := a.(*dataflow.Call); ok && at.take(&call.At) {
+		if call, ok := a.(*dataflow.Call); ok && at.setIfEmpty(&call.At) {
 			at.call(call)
 		} else if t, ok := a.(*dataflow.Template); ok {
 			at.args(t.Items...)

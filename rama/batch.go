@@ -21,10 +21,12 @@ func Batch(body ...Stmt) Stmt {
 	return &stmt{s, &s.At}
 }
 
-// Gen starts a new source of rows in a Batch, independent of the statements before it. A variable
-// whose name starts with ** requests an outer join: it is nil in rows for which its source has no
-// match. No further statement runs on such a source before the join, so name its intermediate
-// variables with *___, as in "*___entry": they are not join keys, and are also nil in those rows.
+// Gen starts a new source of rows in a Batch, independent of the statements before it.
+//
+// A variable whose name starts with ** requests an outer join. The variable is nil in rows for which its source has no
+// match. Once a source binds such a variable, no further statement runs on that source before the join. If the source
+// needs intermediate variables, start their names with *___, as in "*___entry". These variables are not join keys, and
+// are also nil in rows without a match.
 //
 //	Batch(
 //		Invoke("%orders").Out("*user", "*cents"),

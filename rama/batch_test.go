@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// The all helper returns what a PState of the module M holds on all tasks.
-func all(t testing.TB, c *Cluster, pstate string, tasks int) M {
+// readAllTasks returns the entries of a PState of the module M, merged from all tasks.
+func readAllTasks(t testing.TB, c *Cluster, pstate string, tasks int) M {
 	t.Helper()
 	out := M{}
 	for _, k := range HashingKeys("", tasks) {
@@ -42,8 +42,8 @@ func feed(t testing.TB, c *Cluster, records ...any) {
 	}
 }
 
-// Words are counted in two phases: locally, and then on the task that owns the word. NewVal emits
-// each changed count.
+// TestBatchCounts checks two-phase aggregation: words are counted locally, and then on the task that owns the word.
+// NewVal must emit each changed count.
 func TestBatchCounts(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		m := batches(func(mb *MicrobatchTopology) {
@@ -72,10 +72,11 @@ func TestBatchCounts(t *testing.T) {
 		}
 		feed(t, c, "aba", "abc", "aba", "ccc")
 		want := M{"a": 5, "b": 3, "c": 4}
-		if got, seen := all(t, c, "$$counts", 8), all(t, c, "$$seen", 8); !Equal(got, want) || !Equal(seen, want) {
+		got, seen := readAllTasks(t, c, "$$counts", 8), readAllTasks(t, c, "$$seen", 8)
+		if !Equal(got, want) || !Equal(seen, want) {
 			t.Errorf("%v, %v", Value(got), Value(seen))
 		}
-		if got := all(t, c, "$$stats", 8); !Equal(got, M{"aba": L{2, 0}, "abc": L{1, 0}, "ccc": L{1, 0}}) {
+		if got := readAllTasks(t, c, "$$stats", 8); !Equal(got, M{"aba": L{2, 0}, "abc": L{1, 0}, "ccc": L{1, 0}}) {
 			t.Errorf("%v", Value(got))
 		}
 		if v, err := c.PState("M", "$$total").SelectOne(t.Context(), Stay); !Equal(v, 4) {
@@ -84,7 +85,8 @@ func TestBatchCounts(t *testing.T) {
 	})
 }
 
-// Rows from several sources are joined on the task of their join key, wherever they start.
+// TestBatchJoins checks that rows from several sources are joined on the task of their join key, even if they start on
+// other tasks.
 func TestBatchJoins(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		m := batches(func(mb *MicrobatchTopology) {
@@ -114,7 +116,8 @@ func TestBatchJoins(t *testing.T) {
 		for i := range 20 {
 			records = append(records, M{"user": []string{"alice", "bob", "carl", "eve"}[i%4], "cents": i})
 		}
-		if err := c.PauseMicrobatch(t.Context(), "M", "mb"); err != nil { // so that one microbatch takes all records
+		// Pause the topology, so that a single microbatch processes all records.
+		if err := c.PauseMicrobatch(t.Context(), "M", "mb"); err != nil {
 			t.Fatal(err)
 		}
 		for _, r := range records {
@@ -128,16 +131,16 @@ func TestBatchJoins(t *testing.T) {
 		if err := c.WaitForMicrobatch(t.Context(), "M", "mb", 20); err != nil {
 			t.Fatal(err)
 		}
-		if got := all(t, c, "$$sums", 4); !Equal(got, M{"NO": 40 + 50 + 55, "DE": 45}) {
+		if got := readAllTasks(t, c, "$$sums", 4); !Equal(got, M{"NO": 40 + 50 + 55, "DE": 45}) {
 			t.Errorf("%v", Value(got))
 		}
-		if got := all(t, c, "$$none", 4); !Equal(got, M{"alice": 5, "bob": 5, "carl": 5, "eve": 5}) {
+		if got := readAllTasks(t, c, "$$none", 4); !Equal(got, M{"alice": 5, "bob": 5, "carl": 5, "eve": 5}) {
 			t.Errorf("%v", Value(got))
 		}
 	})
 }
 
-// Batches count exactly once, whatever fails.
+// TestSimBatch checks that a Batch counts each record exactly once under injected faults.
 func TestSimBatch(t *testing.T) {
 	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := context.Background()
@@ -182,7 +185,7 @@ func TestSimBatch(t *testing.T) {
 		if err := c.WaitForMicrobatch(ctx, "M", "mb", n); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		if got := all(t, c, "$$counts", 4); !Equal(got, want) {
+		if got := readAllTasks(t, c, "$$counts", 4); !Equal(got, want) {
 			t.Errorf("seed %d: got %v, want %v", seed, Value(got), Value(want))
 		}
 	})

@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// byParity calls an operation that emits *x on the stream "even" or "odd", after n emits on the default stream.
+// byParity calls an operation that first emits n times on the default stream. The operation then emits *x on the stream
+// "even" or "odd".
 func byParity(n int) Stmt {
 	op := RamaOp("byParity", In("*x"), Atomic(ops.Range(0, n).Out("*i"), Emit()),
 		If(ops.IsEven("*x"), EmitTo("even", "*x")).Else(EmitTo("odd", "*x")))

@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A failing record gets its own error. The others in its batch get an error that says that another
-// record failed.
-func TestWhoFailedInABatch(t *testing.T) {
+// TestStreamBatchErrors checks the errors of a failed streaming batch. The record that caused the failure gets the
+// original error. The other records get an error that says that another record failed.
+func TestStreamBatchErrors(t *testing.T) {
 	c, _ := simulatedOn(t, 1)
 	launched(t, c, sourced(SourceOptions{}, nil, Keys("*n"), inc("*n"), If(ops.Eq("*n", 1), Throw("bad"))), 1)
 	var fs []*Future

@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A Batch that exceeds its memory budget spills to disk, and deletes the spilled rows afterwards.
+// TestBatchLargerThanMemory checks that a Batch that exceeds its memory budget spills to disk, and deletes the spilled
+// rows afterwards.
 func TestBatchLargerThanMemory(t *testing.T) {
 	old := runenv.Get()
 	defer runenv.Set(old)

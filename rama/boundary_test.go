@@ -19,7 +19,8 @@ type attachment struct {
 	Parts [][]byte
 }
 
-// Every function below changes the bytes that it receives, and the client changes what it sent and what it read.
+// TestBytesAreNotShared checks that byte slices are copied between user code and the engine. Every function in the test
+// modifies the bytes that it receives, and the client modifies the bytes that it has sent or read.
 func TestBytesAreNotShared(t *testing.T) {
 	spoil := func(b []byte) bool { b[0]++; return true }
 	spoilRecord := func(r *Record) bool {
@@ -65,7 +66,7 @@ func TestBytesAreNotShared(t *testing.T) {
 	}
 }
 
-// bitset has a field that only its binary methods preserve.
+// bitset has an unexported field, which survives encoding only through the type's binary marshaling methods.
 type bitset struct {
 	Name string
 	bits []byte
@@ -114,7 +115,8 @@ func TestChangesInPlaceAreAppliedOnce(t *testing.T) {
 	}
 }
 
-// A task global belongs to the program, so it is not copied even if it is a []byte.
+// TestTaskGlobalBytesAreShared checks that a task global is never copied, even if it is a []byte. Task globals belong
+// to the user's program.
 func TestTaskGlobalBytesAreShared(t *testing.T) {
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*d", Random)

@@ -14,9 +14,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Ticks, retries and timeouts use the monotonic clock, while stored and displayed times use the
-// wall clock, even if the wall clock jumps.
-func TestClockIsSet(t *testing.T) {
+// TestWallClockJumps makes the wall clock jump. It checks that ticks, retries and timeouts follow the monotonic clock,
+// and that stored and displayed times follow the wall clock.
+func TestWallClockJumps(t *testing.T) {
 	const hour = 3600_000
 	var day, nanos atomic.Int64
 	day.Store(1000 * hour)
@@ -41,8 +41,8 @@ func TestClockIsSet(t *testing.T) {
 			inc("*n"),
 			AckReturn(ops.NowMillis()))
 	}), 1)
-	// pass advances the time and returns the tick count. The first read wakes the thread, and the
-	// second sees the result of that turn.
+	// pass advances the time and returns the tick count. It reads the count twice: the first read wakes the thread, and
+	// the second read sees the ticks that the thread then processed.
 	pass := func(d time.Duration) int64 {
 		nanos.Add(int64(d))
 		total(t, c, 1, "ticks")

@@ -28,7 +28,9 @@ func TestCanceledContextPreventsEveryCall(t *testing.T) {
 	cancel()
 	in, n := c.Depot("M", "*in"), c.PState("M", "$$n")
 	errorOf := func(_ any, err error) error { return err }
-	for range 100 { // a read runs on the caller's goroutine only while the task thread sleeps
+	// Repeat the calls to also cover reads that run on the caller's goroutine. Those occur only if the task thread
+	// happens to be asleep.
+	for range 100 {
 		for name, err := range map[string]error{
 			"Select":            errorOf(n.Select(ctx, Key("a"))),
 			"SelectOne":         errorOf(n.SelectOne(ctx, Key("a"))),

@@ -15,8 +15,9 @@ type countCost struct{}
 // String names the option in errors.
 func (countCost) String() string { return "CountCost" }
 
-// CountCost makes the cluster a simulation that counts what its operations cost. Events run in the order of their
-// causes, as in the stepper, so the counts are the same in every run. Read them with Cluster.Cost and Cluster.TaskLoad.
+// CountCost makes the cluster a simulation that counts what its operations cost. Events run in the order in which they
+// were created, as in the stepper, so the counts are the same in every run. Read the counts with Cluster.Cost and
+// Cluster.TaskLoad.
 //
 //	cluster := NewCluster(CountCost)
 var CountCost ClusterOption = countCost{}
@@ -78,8 +79,9 @@ func (c *Cluster) Cost(module, operation string) (OperationCost, error) {
 		strings.Join(known, ", "))
 }
 
-// TaskLoad returns the work that each task of a module has done, under the same conditions as Cost. One unit of work is
-// a record, a message that is sent or received, a row, or a kilobyte that is read or written.
+// TaskLoad returns the work that each task of a module has done. Like Cost, it requires CountCost and first waits until
+// all records have been processed. One unit of work is a record, a message that is sent or received, a row, or a
+// kilobyte that is read or written.
 func (c *Cluster) TaskLoad(module string) ([]int64, error) {
 	if err := c.settleCost(); err != nil {
 		return nil, fmt.Errorf("task load: %w", err)

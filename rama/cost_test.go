@@ -11,8 +11,8 @@ import (
 
 type costedItem struct{ N int }
 
-// The expected figures follow from the layout of rows: a string key of one letter takes 3 bytes, an integer key 10, and a
-// small integer 1.
+// TestCostOfCollections checks the exact costs of plain and subindexed collections. The expected sizes follow from the
+// row encoding: 3 bytes for a one-letter string key, 10 bytes for an integer key, and 1 byte for a small integer value.
 func TestCostOfCollections(t *testing.T) {
 	ctx, c := t.Context(), NewCluster(CountCost)
 	defer c.Close()
@@ -62,8 +62,8 @@ func TestCostOfCollections(t *testing.T) {
 	if got := cost("*plain costedItem"); got != want {
 		t.Errorf("a plain list: got %+v, want %+v", got, want)
 	}
-	// Two rows are accessed: the new element, which does not exist before the write, and the collection's size, which
-	// takes 3 bytes.
+	// Expect two rows: the new element and the collection's size. Reading the element costs 0 bytes, because it does
+	// not exist yet. The size takes 3 bytes.
 	want = OperationCost{
 		Count: 1, Tasks: 1, RowsRead: 2, BytesRead: 3 + 3, RowsWritten: 2, BytesWritten: 3 + 10 + 1 + 3 + 3, LongestEvent: 4,
 	}
@@ -73,7 +73,8 @@ func TestCostOfCollections(t *testing.T) {
 	if got := cost("select $$rows"); got.RowsRead != 10 || got.BytesRead != 10*(3+10+1) {
 		t.Errorf("a range of 10 rows: got %+v", got)
 	}
-	// A page of a select ends when the rows read and the values selected add up to 250, which is after 125 rows here.
+	// Expect at most 125 rows per event. The select yields when rows read plus values selected reach 250, and here each
+	// row produces one value.
 	if got := cost("query yields"); got.RowsRead != 301 || got.LongestEvent != 125 || got.Hops != 0 {
 		t.Errorf("a select that yields: got %+v", got)
 	}

@@ -38,7 +38,7 @@ func TestValuesWithoutEnd(t *testing.T) {
 		}
 		err := Run(Loop(In("*v", L{1}, "*i", 0),
 			If(ops.Eq("*i", 5000), Emit("*v")).Else(step, Continue("*next", ops.Inc("*i")))).Out("*deep"))
-		short(t, name, err, "depth_test.go", "1000 levels")
+		wantShortError(t, name, err, "depth_test.go", "1000 levels")
 	}
 }
 
@@ -49,8 +49,8 @@ type ring struct {
 
 type pointer *pointer
 
-// TestDataThatHoldsItself passes cyclic Go data to the API.
-func TestDataThatHoldsItself(t *testing.T) {
+// TestCyclicGoData passes cyclic Go data to the API.
+func TestCyclicGoData(t *testing.T) {
 	r := &ring{}
 	r.Next = r
 	m, l := M{}, L{0}
@@ -59,11 +59,13 @@ func TestDataThatHoldsItself(t *testing.T) {
 	var p pointer
 	p = &p
 	for name, v := range map[string]any{"a pointer": r, "a map": m, "a list": l, "a key": M{inKey: 1}, "a type": p} {
-		short(t, name, Run(Let(v).Out("*v")), "nested more than 1000 levels deep")
-		short(t, name+" from a function", Run(Let(Call(func() any { return v })).Out("*v")), "nested more than 1000 levels deep")
-		short(t, name+" in a panic", Run(Let(Call(func() any { panic(v) })).Out("*v")), "panic: a ")
+		wantShortError(t, name, Run(Let(v).Out("*v")), "nested more than 1000 levels deep")
+		wantShortError(t, name+" from a function", Run(Let(Call(func() any { return v })).Out("*v")),
+			"nested more than 1000 levels deep")
+		wantShortError(t, name+" in a panic", Run(Let(Call(func() any { panic(v) })).Out("*v")), "panic: a ")
 	}
-	short(t, "into such a type", Run(Let(Call(func(p pointer) any { return p }, 1)).Out("*v")), "cannot convert")
+	wantShortError(t, "into such a type", Run(Let(Call(func(p pointer) any { return p }, 1)).Out("*v")),
+		"cannot convert")
 	if ClassOf(pointer(nil)).Name() != "nil" {
 		t.Error("want the class of nil")
 	}
@@ -83,7 +85,7 @@ func TestExpressionsWithoutEnd(t *testing.T) {
 		t.Error(err)
 	}
 	e, s = deep(200_000)
-	short(t, "expressions", Run(Let(e).Out("*v")), "depth_test.go", "10000 levels")
-	short(t, "statements", Run(s), "depth_test.go", "10000 levels")
-	short(t, "a function", Run(LocalFn("%f", In(), Emit(e))), "depth_test.go", "10000 levels")
+	wantShortError(t, "expressions", Run(Let(e).Out("*v")), "depth_test.go", "10000 levels")
+	wantShortError(t, "statements", Run(s), "depth_test.go", "10000 levels")
+	wantShortError(t, "a function", Run(LocalFn("%f", In(), Emit(e))), "depth_test.go", "10000 levels")
 }

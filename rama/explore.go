@@ -9,9 +9,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// ExploreFaults runs a scenario without faults, and then once for every placement of up to k faults, fewest first.
-// faults lists their kinds as for Faults, for example "stop; lose". A fault with a position, such as "lose hop 2", is
-// injected into every run. To repeat a counterexample, pass its faults with k = 0.
+// ExploreFaults tests a scenario under every combination of up to k faults. It runs the scenario without faults first,
+// then once for each placement of one fault, and so on.
+//
+// faults lists the kinds of fault in the syntax of Faults, for example "stop; lose". A fault with a position, such as
+// "lose hop 2", is injected into every run. To repeat a counterexample, pass its faults with k = 0.
 //
 //	runs, err := ExploreFaults(ctx, "stop; lose", 2, func(ctx context.Context, r *FaultRun) error {
 //		c := r.NewCluster()
@@ -22,9 +24,10 @@ import (
 //		return r.Settle() // and then check the PStates
 //	})
 //
-// The result counts the runs that passed, indexed by their number of faults. The error is nil only if every placement
-// passed. Otherwise it is a *FaultError for the first run that returned an error or panicked, ErrNotDeterministic, or
-// ErrSearchIncomplete. A search is incomplete if ctx ends, after a million runs, or if no fault can be injected.
+// runs[i] is the number of runs that passed with i faults. The error is nil only if every placement passed. The first
+// run that returns an error or panics produces a *FaultError. The other errors are ErrNotDeterministic and
+// ErrSearchIncomplete. A search is incomplete if ctx ends, if it reaches a million runs, or if no fault can be
+// injected.
 //
 // The scenario must behave the same each time, and use its clusters from one goroutine.
 func ExploreFaults(
@@ -117,7 +120,7 @@ func (r *FaultRun) NewCluster(opts ...ClusterOption) *Cluster {
 // Faults returns the faults of the run, or "" if it has none.
 func (r *FaultRun) Faults() string { return sched.FaultWords(r.faults) }
 
-// WithoutFaults runs f, in which the search places no faults. Use it for the setup of a scenario.
+// WithoutFaults runs f, and keeps the search from placing faults while f runs. Use it for the setup of a scenario.
 func (r *FaultRun) WithoutFaults(f func()) { r.plan.WithoutSites(f) }
 
 // Settle lets simulated time pass until the run's clusters have processed every record, including retries. It returns
@@ -133,6 +136,7 @@ func (r *FaultRun) Settle() error {
 
 func (r *FaultRun) close() {
 	for _, c := range r.clusters {
-		_ = c.Close() // the scenario can close a cluster itself to see the error
+		// Ignore the error. A scenario that needs to check it can close the cluster itself.
+		_ = c.Close()
 	}
 }

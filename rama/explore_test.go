@@ -13,9 +13,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// The attempts module counts how often each record is attempted. A hop follows the write, so a fault can fail an
+// attemptsModule counts the attempts to process each record. It hops after writing the count, so a fault can fail an
 // attempt that has already been counted.
-var attempts = Module("Attempts", func(setup *Setup, topologies *Topologies) {
+var attemptsModule = Module("Attempts", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*in", HashBy(func(s string) string { return s }))
 	s := topologies.Stream("count")
 	s.DeclarePState("$$attempts", MapSchema(String, Long))
@@ -30,10 +30,11 @@ var attempts = Module("Attempts", func(setup *Setup, topologies *Topologies) {
 })
 
 func appendAttempt(ctx context.Context, c *Cluster) error {
-	if err := c.Launch(ctx, attempts, Launch{Tasks: 2, Threads: 2}); err != nil {
+	if err := c.Launch(ctx, attemptsModule, Launch{Tasks: 2, Threads: 2}); err != nil {
 		return err
 	}
-	_, _ = c.Depot("Attempts", "*in").Append(ctx, "a") // fails under most faults, and is then retried
+	// Ignore the error. Most faults fail the first attempt, and the topology then retries the record.
+	_, _ = c.Depot("Attempts", "*in").Append(ctx, "a")
 	return nil
 }
 
@@ -66,8 +67,8 @@ func TestExploreFindsABugThatNeedsTwoFaults(t *testing.T) {
 	}
 }
 
-// The search runs the same sets of faults as a brute-force enumeration of positions. The enumeration counts a set only
-// if all of its faults are really injected.
+// TestExploreAgreesWithBruteForce checks that the search tries the same sets of faults as a brute-force enumeration.
+// The enumeration skips a set if any of its faults never triggers.
 func TestExploreAgreesWithBruteForce(t *testing.T) {
 	canonical := func(faults string) string {
 		return strings.Join(slices.Sorted(strings.SplitSeq(faults, "; ")), "; ")
@@ -170,7 +171,8 @@ func countInBatches(ctx context.Context, r *FaultRun) error {
 		return err
 	}
 	for range 2 {
-		_, _ = c.Depot("Batched", "*in").Append(ctx, "a") // a crash follows the write, so the record is stored
+		// Ignore the error. Crashes are injected after the write, so the record is stored even if the append fails.
+		_, _ = c.Depot("Batched", "*in").Append(ctx, "a")
 	}
 	if err := r.Settle(); err != nil {
 		return err

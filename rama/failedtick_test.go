@@ -12,9 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A failed tick is not retried and has no client to receive the error, so the program prints a
-// warning.
-func TestFailedTickIsTold(t *testing.T) {
+// TestFailedTickWarns checks that a failed tick prints a warning. The failure would otherwise go unnoticed, because a
+// tick is not retried and has no client.
+func TestFailedTickWarns(t *testing.T) {
 	runenv.ForgetWarnings()
 	defer runenv.ForgetWarnings()
 	c, sim := simulatedOn(t, 1)

@@ -18,15 +18,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// soon returns a context with a timeout, for calls that could hang.
-func soon(t testing.TB) context.Context {
+// timeoutContext returns a context with a timeout, for calls that could hang.
+func timeoutContext(t testing.TB) context.Context {
 	ctx, cancel := context.WithTimeout(t.Context(), suite.Patience)
 	t.Cleanup(cancel)
 	return ctx
 }
 
-// When storage stops, appends, reads and callers waiting on an idle module all receive the cause.
-// The cluster can be closed and its directory reopened.
+// TestStorageStops checks that a fatal storage error is returned to appends, to reads, and to callers that are waiting
+// on an idle module. Afterwards, it must be possible to close the cluster and reopen its directory.
 func TestStorageStops(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	c := start(t, dir, counting(), 2)
@@ -49,15 +49,15 @@ func TestStorageStops(t *testing.T) {
 	if err := os.RemoveAll(dir); err != nil {
 		t.Fatal(err)
 	}
-	_, err = c.Depot("M", "*in").Append(soon(t), M{"k": 1})
+	_, err = c.Depot("M", "*in").Append(timeoutContext(t), M{"k": 1})
 	if err == nil || !strings.Contains(err.Error(), "the cluster); the write may or may not have been stored: retrying") {
 		t.Errorf("append: %v", err)
 	}
-	_, err = c.Depot("M", "*in").Append(soon(t), M{"k": 1})
+	_, err = c.Depot("M", "*in").Append(timeoutContext(t), M{"k": 1})
 	if err == nil || !strings.Contains(err.Error(), "nothing was stored: storage stopped: ") {
 		t.Errorf("append again: %v", err)
 	}
-	_, err = c.PState("M", "$$n").PKey(1).Select(soon(t), Must(1))
+	_, err = c.PState("M", "$$n").PKey(1).Select(timeoutContext(t), Must(1))
 	if err == nil || !strings.Contains(err.Error(), "storage stopped: ") || strings.Contains(err.Error(), "stored:") {
 		t.Errorf("select: %v", err)
 	}
@@ -72,7 +72,8 @@ func TestStorageStops(t *testing.T) {
 	append1(t, start(t, dir, counting(), 2), M{"k": 1})
 }
 
-// An append whose record was stored before storage stopped must not report that nothing was stored.
+// TestStoredBeforeStorageStops makes storage fail after a record has been stored. It checks that the append's error
+// does not claim that the record was not stored.
 func TestStoredBeforeStorageStops(t *testing.T) {
 	var full atomic.Bool
 	old := runenv.Set(runenv.Settings{Fault: func() error {
@@ -90,7 +91,7 @@ func TestStoredBeforeStorageStops(t *testing.T) {
 	})
 	c := start(t, dir, m, 1)
 	runenv.Set(old)
-	_, err := c.Depot("M", "*in").Append(soon(t), 1)
+	_, err := c.Depot("M", "*in").Append(timeoutContext(t), 1)
 	if err == nil || !strings.Contains(err.Error(), "the record was stored, but it may not have been processed: storage "+
 		"stopped") {
 		t.Errorf("got %v", err)
@@ -119,9 +120,8 @@ func countAll(topologies *Topologies, depot string) {
 	s.SourceWith(SourceOptions{Depot: depot, StartFrom: Beginning}, "*r", LocalTransform("$$count", Term(ops.Inc)))
 }
 
-// Reading an unreadable record returns an error. A topology, including one that uses a mirror,
-// never treats the record as processed: it reports the offset, and resumes once the record is
-// skipped.
+// TestUnreadableRecords checks that reading a corrupt record returns an error. A topology must stop at the record,
+// report its offset, and resume once the record is skipped. The same applies to a topology that reads through a mirror.
 func TestUnreadableRecords(t *testing.T) {
 	const n = 400
 	dir := t.TempDir()
@@ -136,7 +136,8 @@ func TestUnreadableRecords(t *testing.T) {
 	}
 	append1(t, c, "last")
 	c.Close()
-	start(t, dir, plainDepot(false), 1).Close() // reopening flushes the log to a table
+	// Reopen the store, which flushes the write-ahead log to a table file.
+	start(t, dir, plainDepot(false), 1).Close()
 	tables, _ := filepath.Glob(filepath.Join(dir, "*.sst"))
 	for _, name := range tables {
 		b, err := os.ReadFile(name)
@@ -144,7 +145,7 @@ func TestUnreadableRecords(t *testing.T) {
 			t.Fatal(err)
 		}
 		if len(b) < len(text) {
-			continue // this table holds startup metadata, not records
+			continue // skip the small table that holds only startup metadata
 		}
 		b[len(b)/2] ^= 1
 		if err := os.WriteFile(name, b, 0o600); err != nil {
@@ -153,7 +154,8 @@ func TestUnreadableRecords(t *testing.T) {
 	}
 
 	c = start(t, dir, plainDepot(false), 1)
-	if rs, err := c.Depot("M", "*in").Read(soon(t), 0, 0, n); err == nil || !strings.Contains(err.Error(), ".sst is corrupt: ") {
+	if rs, err := c.Depot("M", "*in").Read(timeoutContext(t), 0, 0, n); err == nil ||
+		!strings.Contains(err.Error(), ".sst is corrupt: ") {
 		t.Fatalf("read %d, %v", len(rs), err)
 	}
 	update(t, c, plainDepot(true))
@@ -175,7 +177,7 @@ func TestUnreadableRecords(t *testing.T) {
 				t.Errorf("%s has processed %v, want %d", module, got, want)
 			}
 		}
-		hole := waitsAt(t, c, module, 0)
+		hole := firstUnreadable(t, c, module, 0)
 		if hole.Offset < 1 || hole.Offset >= n || hole.Why.Cause != task.CauseUnread {
 			t.Fatalf("%s waits at %+v", module, hole)
 		}
@@ -183,12 +185,12 @@ func TestUnreadableRecords(t *testing.T) {
 		records, skipped := int64(n+1), int64(0)
 		if module == "M" {
 			records++
-			_, err := c.Depot("M", "*in").Append(soon(t), "new")
+			_, err := c.Depot("M", "*in").Append(timeoutContext(t), "new")
 			if err == nil || !strings.Contains(err.Error(), "are stored, but they will not be processed until this record becomes") {
 				t.Errorf("an append behind the hole: %v", err)
 			}
 		}
-		for at := hole; at != nil; at = waitsAt(t, c, module, at.Offset+1) {
+		for at := hole; at != nil; at = firstUnreadable(t, c, module, at.Offset+1) {
 			if err := Engine(c).Skip(t.Context(), module, "late", at.Depot, at.Source, 0, at.Offset); err != nil {
 				t.Fatal(err)
 			}
@@ -198,9 +200,9 @@ func TestUnreadableRecords(t *testing.T) {
 	}
 }
 
-// waitsAt returns the first record at or after from that a topology cannot read, or nil if the
-// topology reaches the end.
-func waitsAt(t *testing.T, c *Cluster, module string, from int64) *task.FailingRecord {
+// firstUnreadable waits until a topology is blocked by an unreadable record with an offset ≥ from, and returns that
+// record. It returns nil if the topology makes progress instead.
+func firstUnreadable(t *testing.T, c *Cluster, module string, from int64) *task.FailingRecord {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
 		fs, err := Engine(c).Failing(t.Context(), module, "late")
@@ -218,8 +220,8 @@ func waitsAt(t *testing.T, c *Cluster, module string, from int64) *task.FailingR
 	return nil
 }
 
-// An empty directory name, as from an unset variable, is rejected immediately, because no data
-// would be persisted.
+// TestFolderWithoutName checks that OnDisk("") is rejected immediately. An empty name can come from an unset variable,
+// and no data would be persisted.
 func TestFolderWithoutName(t *testing.T) {
 	c := NewCluster(OnDisk(""))
 	defer c.Close()

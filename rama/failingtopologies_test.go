@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// failsForSome has topologies of both kinds that fail for a record "bad".
+// failsForSome is a module with a stream topology and a microbatch topology. Both fail on the record "bad".
 var failsForSome = Module("Some", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*in", HashBy(ops.Identity))
 	s := topologies.Stream("s")
@@ -30,9 +30,9 @@ var failsForSome = Module("Some", func(setup *Setup, topologies *Topologies) {
 		LocalTransform("$$mb", Key("*x"), NilToVal(0), Term(ops.Inc)))
 })
 
-// Failing topologies can be listed while a simulation is running or idle, without affecting the
-// run.
-func TestLookAtSimulation(t *testing.T) {
+// TestSimFailingTopologies checks that failing topologies can be listed while a simulation is running or idle, without
+// affecting the run.
+func TestSimFailingTopologies(t *testing.T) {
 	run := func(seed uint64, looks bool) (history string, saw bool) {
 		j := journal.NewRecorder(0, nil)
 		env := runenv.Settings{Journal: j, Seed: seed, Scheduler: func(n uint64) sched.Scheduler {
@@ -67,7 +67,8 @@ func TestLookAtSimulation(t *testing.T) {
 			if i == 20 {
 				x = "bad"
 			}
-			_, _ = c.Depot("Some", "*in").Append(context.Background(), x) // the append fails if its thread crashes
+			// Ignore the error, because an injected crash can fail the append.
+			_, _ = c.Depot("Some", "*in").Append(context.Background(), x)
 		}
 		close(stop)
 		<-stopped

@@ -18,8 +18,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// The stepped helper runs f in an ordered simulation with the given faults, and returns the journal.
-func stepped(t *testing.T, faults string, f func(c *Cluster, sim *sched.Sim)) []*journal.Entry {
+// runOrdered runs f in an ordered simulation (as in the stepper) with the given faults, and returns the journal.
+func runOrdered(t *testing.T, faults string, f func(c *Cluster, sim *sched.Sim)) []*journal.Entry {
 	t.Helper()
 	j, sim := journal.NewRecorder(0, nil), sched.NewSim(1)
 	sim.Ordered = true
@@ -46,7 +46,8 @@ func keyCounter() *ModuleDef {
 	})
 }
 
-// replicaSteps lists the Replica entries after the first fault, or all of them if there is none.
+// replicaSteps formats the Replica entries that follow the first fault. If there is no fault, it formats all Replica
+// entries.
 func replicaSteps(es []*journal.Entry) string {
 	var steps []string
 	for _, e := range es[max(0, slices.IndexFunc(es, func(e *journal.Entry) bool { return e.Kind == journal.Fault })):] {
@@ -66,7 +67,7 @@ func TestFailoverJournal(t *testing.T) {
 			"2 discards, 2 serves, 2 receives, 1 steps-down, 1 reconnects, 1 follows, 1 catches-up",
 		"partition follower after write 1": "2 partitioned, 2 times-out, 2 reconnects, 2 follows, 2 catches-up",
 	} {
-		es := stepped(t, faults, func(c *Cluster, _ *sched.Sim) {
+		es := runOrdered(t, faults, func(c *Cluster, _ *sched.Sim) {
 			must(t, c.Launch(t.Context(), keyCounter(), Launch{Tasks: 1, ReplicationFactor: 3}))
 			for range 3 {
 				_, err := c.Depot("M", "*in").Append(t.Context(), "a")
@@ -107,13 +108,14 @@ func checkReplay(t *testing.T, es []*journal.Entry) {
 	}
 }
 
-// Whichever write a fault follows, the program only sees a pause.
+// TestFailoverAfterEachWrite injects a crash or a network partition after each of the first writes. It checks that no
+// append fails, and that no record is lost or duplicated.
 func TestFailoverAfterEachWrite(t *testing.T) {
 	const records = 6
 	for _, kind := range []sched.FaultKind{sched.Stop, sched.CrashLeader, sched.PartitionLeader, sched.PartitionFollower} {
 		for n := 1; n <= suite.Size(1, 4); n++ {
 			fault := sched.Fault{Kind: kind, Task: sched.AnyTask, N: n}.String()
-			stepped(t, fault, func(c *Cluster, sim *sched.Sim) {
+			runOrdered(t, fault, func(c *Cluster, sim *sched.Sim) {
 				must(t, c.Launch(t.Context(), ledger(false), twoGroups))
 				if err := errors.Join(appendRecords(t, c, 0, records), checkLedger(t, c, sim, records)); err != nil {
 					t.Errorf("%s: %v", fault, err)
@@ -123,7 +125,8 @@ func TestFailoverAfterEachWrite(t *testing.T) {
 	}
 }
 
-// A leader drops the hop that a deposed leader of another worker sent before its partition.
+// TestFenceDropsLateHop checks fencing. A worker's leader sends a hop, and is then partitioned and deposed. When the
+// hop arrives late, the receiving worker must drop it.
 func TestFenceDropsLateHop(t *testing.T) {
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random, Global)
@@ -132,7 +135,7 @@ func TestFenceDropsLateHop(t *testing.T) {
 		s.Source("*in", "*k", DirectPartition(1), inc("*k"))
 	})
 	for disabled, want := range map[bool]int64{false: 1, true: 2} {
-		stepped(t, "partition leader of task 0 after write 1", func(c *Cluster, sim *sched.Sim) {
+		runOrdered(t, "partition leader of task 0 after write 1", func(c *Cluster, sim *sched.Sim) {
 			sim.Disabled.Fence = disabled
 			must(t, c.Launch(t.Context(), m, Launch{Tasks: 2, Threads: 2, Workers: 2, ReplicationFactor: 3}))
 			_, err := c.Depot("M", "*in").Append(t.Context(), "a")
@@ -145,10 +148,10 @@ func TestFenceDropsLateHop(t *testing.T) {
 	}
 }
 
-// Idle replicas do not keep the simulation busy with heartbeats. A call that can never complete is still detected, and
-// advancing the time stays cheap.
+// TestIdleReplicas checks that the heartbeats of idle replicas do not keep the simulation busy. The simulation must
+// still detect a call that can never complete, and advancing the time must stay cheap.
 func TestIdleReplicas(t *testing.T) {
-	stepped(t, "crash leader after write 1", func(c *Cluster, sim *sched.Sim) {
+	runOrdered(t, "crash leader after write 1", func(c *Cluster, sim *sched.Sim) {
 		must(t, c.Launch(t.Context(), keyCounter(), oneGroup))
 		_, err := c.Depot("M", "*in").Append(t.Context(), "a")
 		must(t, err)
@@ -169,8 +172,8 @@ func TestFailoverWhileTimeIsHeld(t *testing.T) {
 	must(t, c.Close())
 }
 
-// A data directory keeps what the replicas committed, even if the next launch uses another replication factor or
-// scheduler.
+// TestReplicatedOnDisk checks that committed data survives on disk, even if the next launch uses a different
+// replication factor or scheduler.
 func TestReplicatedOnDisk(t *testing.T) {
 	dir := OnDisk(t.TempDir())
 	failover := Faults("partition leader after write 1")
@@ -188,7 +191,8 @@ func TestReplicatedOnDisk(t *testing.T) {
 	}
 }
 
-// If the new version of a module cannot start, the old one restarts on its replicas.
+// TestFailedUpdateOfReplicas checks that the old version of a replicated module restarts if the new version cannot
+// start.
 func TestFailedUpdateOfReplicas(t *testing.T) {
 	broken := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
@@ -197,7 +201,7 @@ func TestFailedUpdateOfReplicas(t *testing.T) {
 		counts(s)
 		s.Source("*in", "*k", LocalTransform("$$n", Key("*k"), Term(ops.Dec)))
 	})
-	stepped(t, "crash leader after write 1", func(c *Cluster, _ *sched.Sim) {
+	runOrdered(t, "crash leader after write 1", func(c *Cluster, _ *sched.Sim) {
 		must(t, c.Launch(t.Context(), keyCounter(), Launch{Tasks: 2, Threads: 2, Workers: 2, ReplicationFactor: 3}))
 		c.Depot("M", "*in").AppendAsync(t.Context(), "a")
 		if err := c.Update(t.Context(), broken); err == nil || !strings.Contains(err.Error(), "no connection") {

@@ -22,9 +22,9 @@ var transfers = Module("Transfers", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// The transferred helper runs some transfers and returns the totals of both accounts. With at-least-once processing,
-// the two totals may differ.
-func transferred(t *testing.T, seed int64, faults string) (from, to int64, err error) {
+// runTransfers runs some transfers and returns the totals of both accounts. With at-least-once processing, the two
+// totals may differ.
+func runTransfers(t *testing.T, seed int64, faults string) (from, to int64, err error) {
 	t.Helper()
 	c := NewCluster(Seed(seed), Faults(faults))
 	if err := c.Launch(t.Context(), transfers, Launch{Tasks: 4, Threads: 4}); err != nil {
@@ -34,7 +34,8 @@ func transferred(t *testing.T, seed int64, faults string) (from, to int64, err e
 		for {
 			_, err := c.Depot("Transfers", "*transfers").Append(t.Context(), M{"from": "ann", "to": "bob"})
 			var failed *TopologyError
-			if err == nil || errors.As(err, &failed) { // a failed record is stored and will be retried
+			// Do not resend after a TopologyError: the record is stored, and the topology will retry it.
+			if err == nil || errors.As(err, &failed) {
 				break
 			}
 			if !errors.Is(err, ErrUnanswered) {
@@ -61,14 +62,14 @@ func TestFaults(t *testing.T) {
 	for words, want := range map[string]string{
 		"delay; delay hop 2":         "10 10",
 		"lose hop 3":                 "11 10", // the record is processed again, from its first event
-		"double hop 3":               "10 11", // streams process at least once
+		"double hop 3":               "10 11", // a stream topology runs the duplicated event twice
 		"lose hop 1, hop 2":          "invalid fault",
 		"stop task 99":               "10 10",
 		"lose hop 3000":              `fault "lose hop 3000" was not injected: there were 10 hops`,
 		"Stop Task 9 after  write 1": `fault "stop task 9 after write 1" was not injected: its task does not exist (the highest task number is 3)`,
 		" ; ":                        "no fault specified",
 	} {
-		from, to, err := transferred(t, 1, words)
+		from, to, err := runTransfers(t, 1, words)
 		got := fmt.Sprint(from, to)
 		if err != nil {
 			got = err.Error()
@@ -79,12 +80,12 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// The same seed gives the same run, and different seeds give different runs.
+// TestFaultsOfSeeds checks that the same seed gives the same run, and different seeds give different runs.
 func TestFaultsOfSeeds(t *testing.T) {
 	seen := map[string]bool{}
 	for seed := range int64(30) {
-		from, to, err := transferred(t, seed+1, "stop; lose; double; delay")
-		again, more, _ := transferred(t, seed+1, "stop; lose; double; delay")
+		from, to, err := runTransfers(t, seed+1, "stop; lose; double; delay")
+		again, more, _ := runTransfers(t, seed+1, "stop; lose; double; delay")
 		if from != again || to != more || err != nil || from < 10 || to < 10 {
 			t.Errorf("seed %d: %d %d, then %d %d, %v", seed+1, from, to, again, more, err)
 		}
@@ -95,8 +96,8 @@ func TestFaultsOfSeeds(t *testing.T) {
 	}
 }
 
-// If a thread crashes after storing a record but before acknowledging it, the append fails instead
-// of hanging. Without a stream topology, nothing else would answer it.
+// TestFaultsAnswerAppends checks that an append fails instead of hanging if its thread crashes between storing and
+// acknowledging the record. The module has no stream topology, because such a topology could answer the append instead.
 func TestFaultsAnswerAppends(t *testing.T) {
 	m := Module("Clicks", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*clicks", HashBy(ops.Identity))

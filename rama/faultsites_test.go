@@ -39,8 +39,8 @@ func inOrder(program func(ctx context.Context, c *Cluster) error, faults ...sche
 	return j.Entries(), chances, plan.Happened()
 }
 
-// manyWays is a module that uses every way of moving to another task.
-var manyWays = Module("Ways", func(setup *Setup, topologies *Topologies) {
+// allHopsModule uses every kind of statement that moves to another task.
+var allHopsModule = Module("Ways", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*in", HashBy("from"))
 	setup.DeclareDepot("*out", Random)
 	s := topologies.Stream("core")
@@ -67,9 +67,10 @@ func chanceProgram(m *ModuleDef, use func(ctx context.Context, c *Cluster) error
 	}
 }
 
-// Every hop can be lost, duplicated or delayed, and every task stopped after any write, using the
-// numbers from the fault-free run. The two runs are identical up to the fault.
-func TestChances(t *testing.T) {
+// TestFaultSites checks that a fault can be injected at every site that a fault-free run reports. Each hop is lost,
+// duplicated and delayed, and each task is stopped after each write. Up to the fault, each run must be identical to the
+// fault-free run.
+func TestFaultSites(t *testing.T) {
 	for name, program := range map[string]func(context.Context, *Cluster) error{
 		"transfers": chanceProgram(transfers, func(ctx context.Context, c *Cluster) error {
 			var all error
@@ -79,7 +80,7 @@ func TestChances(t *testing.T) {
 			}
 			return all
 		}),
-		"ways": chanceProgram(manyWays, func(ctx context.Context, c *Cluster) error {
+		"ways": chanceProgram(allHopsModule, func(ctx context.Context, c *Cluster) error {
 			_, err := c.Depot("Ways", "*in").Append(ctx, M{"from": "ann", "to": "bob"})
 			_, asked := c.Query("Ways", "all").Invoke(ctx, "ann")
 			return errors.Join(err, asked)

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A lookup runs on the caller's goroutine if its thread is asleep. It must still see every acknowledged write, while
-// other clients wake the thread and the module is updated.
+// TestLookupsBetweenTurns checks that a lookup sees every acknowledged write, even when it runs on the caller's
+// goroutine because the task thread is asleep. Meanwhile, other clients wake the thread and the module is updated.
 func TestLookupsBetweenTurns(t *testing.T) {
 	counts := Module("Counts", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*keys", Random)

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// The short helper checks that an error contains all of the given strings and is short enough to read.
-func short(t *testing.T, what string, err error, texts ...string) {
+// wantShortError checks that err contains all of the given strings and is short enough to read.
+func wantShortError(t *testing.T, what string, err error, texts ...string) {
 	t.Helper()
 	if err == nil {
 		t.Errorf("%s: want an error", what)
@@ -43,14 +43,14 @@ func TestPathWithoutEnd(t *testing.T) {
 		}.Nav())},
 	} {
 		_, err := SelectIn(M{"a": M{"next": M{}}}, p...)
-		short(t, name, err, "RecursivePath(", "50000 navigator steps", "check for infinite recursion")
+		wantShortError(t, name, err, "RecursivePath(", "50000 navigator steps", "check for infinite recursion")
 		_, err = TransformIn(M{"a": M{"next": M{}}}, append(p[:len(p):len(p)], TermVal(1))...)
-		short(t, name+" in a transform", err, "RecursivePath(", "50000 navigator steps")
+		wantShortError(t, name+" in a transform", err, "RecursivePath(", "50000 navigator steps")
 	}
 }
 
-// TestDeepRecursion recurses to the maximum depth of a value, and deeper with a path that
-// terminates.
+// TestDeepRecursion checks that a recursive path can reach the bottom of a maximally nested value. A path may recurse
+// even deeper, as long as it terminates.
 func TestDeepRecursion(t *testing.T) {
 	var v any = "end"
 	for range 999 {
@@ -72,21 +72,21 @@ func TestLongPaths(t *testing.T) {
 		deep = Path(Selected(deep...))
 	}
 	_, err := SelectIn(1, deep...)
-	short(t, "nested", err, "Selected(Selected(", "paths are nested more than 300 levels deep")
+	wantShortError(t, "nested", err, "Selected(Selected(", "paths are nested more than 300 levels deep")
 	for range 50_001 {
 		long = append(long, Key("a"))
 	}
 	_, err = SelectIn(M{}, long...)
-	short(t, "long", err, `Key("a"), Key("a")`, "50001 navigators", "the limit is 50000")
+	wantShortError(t, "long", err, `Key("a"), Key("a")`, "50001 navigators", "the limit is 50000")
 }
 
 func TestErrorsQuoteLittle(t *testing.T) {
 	large := strings.Repeat("long ", 1_000_000)
 	_, err := SelectIn(M{large: 1}, Key(large, "a", "b"))
-	short(t, "a key", err, `Key("long long`, "...")
+	wantShortError(t, "a key", err, `Key("long long`, "...")
 	_, err = SelectIn(L{1}, Nth(L{large, 1}))
-	short(t, "an index", err, `Nth(["long long`, "...")
-	short(t, "an operation", Run(ops.Plus(1, large).Out("*x")), "a String: ")
+	wantShortError(t, "an index", err, `Nth(["long long`, "...")
+	wantShortError(t, "an operation", Run(ops.Plus(1, large).Out("*x")), "a String: ")
 }
 
 func TestTooLargeToSend(t *testing.T) {
@@ -106,18 +106,18 @@ func TestTooLargeToSend(t *testing.T) {
 	large := strings.Repeat("x", 128<<20)
 	const limit = "the value exceeds the size limit of 128 MB"
 	_, err := c.Depot("Large", "*in").Append(ctx, large)
-	short(t, "a record", err, "append to *in", limit)
+	wantShortError(t, "a record", err, "append to *in", limit)
 	_, err = c.Depot("Large", "*in").Append(ctx, M{"a": L{1, large}})
-	short(t, "a record with such a part", err, limit)
+	wantShortError(t, "a record with such a part", err, limit)
 	_, err = c.PState("Large", "$$p").Select(ctx, Key(large))
-	short(t, "a key", err, "select from $$p", `Key("xxx`, limit)
+	wantShortError(t, "a key", err, "select from $$p", `Key("xxx`, limit)
 	_, err = c.PState("Large", "$$p").Select(ctx, Key("a"), Selected(PredEq(large)))
-	short(t, "an argument inside", err, `PredEq("xxx`, limit)
+	wantShortError(t, "an argument inside", err, `PredEq("xxx`, limit)
 	if _, err = c.Depot("Large", "*in").Append(ctx, 20); err != nil {
 		t.Error(err)
 	}
 	// This case comes last, because its record is retried forever and fails other records in the
 	// same batch.
 	_, err = c.Depot("Large", "*in").Append(ctx, 200_000)
-	short(t, "an append in a topology", err, "limits_test.go", "append to *out", limit)
+	wantShortError(t, "an append in a topology", err, "limits_test.go", "append to *out", limit)
 }

@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestIndexedValsMoves compares moves and removals with doing them one by one.
+// TestIndexedValsMoves moves and removes list elements with IndexedVals. It compares the result with a model that
+// applies the changes one at a time.
 func TestIndexedValsMoves(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	for range 300 {

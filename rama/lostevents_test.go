@@ -9,10 +9,14 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// The unhurt helper appends records to *in of the module M, in many simulations that only delay and reorder messages.
-// It fails if too much simulated time passes. This detects lost events, which a retry after a minute would otherwise
-// hide.
-func unhurt(t *testing.T, record func(rng *rand.Rand) any, modules []*ModuleDef, wait func(c *Cluster, sent int) error) {
+// checkNoLostEvents runs many simulations that delay and reorder messages, but lose none. Each simulation appends
+// records to the depot *in of the module M.
+//
+// The check fails if too much simulated time passes. If the engine loses an event, a retry repairs the result after a
+// minute, so the delay is the only symptom.
+func checkNoLostEvents(
+	t *testing.T, record func(rng *rand.Rand) any, modules []*ModuleDef, wait func(c *Cluster, sent int) error,
+) {
 	t.Helper()
 	for seed := range uint64(300) {
 		c, sim := simulatedOn(t, seed+1)
@@ -51,13 +55,14 @@ func unhurt(t *testing.T, record func(rng *rand.Rand) any, modules []*ModuleDef,
 }
 
 func TestNoRecordWaits(t *testing.T) {
-	unhurt(t, func(rng *rand.Rand) any {
+	checkNoLostEvents(t, func(rng *rand.Rand) any {
 		return M{"list": rng.IntN(5), "user": fmt.Sprint("u", rng.IntN(3)), "gone": rng.IntN(3) == 0}
 	}, []*ModuleDef{owned()}, func(*Cluster, int) error { return nil })
 }
 
 func TestNoMicrobatchWaits(t *testing.T) {
-	unhurt(t, func(rng *rand.Rand) any { return fmt.Sprint("w", rng.IntN(3)) }, []*ModuleDef{countWords(), census()},
+	checkNoLostEvents(t, func(rng *rand.Rand) any { return fmt.Sprint("w", rng.IntN(3)) },
+		[]*ModuleDef{countWords(), censusModule()},
 		func(c *Cluster, sent int) error {
 			for _, module := range []string{"M", "Census"} {
 				if err := c.WaitForMicrobatch(t.Context(), module, "mb", sent); err != nil {

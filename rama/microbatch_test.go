@@ -34,7 +34,7 @@ func countWords() *ModuleDef {
 		Compound("$$counts", M{"*word": aggs.Count()}))
 }
 
-// New records are processed together, each exactly once, on the tasks that store them.
+// TestMicrobatch checks that new records are processed together, each exactly once, on the tasks that store them.
 func TestMicrobatch(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
@@ -63,7 +63,8 @@ func TestMicrobatch(t *testing.T) {
 	})
 }
 
-// While a topology is paused, records wait. The next microbatch has all of them.
+// TestMicrobatchPause checks that a paused topology processes no records, and that the first microbatch after the pause
+// processes the whole backlog.
 func TestMicrobatchPause(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
@@ -112,8 +113,8 @@ func TestMicrobatchPause(t *testing.T) {
 	})
 }
 
-// A failed microbatch is retried with the same records and the previous state, so no task counts a
-// record twice.
+// TestMicrobatchFails checks that a failed microbatch is retried with the same records and the previous state, so no
+// task counts a record twice.
 func TestMicrobatchFails(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
@@ -157,8 +158,8 @@ func TestMicrobatchFails(t *testing.T) {
 	})
 }
 
-// Each record is counted exactly once on every task that it reaches, despite crashes and lost,
-// delayed or duplicated messages. Readers never see a partial microbatch on a task.
+// TestSimMicrobatch checks that each record is counted exactly once on every task that it reaches, despite crashes and
+// lost, delayed or duplicated messages. Readers never see a partial microbatch on a task.
 func TestSimMicrobatch(t *testing.T) {
 	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := context.Background()
@@ -228,7 +229,8 @@ func TestSimMicrobatch(t *testing.T) {
 	})
 }
 
-// Crashing a worker or one of its threads at any turn does not change the final state.
+// TestMicrobatchDiesAnywhere checks that crashing a worker or one of its threads at any turn does not change the final
+// state.
 func TestMicrobatchDiesAnywhere(t *testing.T) {
 	old := runenv.Get()
 	defer runenv.Set(old)
@@ -297,7 +299,7 @@ func TestMicrobatchDiesAnywhere(t *testing.T) {
 	t.Logf("%d turns", turns)
 }
 
-// A topology resumes from its stored position when its module is relaunched.
+// TestMicrobatchDurable checks that a topology resumes from its stored position when its module is relaunched.
 func TestMicrobatchDurable(t *testing.T) {
 	ctx, dir := t.Context(), t.TempDir()
 	for round := range 3 {

@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A record that changes too many rows fails early, before all of them are in memory.
+// TestMicrobatchIsNotEndless checks that a microbatch fails early if a record changes too many rows, before all of
+// those rows are in memory.
 func TestMicrobatchIsNotEndless(t *testing.T) {
 	old := task.MostChanged
 	task.MostChanged = 100

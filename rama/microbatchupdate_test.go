@@ -12,11 +12,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Each record is counted exactly once while module updates, including a migration, interleave with
-// running and failing microbatches.
+// TestSimMicrobatchUpdates checks that each record is counted exactly once if the module is updated while microbatches
+// run and fail. One of the updates includes a migration.
 func TestSimMicrobatchUpdates(t *testing.T) {
 	asText := func(v any) any { return fmt.Sprint(v) }
-	next := Call(func(v any) any { // increments a count that may be a string
+	// next increments a count. The migration may have converted the count to a string.
+	next := Call(func(v any) any {
 		n := int64(0)
 		fmt.Sscan(fmt.Sprint(v), &n)
 		return n + 1

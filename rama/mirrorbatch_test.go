@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 )
 
-// census counts the records of another module's depot *in, each once.
-func census() *ModuleDef {
+// censusModule returns a module that mirrors the depot *in of the module M, and counts each record exactly once.
+func censusModule() *ModuleDef {
 	return Module("Census", func(setup *Setup, topologies *Topologies) {
 		setup.MirrorDepot("*theirs", "M", "*in")
 		mb := topologies.Microbatch("mb")
@@ -33,8 +33,8 @@ func times(t *testing.T, c *Cluster, word string) int64 {
 	return n
 }
 
-// A microbatch topology receives all records of a mirrored depot for any task counts, and resumes
-// from its position after a restart.
+// TestMirrorDepotInMicrobatches checks that a microbatch topology receives all records of a mirrored depot for any task
+// counts, and resumes from its position after a restart.
 func TestMirrorDepotInMicrobatches(t *testing.T) {
 	for _, tasks := range [][2]int{{1, 4}, {8, 2}, {4, 1}} {
 		for _, seed := range []int64{0, 1} {
@@ -58,9 +58,10 @@ func TestMirrorDepotInMicrobatches(t *testing.T) {
 						}
 					}
 					if sent > 0 {
-						send(150) // while the mirroring module is not running
+						send(150) // append while the mirroring module is not running
 					}
-					if err := c.Launch(ctx, census(), Launch{Tasks: tasks[1], Threads: min(2, tasks[1])}); err != nil {
+					layout := Launch{Tasks: tasks[1], Threads: min(2, tasks[1])}
+					if err := c.Launch(ctx, censusModule(), layout); err != nil {
 						t.Fatal(err)
 					}
 					send(150)
@@ -85,11 +86,12 @@ func TestMirrorDepotInMicrobatches(t *testing.T) {
 	}
 }
 
-// Each record is counted exactly once despite crashes and lost messages between the two modules.
+// TestSimMirrorDepotInMicrobatches checks that each record is counted exactly once despite crashes and lost messages
+// between the two modules.
 func TestSimMirrorDepotInMicrobatches(t *testing.T) {
 	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := context.Background()
-		for _, m := range []*ModuleDef{countWords(), census()} {
+		for _, m := range []*ModuleDef{countWords(), censusModule()} {
 			err := c.Launch(ctx, m, Launch{Tasks: 2, Threads: 2})
 			for simtest.Unsure(err) {
 				err = c.Launch(ctx, m, Launch{Tasks: 2, Threads: 2})

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// backwards is a module whose PState has a custom key partitioner that differs from hashing.
-var backwards = Module("Backwards", func(setup *Setup, topologies *Topologies) {
+// backwardsModule is a module whose PState has a custom key partitioner that differs from hashing.
+var backwardsModule = Module("Backwards", func(setup *Setup, topologies *Topologies) {
 	last := func(n int, k any) int { return n - 1 - int(k.(int64))%n }
 	setup.DeclareDepot("*in", PartitionBy(func(v any, n int) int { return last(n, v) }))
 	s := topologies.Stream("s")
@@ -20,8 +20,8 @@ var backwards = Module("Backwards", func(setup *Setup, topologies *Topologies) {
 		PathPartition("$$names", Key("*k")), LocalSelect("$$names", Key("*k")).Out("*name"), OriginPartition())
 })
 
-// A mirror finds keys with the other module's key partitioner, even if that module runs in another
-// process.
+// TestMirrorOfAKeyPartitioner checks that a mirror finds keys with the other module's key partitioner, even if that
+// module runs in another process.
 func TestMirrorOfAKeyPartitioner(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
@@ -52,7 +52,7 @@ func TestMirrorOfAKeyPartitioner(t *testing.T) {
 				OriginPartition(),
 				aggs.SetAgg("*name").Out("*names"))
 		})
-		if err := c.Launch(ctx, backwards, Launch{Tasks: 8, Threads: 2}); err != nil {
+		if err := c.Launch(ctx, backwardsModule, Launch{Tasks: 8, Threads: 2}); err != nil {
 			t.Fatal(err)
 		}
 		if err := c.Launch(ctx, m, Launch{Tasks: 4, Threads: 2}); err != nil {

@@ -15,11 +15,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// OpenCluster connects to a running cluster through the node at addr. If addr is "", it uses the
-// cluster of the program's workshop folder, or the address in RAMAWORKSHOP_CLUSTER. Modules are
-// deployed with "ramaworkshop deploy", and are accessed as in an in-process cluster. Of the
-// functions in a path, only those of package ops run on the cluster. If the nodes use TLS, set
-// RAMAWORKSHOP_TLS_DIR to the directory that holds the client certificate.
+// OpenCluster connects to a running cluster through the node at addr. If addr is "", it uses the cluster of the
+// program's workshop folder, or the address in RAMAWORKSHOP_CLUSTER. If the nodes use TLS, set RAMAWORKSHOP_TLS_DIR to
+// the directory that holds the client certificate.
+//
+// Deploy modules with "ramaworkshop deploy", and access them as in an in-process cluster. A function in a path runs on
+// the cluster only if it belongs to package ops.
 //
 //	cluster, err := OpenCluster(ctx, "localhost:1973")
 func OpenCluster(ctx context.Context, addr string) (*Cluster, error) {
@@ -39,7 +40,8 @@ func OpenCluster(ctx context.Context, addr string) (*Cluster, error) {
 	return &Cluster{c: c, sched: c.Scheduler()}, nil
 }
 
-// rewordForPrograms replaces advice about command-line flags, which a program does not have.
+// rewordForPrograms rewrites errors that suggest a command-line flag, because those flags are not available to a
+// program that calls OpenCluster.
 func rewordForPrograms(err error, addr string) error {
 	switch {
 	case errors.Is(err, api.ErrCertificateRequired):

@@ -7,8 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// NewTestPStateIn returns an empty TestPState in a database that others share, each with its own id. Opening a database
-// costs more than most paths do. The caller closes the database, not the PState.
+// NewTestPStateIn returns an empty TestPState in a shared database. Each PState in db needs a distinct id. Sharing
+// speeds up tests, because opening a database takes longer than running most paths. The caller closes the database, not
+// the PState.
 func NewTestPStateIn(db *storage.DB, id uint32, s Schema) *TestPState {
 	d := &pstate.Definition{Name: "NewTestPState", Schema: schemaIn(s)}
 	if err := d.Prepare(); err != nil {
@@ -17,21 +18,23 @@ func NewTestPStateIn(db *storage.DB, id uint32, s Schema) *TestPState {
 	return &TestPState{db: db, p: pstate.Open(db, id, 0, 0, d)}
 }
 
-// KnowingLists adapts the path ns so that it does to a plain value what ns does to the PState p. The two differ when
-// Key visits a missing subindexed list. The PState knows from its schema that the key is an index, whereas on a plain
-// nil, Key creates a Map.
+// KnowingLists adapts the path ns, so that running the result on a plain value has the same effect as running ns on the
+// PState p. Without this, the effects differ when Key visits a missing subindexed list. The PState knows from its
+// schema that the key is a list index, whereas Key on a plain nil creates a Map.
 //
 // KnowingLists transforms p to find those visits. The returned path substitutes an empty List for nil at the same
 // visits, and can be run only once.
 func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	var sawAbsentList bool
-	var absentList []bool // by visit
+	var absentList []bool // for each visit of a Key, whether it found a missing list
 	watch := withFunc("View", func(v any) any { return spyOn(v, &sawAbsentList) })
-	// A function receives nil for any missing structure, so it cannot recognize a missing list. The spy can, because it
-	// sees the existence check that precedes the call.
+	// Detect missing lists with the spy. A Pred function alone cannot detect them, because it receives nil for every
+	// kind of missing structure. The spy sees the existence check that the path makes just before it calls the
+	// function.
 	reset := withFunc("Pred", func(any) any { sawAbsentList = false; return true })
 	record := withFunc("Pred", func(any) any { absentList = append(absentList, sawAbsentList); return true })
-	_ = p.Transform(asNavs(append([]path.Nav{watch}, beforeKeys(navs(ns), reset, record)...))...) // only visits matter
+	// Ignore the error, because the transform runs only to record the visits.
+	_ = p.Transform(asNavs(append([]path.Nav{watch}, beforeKeys(navs(ns), reset, record)...))...)
 	visits := 0
 	return asNavs(beforeKeys(navs(ns), withFunc("View", func(v any) any {
 		if visits++; v == nil && visits <= len(absentList) && absentList[visits-1] {
@@ -53,7 +56,8 @@ func asNavs(p []path.Nav) (out []Nav) {
 	return out
 }
 
-// beforeKeys returns a path with probes before each key of each Key, at any depth.
+// beforeKeys returns a copy of p with the probes inserted before each key lookup, including the lookups in nested
+// paths.
 func beforeKeys(p []path.Nav, probes ...path.Nav) (out []path.Nav) {
 	for _, n := range p {
 		if n.Name == "Key" {
@@ -72,8 +76,8 @@ func beforeKeys(p []path.Nav, probes ...path.Nav) (out []path.Nav) {
 	return out
 }
 
-// spy wraps a stored structure. It reports each time that the structure, or one nested in it, turns out to be a missing
-// list.
+// spy wraps a stored structure. It sets *sawAbsentList whenever the structure, or a structure nested in it, turns out
+// to be a missing list.
 type spy struct {
 	path.Struct
 	sawAbsentList *bool

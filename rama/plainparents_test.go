@@ -28,13 +28,14 @@ func TestSubindexedInPlainMap(t *testing.T) {
 		}
 	}
 
-	// A function can change the plain map, as long as the structures keep their keys.
+	// Check that a function can change the plain map, provided that no subindexed structure moves to another key.
 	s.set(Key("a"), Term(ops.Assoc, "z", M{"r": Set{4}}))
 	s.set(Key("a"), Term(ops.Dissoc, "x"))
 	s.get(L{2, 3, 4}, Key("a"), MapVals, MapVals, All)
 	s.fails("is a reference to a top-level or subindexed structure", Key("a"), MapKey("y"), TermVal("w"))
 
-	// Removed elements never reappear, and a map without structures is an ordinary value.
+	// Check that removed elements do not reappear, and that a map without subindexed structures acts as an ordinary
+	// value.
 	s.set(Key("a"), None)
 	s.set(Key("a", "y", "q"), NoneElem, TermVal(9))
 	s.get(L{9}, Key("a"), MapVals, MapVals, All)
@@ -65,7 +66,8 @@ func TestSubindexedInPlainList(t *testing.T) {
 	}
 }
 
-// A fixed key whose plain map is nil exists, like any other key with a nil value.
+// TestPlainParentAtFixedKey checks that a FixedKeys field still exists after it is set to nil, even if its schema is a
+// plain map of subindexed sets.
 func TestPlainParentAtFixedKey(t *testing.T) {
 	s := newStates(t, MapSchema(String, FixedKeys{"m": MapSchema(Long, SetSchema(Long).Subindexed())}))
 	s.set(Key("a"), TermVal(M{"m": nil}))
@@ -116,7 +118,7 @@ func TestPlainParentUpdates(t *testing.T) {
 	keep := func(m map[any]any) any { return m }
 	for _, c := range []struct {
 		was, now Schema
-		want     any // the value at ["a" "m" 1] afterwards, or the text of the refusal
+		want     any // the value at ["a" "m" 1] afterwards, or the expected error text
 	}{
 		{around(sub), around(sub.WithoutSize()), 5},
 		{around(sub), around(sub).Subindexed(), 5},

@@ -14,7 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// detour copies *n to *m through every kind of statement that ends the event but stays on the task.
+// detour returns statements that copy *n to *m. They include every kind of statement that suspends the event and
+// resumes on the same task.
 func detour() Stmt {
 	pause := RamaOp("pause", In("*v"), YieldIfOvertime(), Emit("*v"))
 	return Do(
@@ -35,7 +36,7 @@ func detour() Stmt {
 	)
 }
 
-// detourModule declares what detour uses, and a microbatch topology with the given body.
+// detourModule returns a module with the objects that detour needs, and a microbatch topology with the given body.
 func detourModule(body Stmt, more func(*Topologies)) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
@@ -59,7 +60,8 @@ func TestSuspendAroundAggregators(t *testing.T) {
 		launched(t, c, detourModule(Do(
 			Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), detour(),
 				LocalTransform("$$counts", Key("*k"), NilToVal(0), Term(ops.Plus, "*m"))),
-			// This Batch sees all writes of the first. It suspends between its partitioner and its aggregator.
+			// The second Batch must see all writes of the first Batch. It also covers suspending between the
+			// partitioner and the aggregator.
 			Batch(AllPartition(), LocalSelect("$$counts", All).Out(Elems("*k", "*n")), HashPartition("*k"), detour(),
 				Compound("$$again", M{"*k": aggs.Last("*m")})),
 		), func(topologies *Topologies) {
@@ -71,7 +73,7 @@ func TestSuspendAroundAggregators(t *testing.T) {
 		words := L{"a", "b", "a", "c", "a", "b"}
 		feedOneMicrobatch(t, c, len(words), words...)
 		for _, name := range []string{"$$counts", "$$again"} {
-			if got := all(t, c, name, 4); !Equal(got, M{"a": 3, "b": 2, "c": 1}) {
+			if got := readAllTasks(t, c, name, 4); !Equal(got, M{"a": 3, "b": 2, "c": 1}) {
 				t.Errorf("%s is %v", name, Value(got))
 			}
 		}
@@ -81,7 +83,8 @@ func TestSuspendAroundAggregators(t *testing.T) {
 	})
 }
 
-// Writes after a suspension are made exactly once, whatever fails.
+// TestSimSuspendAfterAggregator checks that a Batch that suspends after its aggregator still writes exactly once under
+// injected faults.
 func TestSimSuspendAfterAggregator(t *testing.T) {
 	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := t.Context()
@@ -130,14 +133,15 @@ func TestPartitionerAfterAggregatorIsRefused(t *testing.T) {
 	}
 }
 
-// NewVal emits once for each updated location, whatever kinds of aggregators the template has.
+// TestNewVal checks that NewVal emits once for each updated location, whatever kinds of aggregators the template has.
 func TestNewVal(t *testing.T) {
 	sum := aggs.Accumulator(100, ops.Plus)
 	later := func(_ context.Context, n int64) int64 { return n }
 	for name, tc := range map[string]struct {
 		aggregate Stmt
 		row       L
-		want      []string // after the records ["a" 1] ["a" 2] ["b" 5], and then ["a" 4]
+		// want is the output for the records ["a" 1] ["a" 2] ["b" 5], followed by the record ["a" 4].
+		want []string
 	}{
 		"accumulator": {Compound("$$p", M{"*k": sum("*v").NewVal("*x")}), L{"*k", "*x"},
 			[]string{`["a" 103]`, `["a" 107]`, `["b" 105]`}},
@@ -182,7 +186,8 @@ func TestNewVal(t *testing.T) {
 	}
 }
 
-// The variables of an outer join's optional source can be kept by an aggregator, and can be delayed.
+// TestUngroundVariables checks the variables of an outer join's optional source. An aggregator can keep such variables,
+// and a name that starts with *___ delays the join.
 func TestUngroundVariables(t *testing.T) {
 	stock := func(entry, out string) Stmt {
 		return Do(Gen(), ops.Explode(L{L{"pen", 2}, L{"ink", 7}}).Out(entry), Let(entry).Out(Elems("*item", out)))

@@ -6,11 +6,12 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// These callees of random programs call the function in a fragment variable without Invoke.
+// These types are used in randomly generated programs. Each calls the function in a fragment variable, such as "%f", by
+// some means other than Invoke.
 type (
 	// callback passes the function to a Go function, which calls it with the argument.
 	callback string
-	// viewed applies the function, in a path, to the value at key "a" of a map.
+	// viewed calls the function from a path, on the value at key "a" of a map.
 	viewed struct{ name, fn string }
 )
 

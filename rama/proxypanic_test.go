@@ -22,8 +22,8 @@ func (l *lines) Write(b []byte) (int, error) {
 	return l.b.Write(b)
 }
 
-// A panic in a proxy's callback is printed, and the proxy keeps working. Here the first call panics
-// on its nil value.
+// TestPanicInProxy checks that a panic in a proxy's callback is printed, and that the proxy keeps working. The callback
+// panics on the proxy's initial value, which is nil.
 func TestPanicInProxy(t *testing.T) {
 	out := &lines{}
 	old := runenv.Set(runenv.Settings{Stdout: out})
@@ -58,7 +58,7 @@ func TestPanicInProxy(t *testing.T) {
 	}
 }
 
-// Close prints that it is waiting if a user function does not return.
+// TestCloseSaysThatItWaits checks that Close prints a notice while it waits for a blocked user function.
 func TestCloseSaysThatItWaits(t *testing.T) {
 	out := &lines{}
 	old := runenv.Set(runenv.Settings{Stdout: out})

@@ -9,10 +9,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Query declares a query topology, which computes a result on the tasks that hold the data. in
-// lists its parameters, and out is its result variable. The body is a Batch whose last partitioner
-// is OriginPartition. It reads the committed state of PStates. If the body starts with a
-// partitioner over the parameters, the query starts directly on the target task.
+// Query declares a query topology, which computes a result on the tasks that hold the data. "in" lists the query's
+// parameters, and "out" is its result variable. The body is a Batch whose last partitioner is OriginPartition. It reads
+// the committed state of PStates. If the body starts with a partitioner that depends only on the parameters, the query
+// starts directly on the target task.
 //
 //	topologies.Query("total", In("*words"), "*sum",
 //		ops.Explode("*words").Out("*word"),

@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// askable is a module that counts words and has queries over the counts.
-func askable() *ModuleDef {
+// queryModule is a module that counts words and has queries over the counts.
+func queryModule() *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", HashBy(ops.Identity))
 		setup.DeclareDepot("*ask", Random)
@@ -79,7 +79,7 @@ func askable() *ModuleDef {
 func TestQueries(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
-		if err := c.Launch(ctx, askable(), Launch{Tasks: 8, Threads: 2}); err != nil {
+		if err := c.Launch(ctx, queryModule(), Launch{Tasks: 8, Threads: 2}); err != nil {
 			t.Fatal(err)
 		}
 		for _, w := range strings.Fields("a b a ab b a ba c") {
@@ -123,7 +123,7 @@ func TestQueries(t *testing.T) {
 	})
 }
 
-// A module can invoke another module's queries, even after that module is updated.
+// TestMirroredQuery checks that a module can invoke another module's queries, even after that module is updated.
 func TestMirroredQuery(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
@@ -135,7 +135,7 @@ func TestMirroredQuery(t *testing.T) {
 		if err := c.Launch(ctx, asks, Launch{Tasks: 2}); !errors.Is(err, ErrModuleNotFound) {
 			t.Error(err)
 		}
-		for _, m := range []*ModuleDef{askable(), asks} {
+		for _, m := range []*ModuleDef{queryModule(), asks} {
 			if err := c.Launch(ctx, m, Launch{Tasks: 4, Threads: 2}); err != nil {
 				t.Fatal(err)
 			}
@@ -147,7 +147,7 @@ func TestMirroredQuery(t *testing.T) {
 			if v, err := c.Query("Asks", "twice").Invoke(ctx, L{"a"}); err != nil || !Equal(v, 2*(i+1)) {
 				t.Errorf("%v, %v", v, err)
 			}
-			if err := c.Update(ctx, askable()); err != nil {
+			if err := c.Update(ctx, queryModule()); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -157,11 +157,11 @@ func TestMirroredQuery(t *testing.T) {
 	})
 }
 
-// Hundreds of queries run concurrently with writes.
+// TestQueriesAtOnce runs hundreds of queries concurrently with writes.
 func TestQueriesAtOnce(t *testing.T) {
 	c := NewCluster()
 	defer c.Close()
-	if err := c.Launch(t.Context(), askable(), Launch{Tasks: 8, Threads: 2}); err != nil {
+	if err := c.Launch(t.Context(), queryModule(), Launch{Tasks: 8, Threads: 2}); err != nil {
 		t.Fatal(err)
 	}
 	var all sync.WaitGroup
@@ -182,11 +182,12 @@ func TestQueriesAtOnce(t *testing.T) {
 	all.Wait()
 }
 
-// A query returns the correct result or an error, despite lost, delayed or duplicated messages.
+// TestSimQueries checks that a query returns the correct result or an error, despite lost, delayed or duplicated
+// messages.
 func TestSimQueries(t *testing.T) {
 	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := context.Background()
-		if err := c.Launch(ctx, askable(), Launch{Tasks: 4, Threads: 3}); err != nil {
+		if err := c.Launch(ctx, queryModule(), Launch{Tasks: 4, Threads: 3}); err != nil {
 			t.Fatal(err)
 		}
 		for _, w := range strings.Fields("a b a ab") {
@@ -196,7 +197,8 @@ func TestSimQueries(t *testing.T) {
 				}
 			}
 		}
-		unsure := func(err error) bool { // includes the loss of a nested query
+		// unsure reports whether err is an expected result of a fault, such as the loss of a nested query.
+		unsure := func(err error) bool {
 			return simtest.Unsure(err) || strings.Contains(err.Error(), "may or may not have taken effect") ||
 				strings.Contains(err.Error(), "crashed")
 		}
@@ -213,12 +215,13 @@ func TestSimQueries(t *testing.T) {
 	})
 }
 
-// A query times out even if its thread is blocked in a Go function. This also applies to a timeout
-// that was set at run time.
+// TestSlowQuery checks that a query times out even if its thread is blocked in a Go function. This also applies to a
+// timeout that was set at run time.
 func TestSlowQuery(t *testing.T) {
 	c := NewCluster()
 	defer c.Close()
-	goOn := map[int]chan bool{1: make(chan bool), 2: make(chan bool), 3: make(chan bool)} // by the query's argument
+	// Maps a query's argument to the channel that unblocks that query.
+	goOn := map[int]chan bool{1: make(chan bool), 2: make(chan bool), 3: make(chan bool)}
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.SetOption("", "topology.query.timeout.millis", 20)
 		topologies.Query("slow", In("*n"), "*v", Call(func(n int) int { <-goOn[n]; return n }, "*n").Out("*v"), OriginPartition())

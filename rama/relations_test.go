@@ -28,7 +28,7 @@ func (r relation) common(o relation) []string {
 	return slices.DeleteFunc(slices.Clone(r.cols), func(c string) bool { return !slices.Contains(o.cols, c) })
 }
 
-// join is a natural join. If o is open, it is a left outer join.
+// join returns the natural join of r and o. If o.open is set, the result is a left outer join.
 func (r relation) join(o relation) relation {
 	out := relation{cols: slices.Clone(r.cols)}
 	for _, c := range o.cols {
@@ -63,8 +63,8 @@ func (r relation) join(o relation) relation {
 	return out
 }
 
-// question is a random Batch together with its expected rows.
-type question struct {
+// batchCase is a random Batch together with its expected rows.
+type batchCase struct {
 	rng  *rand.Rand
 	text []string
 	body []Stmt
@@ -73,14 +73,14 @@ type question struct {
 	cols []string
 }
 
-func (q *question) say(text string, s Stmt) {
+func (q *batchCase) say(text string, s Stmt) {
 	q.text, q.body = append(q.text, text), append(q.body, s)
 }
 
-// newQuestion generates up to three sources, the last of which may be optional, and steps that
-// process their rows.
-func newQuestion(rng *rand.Rand) *question {
-	q := &question{rng: rng}
+// newBatchCase generates a random Batch with up to three sources, followed by steps that process their rows. The last
+// source may be outer-joined.
+func newBatchCase(rng *rand.Rand) *batchCase {
+	q := &batchCase{rng: rng}
 	n := 1 + rng.IntN(3)
 	for i := range n {
 		r := relation{cols: []string{"*a"}}
@@ -128,7 +128,7 @@ func newQuestion(rng *rand.Rand) *question {
 }
 
 // step adds a filter or a computed column over the existing columns.
-func (q *question) step() {
+func (q *batchCase) step() {
 	cols := append(slices.Clone(q.all.cols), q.cols...)
 	x, y := cols[q.rng.IntN(len(cols))], cols[q.rng.IntN(len(cols))]
 	num := func(v any) int { n, _ := v.(int); return n }
@@ -148,9 +148,9 @@ func (q *question) step() {
 	})
 }
 
-// ask adds the aggregators and returns the expected result. hop is the partitioner to use before
+// addAggregators adds the aggregators and returns the expected result. hop is the partitioner to use before
 // ungrouped aggregators.
-func (q *question) ask(result func(v any) Stmt, hop Stmt) any {
+func (q *batchCase) addAggregators(result func(v any) Stmt, hop Stmt) any {
 	var cols []any
 	for _, c := range append(slices.Clone(q.all.cols), q.cols...) {
 		cols = append(cols, c)
@@ -214,21 +214,21 @@ func (q *question) ask(result func(v any) Stmt, hop Stmt) any {
 	return Value(want)
 }
 
-// A Batch gives the same result as naive joins, filters and sums, both outside a module and on any
-// number of tasks.
+// TestRelations checks that a Batch gives the same result as naive joins, filters and sums, both outside a module and
+// on any number of tasks.
 func TestRelations(t *testing.T) {
 	for seed := range uint64(*relations) {
-		q := newQuestion(rand.New(rand.NewPCG(seed, 1)))
+		q := newBatchCase(rand.New(rand.NewPCG(seed, 1)))
 		var got any
-		want := q.ask(func(v any) Stmt { return Call(func(v any) any { got = v; return nil }, v) }, Do())
+		want := q.addAggregators(func(v any) Stmt { return Call(func(v any) any { got = v; return nil }, v) }, Do())
 		if err := Run(Batch(q.body...)); err != nil || !Equal(got, want) {
 			t.Fatalf("seed %d, alone: got %v, want %v, %v\n%s", seed, Value(got), want, err, strings.Join(q.text, "\n"))
 		}
 		if seed%10 != 0 {
 			continue
 		}
-		q = newQuestion(rand.New(rand.NewPCG(seed, 1)))
-		want = q.ask(func(v any) Stmt { return LocalTransform("$$all", TermVal(v)) }, GlobalPartition())
+		q = newBatchCase(rand.New(rand.NewPCG(seed, 1)))
+		want = q.addAggregators(func(v any) Stmt { return LocalTransform("$$all", TermVal(v)) }, GlobalPartition())
 		old := runenv.Get()
 		if seed%20 == 0 { // make most rows spill to disk
 			some := old

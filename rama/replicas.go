@@ -14,14 +14,15 @@ import (
 type ReplicaInfo struct {
 	Worker int
 	Node   string
-	// Role is "leader", "follower", "unavailable", or "unknown" for a deposed leader that has not reported since.
+	// Role is "leader", "follower", "unavailable" or "unknown". A deposed leader is "unknown" until it reports its
+	// state again.
 	Role string
 	// Term is the number of the election that made the replica a leader, or 0 for a follower.
 	Term uint64
 }
 
-// Replicas returns the replicas of a module as the conductors have recorded them, which can be a few seconds after a
-// failure. It returns none at replication factor 1. The cluster must come from OpenCluster.
+// Replicas returns the replicas of a module, as recorded by the conductors. After a failure, this information can be a
+// few seconds out of date. The result is empty if the replication factor is 1. The cluster must come from OpenCluster.
 func (c *Cluster) Replicas(ctx context.Context, module string) ([]ReplicaInfo, error) {
 	if err := c.usable(ctx); err != nil {
 		return nil, err

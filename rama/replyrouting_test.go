@@ -12,9 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// An event that has left its record's task makes a request that succeeds or fails. The response
-// goes to the requesting task and the completion report to the record's task, whichever threads run
-// them.
+// TestAnswersFindTheirTask checks the routing of replies when an event hops away from its record's task and then makes
+// a request. The response must reach the task that made the request, and the completion report must reach the record's
+// task. This must hold for successful and failed requests, and for any assignment of tasks to threads.
 func TestAnswersFindTheirTask(t *testing.T) {
 	// Disable retries. The retry of a failed record could share a streaming batch with a later record, and make that
 	// record fail too.
@@ -54,7 +54,8 @@ func TestAnswersFindTheirTask(t *testing.T) {
 			t.Fatal(err)
 		}
 		keys := HashingKeys("k", 8)
-		for _, k := range keys { // so that there is something to select
+		// Populate the other module, so that the selects find data.
+		for _, k := range keys {
 			if _, err := c.Depot("Other", "*in").Append(t.Context(), M{"to": k, "fails": false}); err != nil {
 				t.Fatal(err)
 			}

@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// rerunLog appends every record that it processes to a list, after the given statements.
+// rerunLog returns a module that runs the given statements for each record, and then appends the record to a list.
 func rerunLog(retry Retry, before ...Stmt) *ModuleDef {
 	return Module("Log", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random, Global)
@@ -23,7 +23,7 @@ func rerunLog(retry Retry, before ...Stmt) *ModuleDef {
 	})
 }
 
-// logKey and farKey hash to the tasks 0 and 1 of two.
+// In a module with two tasks, logKey hashes to task 0 and farKey hashes to task 1.
 var logKey, farKey = HashingKeys("log", 2)[0], HashingKeys("log", 2)[1]
 
 // rerunResult appends a, b and c, and returns the log.
@@ -32,7 +32,8 @@ func rerunResult(ctx context.Context, c *Cluster, m *ModuleDef, l Launch, settle
 		return "", err
 	}
 	for _, v := range []string{"a", "b", "c"} {
-		_, _ = c.Depot("Log", "*in").Append(ctx, v) // a crash fails the append, but the record is stored
+		// Ignore the error. A crash fails the append, but the record is already stored.
+		_, _ = c.Depot("Log", "*in").Append(ctx, v)
 	}
 	if err := settle(); err != nil {
 		return "", err
@@ -80,7 +81,7 @@ func TestRerunSparesNoRetry(t *testing.T) {
 	}
 }
 
-// searchLogs returns the log of each run of a search.
+// searchLogs runs ExploreFaults on m, and returns the log that each run produced.
 func searchLogs(t *testing.T, m *ModuleDef, faults string, k int) (logs []string) {
 	t.Helper()
 	_, err := ExploreFaults(t.Context(), faults, k, func(ctx context.Context, r *FaultRun) error {
@@ -101,8 +102,8 @@ func TestSearchTriesEveryLengthOfRerun(t *testing.T) {
 	}
 }
 
-// A record that is processed in a single event is repeated only by the rerun fault, never by the engine's recovery from
-// other faults.
+// TestOtherFaultsDoNotRerun checks that crashes and network faults never repeat a record that is processed in a single
+// event. Only the "rerun" fault repeats such a record.
 func TestOtherFaultsDoNotRerun(t *testing.T) {
 	for _, got := range searchLogs(t, rerunLog(Individual), "stop; lose; double; delay", 2) {
 		if got != "abc" {
@@ -111,7 +112,7 @@ func TestOtherFaultsDoNotRerun(t *testing.T) {
 	}
 }
 
-// If a second fault interrupts a rerun, the rerun still reaches the last record.
+// TestInterruptedRerunIsRetried checks that a rerun still reaches the last record if a second fault interrupts it.
 func TestInterruptedRerunIsRetried(t *testing.T) {
 	m := rerunLog(AllAfter, HashPartition(farKey), HashPartition(logKey))
 	for _, got := range searchLogs(t, m, "rerun; stop; lose", 2) {

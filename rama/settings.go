@@ -46,13 +46,13 @@ func (m *ModuleDef) with(settings, secrets map[string]string) *ModuleDef {
 // inputs holds the settings and secrets that are available while a module is being defined.
 type inputs struct {
 	settings, secrets map[string]string
-	// noSecrets is set if the module is built only to be inspected or explained, so that no secrets are available.
-	// noSettings is also set if it is built only to be explained.
+	// noSecrets and noSettings mark the inputs as unavailable, because the module is being built but will not run.
+	// Inspecting a module sets noSecrets. Explaining a module sets both.
 	noSecrets, noSettings bool
-	node                  string // "" outside a worker
+	node                  string // the worker's node, or "" outside a worker
 }
 
-// The deployed method builds the module with the configuration of a deployment.
+// deployed builds the module with the configuration of the deployment d.
 func (m *ModuleDef) deployed(d ramabridge.Deployment) (*engine.Module, error) {
 	in := inputs{noSecrets: d.Node == "", node: d.Node}
 	if m = m.WithSettings(d.Settings); m != nil {
@@ -105,11 +105,12 @@ func (s *Setup) setting(key string) (value string, ok bool) {
 	return value, ok
 }
 
-// Secret returns the secret in the environment variable RAMAWORKSHOP_SECRET_name of the node that runs the worker, or
-// the one from ModuleDef.WithSecrets. If the variable is missing or empty, the launch or update fails.
+// Secret returns the secret with the given name. The value comes from ModuleDef.WithSecrets, or from the environment
+// variable RAMAWORKSHOP_SECRET_name on the worker's node. If the variable is missing or empty, the launch or update
+// fails.
 //
-// The deploy command also calls the module's function, to check it, and there every secret is empty. Therefore call
-// Reveal in the Go function that uses the secret, not in the function that defines the module.
+// Call Reveal in the Go function that uses the secret, not in the function that defines the module. The deploy command
+// also runs the definition to check it, and every secret is empty during that check.
 //
 //	token := setup.Secret("WEBHOOK_TOKEN")
 func (s *Setup) Secret(name string) Secret {

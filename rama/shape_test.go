@@ -7,8 +7,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// shape is a randomly generated schema, or the part of one that a path has reached. It determines
-// which navigators can follow.
+// shape is a randomly generated schema, or a nested part of such a schema. The path generator uses the shape at the end
+// of a path to choose the next navigator.
 type shape struct {
 	kind    form
 	indexed bool // stored element by element
@@ -25,12 +25,12 @@ const (
 	setKind   form = "set"
 	listKind  form = "list"
 	fixedKind form = "fixed"
-	pairKind  form = "pair" // a key and an elem
+	pairKind  form = "pair" // a key-value pair
 )
 
 var (
 	aLeaf    = &shape{kind: leaf}
-	anything = &shape{kind: leaf, indexed: true} // may also be a structure
+	anything = &shape{kind: leaf, indexed: true} // any value, including a stored structure
 )
 
 // schema converts the shape to a Schema.
@@ -61,7 +61,7 @@ func (s *shape) schema() Schema {
 	return c
 }
 
-// top draws the shape of a PState.
+// top generates a random top-level shape for a PState.
 func (d drawer) top() *shape {
 	s := d.shape(3, true)
 	for s.kind != mapKind && s.kind != fixedKind {
@@ -95,7 +95,7 @@ func (d drawer) shape(depth int, deep bool) *shape {
 	return s
 }
 
-// fitting draws a value of a shape.
+// fitting generates a random value that matches s.
 func (d drawer) fitting(s *shape) any {
 	if s.kind != leaf && d.n(9) == 0 {
 		return nil
@@ -134,8 +134,7 @@ func (d drawer) fitting(s *shape) any {
 	return d.value(d.n(1))
 }
 
-// atTop normalizes v as the top-level value of a PState, where the map and its fixed keys always
-// exist.
+// atTop returns v as a PState would return it from its top level. There, the map and its fixed keys always exist.
 func (s *shape) atTop(v any) any {
 	m, _ := v.(*value.Map)
 	if s.kind != fixedKind {
@@ -148,8 +147,8 @@ func (s *shape) atTop(v any) any {
 	return out
 }
 
-// stored normalizes v as a nested value of a PState, where a fixed key whose subindexed structure
-// is nil is absent.
+// stored returns v as a PState would return it from a nested location. There, a fixed key is omitted if its subindexed
+// structure is nil.
 func (s *shape) stored(v any) any {
 	switch c := v.(type) {
 	case *value.Map:

@@ -11,8 +11,9 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// A query returns the same result when every hop is duplicated, including the hops from a task to itself, and when
-// the reports and batch rows that cross threads are duplicated.
+// TestQueriesIgnoreDuplicates checks that duplicated messages do not change a query's result. It duplicates every hop,
+// including hops from a task to itself. It also duplicates the completion reports and batch rows that are sent between
+// threads.
 func TestQueriesIgnoreDuplicates(t *testing.T) {
 	var everyHop []sched.Fault
 	for hop := range 500 {
@@ -21,7 +22,7 @@ func TestQueriesIgnoreDuplicates(t *testing.T) {
 	for i, launch := range []Launch{{Tasks: 1}, {Tasks: 4, Threads: 2}, {Tasks: 4, Threads: 4}} {
 		ctx := t.Context()
 		c, sim := simulatedOn(t, uint64(i+1))
-		if err := c.Launch(ctx, askable(), launch); err != nil {
+		if err := c.Launch(ctx, queryModule(), launch); err != nil {
 			t.Fatal(err)
 		}
 		for _, w := range strings.Fields("a b a ab b a ba c") {
@@ -50,10 +51,11 @@ func TestQueriesIgnoreDuplicates(t *testing.T) {
 	}
 }
 
-// A query that a fault interrupts returns a typed error, whichever of its tasks or nested queries the fault affects.
+// TestSimInterruptedQueriesAreTyped checks that a query returns a typed error if a fault interrupts any of its tasks or
+// nested queries.
 func TestSimInterruptedQueriesAreTyped(t *testing.T) {
 	simulated(t, func(t *testing.T, _ int64, c *Cluster, _ *sched.Sim) {
-		if err := c.Launch(t.Context(), askable(), Launch{Tasks: 4, Threads: 4}); err != nil {
+		if err := c.Launch(t.Context(), queryModule(), Launch{Tasks: 4, Threads: 4}); err != nil {
 			t.Fatal(err)
 		}
 		for range 5 {
@@ -68,7 +70,8 @@ func TestSimInterruptedQueriesAreTyped(t *testing.T) {
 	})
 }
 
-// A crash after any write, including the last one, resyncs the proxies of the task, also after a module update.
+// TestProxyResyncsAfterCrash checks that a task's proxies resynchronize after a crash. It covers a crash after each
+// write, including the last, and a crash after a module update.
 func TestProxyResyncsAfterCrash(t *testing.T) {
 	for write := 1; write <= 3; write++ {
 		ctx := t.Context()
@@ -106,7 +109,8 @@ func TestProxyResyncsAfterCrash(t *testing.T) {
 	}
 }
 
-// A proxy on a microbatch's PState ends up with the PState's value, whatever crashes and whatever is lost.
+// TestSimProxies checks that a proxy on a microbatch topology's PState converges to the PState's value, despite crashes
+// and lost messages.
 func TestSimProxies(t *testing.T) {
 	simulated(t, func(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) {
 		ctx := t.Context()
@@ -133,7 +137,7 @@ func TestSimProxies(t *testing.T) {
 	})
 }
 
-// Proxy and SelectOne return the same typed errors on every kind of cluster.
+// TestClientErrorsAreTyped checks that Proxy and SelectOne return the same typed errors on every kind of cluster.
 func TestClientErrorsAreTyped(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()

@@ -92,7 +92,8 @@ func TestMicrobatchesRunWhileTimeIsHeld(t *testing.T) {
 						}
 					case "reads a proxy":
 						_, err = last.Wait(ctx)
-					case "advances": // long enough for the retry, but not for the poll interval
+					// Advance the clock past the retry delay, but by less than the poll interval.
+					case "advances":
 						clock.Advance(150 * time.Millisecond)
 						want += 150
 					}
@@ -108,7 +109,8 @@ func TestMicrobatchesRunWhileTimeIsHeld(t *testing.T) {
 	}
 }
 
-// A mirror delivers more records than one microbatch takes, also to a task that writes nothing.
+// TestMirroredMicrobatchWhileTimeIsHeld checks that a mirror delivers a backlog that needs several microbatches while
+// the simulated clock is stopped. This includes delivery to a task that writes nothing.
 func TestMirroredMicrobatchWhileTimeIsHeld(t *testing.T) {
 	source := Module("M", func(setup *Setup, _ *Topologies) { setup.DeclareDepot("*in", Random) })
 	mirror := Module("Census", func(setup *Setup, topologies *Topologies) {
@@ -119,7 +121,7 @@ func TestMirroredMicrobatchWhileTimeIsHeld(t *testing.T) {
 			Compound("$$counts", M{"*word": aggs.Count()}))
 	})
 	_, c := underSimTime(t, nil, source, mirror)
-	const records = 2400 // the default limit is 1,000 records per partition
+	const records = 2400 // more than the default limit of 1,000 records per partition and microbatch
 	for range records {
 		c.Depot("M", "*in").AppendAsync(t.Context(), "w", NoAck)
 	}
@@ -134,7 +136,8 @@ func TestMicrobatchRecoversWhileTimeIsHeld(t *testing.T) {
 			ctx := t.Context()
 			_, c := underSimTime(t, []ClusterOption{Seed(seed + 1), Faults("stop; lose hop 2; lose; double; delay")},
 				countWords())
-			for range 10 { // the record is stored even if the thread then crashes
+			// Ignore ErrUnanswered, because the record is stored before the thread crashes.
+			for range 10 {
 				if _, err := c.Depot("M", "*in").Append(ctx, "w"); err != nil && !errors.Is(err, ErrUnanswered) {
 					t.Fatal(err)
 				}
@@ -154,7 +157,8 @@ func TestMicrobatchRecoversWhileTimeIsHeld(t *testing.T) {
 	}
 }
 
-// Calls return even if a microbatch can never succeed, is paused, or lacks the records that the caller waits for.
+// TestStalledMicrobatchWhileTimeIsHeld checks that client calls do not hang when a microbatch topology makes no
+// progress. The topology fails permanently, is paused, or has fewer records than the caller waits for.
 func TestStalledMicrobatchWhileTimeIsHeld(t *testing.T) {
 	ctx := t.Context()
 	clock, c := underSimTime(t, nil, countAfter(nil, Assert(ops.NotEq("*word", "bad"), "a bad word")))
@@ -178,7 +182,8 @@ func TestStalledMicrobatchWhileTimeIsHeld(t *testing.T) {
 	}
 }
 
-// A microbatch topology receives each tick at the tick's own time, and no ticks while the clock is stopped.
+// TestMicrobatchTicksFollowSimTime checks that a microbatch topology receives each tick at its scheduled time, and
+// receives no ticks while the clock is stopped.
 func TestMicrobatchTicksFollowSimTime(t *testing.T) {
 	clock, c := underSimTime(t, nil, Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareTickDepot("*tick", 50*time.Millisecond)
@@ -197,9 +202,11 @@ func TestMicrobatchTicksFollowSimTime(t *testing.T) {
 	}
 }
 
-// After Close, the program and the topologies of an open cluster read the system clock, and microbatches keep running.
+// TestClockIsRealAfterSimTime checks that the program and its topologies return to the system clock after
+// SimTime.Close, and that microbatches keep running.
 func TestClockIsRealAfterSimTime(t *testing.T) {
-	before := time.Now().Add(-time.Hour).UnixMilli() // allows for an adjustment of the system clock
+	// Subtract an hour, in case the system clock is adjusted during the test.
+	before := time.Now().Add(-time.Hour).UnixMilli()
 	clock, c := underSimTime(t, nil, batches(wordCounts, Invoke("%mb").Out("*word"), HashPartition("*word"),
 		LocalTransform("$$counts", Key("*word"), TermVal(ops.NowMillis()))))
 	if err := clock.Close(); err != nil {

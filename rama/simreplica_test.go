@@ -26,7 +26,7 @@ var (
 	twoGroups = Launch{Tasks: 4, Threads: 3, Workers: 2, ReplicationFactor: 3}
 )
 
-// A replicaCheck runs a workload in a simulation, and returns the violation that it finds.
+// A replicaCheck runs a workload in a simulation. It returns an error if a consistency guarantee is violated.
 type replicaCheck func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) error
 
 func (check replicaCheck) run(t *testing.T, seed int64, sim *sched.Sim) error {
@@ -42,8 +42,9 @@ func withEachSeed(t *testing.T, check replicaCheck) {
 	})
 }
 
-// ledger counts each record of *in exactly once in a microbatch topology, on another task. A stream topology stores the
-// records in a set, and a query reads that set. The extra flag adds a PState that an update can delete.
+// ledger returns a module with three topologies. A microbatch topology hops to another task and counts each record of
+// *in exactly once. A stream topology stores the records in a set, and a query reads that set. If extra is true, the
+// module has an additional PState that an update can delete.
 func ledger(extra bool) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", HashBy("n"))
@@ -72,7 +73,7 @@ func appendRecords(t *testing.T, c *Cluster, from, to int) error {
 			continue
 		}
 		for _, f := range open {
-			// A lost hop makes the first attempt time out. The record is stored nevertheless.
+			// Ignore timeouts. A lost hop makes the first attempt time out, but the record is already stored.
 			if _, err := f.Wait(t.Context()); err != nil && !errors.Is(err, task.ErrTimeout) {
 				return fmt.Errorf("append: %w", err)
 			}
@@ -132,8 +133,8 @@ func exactlyOnce(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) error {
 
 func TestSimReplicasExactlyOnce(t *testing.T) { withEachSeed(t, exactlyOnce) }
 
-// A register holds the highest number that was written to it. Unlike a counter, it tolerates that a stream topology
-// processes a record twice.
+// registerOp is a read or write of a register, which holds the highest number written to it. The test uses registers
+// instead of counters because their writes are idempotent, and a stream topology may process a record twice.
 type registerOp struct {
 	key   int
 	write int64 // 0 for a read
@@ -150,8 +151,8 @@ var registers = porcupine.Model{
 	},
 }
 
-// linearizable overlaps reads with appends, and checks the history.
-func linearizable(t *testing.T, seed int64, c *Cluster, _ *sched.Sim) error {
+// checkLinearizable runs reads concurrently with appends, and checks that the history is linearizable.
+func checkLinearizable(t *testing.T, seed int64, c *Cluster, _ *sched.Sim) error {
 	ctx := t.Context()
 	must(t, c.Launch(ctx, Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", HashBy("k"))
@@ -197,9 +198,10 @@ func linearizable(t *testing.T, seed int64, c *Cluster, _ *sched.Sim) error {
 
 var errNotLinearizable = errors.New("the history is not linearizable")
 
-func TestSimReplicasLinearizable(t *testing.T) { withEachSeed(t, linearizable) }
+func TestSimReplicasLinearizable(t *testing.T) { withEachSeed(t, checkLinearizable) }
 
-// Queries, proxies and mirrors continue across failovers, and so do an update and a destroy.
+// TestSimReplicasLifecycle checks that queries, proxies, mirrors, a module update and a destroy all work across
+// failovers.
 func TestSimReplicasLifecycle(t *testing.T) {
 	mirror := Module("Mirror", func(setup *Setup, topologies *Topologies) {
 		setup.MirrorDepot("*in", "M", "*in")
@@ -239,10 +241,11 @@ func TestSimReplicasLifecycle(t *testing.T) {
 	})
 }
 
-// The same seed gives the same journal, including every election.
+// TestSimReplicasRepeat checks that the same seed gives the same journal, including every election.
 func TestSimReplicasRepeat(t *testing.T) {
 	from, to := simtest.Seeds(suite.Size[int64](15, 200))
-	for seed := from; seed <= to; seed += 5 { // each seed runs twice, with a journal
+	// Use only every fifth seed, because running a seed twice with a journal is slow.
+	for seed := from; seed <= to; seed += 5 {
 		var runs [2][]byte
 		for i := range runs {
 			simtest.One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {
@@ -263,7 +266,8 @@ func TestSimReplicasRepeat(t *testing.T) {
 	}
 }
 
-// findsViolation searches for a seed with which a check fails only when a safeguard is disabled.
+// findsViolation shows that a safeguard is necessary. It searches for a seed for which check fails with the safeguard
+// disabled, but passes with it enabled.
 func findsViolation(t *testing.T, off sched.Safeguards, faults sched.Faults, check replicaCheck) (found error) {
 	run := func(seed int64, off sched.Safeguards) (err error) {
 		simtest.One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {
@@ -284,14 +288,15 @@ func findsViolation(t *testing.T, off sched.Safeguards, faults sched.Faults, che
 }
 
 func TestReplicasNeedReadConfirmation(t *testing.T) {
-	err := findsViolation(t, sched.Safeguards{Confirmation: true}, sched.Faults{Partition: 0.05}, linearizable)
+	err := findsViolation(t, sched.Safeguards{Confirmation: true}, sched.Faults{Partition: 0.05}, checkLinearizable)
 	if !errors.Is(err, errNotLinearizable) {
 		t.Errorf("expected a stale read, but got: %v", err)
 	}
 }
 
 func TestReplicasNeedFence(t *testing.T) {
-	suite.OnlyLong(t) // the violation needs two failovers within one microbatch, which takes many seeds
+	// This test needs many seeds, because the violation requires two failovers within one microbatch.
+	suite.OnlyLong(t)
 	check := func(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) error {
 		must(t, c.Launch(t.Context(), ledger(false), Launch{Tasks: 2, Threads: 2, Workers: 2, ReplicationFactor: 3}))
 		must(t, appendRecords(t, c, 0, 10))

@@ -13,12 +13,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Threads report the counters and backlogs of their tasks and topologies.
+// TestStats checks that threads report the counters and backlogs of their tasks and topologies.
 func TestStats(t *testing.T) {
 	c := NewCluster()
 	defer c.Close()
 	inside, goOn := make(chan bool), make(chan bool)
-	bad := int64(101) // its retries must not share a batch with the slow record
+	// Choose a failing record on a different task than the slow record 100, so that the two never share a batch.
+	bad := int64(101)
 	for value.TaskOf(bad, 4) == value.TaskOf(int64(100), 4) {
 		bad++
 	}
@@ -89,13 +90,14 @@ func TestStats(t *testing.T) {
 		t.Errorf("%d records, %d events, %d threads late", appended, events, late)
 	}
 
-	// A blocked thread is reported as late, with its previous counters.
+	// Check that a blocked thread is reported as late, and that its last known counters are still included.
 	slow := in.AppendAsync(t.Context(), 100)
 	<-inside
 	if all, _, appended, late := sum(time.Millisecond); late == 0 || appended != 21 || all[0].Records != 20 {
 		t.Errorf("%d threads late, %d records, %+v", late, appended, all[0])
 	}
-	eventually(t, func() error { // on a loaded machine an idle thread can be late, too
+	// Retry the check, because on a loaded machine an idle thread can briefly be reported as late too.
+	eventually(t, func() error {
 		for _, th := range part.Stats(time.Millisecond) {
 			if d := th.Doing; th.Late && (d == nil || d.Topology != "stream" || d.Depot != "*in" || th.For <= 0 || th.Ran.Sum < th.For) {
 				return fmt.Errorf("thread %d is late for %v, has run %v, and runs %v", th.Thread, th.For, th.Ran.Sum, d)

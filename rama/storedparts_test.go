@@ -7,7 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Parts and entries of a map whose values are subindexed can be navigated further.
+// TestPartsOfStoredStructures checks that a path can continue through the submaps and entries of a map whose values are
+// subindexed.
 func TestPartsOfStoredStructures(t *testing.T) {
 	s := newStates(t, MapSchema(String, MapSchema(Long, String).Subindexed()))
 	s.set(TermVal(M{"a": M{1: "x", 2: "y"}, "b": M{3: "z"}, "c": M{}}))
@@ -24,8 +25,8 @@ func TestPartsOfStoredStructures(t *testing.T) {
 	}
 }
 
-// Transforms can remove subindexed entries and change their contents. Only moving a structure to
-// another key is rejected.
+// TestTransformsOfStoredParts checks that transforms can remove subindexed entries and change their contents. Only
+// moving a structure to another key is rejected.
 func TestTransformsOfStoredParts(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -49,7 +50,7 @@ func TestTransformsOfStoredParts(t *testing.T) {
 	}
 }
 
-// Removing an invalid index from a stored list has no effect.
+// TestNoIndexRemovesNothing checks that removing an invalid index from a stored list has no effect.
 func TestNoIndexRemovesNothing(t *testing.T) {
 	s := newStates(t, MapSchema(String, ListSchema(Long).Subindexed()))
 	s.set(Key("a"), TermVal(L{1, 2}))
@@ -59,7 +60,7 @@ func TestNoIndexRemovesNothing(t *testing.T) {
 	s.get(L{1, 2}, Key("a"), All)
 }
 
-// A write under an invalid or out-of-range index of a stored list is rejected.
+// TestNoIndexTakesNothing checks that a write under an invalid or out-of-range index of a stored list is rejected.
 func TestNoIndexTakesNothing(t *testing.T) {
 	p := NewTestPState(MapSchema(String, ListSchema(MapSchema(String, Long).Subindexed()).Subindexed()))
 	defer p.Close()
@@ -76,8 +77,9 @@ func TestNoIndexTakesNothing(t *testing.T) {
 	}
 }
 
-// If branches of a Subselect reach the same or nested locations, each list element changes
-// independently, and the one written back last wins. This holds for both values and PStates.
+// TestSubselectVisitsAPlaceTwice checks a Subselect that selects the same location twice, or two nested locations. The
+// selected copies change independently, and the copy that is written back last wins. Plain values and PStates must
+// behave alike.
 func TestSubselectVisitsAPlaceTwice(t *testing.T) {
 	twice := Subselect(MultiPath(Path(Key("a")), Path(Key("a"))))
 	inner := MapSchema(String, Long).Subindexed()
@@ -114,8 +116,8 @@ func TestSubselectVisitsAPlaceTwice(t *testing.T) {
 	}
 }
 
-// A stored structure is copied when a Subselect writes it back to the location of a plain value or
-// a submap.
+// TestSubselectDealsAStructureToAValue checks that a stored structure is copied when a Subselect writes it back to the
+// location of a plain value or a submap.
 func TestSubselectDealsAStructureToAValue(t *testing.T) {
 	s := newStates(t, MapSchema(String, MapSchema(String, Long).Subindexed()))
 	s.set(TermVal(M{"a": M{"x": 1}}))

@@ -10,8 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// withReferences launches a module with a depot for each body. Each body runs on freshly written PStates, with a
-// subindexed set in *set, a subindexed map in *map, and the value that contains both in *user.
+// withReferences launches a module with one depot for each body, and returns a function that runs body i. Each body
+// runs on freshly written PStates, with three variables: *set is a subindexed set, *map is a subindexed map, and *user
+// is the value that contains both.
 func withReferences(t *testing.T, c *Cluster, bodies []Stmt) (run func(i int) (any, error)) {
 	t.Helper()
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
@@ -69,22 +70,22 @@ func TestReferencesInVariables(t *testing.T) {
 		{Do(LocalSelect("$$sets", All).Out(Elems("*k", "*v")), AckReturn(L{"*k", ops.IsEmpty("*v")})), L{3, true}},
 		{Do(LocalSelect("$$users", Stay).Out(Keys("*a")), AckReturn(ops.Get("*a", "name"))), "Ann"},
 		{AckReturn(ops.Count(Set{"*set", "*map", ops.Get("*user", "tags")})), 2},
-		// A Go function can pass references on.
+		// A Go function can receive references and return them.
 		{Do(page, AckReturn(ops.Count(Call(func(m map[int64]any) any { return m[2] }, "*page")))), 2},
 		{Do(LocalTransform("$$users", Key("a"), Term(func(user map[string]any) any {
 			user["name"] = "Bo"
 			return user
 		})), AckReturn(L{LocalSelect("$$users", Key("a", "name")), ops.ToList("*set")})), L{"Bo", L{1, 2, 3}}},
-		// A reference sees later writes; the plain values around it do not.
+		// A reference sees later writes, but the plain fields of the same selected value do not.
 		{Do(LocalTransform("$$users", Key("a"), TermVal(M{"name": "Bo", "tags": Set{4}})),
 			AckReturn(L{ops.Get("*user", "name"), ops.ToList("*set"), ops.Count("*map")})), L{"Ann", L{4}, 0}},
 		// A value can be written back to the location that it came from.
 		{Do(LocalTransform("$$users", Key("a"), TermVal(ops.Assoc(ops.Dissoc("*user", "posts"), "name", "Bo"))),
 			AckReturn(L{LocalSelect("$$users", Key("a", "name")), ops.Count("*set"), ops.Count("*map")})), L{"Bo", 3, 0}},
-		// What is left of a value after its references are removed is data.
+		// A value can be sent to another task once its references have been removed.
 		{Do(ops.Dissoc(ops.Dissoc("*user", "tags"), "posts").Out("*rest"), GlobalPartition(), AckReturn("*rest")),
 			M{"name": "Ann"}},
-		// Statements that resume on the same task keep references.
+		// References stay valid across statements that suspend and resume on the same task.
 		{Do(DepotAppend("*out", 1), YieldIfOvertime(), AckReturn(ops.Count("*set"))), 3},
 		{Do(LocalSelect("$$sets", Key(2)).AllowYield().Out("*v"), AckReturn(L{ops.Count("*v"), ops.Count("*set")})), L{2, 3}},
 	}
@@ -135,7 +136,8 @@ func TestReferencesCannotLeaveTheirTask(t *testing.T) {
 	})
 }
 
-// The references from a select of several pages read the live PState, not the select's snapshot.
+// TestReferencesInMicrobatch checks the references that a paginated select emits. They must read the live PState, not
+// the select's snapshot.
 func TestReferencesInMicrobatch(t *testing.T) {
 	const keys = 300
 	sets := M{}

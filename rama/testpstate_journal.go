@@ -11,13 +11,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// The tested type records the operations of a TestPState in the journal, where the TestPState appears as a module with
+// tested records the operations of a TestPState in the journal. In the journal, the TestPState appears as a module with
 // one task and one PState.
 type tested struct {
 	journal *journal.Recorder
 	module  string
-	// writes buffers the current transform's writes, because the steps of its path are known only
-	// when it ends.
+	// writes buffers the journal entries of the current transform. The first entry must include the path's steps, which
+	// are known only when the transform ends.
 	writes *[]journal.Entry
 }
 
@@ -63,7 +63,7 @@ func (t tested) env() *path.Env {
 	return e
 }
 
-// The transformed method records a transform's writes and the steps of its path.
+// transformed adds a finished transform to the journal: its buffered writes, and the steps of its path.
 func (t tested) transformed(steps *path.Steps) {
 	if t.journal == nil {
 		return
@@ -91,7 +91,7 @@ func (t tested) read(c *path.Compiled, got []any, steps *path.Steps, err error) 
 	})
 }
 
-// The ended method records that a transform was committed or, if err is not nil, discarded.
+// ended records the outcome of a transform: a commit if err is nil, and otherwise a discard.
 func (t tested) ended(err error) {
 	if err != nil {
 		t.add(journal.Entry{Kind: journal.Discard, Names: []string{testObject}, Text: err.Error()})

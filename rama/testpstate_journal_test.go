@@ -9,7 +9,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// The journal records each write to a TestPState. A rejected transform leaves no changes.
+// TestPStateInJournal checks that the journal records each write to a TestPState. A rejected transform leaves no
+// changes.
 func TestPStateInJournal(t *testing.T) {
 	j := journal.NewRecorder(0, nil)
 	j.Steps = true

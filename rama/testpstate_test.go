@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A TestPState can be passed wherever a PState can: to operations invoked from Go or by Run, and on
-// to nested calls.
+// TestTestPStateAsArgument checks that a TestPState can be passed to an operation in place of a PState. It covers calls
+// from Go, calls by Run, and nested calls.
 func TestTestPStateAsArgument(t *testing.T) {
 	entries := RamaOp("entries", In("$$p"), LocalSelect("$$p", All).Out(Elems("*k", "*v")), Emit("*v", "*k"))
 	write := RamaFn("write", In("$$p", "*k", "*v"), LocalTransform("$$p", Key("*k"), TermVal("*v")), Emit("*v"))
@@ -44,7 +44,8 @@ func TestTestPStateAsArgument(t *testing.T) {
 	}
 }
 
-// A function has the same limits with a TestPState as with a module's PState.
+// TestTestPStateInFunctions checks that a function's access to a TestPState is restricted in the same way as its access
+// to a module's PState.
 func TestTestPStateInFunctions(t *testing.T) {
 	p := NewTestPState(MapSchema(String, Long))
 	defer p.Close()

@@ -18,7 +18,7 @@ type StreamTopology struct{ declared }
 // visible when it has finished on all tasks.
 type MicrobatchTopology struct{ declared }
 
-// The declared type represents a topology of a module that is being defined.
+// declared holds the state that StreamTopology and MicrobatchTopology share while their module is being defined.
 type declared struct {
 	m *engine.Module
 	s *engine.Topology

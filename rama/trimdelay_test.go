@@ -7,8 +7,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// A shorter delay applies to a timer that is already running. Records that a topology held back are trimmed once it has
-// processed them, without a further append.
+// TestTrimDelayAndRetry checks that shortening the trim delay affects a timer that is already running. It also checks
+// that records are trimmed after a lagging topology has processed them, even if nothing more is appended.
 func TestTrimDelayAndRetry(t *testing.T) {
 	var fixed atomic.Bool
 	isBad := func(n int64) bool { return n == 7 && !fixed.Load() }

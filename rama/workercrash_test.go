@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A record that starts in the same turn as the notification of another worker's crash is not
-// retried, because none of its events were on that worker.
+// TestRecordsWhenAWorkerDies starts a record in the same turn in which the thread learns that another worker has
+// crashed. It checks that the record is not retried, because none of its events ran on the crashed worker.
 func TestRecordsWhenAWorkerDies(t *testing.T) {
 	busy, goOn := make(chan bool), make(chan bool)
 	c := NewCluster()

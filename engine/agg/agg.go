@@ -33,8 +33,8 @@ type Agg struct {
 	// AtEnd is true if the result is available only after the last row. Such an aggregator cannot
 	// update a PState incrementally.
 	AtEnd bool
-	// Origin is what the aggregator was configured with, for tools that print the program: a TopOrigin, LimitOrigin or
-	// CustomOrigin of package dataflow, or nil.
+	// Origin holds the aggregator's configuration, so that tools can print the program. It is a dataflow.TopOrigin, a
+	// dataflow.LimitOrigin, a dataflow.CustomOrigin or nil.
 	Origin any
 
 	start   func(e *path.Env) (any, error) // if nil, the initial state is nil
@@ -49,9 +49,9 @@ type Agg struct {
 	// join merges a partial result into a stored collection in place. It is nil if the state is not
 	// a collection.
 	join func(s path.Struct, part any) error
-	// The joins flag is true if a row's argument has the form of a partial result, and can be passed directly to the
-	// join function.
-	joins bool
+	// rowIsPartial is true if a row's argument has the same form as a partial result. Such an argument can be passed
+	// directly to join.
+	rowIsPartial bool
 }
 
 // CheckArity returns an error if the aggregator does not accept n arguments.
@@ -78,8 +78,8 @@ func (a *Agg) Step(e *path.Env, acc any, args []any) (any, error) {
 	return a.step(e, acc, args)
 }
 
-// Combine merges two partial states of a Combiner. Each must cover at least one row. If order
-// matters, the rows of x precede those of y.
+// Combine merges two partial states of a Combiner. Each state must include at least one row. If order matters, the rows
+// of x count as earlier than the rows of y.
 func (a *Agg) Combine(e *path.Env, x, y any) (any, error) { return a.combine(e, x, y) }
 
 // Finish converts the final state to the aggregator's result.
@@ -99,8 +99,8 @@ func (a Agg) WithFinish(f func(e *path.Env, acc any) (any, error)) *Agg {
 	return &a
 }
 
-// Path returns the transform path that applies a row with these arguments to a location. A location
-// that holds nil starts from the initial state.
+// Path returns the transform path that aggregates one row, given by args, into a location in a PState. If the location
+// holds nil, aggregation starts from the initial state.
 func (a *Agg) Path(args []any) []path.Nav {
 	if a.rowPath != nil {
 		return a.rowPath(args)
@@ -108,8 +108,8 @@ func (a *Agg) Path(args []any) []path.Nav {
 	return []path.Nav{{Name: "Term", Fn: a.Func(), Args: args}}
 }
 
-// PartPath returns the transform path that merges part, a Combiner's result over several rows, into a location. A Batch
-// applies this path only once to each location, so the path also calls Finish on the value that it stores.
+// PartPath returns the transform path that merges a Combiner's partial result into a location in a PState. The path
+// also calls Finish on the merged value. This is safe because a Batch applies the path only once to each location.
 func (a *Agg) PartPath(part any) []path.Nav {
 	f := a.term(1, func(e *path.Env, acc any, args []any) (any, error) {
 		if acc == nil {
@@ -125,7 +125,7 @@ func (a *Agg) PartPath(part any) []path.Nav {
 }
 
 // Func returns the aggregator as a function of the current value and a row's arguments.
-func (a *Agg) Func() *path.Func { return a.term(a.Args, a.Step, a.joins) }
+func (a *Agg) Func() *path.Func { return a.term(a.Args, a.Step, a.rowIsPartial) }
 
 func (a *Agg) term(n int, step func(e *path.Env, acc any, args []any) (any, error), joins bool) *path.Func {
 	next := func(e *path.Env, acc any, args []any) (any, error) {

@@ -37,8 +37,8 @@ func starting(v any) func(*path.Env) (any, error) {
 	return func(*path.Env) (any, error) { return v, nil }
 }
 
-// others lists the aggregators that take options.
-var others = map[string]*agg.Agg{
+// configuredAggs lists the aggregators that take options.
+var configuredAggs = map[string]*agg.Agg{
 	"top 2":           agg.Top(agg.Ranking{N: 2, ID: at(0), Sort: at(1)}),
 	"top 2 ascending": agg.Top(agg.Ranking{N: 2, ID: at(0), Sort: at(1), Ascending: true}),
 	"limit 2":         agg.Limit(2, false, false),
@@ -49,14 +49,14 @@ var others = map[string]*agg.Agg{
 }
 
 func named(name string) *agg.Agg {
-	if a := others[name]; a != nil {
+	if a := configuredAggs[name]; a != nil {
 		return a
 	}
 	return agg.Get("aggs." + name)
 }
 
-// The over helper runs an aggregator over rows and returns its result.
-func over(a *agg.Agg, rows [][]any) (any, error) {
+// aggregateRows runs an aggregator over rows and returns its result.
+func aggregateRows(a *agg.Agg, rows [][]any) (any, error) {
 	e := &path.Env{}
 	acc, err := a.Start(e)
 	for _, r := range rows {
@@ -132,7 +132,7 @@ func TestValues(t *testing.T) {
 		{"weighted", [][]any{{int64(2), int64(3)}, {int64(1), int64(1)}}, "161"},
 		{"weighted", one(int64(2)), "error: weighted takes 2 arguments, but got 1"},
 	} {
-		v, err := over(named(c.name), c.rows)
+		v, err := aggregateRows(named(c.name), c.rows)
 		got := value.String(v)
 		if s, ok := v.(string); ok {
 			got = s
@@ -146,7 +146,8 @@ func TestValues(t *testing.T) {
 	}
 }
 
-// This pins the list of built-in aggregators. Each needs a case with no rows in the table above.
+// TestEveryName checks the list of built-in aggregators. If you add an aggregator, also add a case with no rows to the
+// table above.
 func TestEveryName(t *testing.T) {
 	kinds := map[agg.Kind][]string{}
 	for _, name := range agg.Names() {
@@ -162,7 +163,7 @@ func TestEveryName(t *testing.T) {
 	}
 }
 
-// rowFor draws a row for an aggregator.
+// rowFor generates a random row for the named aggregator.
 func rowFor(t *rapid.T, name string) []any {
 	long := rapid.Int64Range(-3, 3)
 	key := rapid.SampledFrom([]any{"a", "b", "c", int64(1)})
@@ -185,11 +186,11 @@ func rowFor(t *rapid.T, name string) []any {
 	return []any{long.Draw(t, "v")}
 }
 
-// ordered lists the aggregators whose result depends on the order of the rows.
-var ordered = []string{"And", "Or", "First", "Last", "VecAgg", "MapAgg", "Merge", "limit 2"}
+// orderDependent lists the aggregators whose result depends on the order of the rows.
+var orderDependent = []string{"And", "Or", "First", "Last", "VecAgg", "MapAgg", "Merge", "limit 2"}
 
-// A combiner's result does not depend on how the rows are split. It does not depend on their order either, except for
-// the aggregators in the list named ordered.
+// TestCombinersAreLawful checks that a combiner's result does not depend on how the rows are split. Unless the combiner
+// is listed in orderDependent, the result must not depend on the order of the rows either.
 func TestCombinersAreLawful(t *testing.T) {
 	names := []string{"top 2", "top 2 ascending", "limit 2", "limit 2 sorted", "limit 2 reverse", "longest"}
 	for _, name := range agg.Names() {
@@ -209,11 +210,11 @@ func TestCombinersAreLawful(t *testing.T) {
 					}
 					rows = append(rows, row)
 				}
-				want, err := over(a, rows)
+				want, err := aggregateRows(a, rows)
 				if err != nil {
 					t.Fatal(err)
 				}
-				if !slices.Contains(ordered, name) {
+				if !slices.Contains(orderDependent, name) {
 					rows = rapid.Permutation(rows).Draw(t, "order")
 				}
 				var all any
@@ -246,9 +247,9 @@ func TestCombinersAreLawful(t *testing.T) {
 	}
 }
 
-// Updating a PState location by rows or by partial results gives the aggregate of all rows, for
-// both plain and subindexed collections.
-func TestPlaces(t *testing.T) {
+// TestAggregateIntoPState checks that aggregating into a PState gives the same result as aggregating in memory. It
+// applies both single rows and partial results, to both plain and subindexed collections.
+func TestAggregateIntoPState(t *testing.T) {
 	class := &pstate.Schema{Class: value.KindNone}
 	of := func(k pstate.SchemaKind, sub bool) *pstate.Schema {
 		return &pstate.Schema{Kind: k, Key: class, Elem: class, Subindexed: sub}
@@ -316,7 +317,8 @@ func TestPlaces(t *testing.T) {
 					}
 				}
 				if (name == "And" || name == "Or") && all == nil {
-					all = false // a stored nil would reset the aggregator
+					// And and Or store false instead of nil, because a stored nil would reset them.
+					all = false
 				}
 				for field := range fields {
 					if got := contents(t, p, field, all); !value.Equal(got, all) {
@@ -328,8 +330,8 @@ func TestPlaces(t *testing.T) {
 	}
 }
 
-// contents reads a field as a value of the same kind as like. A subindexed collection is read
-// element by element.
+// contents reads a field of the partition. The result has the same kind as the example value "like". A subindexed
+// collection is read element by element.
 func contents(t *rapid.T, p *pstate.Partition, field string, like any) any {
 	read := func(more ...path.Nav) (out []any, err error) {
 		c, err := path.Compile(append([]path.Nav{{Name: "Key", Args: []any{field}}}, more...))

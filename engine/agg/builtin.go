@@ -29,8 +29,8 @@ func Names() []string {
 var builtins = []*Agg{
 	count,
 	newCombiner("aggs.Sum", always(int64(0)), named("aggs.Sum", op.Plus)),
-	newCombiner("aggs.Min", nil, best("aggs.Min", op.Smaller)),
-	newCombiner("aggs.Max", nil, best("aggs.Max", op.Larger)),
+	newCombiner("aggs.Min", nil, minOrMax("aggs.Min", op.Smaller)),
+	newCombiner("aggs.Max", nil, minOrMax("aggs.Max", op.Larger)),
 	avg,
 	falseForNil(newCombiner("aggs.And", always(true), func(a, b any) (any, error) {
 		if value.Truthy(a) {
@@ -114,17 +114,18 @@ func named(name string, f func(caller string, a, b any) (any, error)) func(a, b 
 	return func(a, b any) (any, error) { return f(name, a, b) }
 }
 
-// best returns a function that picks one of two values with f. The first value may be nil, in which
-// case the second is still type-checked. If a Long and a Double are numerically equal, the Long
-// wins regardless of order.
-func best(name string, f func(caller string, a, b any) (any, error)) func(a, b any) (any, error) {
+// minOrMax wraps f, which returns the smaller or larger of two values, for use in an aggregator. If the state a is
+// still nil, f compares b with itself, so that b is type-checked. If a Long and a Double are numerically equal, the
+// result is always the Long.
+func minOrMax(name string, f func(caller string, a, b any) (any, error)) func(a, b any) (any, error) {
 	return func(a, b any) (any, error) {
 		if a == nil {
 			a = b
 		}
 		if _, double := a.(float64); double {
 			if _, long := b.(int64); long {
-				a, b = b, a // f returns its first argument on a tie
+				// Put the Long first, because f returns its first argument on a tie.
+				a, b = b, a
 			}
 		}
 		return f(name, a, b)
@@ -144,8 +145,8 @@ func newCombiner(name string, start func(*path.Env) (any, error), f func(a, b an
 	}
 }
 
-// falseForNil makes an aggregator store false instead of nil, because a stored nil would reset it
-// to its initial state.
+// falseForNil makes an aggregator store false instead of nil. A stored nil looks like an empty location, so it would
+// reset the aggregator to its initial state.
 func falseForNil(a *Agg) *Agg {
 	a.toStored = func(acc any) any {
 		if acc == nil {

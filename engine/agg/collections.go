@@ -85,7 +85,8 @@ var mapAgg = &Agg{
 // mergeAgg merges Maps. It treats a record as a Map and nil as an empty Map.
 var mergeAgg = &Agg{
 	Name: "aggs.Merge", Args: 1, Grows: true,
-	step: mapStep("aggs.Merge", merged), combine: asCombine(mapStep("aggs.Merge", merged)), join: mergeInto, joins: true,
+	step: mapStep("aggs.Merge", merged), combine: asCombine(mapStep("aggs.Merge", merged)),
+	join: mergeInto, rowIsPartial: true,
 }
 
 func merged(m *value.Map, args []any) (any, error) {

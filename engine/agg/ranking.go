@@ -19,12 +19,14 @@ type Ranking struct {
 	// Sort returns an element's sort key. If it is nil, Top sorts by the elements themselves and
 	// Limit does not sort.
 	Sort Part
-	// Ascending puts the smallest key first. The default is the largest.
+	// Ascending puts the smallest key first. By default, the largest key is first.
 	Ascending bool
 }
 
-// Top keeps the first N elements of a ranking in a List. Step and Combine let the List grow unsorted to 2N-1 elements,
-// which may share an identity; Finish sorts and prunes it. The finished List does not depend on the order of the rows.
+// Top returns an aggregator that keeps the N best-ranked elements in a List.
+//
+// During aggregation, the List is unsorted, may contain duplicate IDs, and grows to at most 2N-1 elements. Finish sorts
+// the List and prunes it to N elements. The result does not depend on the order of the rows.
 func Top(r Ranking) *Agg {
 	if r.Sort == nil {
 		r.Sort = func(_ *path.Env, elem any) (any, error) { return elem, nil }
@@ -66,7 +68,7 @@ func (r Ranking) agg(name string, elem func(args []any) any) *Agg {
 	with := func(e *path.Env, acc any, elems ...any) (any, error) {
 		all, err := append(e, acc, elems)
 		if l, ok := all.(*value.List); ok && l.Len() >= 2*r.N {
-			return r.first(e, l)
+			return r.topN(e, l)
 		}
 		return all, err
 	}
@@ -74,12 +76,12 @@ func (r Ranking) agg(name string, elem func(args []any) any) *Agg {
 		Name: name, Args: 1, start: always(value.EmptyList),
 		step:    func(e *path.Env, acc any, args []any) (any, error) { return with(e, acc, elem(args)) },
 		combine: func(e *path.Env, a, b any) (any, error) { return with(e, a, value.ElemsOf(b.(*value.List))...) },
-		finish:  func(e *path.Env, acc any) (any, error) { return r.first(e, acc.(*value.List)) },
+		finish:  func(e *path.Env, acc any) (any, error) { return r.topN(e, acc.(*value.List)) },
 	}
 }
 
-// first returns the first N elements in order, at most one for each identity.
-func (r Ranking) first(e *path.Env, l *value.List) (any, error) {
+// topN sorts l and returns its first N elements, skipping elements with a duplicate ID.
+func (r Ranking) topN(e *path.Env, l *value.List) (any, error) {
 	elems, err := r.sorted(e, value.ElemsOf(l))
 	if err != nil {
 		return nil, err
@@ -104,8 +106,8 @@ func (r Ranking) first(e *path.Env, l *value.List) (any, error) {
 	return value.NewList(out...), nil
 }
 
-// sorted returns the elements in ranking order. Elements with equal sort keys are ordered by their own values, so that
-// the order of arrival never decides.
+// sorted returns the elements in ranking order. It breaks ties by comparing the elements themselves, so that the result
+// does not depend on the order of arrival.
 func (r Ranking) sorted(e *path.Env, elems []any) ([]any, error) {
 	if r.Sort == nil {
 		return elems, nil

@@ -7,13 +7,13 @@ import (
 	"strings"
 )
 
-// Counter is one field of Counts.
+// Counter describes one field of Counts, such as Hops: how to read the field and how to print it.
 type Counter struct {
 	// Name is the field's name in JSON, and Label is its name in text.
 	Name, Label string
 	Of          func(Counts) float64
-	// unit and verb are the words for sentences such as "reads 3 rows": here, "row" and "reads". A counter of bytes has
-	// an empty unit, because its values are formatted as sizes, such as "16 kB".
+	// unit and verb are used to build phrases. In "reads 3 rows", the unit is "row" and the verb is "reads". Byte
+	// counters have no unit, because their values are formatted as sizes, such as "16 kB".
 	unit, verb string
 	// noise is the threshold below which a difference is insignificant.
 	noise float64
@@ -45,13 +45,13 @@ var (
 func (c Counter) Format(v float64) string {
 	switch {
 	case c.unit != "":
-		return number(v)
+		return formatNumber(v)
 	case v < 999.5:
-		return number(math.Round(v)) + " B"
+		return formatNumber(math.Round(v)) + " B"
 	case v < 999_500:
-		return number(v/1e3) + " kB"
+		return formatNumber(v/1e3) + " kB"
 	}
-	return number(v/1e6) + " MB"
+	return formatNumber(v/1e6) + " MB"
 }
 
 // Amount returns a value of the counter with its unit: "1.5 hops", "16 kB".
@@ -66,11 +66,11 @@ func (c Counter) Amount(v float64) string {
 	return s + " " + c.unit + "s"
 }
 
-// Phrase returns the predicate of a sentence about an operation: "reads 3 rows".
+// Phrase formats v with the counter's verb and unit, for example "reads 3 rows".
 func (c Counter) Phrase(v float64) string { return c.verb + " " + c.Amount(v) }
 
-// number formats v with two significant digits if it is below 10, and otherwise as an integer.
-func number(v float64) string {
+// formatNumber formats v with two significant digits if it is below 10, and otherwise as an integer.
+func formatNumber(v float64) string {
 	if v >= 9.95 || v == 0 {
 		return fmt.Sprintf("%.0f", v)
 	}

@@ -13,12 +13,13 @@ type Event struct {
 	lines             map[site]*tally
 	statement         *statement
 	arrivals, records int
-	// done is the number of rows and hops that have been counted so far.
-	done    int
-	packets map[int]bool
+	// rowsAndHops is the number of rows and hops that have been counted so far.
+	rowsAndHops int
+	packets     map[int]bool
 }
 
-// statement is one run of a path. It counts each row once, however often the path's navigators look at it.
+// statement tracks the rows that one execution of a path accesses. Each row is counted once, even if several navigators
+// access it.
 type statement struct {
 	at   string
 	rows map[row]access
@@ -27,7 +28,7 @@ type statement struct {
 
 type row struct{ object, key string }
 
-// access is what a statement has counted for a row.
+// access records how a statement has accessed a row.
 type access struct {
 	written bool
 	// bytes is the size of the last write to the row.
@@ -44,7 +45,8 @@ type Place struct {
 	Entry int64
 }
 
-// Begin starts to count an event of an operation. If op is nil, the event counts only towards Spent.
+// Begin starts counting the costs of an event that belongs to op. If op is nil, the event's work is added only to the
+// total that Spent returns.
 func (m *Meter) Begin(op *Instance, p Place) *Event {
 	return &Event{
 		origin: origin{p.Module, p.Task, p.At}, meter: m, op: op, tasks: p.Tasks, entry: p.Entry,
@@ -59,20 +61,21 @@ func (e *Event) SetEntry(id int64) { e.entry = id }
 // End passes the counts to the meter.
 func (e *Event) End() { e.meter.add(e) }
 
-// Arrive counts n records, messages or rows that the event receives. Each is one unit of work for its task.
+// Arrive records that the event has received n records, messages or rows. Each counts as one unit of work for the
+// event's task.
 func (e *Event) Arrive(n int) { e.arrivals += n }
 
-// Records counts n records of a microbatch. Each is one operation.
+// Records adds n microbatch records to the event. Each record counts as one operation.
 func (e *Event) Records(n int) {
 	e.arrivals += n
 	e.records += n
 }
 
-// Enter attributes all further rows to the statement at the given position, until the returned function is called.
-// Statements nest, because a select runs the rest of the dataflow for each value.
+// Enter starts charging row accesses to the statement at the given source position. Call leave when the statement ends.
+// Calls can nest, because the statements after a select run inside the select, once for each selected value.
 //
-// A row can also be read outside any statement, through a reference. Such a row is attributed to the previous
-// statement, which selected the reference.
+// A select can emit a reference to a subindexed structure, and code can read rows through that reference after leave.
+// If no statement is open at that time, the rows are charged to the previous statement, which selected the reference.
 func (e *Event) Enter(at string) (leave func()) {
 	outer, s := e.statement, &statement{at: at, open: true}
 	e.statement = s
@@ -92,7 +95,8 @@ func (e *Event) line(at, object string) *tally {
 	return t
 }
 
-// touch returns what the statement has counted for a row, and whether it has counted anything.
+// touch marks r as accessed by the current statement. It returns the statement's earlier access to r, and whether there
+// was one.
 func (e *Event) touch(r row) (access, bool) {
 	s := e.statement
 	if s.rows == nil {
@@ -103,7 +107,8 @@ func (e *Event) touch(r row) (access, bool) {
 	return a, seen
 }
 
-// Read counts a row of a PState. size returns its encoded size, which is 0 for a lookup that finds nothing.
+// Read counts the read of a PState row. The size function returns the row's encoded size, or 0 if the row does not
+// exist.
 func (e *Event) Read(object, key string, size func() int) {
 	if _, seen := e.touch(row{object, key}); seen {
 		return
@@ -111,7 +116,7 @@ func (e *Event) Read(object, key string, size func() int) {
 	t := e.line(e.statement.at, object)
 	t.rowsRead++
 	t.bytesRead += size()
-	e.done++
+	e.rowsAndHops++
 }
 
 // Write counts a row of a PState that is changed or deleted.
@@ -120,7 +125,7 @@ func (e *Event) Write(object, key string, size int) {
 	t := e.line(e.statement.at, object)
 	if !a.written {
 		t.rowsWritten++
-		e.done++
+		e.rowsAndHops++
 	}
 	t.bytesWritten += size - a.bytes
 	e.statement.rows[row{object, key}] = access{true, size}
@@ -131,10 +136,11 @@ func (e *Event) Hop(at string, values ...any) {
 	t := e.line(at, "")
 	t.hops++
 	t.bytesSent += Size(values...)
-	e.done++
+	e.rowsAndHops++
 }
 
-// Send counts a row of a batch block for another task. All the rows of one event for one task share a message.
+// Send counts a row that a batch block sends to another task. Only the event's first row for each task counts as a hop,
+// because all rows for the same task travel in one message.
 func (e *Event) Send(at string, task int, values []any) {
 	if e.packets[task] {
 		e.line(at, "").bytesSent += Size(values...)
@@ -147,19 +153,20 @@ func (e *Event) Send(at string, task int, values []any) {
 	e.Hop(at, values...)
 }
 
-// Invoke makes a nested query part of the event's operation. The query's first event calls Meter.Claim with the ID.
+// Invoke records that the event has invoked a nested query, so that the query's cost is charged to the event's
+// operation. The query's first event finds that operation by calling Meter.Claim with the same ID.
 func (e *Event) Invoke(id any) {
 	e.meter.mu.Lock()
 	defer e.meter.mu.Unlock()
-	e.meter.invoked[id] = append(e.meter.invoked[id], e.op)
+	e.meter.queryCallers[id] = append(e.meter.queryCallers[id], e.op)
 }
 
-// YieldAfter is the number of rows and hops after which YieldIfOvertime ends a counted event.
+// YieldAfter is the number of rows and hops after which YieldIfOvertime ends an event when costs are being counted.
 const YieldAfter = 100
 
 // Overtime reports whether the event has done enough work to yield. YieldIfOvertime uses it instead of the clock, so
 // that the counts are the same in every run.
-func (e *Event) Overtime() bool { return e.done >= YieldAfter }
+func (e *Event) Overtime() bool { return e.rowsAndHops >= YieldAfter }
 
 // Size returns the encoded size of values. A function or a reference has no encoding, and counts as 0.
 func Size(values ...any) (n int) {
@@ -170,6 +177,7 @@ func Size(values ...any) (n int) {
 }
 
 func encodedSize(v any) (n int) {
-	defer func() { _ = recover() }() // the encoder panics if v contains a value that is not data
+	// Recover and return 0, because the encoder panics on values that it cannot encode, such as functions.
+	defer func() { _ = recover() }()
 	return len(value.AppendBody(nil, v))
 }

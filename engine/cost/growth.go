@@ -3,7 +3,7 @@ package cost
 // Run names one of the three runs of an exercise's workload.
 type Run string
 
-// The runs. An Operation's own Counts are those of MoreData.
+// The three runs. Operation.Counts holds the results of the MoreData run, and Operation.Growth holds the other two.
 const (
 	Base      Run = "base"
 	MoreData  Run = "more-data"
@@ -13,7 +13,7 @@ const (
 // Scale describes the sizes of the three runs. The Base run has Size items on Tasks tasks. The MoreData run has more
 // items, and the MoreTasks run has more tasks.
 type Scale struct {
-	// Items says what Size counts, in the plural: "messages in the room".
+	// Items is a plural noun phrase for the items that Size counts, such as "messages in the room".
 	Items     string `json:"items"`
 	Size      int    `json:"size"`
 	LargeSize int    `json:"large_size"`
@@ -21,7 +21,7 @@ type Scale struct {
 	ManyTasks int    `json:"many_tasks"`
 }
 
-// Growth holds the figures of an operation in the runs other than MoreData.
+// Growth holds an operation's costs in the Base and MoreTasks runs, and lists the counters that grow between runs.
 type Growth struct {
 	Base      Figures `json:"base"`
 	MoreTasks Figures `json:"more_tasks"`
@@ -54,8 +54,8 @@ func (o *Operation) ReferenceIn(run Run) Counts {
 	return reference.In(run).Counts
 }
 
-// grows compares a run with another run that is eight times as large. It reports whether the counter has at least
-// doubled, and has increased by at least c.noise.
+// grows reports whether the counter grows significantly from one run to a run that is eight times as large. The counter
+// must at least double, and must increase by at least c.noise.
 func (c Counter) grows(from, to Counts) bool {
 	return c.Of(to) >= 2*c.Of(from) && c.Of(to)-c.Of(from) >= c.noise
 }

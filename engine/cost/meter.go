@@ -11,14 +11,15 @@ type Meter struct {
 	groups []*group
 	// operations maps the engine's IDs to the operations that may still receive events.
 	operations map[any]*Instance
-	// The invoked map holds the operations that have sent a nested query that has not started yet.
-	invoked map[any][]*Instance
-	pinned  *Instance
-	load    map[origin]share
-	spent   int64
+	// queryCallers maps the ID of a nested query to the operations that have invoked it. An operation is removed when
+	// its query starts; see Claim.
+	queryCallers map[any][]*Instance
+	pinned       *Instance
+	load         map[origin]originLoad
+	spent        int64
 }
 
-// group holds the totals of the operations that have one name.
+// group holds the totals of all operations with the same module and name.
 type group struct {
 	module, name string
 	count        int
@@ -27,16 +28,16 @@ type group struct {
 	lines        map[site]*tally
 }
 
-// site is a statement and the PState that it accesses, if any.
+// site identifies a statement by its source position and by the PState that it accesses, if any.
 type site struct{ at, object string }
 
-// tally is what a statement has cost.
+// tally holds the accumulated costs of one statement.
 type tally struct {
 	hops, bytesSent           int
 	rowsRead, bytesRead       int
 	rowsWritten, bytesWritten int
-	// longest is the largest number of rows that the statement accessed in one event, and mostWork is the largest
-	// amount of work.
+	// longest and mostWork are the statement's maximums in a single event: the most rows accessed, and the most units
+	// of work.
 	longest, mostWork int
 	// event is the journal entry of the event with the most work.
 	event int64
@@ -57,21 +58,22 @@ func (t *tally) add(o *tally) {
 	}
 }
 
-// origin is a task, and the source or partitioner at which events have started there.
+// origin identifies where an event starts: its task, and the position of the source or partitioner that started it.
 type origin struct {
 	module string
 	task   int
 	at     string
 }
 
-// share is the work of the events of one origin, and the journal entry of the last of them.
-type share struct{ work, event int64 }
+// originLoad holds the total work of all events with the same origin, and the journal entry ID of the latest such
+// event.
+type originLoad struct{ work, event int64 }
 
 // Instance is one operation in progress.
 type Instance struct {
 	group  *group
 	pinned bool
-	// tasks has a bit for each task that has worked for the operation, by module.
+	// tasks maps a module's name to a bit set of the tasks that have done work for the operation.
 	tasks map[string]*big.Int
 }
 
@@ -86,8 +88,8 @@ func NewMeter() *Meter {
 func (m *Meter) Reset() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.groups, m.pinned, m.load = nil, nil, map[origin]share{}
-	m.operations, m.invoked = map[any]*Instance{}, map[any][]*Instance{}
+	m.groups, m.pinned, m.load = nil, nil, map[origin]originLoad{}
+	m.operations, m.queryCallers = map[any]*Instance{}, map[any][]*Instance{}
 }
 
 // Spent returns the total work since the meter was created. Reset does not change it.
@@ -122,8 +124,8 @@ func (m *Meter) start(module, name string, n int) *Instance {
 	return &Instance{group: g, tasks: map[string]*big.Int{}}
 }
 
-// Pin counts all the work that starts while f runs as one operation, whichever topologies and modules do it. Two
-// designs can thus be compared even if they divide the work differently.
+// Pin runs f, and charges all work that starts during f to a single operation, across all topologies and modules. This
+// makes two designs comparable even if they divide the work differently.
 func (m *Meter) Pin(module, name string, f func()) {
 	m.mu.Lock()
 	m.pinned = m.start(module, name, 1)
@@ -151,15 +153,16 @@ func (m *Meter) Find(id any) *Instance {
 	return m.operations[id]
 }
 
-// Claim returns the oldest operation that has called Event.Invoke with the ID and has not been claimed, or nil.
+// Claim returns the operation that invoked the nested query with the given ID (see Event.Invoke), or nil if there is
+// none. If several operations used the same ID, successive calls return them oldest first.
 func (m *Meter) Claim(id any) *Instance {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	waiting := m.invoked[id]
+	waiting := m.queryCallers[id]
 	if len(waiting) == 0 {
 		return nil
 	}
-	m.invoked[id] = waiting[1:]
+	m.queryCallers[id] = waiting[1:]
 	return waiting[0]
 }
 
@@ -173,8 +176,7 @@ func (m *Meter) add(e *Event) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.spent += int64(work + 1)
-	// Skip an event that belongs to no operation or did no work. For example, a task may only take part in the
-	// coordination of a batch block.
+	// Skip an event that belongs to no operation or did no work, such as an event that only coordinates a batch block.
 	if e.op == nil || work == 0 {
 		return
 	}
@@ -198,8 +200,9 @@ func (m *Meter) add(e *Event) {
 		visited.SetBit(visited, e.task, 1)
 		g.tasks++
 	}
-	m.load[e.origin] = share{m.load[e.origin].work + int64(work), e.entry}
-	if last := (origin{e.module, e.tasks - 1, ""}); m.load[last] == (share{}) {
-		m.load[last] = share{} // so that a report lists idle tasks, too
+	m.load[e.origin] = originLoad{m.load[e.origin].work + int64(work), e.entry}
+	if last := (origin{e.module, e.tasks - 1, ""}); m.load[last] == (originLoad{}) {
+		// Add an empty entry for the module's last task, so that reports list every task, including idle ones.
+		m.load[last] = originLoad{}
 	}
 }

@@ -29,11 +29,12 @@ const (
 	TooExpensive   = "too-expensive"
 )
 
-// factor is the threshold for a note: a design must cost this many times as much as the reference solution.
-const factor = 3
+// noteThreshold is the cost ratio that triggers a note: a design must cost this many times as much as the reference
+// solution.
+const noteThreshold = 3
 
-// Event returns the journal entry of the expensive event that the note is about, or 0 if there is none. The argument is
-// the report of a run of the workload that had a journal.
+// Event returns the journal entry ID of the expensive event that the note describes, or 0 if there is none. The given
+// report must come from running the same workload with a journal.
 func (n Note) Event(recorded *Report) int64 {
 	op := recorded.Operation(n.Operation)
 	if op == nil {
@@ -61,15 +62,16 @@ func (r *Report) Compare(reference *Report) {
 		r.add(r.dataNotes(op)...)
 		r.add(r.taskNotes(op)...)
 	}
-	if share, ref := r.BusiestTaskShare, reference.BusiestTaskShare; r.hot() && share >= factor*ref && ref > 0 {
+	if share, ref := r.BusiestTaskShare, reference.BusiestTaskShare; r.hasHotTask() &&
+		share >= noteThreshold*ref && ref > 0 {
 		r.add(r.HotTaskNote(fmt.Sprintf("In the reference solution, the busiest task does %s.", percent(ref))))
 	}
 	for i := range r.Operations {
 		if op := &r.Operations[i]; op.Reference != nil && len(r.Notes) == 0 {
-			r.saving(op)
+			r.addSaving(op)
 		}
 	}
-	if reference.hot() && reference.BusiestTaskShare >= factor*r.BusiestTaskShare && len(r.Notes) == 0 {
+	if reference.hasHotTask() && reference.BusiestTaskShare >= noteThreshold*r.BusiestTaskShare && len(r.Notes) == 0 {
 		r.Savings = append(r.Savings, "Your design spreads the work more evenly than the reference solution.")
 	}
 	r.ReferenceBalance = &Balance{
@@ -77,7 +79,8 @@ func (r *Report) Compare(reference *Report) {
 	}
 }
 
-// add appends notes. One cause gets one note, even if several operations suffer from it.
+// add appends notes to the report. It skips a note if an earlier note has the same cause, so that a problem that
+// affects several operations is reported once.
 func (r *Report) add(notes ...Note) {
 	for _, n := range notes {
 		if !slices.ContainsFunc(r.Notes, func(o Note) bool {
@@ -92,14 +95,15 @@ func (r *Report) add(notes ...Note) {
 // exceeds reports whether an operation costs far more than the reference in a run.
 func (c Counter) exceeds(op *Operation, run Run) bool {
 	own, ref := c.Of(op.In(run).Counts), c.Of(op.ReferenceIn(run))
-	return own >= factor*ref && own-ref >= c.noise
+	return own >= noteThreshold*ref && own-ref >= c.noise
 }
 
-// dataNotes returns at most one note for the PState rows of an operation, and one for its messages.
+// dataNotes returns notes about costs that grow with the amount of data. There is at most one note about PState access
+// and one about messages.
 func (r *Report) dataNotes(op *Operation) (notes []Note) {
 	wasteful := func(c Counter) bool { return c.grows(op.In(Base).Counts, op.Counts) && c.exceeds(op, MoreData) }
-	// Reading or writing many small rows is not wasteful if the reference solution accesses as much data in one large
-	// row.
+	// Judge a row counter together with its byte counter. Accessing many small rows is acceptable if the reference
+	// solution accesses the same amount of data in one large row.
 	rows := func(c, bytes Counter) bool {
 		return wasteful(c) && (wasteful(bytes) || !bytes.grows(op.ReferenceIn(Base), *op.Reference))
 	}
@@ -134,9 +138,9 @@ func (r *Report) taskNotes(op *Operation) []Note {
 	switch {
 	case Hops.grows(op.In(Base).Counts, own) && Hops.exceeds(op, MoreTasks):
 		return []Note{r.Note(op, GrowsWithTasks, Hops, MoreTasks, versus)}
-	// Report extra hops. With many tasks, nearly every partitioner causes a hop, and one or two extra hops are
-	// acceptable. The ratio here is 2 instead of the constant factor, which would miss many extra hops in an operation
-	// that needs several anyway.
+	// Report extra hops, but tolerate one or two, because with many tasks nearly every partitioner causes a hop. Use a
+	// ratio of 2 instead of noteThreshold. If an operation needs several hops anyway, the higher ratio would let many
+	// extra hops go unreported.
 	case own.Hops >= 2*ref.Hops && own.Hops >= ref.Hops+2.5 && !Hops.grows(op.In(Base).Counts, op.Counts):
 		return []Note{r.Note(op, ExtraHops, Hops, MoreTasks, versus)}
 	}
@@ -167,8 +171,8 @@ const (
 		"its reads from copies."
 )
 
-// Note returns a note about one counter of an operation in a run. The versus argument is a sentence that gives the
-// figure to compare with.
+// Note builds a note about op's value of the counter c in the given run. versus is a sentence of comparison for the
+// note's text, such as "The reference solution reads 3 rows."
 func (r *Report) Note(op *Operation, code string, c Counter, run Run, versus string) Note {
 	base, own, s := op.In(Base), op.In(run), r.Scale
 	line := costliest(c, base, own, c.grows(base.Counts, own.Counts))
@@ -226,7 +230,8 @@ func (n Note) WithIdea(idea string) Note {
 	return n
 }
 
-// costliest returns the line that contributes most to a counter, or to its growth.
+// costliest returns the line with the highest value of the counter c. If growth is true, it instead returns the line
+// whose value has increased most since the base run.
 func costliest(c Counter, base, own Figures, growth bool) (line Line) {
 	if c.Name == Tasks.Name {
 		c = Hops
@@ -245,14 +250,13 @@ func costliest(c Counter, base, own Figures, growth bool) (line Line) {
 	return line
 }
 
-// HotTaskNote returns a note about uneven load. The versus argument is a sentence that gives the figure to compare
-// with.
+// HotTaskNote builds a note about uneven load on the tasks. versus is a sentence of comparison, as in Report.Note.
 func (r *Report) HotTaskNote(versus string) Note {
 	return Note{Code: HotTask, At: r.BusiestAt, Run: MoreTasks, Text: r.Balance.String() + " " + versus + " " + spreadOut}
 }
 
-// saving records that an operation is much cheaper than in the reference solution, in a counter that matters.
-func (r *Report) saving(op *Operation) {
+// addSaving adds a sentence to r.Savings if op needs far fewer bytes or hops than in the reference solution.
+func (r *Report) addSaving(op *Operation) {
 	for _, c := range []Counter{BytesWritten, BytesRead, Hops} {
 		own, ref := c.Of(op.Counts), c.Of(*op.Reference)
 		enough := ref-own >= c.noise

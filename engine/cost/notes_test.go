@@ -6,8 +6,9 @@ import (
 	"testing"
 )
 
-// measured returns the report of one operation with one line, from its counts in the three runs.
-func measured(base, moreData, moreTasks Counts, load ...int64) *Report {
+// reportFromCounts builds a report that has a single operation with a single statement. The arguments are the
+// operation's counts in the three runs.
+func reportFromCounts(base, moreData, moreTasks Counts, load ...int64) *Report {
 	run := func(c Counts) *Report {
 		return &Report{Operations: []Operation{{Name: "*d", Noun: "record", Counts: c, Lines: []Line{{At: "a.go:1", Counts: c}}}}}
 	}
@@ -23,8 +24,8 @@ func measured(base, moreData, moreTasks Counts, load ...int64) *Report {
 
 func TestNotes(t *testing.T) {
 	small := Counts{Hops: 1, RowsRead: 2, BytesRead: 30, RowsWritten: 2, BytesWritten: 30, LongestEvent: 4}
-	constant := func(c Counts, load ...int64) *Report { return measured(c, c, c, load...) }
-	growing := func(from, to Counts) *Report { return measured(from, to, from) }
+	constant := func(c Counts, load ...int64) *Report { return reportFromCounts(c, c, c, load...) }
+	growing := func(from, to Counts) *Report { return reportFromCounts(from, to, from) }
 	scan := func(longest float64) *Report {
 		return growing(Counts{RowsRead: 100, BytesRead: 3000, LongestEvent: 100},
 			Counts{RowsRead: 800, BytesRead: 24000, LongestEvent: longest})
@@ -47,7 +48,8 @@ func TestNotes(t *testing.T) {
 		{"a scan", scan(800), constant(small), GrowsWithData, "reads 100 rows with 100 items, and 800 rows with 800"},
 		{"no yield", scan(800), scan(125), LongEvent, "AllowYield"},
 		{
-			"a broadcast", measured(Counts{Hops: 7}, Counts{Hops: 7}, Counts{Hops: 63}), constant(small), GrowsWithTasks,
+			"a broadcast", reportFromCounts(Counts{Hops: 7}, Counts{Hops: 7}, Counts{Hops: 63}),
+			constant(small), GrowsWithTasks,
 			"takes 7 hops on 8 tasks, and 63 hops on 64",
 		},
 		{"a long detour", constant(Counts{Hops: 5}), constant(small), ExtraHops, "The reference solution takes 1 hop."},

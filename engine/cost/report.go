@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// Counts are means per operation, except LongestEvent.
+// Counts holds the costs of an operation. Every field is an average per operation, except LongestEvent, which is a
+// maximum.
 type Counts struct {
 	// Hops are messages between different tasks, and BytesSent is the size of the values in them.
 	Hops      float64 `json:"hops"`
@@ -23,7 +24,7 @@ type Counts struct {
 	LongestEvent float64 `json:"longest_event"`
 }
 
-// Line is the part of an operation's cost that one statement causes. Its Tasks is always 0.
+// Line holds one statement's share of an operation's cost. Its Tasks field is always 0.
 type Line struct {
 	// At is the statement's source position. It is empty for a client's select.
 	At     string `json:"at"`
@@ -57,14 +58,14 @@ type Balance struct {
 	TaskLoad         []int64 `json:"task_load"`
 	BusiestTask      int     `json:"busiest_task"`
 	BusiestTaskShare float64 `json:"busiest_task_share"`
-	// BusiestAt is the source or partitioner that brings the most work to the busiest task, and BusiestEvent is the
-	// journal entry of such an event.
+	// BusiestAt is the position of the source or partitioner that sends the most work to the busiest task. BusiestEvent
+	// is the journal entry ID of an event that started there.
 	BusiestAt    string `json:"busiest_at,omitempty"`
 	BusiestEvent int64  `json:"busiest_event,omitempty"`
 }
 
-// Speedup is the total work divided by that of the busiest task. If that task's work cannot be divided, no number of
-// tasks makes the module faster by more than this factor.
+// Speedup returns the total work divided by the work of the busiest task. Unless that task's work can be split, this is
+// the upper limit on the speedup from using more tasks.
 func (b Balance) Speedup() float64 {
 	if b.BusiestTaskShare == 0 {
 		return 0
@@ -123,7 +124,7 @@ func (m *Meter) merge(o *Meter) {
 		}
 	}
 	for at, s := range o.load {
-		m.load[at] = share{m.load[at].work + s.work, s.event}
+		m.load[at] = originLoad{m.load[at].work + s.work, s.event}
 	}
 }
 
@@ -175,7 +176,7 @@ func (m *Meter) busiestModule() (busiest string) {
 	return busiest
 }
 
-// Balance returns the distribution of a module's work. Its TaskLoad is empty if there was none.
+// Balance returns the distribution of a module's work over its tasks. TaskLoad is empty if the module did no work.
 func (m *Meter) Balance(module string) Balance {
 	m.mu.Lock()
 	defer m.mu.Unlock()

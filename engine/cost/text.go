@@ -9,12 +9,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-func percent(share float64) string { return number(100*share) + "%" }
+func percent(share float64) string { return formatNumber(100*share) + "%" }
 
-// hot reports whether the busiest task is overloaded. The threshold allows for the normal imbalance of hashing a few
-// hundred keys.
-func (b Balance) hot() bool {
-	return b.BusiestTaskShare >= max(0.1, min(0.9, factor/float64(len(b.TaskLoad))))
+// hasHotTask reports whether the busiest task is overloaded. The threshold allows for the normal imbalance of hashing a
+// few hundred keys.
+func (b Balance) hasHotTask() bool {
+	return b.BusiestTaskShare >= max(0.1, min(0.9, noteThreshold/float64(len(b.TaskLoad))))
 }
 
 // String says how evenly the work is spread.
@@ -26,9 +26,9 @@ func (b Balance) String() string {
 	if n == 1 {
 		return "The module has only one task."
 	}
-	if !b.hot() {
+	if !b.hasHotTask() {
 		return fmt.Sprintf("The busiest of %d tasks does %s of the work, so they can be %s times as fast as one task.",
-			n, percent(b.BusiestTaskShare), number(b.Speedup()))
+			n, percent(b.BusiestTaskShare), formatNumber(b.Speedup()))
 	}
 	return fmt.Sprintf("Task %d does %s of the work of %d tasks. With this load, more than %s will not help.",
 		b.BusiestTask, percent(b.BusiestTaskShare), n, plural.Count(int(math.Round(b.Speedup())), "task"))
@@ -63,8 +63,8 @@ func (r *Report) Growing(op *Operation) (phrases []string) {
 
 const tableRow = "  %-9s %5s %5s %7s %6s %7s %7s %7s %7s"
 
-// Table returns the figures as lines of at most 76 columns, unless a name is longer. If position is not nil, the table
-// includes each statement, under the name that position returns for it.
+// Table formats the report as lines of text. The lines fit in 76 columns unless a name is too long. If position is not
+// nil, the table also has a line for each statement, labeled with the result of position.
 func (r *Report) Table(position func(at string) string) []string {
 	if len(r.Operations) == 0 {
 		return nil

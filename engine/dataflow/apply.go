@@ -10,9 +10,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// This file calls function values where exactly one result is needed: in paths, in expressions and from Go.
+// This file implements calls of function values from paths, expressions and Go code. These callers need exactly one
+// result.
 
-// IsFragmentVar reports whether a string names a fragment variable.
+// IsFragmentVar reports whether s names a fragment variable: a variable, such as "%f", that holds a function or an
+// operation.
 func IsFragmentVar(s string) bool { return isVar(s) && strings.HasPrefix(s, "%") }
 
 // IsFunction reports whether v is a function or an operation.
@@ -29,12 +31,13 @@ func hasFunction(vs []any) bool { return slices.ContainsFunc(vs, IsFunction) }
 // invokeOp calls its first argument with the remaining arguments.
 var invokeOp = &op.Op{Name: "Invoke", Min: 1, Max: -1}
 
-func init() { // an initializer would form a cycle with the checker
+// Set invokeOp.Here in init, because setting it in the declaration would cause an initialization cycle.
+func init() {
 	invokeOp.Here = func(c op.Context, args []any) (any, error) { return c.(*Exec).apply1(args[0], args[1:]) }
 }
 
-// asFunctionCall turns the call of a fragment variable into an expression, which fails if the variable holds an
-// operation. It returns any other call unchanged.
+// asFunctionCall rewrites a call of a fragment variable, such as "%f", so that the call can be used as an expression.
+// The expression fails if the variable holds an operation instead of a function. Other calls are returned unchanged.
 func asFunctionCall(a *Call) *Call {
 	f, ok := a.Op.(Frag)
 	if !ok {
@@ -107,14 +110,14 @@ func (x *Exec) setHost(h Host) Host {
 	return old
 }
 
-// inPath wraps the call of a function value from inside a path. The path may be in the middle of reading or writing a
-// PState, so the function can read PStates but cannot write to them.
+// inPath runs call, a function call made by a path, with read-only access to PStates. Writes are rejected because the
+// path may itself be in the middle of reading or writing a PState.
 func (x *Exec) inPath(call func() (any, error)) (any, error) {
 	defer x.setHost(x.setHost(readOnlyHost{x.host}))
 	return call()
 }
 
-// readOnlyHost is the host of a function that a path calls.
+// readOnlyHost is a Host that rejects writes to PStates. Functions that are called by a path run on it.
 type readOnlyHost struct{ Host }
 
 var errWriteInPath = errors.New("a function that is called by a path cannot write to a PState: move the write to a " +
@@ -123,8 +126,8 @@ var errWriteInPath = errors.New("a function that is called by a path cannot writ
 func (readOnlyHost) Transform(Pos, Ref, *path.Compiled, *path.Env) error { return errWriteInPath }
 func (readOnlyHost) Clear(Pos, Ref) error                                { return errWriteInPath }
 
-// detach marks a closure as running outside its event; see detachedHost. This happens when the closure is part of the
-// path of a select on a mirror.
+// detach returns a copy of the closure v that runs on a detachedHost. Other values are returned unchanged. It is used
+// for closures in the path of a select on a mirror, because that path runs outside the current event.
 func detach(v any) any {
 	if c, ok := v.(*Closure); ok {
 		return &Closure{prog: c.prog, captured: c.captured, detached: true}
@@ -132,8 +135,8 @@ func detach(v any) any {
 	return v
 }
 
-// detachedHost is the host of a closure that runs outside the event that passed it on. The objects of the closure's
-// module are not available there.
+// detachedHost is a Host that rejects access to PStates, depots and task globals. It is used for a closure that runs
+// outside its original event, where those objects are unavailable.
 type detachedHost struct{ Host }
 
 var errDetached = errors.New("this function runs outside its event (in a mirror's path, in Async, or after the Go " +
@@ -151,8 +154,8 @@ func (detachedHost) Bound(Pos, []string, []any)                                 
 func (detachedHost) TaskGlobal(Object) any { panic(errDetached) }
 func (detachedHost) Temp(uint64) State     { panic(errDetached) }
 
-// stateAccess returns an error if the host h does not allow reading or writing a PState. It is needed for a State, such
-// as a test PState, whose reads and writes bypass the host but must have the same restrictions.
+// stateAccess returns an error if h forbids reading a PState or, if write is true, writing one. Access to a State, such
+// as a test PState, does not go through the host, so it needs this explicit check.
 func stateAccess(h Host, write bool) error {
 	switch h := h.(type) {
 	case detachedHost:

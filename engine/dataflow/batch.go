@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// The statements and callees of batch blocks.
+// This file defines the syntax nodes of batch blocks, and their compiled form.
 
 // Batch runs its body over many rows, joining its sources on shared variable names. The statements
 // after it run once, when the whole Batch has finished.
@@ -33,8 +33,8 @@ func (*Gen) stmt()     {}
 func (*GroupBy) stmt() {}
 
 type (
-	// AggOp aggregates all rows of a Batch to one value, which the call's Outs bind. Reason is the
-	// error message for a use outside a Batch.
+	// AggOp aggregates all rows of a Batch to one value, and binds that value to the call's Outs. Reason is the error
+	// message to report if the aggregator is used outside a Batch.
 	AggOp struct {
 		*agg.Agg
 		Reason string
@@ -45,24 +45,25 @@ type (
 		Path   []path.Nav
 		Leaves []Leaf
 	}
-	// LimitOp emits the first rows of a Batch. The call's arguments are the sort key, if Sorted is
-	// set, and the variables to keep. Index is an optional variable for a row's position.
+	// LimitOp emits only the first n rows of a Batch. The call's arguments are the variables to keep, preceded by the
+	// sort key if Sorted is set. If Index is not empty, it names a variable that receives each row's position.
 	LimitOp struct {
 		*agg.Agg
 		Sorted bool
 		Vars   []string
 		Index  string
 	}
-	// SubBatchOp is a nested Batch. The call's Outs bind the values of its variables Vars.
+	// SubBatchOp is a nested Batch. Vars lists the inner variables that it emits. Their values are bound to the call's
+	// Outs.
 	SubBatchOp struct {
 		Vars []string
 		Body []Stmt
 	}
-	// putOp adds a row to a buffer of a Batch. If the to field holds a partitioner, the row goes to the buffer on the
-	// task that the partitioner selects. Otherwise it goes to the buffer on the current task.
+	// putOp adds a row to a buffer of a Batch. Each task has its own instance of the buffer. The partitioner selects
+	// the task; if it is nil, the row stays on the current task.
 	putOp struct {
-		put *put
-		to  *Call
+		put         *put
+		partitioner *Call
 	}
 )
 
@@ -72,13 +73,13 @@ func (LimitOp) callee()    {}
 func (SubBatchOp) callee() {}
 func (putOp) callee()      {}
 
-// Leaf is an aggregator at a location in a PState. Way is the path to the location, and creates
-// missing parents.
+// Leaf is one aggregator of an Into or of a Compound template. Way is the path to the location that the aggregator
+// updates. That path creates any missing parent collections.
 type Leaf struct {
 	Way  []path.Nav
 	Agg  *agg.Agg
 	Args []any
-	// NewVal is an optional variable for the location's final value.
+	// NewVal, if not empty, names a variable that receives the location's value after aggregation.
 	NewVal string
 }
 
@@ -90,7 +91,7 @@ type Block struct {
 	rounds  [][]*piece
 	buffers []*buffer
 	puts    []*put
-	// outer are the variables from before the Batch that its pieces need.
+	// outer lists the variables that are bound before the Batch and used inside it.
 	outer []string
 }
 
@@ -110,7 +111,8 @@ func (b *Block) piece(i int) *piece {
 	return nil
 }
 
-// piece is a part of a Block. It runs for each row of the buffer in its from field, or once if that field is nil.
+// piece is a section of a Block that runs without waiting for other rows. Its program runs once for each row of the
+// input buffer, piece.from. A piece without an input buffer runs once.
 type piece struct {
 	from *buffer
 	prog *prog
@@ -120,7 +122,7 @@ type piece struct {
 // Place specifies the tasks on which a piece of a Block runs.
 type Place uint8
 
-// The places: every task, the one where the Batch was called, and task 0.
+// A piece runs on every task, on the task that called the Batch, or on task 0.
 const (
 	Everywhere Place = iota
 	AtCall
@@ -150,21 +152,24 @@ type table struct {
 	calls []batch.Call
 	// writes store the aggregated values in PStates.
 	writes []*write
-	// The emits flag is true if the output rows include the keys.
-	emits bool
-	// vals lists the calls whose results are included in the output rows.
+	// emitsKeys is true if the output rows include the group's keys.
+	emitsKeys bool
+	// vals holds the indexes of the aggregator calls whose results are included in the output rows.
 	vals []int
-	// The rows field is the index of the call that emits multiple rows, or -1 if there is no such call.
-	rows int
-	// The index flag appends each row's position to the rows that this call emits.
-	index bool
-	// lastGroups is the number of groups that the table last had on any task. The next run probably has as many.
+	// limitCall is the index in calls of the Limit aggregator, which emits multiple rows. It is -1 if the table has no
+	// Limit.
+	limitCall int
+	// withIndex is true if each row that the Limit emits includes the row's position.
+	withIndex bool
+	// lastGroups is the number of groups in the table's most recent run, on any task. It is the size hint for the next
+	// run.
 	lastGroups atomic.Int64
 }
 
-// write stores the results of some aggregators of a table in a PState. The arguments of prog are
-// the keys, followed by the states of the calls listed in parts. If raw is set, prog instead runs
-// once per buffered row.
+// write is a compiled program that stores aggregation results in a PState.
+//
+// Normally, prog runs once per group. It receives the group's keys, followed by one aggregator state for each index in
+// parts. If raw is set, prog runs once per buffered row instead.
 type write struct {
 	prog  *prog
 	parts []int
@@ -175,7 +180,7 @@ type write struct {
 type nBatch struct {
 	at    Pos
 	block *Block
-	args  []expr // the values of its outer variables
+	args  []expr // the values of the variables in block.outer
 	alone bool   // the block runs outside a module
 	site  *point
 }
@@ -185,5 +190,5 @@ type nPut struct {
 	at   Pos
 	put  *put
 	args []expr
-	hop  *nHop // nil for the current task
+	hop  *nHop // the partitioner, or nil if the row stays on the current task
 }

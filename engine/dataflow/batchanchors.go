@@ -7,8 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
 )
 
-// The planner treats a conditional as a single step. An anchor in one of its branches becomes an output stream of that
-// step, but only when a later statement of the Batch uses the anchor.
+// This file lets a Batch use anchors that are defined inside a conditional. The planner treats a conditional as a
+// single step, so it cannot see those anchors. When a later statement uses one, the anchor is presented to the planner
+// as an output stream of the conditional.
 
 // batchAnchors holds the anchors that are defined so far in a Batch or a SubBatch.
 type batchAnchors struct {
@@ -17,7 +18,8 @@ type batchAnchors struct {
 	outer  *batchAnchors // in a SubBatch, the enclosing block's anchors
 }
 
-// nestedAnchor is an anchor inside a step, with the variables that the step has bound at that point.
+// nestedAnchor is an anchor inside a compound statement, such as an If. binds lists the variables that the statement
+// binds before it reaches the anchor.
 type nestedAnchor struct {
 	step  *batch.Stmt
 	binds []string
@@ -44,7 +46,7 @@ func (c *checker) anchorOutsideBatch(at Pos, name string) {
 		"define the anchor in the block that uses it", name)
 }
 
-// noteNestedAnchors records the anchors in the branches of s, which the planner knows as step.
+// noteNestedAnchors records the anchors that are defined in the branches of s. step is the planner's statement for s.
 func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 	switch s.(type) {
 	case *If, *Cond, *SubSource, *Atomic:
@@ -57,7 +59,7 @@ func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 	for _, name := range slices.Sorted(maps.Keys(c.anchors)) {
 		for _, a := range c.anchors[name] {
 			if a.graph.root.top != top {
-				continue // it is inside a Loop
+				continue // skip an anchor inside a Loop
 			}
 			binds := slices.DeleteFunc(a.vars.names(), func(v string) bool {
 				return a.vars[v] < known || v[0] == partitionSign
@@ -67,7 +69,8 @@ func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 	}
 }
 
-// useAnchors makes sure that the planner knows the anchors that a statement refers to.
+// useAnchors makes the named anchors known to the planner. It reports an error for an anchor that is undefined,
+// ambiguous or outside the block.
 func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	for _, name := range names {
 		nested := r.anchors.nested[name]
@@ -89,8 +92,8 @@ func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	}
 }
 
-// streamAnchor returns the anchor name for the output stream that the Out node n represents. The name is the one used
-// in the statement that the node's piece runs.
+// streamAnchor returns the name under which the generated code refers to an output stream. n is the stream's batch.Out
+// node. A nested anchor keeps its own name, whereas a call's stream has a generated name.
 func (w *pieceWriter) streamAnchor(n *batch.Node) string {
 	if st := n.Stmt.Streams[n.Stream]; st.Nested {
 		return st.Place

@@ -1,8 +1,8 @@
 package dataflow
 
-// The planner may repartition the rows of a Batch between any two statements. A partitioner to a
-// mirror must stay with the statements that use the chosen partition, so they are passed to the
-// planner as a single statement.
+// A partitioner to a mirror chooses the partition that later selects and appends use. The planner may repartition rows
+// between any two statements, which would lose that choice. This file prevents that by grouping the partitioner and
+// those later statements into a single statement.
 
 // groupMirrorHops wraps each partitioner to a mirror in a Do, together with the selects and appends
 // that depend on it.

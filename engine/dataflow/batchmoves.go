@@ -2,12 +2,13 @@ package dataflow
 
 import "slices"
 
-// Many statements end the current event, but only some of them resume on another task. The planner needs to know which,
-// because rows must stay on their task between the final partitioner and the aggregators, and after the aggregators.
+// This file determines whether a statement can move a row to another task. Many statements end the current event, but
+// only some of them resume on another task. The planner needs the distinction, because rows must not change tasks after
+// a Batch's final partitioner.
 
-// moves reports whether a statement may resume on another task. p is the statement's program, as returned by
+// mayChangeTask reports whether a statement may resume on another task. p is the statement's program, as returned by
 // checkAlone.
-func (r *rowsOf) moves(p *prog) bool {
+func (r *rowsOf) mayChangeTask(p *prog) bool {
 	seen := map[*prog]bool{}
 	var moves func(q *prog) bool
 	moves = func(q *prog) bool {
@@ -44,7 +45,7 @@ func localIn(b *block, slot int) *prog {
 	return nil
 }
 
-// localsInScope returns the LocalFns and LocalOps that the current block has bound so far, by variable.
+// localsInScope returns a map from variable names to the LocalFns and LocalOps that the current block has bound so far.
 func (c *checker) localsInScope() map[string]*prog {
 	locals := map[string]*prog{}
 	for _, n := range c.out.nodes {

@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// This file passes function values to Go functions.
+// This file lets dataflow code pass its functions, such as a LocalFn, as arguments to Go functions.
 
 // Package rama sets these variables.
 var (
@@ -25,22 +25,24 @@ var (
 // Callback is a function value that Go code can call.
 type Callback struct {
 	Fn   any
-	from *goFrame // the call that received it as an argument, or nil
+	from *goFrame // the Go call to which the callback was passed, or nil
 }
 
-// goFrame is a call of a Go function that has received functions as arguments. Until the call returns, those functions
-// run as part of the caller's event.
+// goFrame represents a running call of a Go function whose arguments include callbacks. Until the call returns, the
+// callbacks run as part of the caller's event.
 type goFrame struct {
-	mu    sync.Mutex // the Go function can keep a callback and call it from any goroutine
-	host  Host       // nil outside an event, and after the call has returned
+	// mu is needed because the Go function can keep a callback and call it from any goroutine.
+	mu    sync.Mutex
+	host  Host // nil if the call runs outside an event or has already returned
 	stack int
-	err   error // the first failure of a callback that has no error result
+	// err is the first error from a callback whose Go type cannot return an error.
+	err error
 }
 
 // goCallStack is the estimated stack size, in bytes, of a Go function that calls back into dataflow.
 const goCallStack = 32 << 10
 
-// ToGo is value.ToGo for a value that may be a function. Such a function has no access to the current event.
+// ToGo is like value.ToGo, but also converts function values. A converted function has no access to the current event.
 func ToGo(v any) any {
 	if IsFunction(v) {
 		return NewFn(Callback{Fn: v})
@@ -89,8 +91,8 @@ func (c Callback) call(args []any) (first any, rest []any, err error) {
 	return first, rest, err
 }
 
-// mayPassFunction reports whether a call of the Go function g may pass a function value to a parameter of type any.
-// Variables that start with * are assumed to hold data, so that calls with such variables can still use the fast paths.
+// mayPassFunction reports whether args may pass a function value to one of g's parameters of type "any". It assumes
+// that variables such as "*v" hold data, so that ordinary calls can still use the fast paths.
 func (c *checker) mayPassFunction(g *GoFunc, args []expr) bool {
 	var may func(x expr) bool
 	may = func(x expr) bool {
@@ -152,9 +154,8 @@ func (o *GoOp) callOn(x *Exec, args []any, emit func(stream string, vals []any) 
 	return withFunctions(x, o.fn, 1, args, func(args []any) error { return o.call(args, emit) })
 }
 
-// withFunctions converts the functions in args to the types of g's parameters, and passes the converted arguments to
-// the callback. The skip argument is the number of leading parameters of g that have no value in args. x is nil if g
-// runs outside an event.
+// withFunctions converts the function values in args to the types of g's parameters, and then runs call with the
+// converted arguments. args omits the first skip parameters of g. x is nil if g runs outside an event.
 func withFunctions(x *Exec, g *GoFunc, skip int, args []any, call func(args []any) error) (err error) {
 	from := &goFrame{}
 	if x != nil {
@@ -173,7 +174,8 @@ func withFunctions(x *Exec, g *GoFunc, skip int, args []any, call func(args []an
 		from.mu.Lock()
 		defer from.mu.Unlock()
 		if from.host = nil; from.err != nil {
-			_ = recover() // the panic with which the callback stopped the Go function
+			// Recover from the panic that callAs raised to abort the Go function.
+			_ = recover()
 			err = from.err
 		}
 	}()
@@ -202,8 +204,8 @@ func describeFunction(fn any) string {
 	return value.Describe(fn)
 }
 
-// callAs implements a Go function of type t. If the callback fails and t has no error result, callAs panics, and
-// withFunctions returns the error.
+// callAs runs the callback as the body of a Go function of type t. If the callback fails and t has no error result,
+// callAs panics. withFunctions recovers from that panic and returns the error.
 func (c Callback) callAs(t reflect.Type, in []reflect.Value) []reflect.Value {
 	out := make([]reflect.Value, t.NumOut())
 	for i := range out {

@@ -10,21 +10,21 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// reads returns the variables that args read, and whether args depend on the current task.
-func (r *rowsOf) reads(at Pos, args []any) (needs []string, local bool) {
+// analyzeArgs returns the variables that args read, and whether args depend on the current task.
+func (r *rowsOf) analyzeArgs(at Pos, args []any) (needs []string, local bool) {
 	p, live, _, _ := r.checkAlone(&Call{At: at, Op: putOp{}, Args: args})
 	local, _ = p.locality()
-	return r.needs(p, live), local
+	return r.freeVars(p, live), local
 }
 
 func (r *rowsOf) aggregator(s *Call, a *agg.Agg) []*batch.Stmt {
-	b, call := r.valueOf(s, a)
+	b, call := r.planBoundAgg(s, a)
 	r.parts[b] = &rowPart{calls: []rowCall{call}}
 	return []*batch.Stmt{b}
 }
 
-// valueOf plans an aggregator whose result is bound to a variable.
-func (r *rowsOf) valueOf(s *Call, a *agg.Agg) (*batch.Stmt, rowCall) {
+// planBoundAgg plans an aggregator whose result is bound to a variable.
+func (r *rowsOf) planBoundAgg(s *Call, a *agg.Agg) (*batch.Stmt, rowCall) {
 	if err := a.CheckArity(len(s.Args)); err != nil {
 		r.c.failf(s.At, "%v", err)
 	}
@@ -37,7 +37,7 @@ func (r *rowsOf) valueOf(s *Call, a *agg.Agg) (*batch.Stmt, rowCall) {
 			`Into("$$p")`, a.Name)
 	}
 	b := &batch.Stmt{Kind: batch.Agg, Text: a.Name, Binds: bindNames(s.Outs), Combines: a.Kind == agg.Combiner}
-	b.Needs, b.Local = r.reads(s.At, s.Args)
+	b.Needs, b.Local = r.analyzeArgs(s.At, s.Args)
 	return b, rowCall{agg: a, args: s.Args, outs: s.Outs}
 }
 
@@ -47,8 +47,8 @@ func (r *rowsOf) limit(s *Call, o LimitOp) []*batch.Stmt {
 			`use a variable, as in Sort: "*v"`, describeConst(by))
 	}
 	b := &batch.Stmt{Kind: batch.Agg, Text: o.Name, Combines: true, Rows: true, Binds: o.Vars}
-	b.Needs, b.Local = r.reads(s.At, s.Args)
-	call := rowCall{agg: o.Agg, args: s.Args, rows: true, index: o.Index != ""}
+	b.Needs, b.Local = r.analyzeArgs(s.At, s.Args)
+	call := rowCall{agg: o.Agg, args: s.Args, multiRow: true, index: o.Index != ""}
 	for _, v := range o.Vars {
 		call.outs = append(call.outs, Bind{Var: v})
 	}
@@ -100,7 +100,7 @@ func (r *rowsOf) groupBy(s *GroupBy) []*batch.Stmt {
 		var call rowCall
 		switch o := opOf(a).(type) {
 		case AggOp:
-			in, call = r.valueOf(a, o.Agg)
+			in, call = r.planBoundAgg(a, o.Agg)
 		case LimitOp:
 			if i := slices.IndexFunc(o.Vars, func(v string) bool { return slices.Contains(b.Keys, v) }); i >= 0 {
 				r.c.failf(a.At, "%s is a GroupBy key, so it is already included in each group's result: remove it from Limit's "+

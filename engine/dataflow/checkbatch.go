@@ -11,10 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
 )
 
-// A Batch is checked in two steps. First, each statement is checked in isolation to find what it
-// reads, binds and accesses. From that, the planner (package batch) orders the statements and
-// inserts buffers. Then the pieces between the buffers are generated as ordinary statements and
-// checked as usual.
+// This file compiles a Batch. First, each statement is checked in isolation to find the variables and objects that it
+// uses. Next, the planner (package batch) uses this information to order the statements and insert buffers. Finally,
+// each section between buffers, called a piece, is converted to ordinary statements and checked as usual.
 
 // rowsOf holds the state for compiling one Batch.
 type rowsOf struct {
@@ -24,10 +23,11 @@ type rowsOf struct {
 	parts map[*batch.Stmt]*rowPart
 	block *Block
 	names int // number of generated names
-	// temps lists the results that the Batch saves for later Batches.
+	// temps describes the temporary PStates in which the Batch saves results for later Batches. It maps each name to
+	// the number of values per row.
 	temps map[string]int
-	// The field named last holds the statements that store those results after aggregation.
-	last []Stmt
+	// tempWrites holds the statements that write to those temporary PStates after aggregation.
+	tempWrites []Stmt
 	// locals are the fragment variables that are known to hold a LocalFn or LocalOp.
 	locals  map[string]*prog
 	anchors batchAnchors
@@ -37,12 +37,12 @@ type rowsOf struct {
 type rowPart struct {
 	stmt  Stmt // nil for aggregators
 	calls []rowCall
-	to    *aggregated // nil if the results are bound to variables
+	to    *pstateAggregation // the target PState, or nil if the results are bound to variables
 	// toMirror is true for a partitioner to a mirror, which may have to ask the other module for the
 	// partition.
 	toMirror bool
-	// early is true if the statement computes an operand of the next aggregator, so it must precede
-	// all adjacent aggregators.
+	// early is true if the statement computes an operand of an aggregator. Such a statement is moved ahead of any
+	// aggregators that directly precede it.
 	early bool
 }
 
@@ -51,18 +51,18 @@ type rowCall struct {
 	agg  *agg.Agg
 	args []any
 	outs []Bind
-	// The rows flag is true if the aggregator emits multiple rows. The index flag is true if each of those rows
+	// multiRow is true if the aggregator emits multiple rows, as Limit does. index is true if each of those rows
 	// includes its position.
-	rows, index bool
+	multiRow, index bool
 }
 
-// aggregated describes an aggregation into a PState.
+// pstateAggregation describes an aggregation into a PState.
 //
-// The leaves field holds one Leaf per aggregator call, all with the same keys. If that field is nil, the rows are
-// applied one at a time, using the variables in the raw field.
+// Normally, leaves has one Leaf per aggregator call, and all of them have the same keys. If leaves is nil, the rows are
+// written one at a time, and raw lists the variables to buffer for each row.
 //
-// newVals lists the leaves whose final values are read for each combination of keys.
-type aggregated struct {
+// newVals lists the leaves that have a NewVal variable. Their values are read back after the writes.
+type pstateAggregation struct {
 	at      Pos
 	op      TransformOp
 	leaves  []Leaf
@@ -83,9 +83,10 @@ func (c *checker) batch(s *Batch) {
 	r.known, r.locals, r.anchors = r.outer, c.localsInScope(), newBatchAnchors(nil)
 	mistakes := len(c.errs)
 	body := r.stmts(s.Body)
-	body = append(body, r.stmts(r.last)...)
+	body = append(body, r.stmts(r.tempWrites)...)
 	plan, more := batch.New(batch.Block{At: string(s.At), Body: body, Outer: r.outer, Alone: alone})
-	// After an error, the planner works with an incomplete graph, so its further errors are mostly consequences.
+	// Report only the planner's first error, and only if the checker found none. After any error the planner's graph is
+	// incomplete, so further errors are usually spurious.
 	if len(c.errs) == mistakes && len(more) > 0 {
 		if m := more[0]; m.Var != "" {
 			c.fail(&UnboundVarError{m.Var, m.Nearest, m.At, m.Text})
@@ -120,7 +121,7 @@ func (c *checker) batch(s *Batch) {
 func (r *rowsOf) stmts(ss []Stmt) []*batch.Stmt {
 	var out []*batch.Stmt
 	for _, s := range r.groupMirrorHops(flattenDo(ss)) {
-		for _, b := range r.planned(s) {
+		for _, b := range r.planStmt(s) {
 			b.At = string(PosOf(s))
 			r.known = append(r.known[:len(r.known):len(r.known)], b.Binds...)
 			for _, st := range b.Streams {
@@ -137,7 +138,7 @@ func (r *rowsOf) stmts(ss []Stmt) []*batch.Stmt {
 	return out
 }
 
-func (r *rowsOf) planned(s Stmt) []*batch.Stmt {
+func (r *rowsOf) planStmt(s Stmt) []*batch.Stmt {
 	switch s := s.(type) {
 	case *Gen:
 		return r.one(&batch.Stmt{Kind: batch.Gen, Text: "Gen"}, s)
@@ -176,7 +177,7 @@ func (r *rowsOf) planned(s Stmt) []*batch.Stmt {
 			return r.materialize(s)
 		case Frag:
 			if strings.HasPrefix(o.Var, "$$") {
-				return r.materialized(s, o.Var)
+				return r.planTempSource(s, o.Var)
 			}
 		case AggOp:
 			return r.aggregator(s, o.Agg)
@@ -188,7 +189,7 @@ func (r *rowsOf) planned(s Stmt) []*batch.Stmt {
 			return r.subBatch(s, o)
 		case TransformOp:
 			if len(o.Leaves) > 0 {
-				return r.into(s, o)
+				return r.planInto(s, o)
 			}
 		}
 	}
@@ -220,7 +221,8 @@ func (r *rowsOf) checkAlone(s Stmt) (p *prog, live bitset, vars scope, known int
 	p = c.prog
 	known = len(p.names)
 	p.body = c.body(c.out, []Stmt{s})
-	for _, err := range c.errs { // the planner reports unbound variables, because a join may supply them
+	// Ignore unbound variables here, because a join may bind them. The planner reports those that stay unbound.
+	for _, err := range c.errs {
 		var unbound *UnboundVarError
 		if !errors.As(err, &unbound) {
 			r.c.fail(err)
@@ -232,21 +234,21 @@ func (r *rowsOf) checkAlone(s Stmt) (p *prog, live bitset, vars scope, known int
 	return p, liveBlock(p.body, make(bitset, len(p.names)/64+1)), c.vars, known
 }
 
-// needs returns the free variables of a program.
-func (r *rowsOf) needs(p *prog, live bitset) []string {
+// freeVars returns the free variables of a program.
+func (r *rowsOf) freeVars(p *prog, live bitset) []string {
 	var out []string
 	for _, slot := range live.list() {
 		if name := p.names[slot]; name != "" && !slices.Contains(out, name) {
 			out = append(out, name)
-			r.isOuter(name)
+			r.captureOuter(name)
 		}
 	}
 	return out
 }
 
-// isOuter reports whether a variable was bound before the Batch. If so, it also adds it to the
-// block's inputs.
-func (r *rowsOf) isOuter(name string) bool {
+// captureOuter reports whether a variable was bound before the Batch. If so, it adds the variable to the block's
+// inputs.
+func (r *rowsOf) captureOuter(name string) bool {
 	is := slices.Contains(r.outer, name)
 	if is {
 		r.block.outer = union(r.block.outer, []string{name})
@@ -257,7 +259,7 @@ func (r *rowsOf) isOuter(name string) bool {
 // step plans a statement that processes each row independently.
 func (r *rowsOf) step(s Stmt) []*batch.Stmt {
 	p, live, vars, known := r.checkAlone(s)
-	b := &batch.Stmt{Needs: r.needs(p, live), Suspends: p.async, Moves: r.moves(p), Text: stmtName(s)}
+	b := &batch.Stmt{Needs: r.freeVars(p, live), Suspends: p.async, Moves: r.mayChangeTask(p), Text: stmtName(s)}
 	b.Local, b.Pure = p.locality()
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
 		if vars[name] >= known && name[0] != partitionSign {
@@ -282,7 +284,7 @@ func (r *rowsOf) step(s Stmt) []*batch.Stmt {
 			for i := range clone.Streams {
 				st := &clone.Streams[i]
 				b.Streams = append(b.Streams, batch.Stream{Place: st.Anchor, Binds: bindNames(st.Outs)})
-				st.Anchor = r.fresh("<stream")
+				st.Anchor = r.uniqueName("<stream")
 			}
 			out = &clone
 		}
@@ -293,14 +295,14 @@ func (r *rowsOf) step(s Stmt) []*batch.Stmt {
 	return []*batch.Stmt{b}
 }
 
-// fresh generates a unique name.
-func (r *rowsOf) fresh(prefix string) string {
+// uniqueName generates a unique name.
+func (r *rowsOf) uniqueName(prefix string) string {
 	r.names++
 	return fmt.Sprintf("%s__%d", prefix, r.names)
 }
 
-// reach classifies a partitioner for the planner. If it hashes a single variable, by is that
-// variable.
+// reach tells the planner which tasks a partitioner can send rows to. If the partitioner hashes a single variable, the
+// second result is the name of that variable.
 func reach(a *Call, o PartitionOp) (to batch.Reach, by string) {
 	switch o.Kind {
 	case PartGlobal, PartOrigin:
@@ -332,8 +334,8 @@ func bindNames(bs []Bind) []string {
 	return out
 }
 
-// locality reports whether a program depends on the current task (local), and whether it can run on
-// any task at any time with the same effect (pure).
+// locality reports two properties of a program. The program is local if it depends on the current task. It is pure if
+// it has the same effect on any task and at any time.
 func (p *prog) locality() (local, pure bool) {
 	pure = true
 	var exprs func(xs []expr)

@@ -13,16 +13,16 @@ import (
 
 // This file plans Into, Compound and CompoundOf inside a Batch.
 
-// into returns the planner's statements for an aggregation into a PState. Combiners with the same keys share a
-// statement, which writes each location once. If any leaf is not a combiner, the rows are applied one at a time.
-func (r *rowsOf) into(s *Call, o TransformOp) []*batch.Stmt {
+// planInto plans an aggregation into a PState. Combiners with the same keys share one planner statement, which writes
+// each location once. If any aggregator is not a combiner, the rows are applied one at a time instead.
+func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 	name := "Into " + o.PState
 	if len(o.Leaves[0].Way) > 0 {
 		name = "Compound " + o.PState
 	}
-	// A temporary PState is a variable from outside the Batch. isOuter adds it to the block's inputs, so that the write
-	// can use it.
-	r.isOuter(o.PState)
+	// If the target is a temporary PState, it is held in a variable from outside the Batch. Capture that variable, so
+	// that the write can use it.
+	r.captureOuter(o.PState)
 	inOrder := slices.ContainsFunc(o.Leaves, func(l Leaf) bool { return l.Agg.Kind != agg.Combiner })
 	if inOrder && !slices.ContainsFunc(o.Leaves, hasNewVal) && !needsFinish(o.Leaves) {
 		return []*batch.Stmt{r.rowByRow(s.At, name, o)}
@@ -41,8 +41,8 @@ func (r *rowsOf) into(s *Call, o TransformOp) []*batch.Stmt {
 				continue
 			}
 			if p, _, _, _ := r.checkAlone(&Call{At: s.At, Op: putOp{}, Args: l.Args}); p.async {
-				// These arguments may suspend. Evaluate them before the write, because the write must be complete when
-				// NewVal reads the location.
+				// Evaluate the arguments in an earlier statement, because they may suspend the event. A suspended write
+				// could still be incomplete when NewVal reads the location.
 				l.Args = operands.bind(l.Args)
 			}
 			ways = append(ways, slices.Concat(l.Way, l.Agg.Path(l.Args)))
@@ -54,14 +54,14 @@ func (r *rowsOf) into(s *Call, o TransformOp) []*batch.Stmt {
 		id := strings.Join(keys, " ")
 		if byKeys[id] == nil {
 			b := &batch.Stmt{Kind: batch.Agg, Text: name, Keys: keys, Combines: true}
-			r.parts[b] = &rowPart{to: &aggregated{at: s.At, op: o}}
+			r.parts[b] = &rowPart{to: &pstateAggregation{at: s.At, op: o}}
 			byKeys[id], out = b, append(out, b)
 		}
 		return byKeys[id]
 	}
 	for _, l := range combined {
 		b := stmtFor(r.keysOf(l))
-		needs, local := r.reads(s.At, l.Args)
+		needs, local := r.analyzeArgs(s.At, l.Args)
 		b.Needs, b.Local = union(b.Needs, needs), b.Local || local
 		part := r.parts[b]
 		part.calls = append(part.calls, rowCall{agg: l.Agg, args: l.Args})
@@ -79,20 +79,22 @@ func (r *rowsOf) into(s *Call, o TransformOp) []*batch.Stmt {
 
 func hasNewVal(l Leaf) bool { return l.NewVal != "" }
 
-// needsFinish reports whether Finish must be called for some aggregators of a template after the last row. The result
-// is false if the template also removes values. A removal may affect any location, so all aggregators must then process
-// the rows one at a time, in order.
+// needsFinish reports whether any aggregator of a Compound template needs a call of Finish after the last row.
+//
+// It always returns false if the template contains a Remover. A removal can affect any location, so all aggregators of
+// such a template must process the rows one at a time, in order.
 func needsFinish(leaves []Leaf) bool {
 	return slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.NeedsFinish() }) &&
 		!slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.Kind == agg.Remover })
 }
 
-// keysOf returns the row variables in a leaf's keys, which bindKeys has bound.
+// keysOf returns the variables that l uses as keys, except for variables from outside the Batch. l must come from
+// bindKeys.
 func (r *rowsOf) keysOf(l Leaf) []string {
 	var keys []string
 	for _, nav := range l.Way {
 		for _, a := range nav.Args {
-			if v, ok := a.(Var); ok && !r.isOuter(string(v)) {
+			if v, ok := a.(Var); ok && !r.captureOuter(string(v)) {
 				keys = union(keys, []string{string(v)})
 			}
 		}
@@ -100,7 +102,8 @@ func (r *rowsOf) keysOf(l Leaf) []string {
 	return keys
 }
 
-// deepestKeys returns the keys for which a leaf's NewVal is emitted: its own, or those of a deeper leaf with a NewVal.
+// deepestKeys returns the key variables that are emitted together with l's NewVal. These are normally l's own keys. If
+// another leaf with a NewVal is nested under those keys, the result is that leaf's longer list of keys.
 func (r *rowsOf) deepestKeys(l Leaf, leaves []Leaf) []string {
 	keys := r.keysOf(l)
 	for _, other := range leaves {
@@ -116,10 +119,10 @@ func (r *rowsOf) deepestKeys(l Leaf, leaves []Leaf) []string {
 func (r *rowsOf) rowByRow(at Pos, name string, o TransformOp) *batch.Stmt {
 	b := &batch.Stmt{Kind: batch.Agg, Text: name}
 	p, live, _, _ := r.checkAlone(&Call{At: at, Op: TransformOp{PState: o.PState, Path: o.Path}})
-	b.Needs = r.needs(p, live)
-	to := &aggregated{at: at, op: o}
+	b.Needs = r.freeVars(p, live)
+	to := &pstateAggregation{at: at, op: o}
 	for _, v := range b.Needs {
-		if !r.isOuter(v) {
+		if !r.captureOuter(v) {
 			to.raw = append(to.raw, Var(v))
 		}
 	}
@@ -127,13 +130,14 @@ func (r *rowsOf) rowByRow(at Pos, name string, o TransformOp) *batch.Stmt {
 	return b
 }
 
-// allRows collects the rows unchanged, for rowByRow.
+// allRows is an aggregator that collects the rows in a List. rowByRow uses it as a buffer.
 var allRows = agg.Own(agg.Accumulator, -1, true, func(*path.Env) (any, error) { return value.EmptyList, nil },
 	&path.Func{Name: "rows", Call: func(_ *path.Env, as []any) (any, error) {
 		return as[0].(*value.List).Append(value.NewList(slices.Clone(as[1:])...)), nil
 	}})
 
-// operands binds the expressions of a template to variables, so that each is evaluated once for each row.
+// operands binds the expressions in a Compound template to generated variables, so that each expression is evaluated
+// only once per row.
 type operands struct {
 	r     *rowsOf
 	at    Pos
@@ -157,7 +161,7 @@ func (o *operands) bind(args []any) []any {
 }
 
 func (o *operands) let(expr any) {
-	r, name := o.r, o.r.fresh("*key")
+	r, name := o.r, o.r.uniqueName("*key")
 	b := r.step(&Call{At: o.at, Op: Builtin{op.Get("Identity")}, Args: []any{expr}, Outs: []Bind{{Var: name}}})[0]
 	r.parts[b].early = true
 	r.known = append(slices.Clip(r.known), name)
@@ -167,7 +171,7 @@ func (o *operands) let(expr any) {
 	o.vars[expr], o.stmts = Var(name), append(o.stmts, b)
 }
 
-// bindKeys returns the leaves with only constants and variables as their keys.
+// bindKeys returns a copy of leaves in which each key expression is replaced by a variable.
 func (o *operands) bindKeys(leaves []Leaf) []Leaf {
 	leaves = slices.Clone(leaves)
 	for i, l := range leaves {
@@ -202,9 +206,10 @@ func transformWith(e *path.Env, p *path.Compiled, args []any, v any) (any, error
 	return p.Transform(&path.Env{Host: e.Host, At: e.At, Args: args}, v)
 }
 
-// finishedCompoundOf is like compoundOf, for a template with aggregators that need a call of Finish. The aggregation
-// state is a List. Its first element is the value so far. For each such aggregator, a further element holds the Set of
-// key combinations that the aggregator has updated.
+// finishedCompoundOf is like compoundOf, but for a template in which some aggregators need a call of Finish.
+//
+// To find the locations to finish, it tracks the keys that each of those aggregators has updated. The aggregation state
+// is therefore a List: the value so far, followed by one Set of keys per tracked aggregator.
 func (r *rowsOf) finishedCompoundOf(s *Call, o CompoundOp) []*batch.Stmt {
 	operands := &operands{r: r, at: s.At}
 	leaves := operands.bindKeys(o.Leaves)

@@ -67,8 +67,9 @@ func (c *checker) addHop(n *nHop) {
 	c.add(n)
 }
 
-// hopSelect checks the implicit partitioner of a Select. The key is evaluated once, before the hop. A variable replaces
-// the key in o's path, and stays in scope until the returned function is called.
+// hopSelect checks the implicit partitioner of a Select, which hops to the task of the path's first key. If the key is
+// an expression, hopSelect replaces it in o.Path with a temporary variable, so that it is evaluated only once. Call
+// done to remove that variable from the scope.
 func (c *checker) hopSelect(a *Call, o *SelectOp) (done func()) {
 	done = func() {}
 	mirror, mirrored := c.mirror(o.PState)

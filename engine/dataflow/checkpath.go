@@ -22,7 +22,7 @@ func (c *checker) failOrWarn(at Pos, always bool, reason string) {
 	}
 }
 
-// The writes method checks that every branch of a transform's path ends with a terminal.
+// writes validates the path of a transform: every branch must end with a terminal, such as TermVal.
 func (c *checker) writes(at Pos, p *path.Compiled) {
 	last, ok := missingTerminal(p.Nav())
 	if !ok {
@@ -36,7 +36,7 @@ func (c *checker) writes(at Pos, p *path.Compiled) {
 		"it, or None to remove it")
 }
 
-// The reads method checks the path of a select, and reports an error if the path has a terminal, such as TermVal.
+// reads validates the path of a select: the path must not contain a terminal, such as TermVal.
 func (c *checker) reads(at Pos, p *path.Compiled) {
 	for i, n := range p.Nav() {
 		if !slices.Contains(terminals, n.Name) {
@@ -53,8 +53,8 @@ func (c *checker) reads(at Pos, p *path.Compiled) {
 	}
 }
 
-// missingTerminal looks for a branch of a path that visits a value but ends without a terminal, and returns
-// its last navigator.
+// missingTerminal looks for a branch of a path that visits a value but does not end with a terminal. It returns the
+// last navigator of that branch.
 func missingTerminal(nav []path.Nav) (last path.Nav, ok bool) {
 	if len(nav) == 0 {
 		return path.Nav{}, true
@@ -86,7 +86,7 @@ func missingTerminal(nav []path.Nav) (last path.Nav, ok bool) {
 	return n, false
 }
 
-// The misused function returns an error if a function is passed to a navigator that expects a value.
+// misused returns an error if the path passes a function to a navigator that expects a value.
 func misused(nav []path.Nav) error {
 	for _, n := range nav {
 		for _, a := range n.Args {

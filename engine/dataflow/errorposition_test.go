@@ -9,9 +9,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// TestUsed checks that a function's errors report both the position inside the function and the
+// TestFunctionErrorPositions checks that a function's errors report both the position inside the function and the
 // position of its use.
-func TestUsed(t *testing.T) {
+func TestFunctionErrorPositions(t *testing.T) {
 	old := dataflow.ExplainPanic
 	defer func() { dataflow.ExplainPanic = old }()
 	dataflow.ExplainPanic = func(any) (string, dataflow.Pos) { return "panic: too early", "a.go:1:1" }

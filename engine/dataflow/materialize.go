@@ -9,9 +9,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// A Batch saves results for later Batches of the same microbatch in a Temp, which is created when
-// the Batch starts. A Temp holds a List of rows or an aggregator's result. Reading the rows is an
-// ordinary source that emits them on every task.
+// This file lets a Batch save results for later Batches of the same microbatch. The results are stored in a Temp (a
+// temporary PState), which is created when the Batch starts. A Temp holds either a List of rows or an aggregator's
+// result. A later Batch reads the rows through an ordinary source that runs on every task.
 
 // MaterializeOp saves the values of the call's arguments for each row of a Batch.
 type MaterializeOp struct{}
@@ -29,7 +29,7 @@ func buildTemp(n *nTemp) step {
 	return func(f *frame) error { return failAt(n.at, f.bind(n.out, Temp{n.name, f.x.host.TempID()})) }
 }
 
-// singleValue is the row size in checker.temps for a Temp that holds a single value.
+// singleValue marks a Temp that holds one value instead of rows. It takes the place of the row size in checker.temps.
 const singleValue = -1
 
 // tempName returns the name of the Temp that receives a call's result, or "" if the result is bound
@@ -41,9 +41,9 @@ func tempName(a *Call) string {
 	return ""
 }
 
-// temp creates a Temp before the Batch, unless this Batch has already done so. size is the number
-// of values per row.
-func (r *rowsOf) temp(a *Call, name string, size int) bool {
+// declareTemp arranges for the named Temp to be created before the Batch starts, unless this Batch has already declared
+// it. size is the number of values per row.
+func (r *rowsOf) declareTemp(a *Call, name string, size int) bool {
 	c := r.c
 	was, mine := r.temps[name]
 	_, known := c.vars[name]
@@ -80,7 +80,7 @@ func (r *rowsOf) materialize(a *Call) []*batch.Stmt {
 	case len(a.Args) == 0:
 		r.c.failf(a.At, "Materialize needs at least one variable")
 		return nil
-	case !r.temp(a, name, len(a.Args)):
+	case !r.declareTemp(a, name, len(a.Args)):
 		return nil
 	}
 	row := &Template{Kind: value.KindList, Items: a.Args}
@@ -88,22 +88,22 @@ func (r *rowsOf) materialize(a *Call) []*batch.Stmt {
 	return r.step(&Call{At: a.At, Op: TransformOp{PState: name, Path: end}})
 }
 
-// toTemp rewrites an aggregator call to bind a generated variable, whose value is stored in a Temp
-// after aggregation.
+// toTemp rewrites an aggregator call whose result is saved in a Temp. The new call binds a generated variable, and a
+// statement after the aggregation stores that variable in the Temp.
 func (r *rowsOf) toTemp(a *Call, name string) *Call {
-	if !r.temp(a, name, singleValue) {
+	if !r.declareTemp(a, name, singleValue) {
 		return nil
 	}
-	v := r.fresh("*kept")
+	v := r.uniqueName("*kept")
 	end := []path.Nav{{Name: "TermVal", Args: []any{Var(v)}}}
-	r.last = append(r.last, &Call{At: a.At, Op: TransformOp{PState: name, Path: end}})
+	r.tempWrites = append(r.tempWrites, &Call{At: a.At, Op: TransformOp{PState: name, Path: end}})
 	out := *a
 	out.Outs = []Bind{{Var: v}}
 	return &out
 }
 
-// materialized plans a source that emits the rows of a Temp.
-func (r *rowsOf) materialized(a *Call, name string) []*batch.Stmt {
+// planTempSource plans a source that emits the rows of a Temp.
+func (r *rowsOf) planTempSource(a *Call, name string) []*batch.Stmt {
 	size, ok := r.c.temps[name]
 	_, here := r.temps[name]
 	switch {

@@ -13,9 +13,9 @@ type tasks struct{ noNames }
 
 func (tasks) Tasks() bool { return true }
 
-// travelling returns a unit with two hops, one of them inside a called operation. The frames that
-// it sends include a closure.
-func travelling(t testing.TB) *Unit {
+// unitWithHops returns compiled code with two hops, one of them inside a called operation. The stack frames that the
+// hops send include a closure.
+func unitWithHops(t testing.TB) *Unit {
 	t.Helper()
 	hop := func(v string) Stmt { return &Call{Op: PartitionOp{Kind: PartHash}, Args: []any{Var(v)}} }
 	inner := &Def{Name: "inner", In: []Bind{{Var: "*x"}}, Body: []Stmt{hop("*x"), emitX()}}
@@ -36,9 +36,9 @@ func travelling(t testing.TB) *Unit {
 	return u
 }
 
-// Decoding arbitrary bytes returns either an error or a message that round-trips.
+// FuzzMessage checks that arbitrary bytes either fail to decode, or decode to a message that survives a round trip.
 func FuzzMessage(f *testing.F) {
-	u := travelling(f)
+	u := unitWithHops(f)
 	for id, p := range u.progs {
 		for at := range p.points {
 			b := []byte{1, byte(id), byte(at)}

@@ -2,9 +2,10 @@ package dataflow
 
 import "fmt"
 
-// Handle is the value of a fragment variable that represents the records of a microbatch. Invoking
-// it emits each record on the task that stores it. Source is the index of the topology's source,
-// and Depot is the depot's name.
+// Handle represents the records of a microbatch. It is the value of a source's variable, such as "%mb". Invoking a
+// Handle emits each record on the task that stores the record.
+//
+// Source is the index of the topology's source, and Depot is the depot's name.
 type Handle struct {
 	Source int
 	Depot  string
@@ -13,7 +14,7 @@ type Handle struct {
 // String describes the handle for messages.
 func (h Handle) String() string { return "<the microbatch's records of " + h.Depot + ">" }
 
-// The each method emits the records of a handle. The call must have no arguments.
+// each emits every microbatch record that h represents. args is the number of arguments in the call, and must be 0.
 func (f *frame) each(h Handle, args int, site *point) error {
 	if args > 0 {
 		return fmt.Errorf("this fragment variable emits the records of %s and must be invoked without arguments", h.Depot)

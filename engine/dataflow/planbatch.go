@@ -37,7 +37,8 @@ func (r *rowsOf) build() {
 	}
 }
 
-// prog compiles a program whose parameters are the outer variables followed by a row's variables.
+// prog compiles body to a program. The program's parameters are the variables from outside the Batch, followed by the
+// variables of one row.
 func (r *rowsOf) prog(name string, at Pos, in []Bind, body []Stmt) *prog {
 	p := &prog{name: name, at: at, ofBlock: true}
 	c := &checker{
@@ -67,7 +68,7 @@ func placeOf(n *batch.Node) Place {
 
 // table compiles an aggregation table, including its outputs and PState writes.
 func (r *rowsOf) table(buf *batch.Buffer, t batch.Table) *table {
-	out := &table{keys: len(t.Keys), rows: -1}
+	out := &table{keys: len(t.Keys), limitCall: -1}
 	for _, a := range t.Aggs {
 		part := r.parts[a]
 		var parts []int
@@ -77,12 +78,12 @@ func (r *rowsOf) table(buf *batch.Buffer, t batch.Table) *table {
 			out.calls = append(out.calls, batch.Call{Agg: call.agg, Args: len(call.args), Grows: call.agg.Grows})
 			if part.to == nil {
 				out.vals = append(out.vals, n)
-				if call.rows {
-					out.rows, out.index = n, call.index
+				if call.multiRow {
+					out.limitCall, out.withIndex = n, call.index
 				}
 			}
 		}
-		out.emits = out.emits || a.Kind == batch.GroupBy || part.to != nil && a.Rows
+		out.emitsKeys = out.emitsKeys || a.Kind == batch.GroupBy || part.to != nil && a.Rows
 		if part.to != nil && len(parts) > 0 && buf.Kind == batch.Total {
 			out.writes = append(out.writes, r.write(t.Keys, part.to, parts))
 		}
@@ -91,7 +92,7 @@ func (r *rowsOf) table(buf *batch.Buffer, t batch.Table) *table {
 }
 
 // write compiles the program that stores a group's results in a PState.
-func (r *rowsOf) write(keys []string, to *aggregated, parts []int) *write {
+func (r *rowsOf) write(keys []string, to *pstateAggregation, parts []int) *write {
 	w := &write{parts: parts}
 	var in []Bind
 	o := to.op
@@ -117,7 +118,7 @@ func (r *rowsOf) write(keys []string, to *aggregated, parts []int) *write {
 	return w
 }
 
-// Ways merges paths that start at the same location into one path, which navigates common prefixes
+// Ways merges several paths with the same starting point into one path. The merged path navigates each common prefix
 // only once.
 func Ways(ways [][]path.Nav) []path.Nav {
 	var groups [][][]path.Nav
@@ -157,8 +158,8 @@ func sameNav(a, b path.Nav) bool {
 		})
 }
 
-// rowOf returns the variables that a buffer's rows bind, and the statements that read their NewVal
-// variables.
+// rowOf returns the inputs of the piece that starts at n: the variables that each buffered row binds, and the selects
+// that must run first to bind NewVal variables.
 func (r *rowsOf) rowOf(n *batch.Node) (in []Bind, first []Stmt) {
 	add := func(vars []string) {
 		for _, v := range vars {
@@ -178,7 +179,8 @@ func (r *rowsOf) rowOf(n *batch.Node) (in []Bind, first []Stmt) {
 		add(buf.Tables[0].Keys)
 		add([]string{batch.Parts})
 	default:
-		for _, t := range buf.Tables { // the table that emits multiple rows comes last
+		// Bind the single-row tables first and the multi-row table last. Rows.total emits the values in this order.
+		for _, t := range buf.Tables {
 			if !severalRows(t) {
 				in = append(in, r.values(t)...)
 			}
@@ -212,7 +214,7 @@ func (r *rowsOf) values(t batch.Table) (in []Bind) {
 	return in
 }
 
-// newValues returns the selects that bind NewVal variables after all writes.
+// newValues returns the selects that bind t's NewVal variables. The selects run after all of the aggregation's writes.
 func (r *rowsOf) newValues(t batch.Table) (out []Stmt) {
 	for _, a := range t.Aggs {
 		part := r.parts[a]
@@ -235,7 +237,7 @@ type pieceWriter struct {
 	nodes  []*batch.Node
 	places map[*batch.Node]string
 	out    []Stmt
-	at     *batch.Node // the node that the next statement follows by default
+	at     *batch.Node // the node written last; the next statement continues from it unless a Hook intervenes
 }
 
 // linearize orders a piece's nodes so that each directly follows its predecessor, where possible.
@@ -257,8 +259,8 @@ func linearize(nodes []*batch.Node) []*batch.Node {
 	return out
 }
 
-// fusedIntoPuts reports whether n is a partitioner that is followed only by puts. It is then fused into
-// those puts.
+// fusedIntoPuts reports whether n is a partitioner whose successors are all puts (writes to a buffer). Such a
+// partitioner needs no statement of its own, because each put sends its row to the target task directly.
 func (w *pieceWriter) fusedIntoPuts(n *batch.Node) bool {
 	if n.Kind == batch.Do && n.Stmt.Kind == batch.Hop {
 		p := w.parts[n.Stmt]
@@ -279,8 +281,8 @@ func (w *pieceWriter) fusedIntoPuts(n *batch.Node) bool {
 	return kids > 0
 }
 
-// The from method returns the predecessor of n, skipping fused partitioners.
-func (w *pieceWriter) from(n *batch.Node) *batch.Node {
+// predecessor returns the node before n, skipping partitioners that are fused into puts.
+func (w *pieceWriter) predecessor(n *batch.Node) *batch.Node {
 	f := n.From[0]
 	for w.fusedIntoPuts(f) {
 		f = f.From[0]
@@ -290,19 +292,20 @@ func (w *pieceWriter) from(n *batch.Node) *batch.Node {
 
 func (w *pieceWriter) write() []Stmt {
 	w.at = w.nodes[0]
-	w.name(0)
+	w.addAnchor(0)
 	for i, n := range w.nodes {
 		if i == 0 || w.fusedIntoPuts(n) {
 			continue
 		}
 		w.node(n)
-		w.name(i)
+		w.addAnchor(i)
 	}
 	return w.out
 }
 
-// name adds an anchor after node i, unless its only successor is the next node.
-func (w *pieceWriter) name(i int) {
+// addAnchor adds an anchor after node i, so that later statements can attach to the node. No anchor is needed if the
+// node's only successor directly follows it.
+func (w *pieceWriter) addAnchor(i int) {
 	n := w.nodes[i]
 	if w.places[n] != "" { // an output stream already has an anchor
 		return
@@ -313,7 +316,7 @@ func (w *pieceWriter) name(i int) {
 		case j == 0 || w.fusedIntoPuts(k):
 		case k.Kind == batch.Merge && slices.Contains(k.From, n), k.Kind == batch.Out && k.From[0] == n:
 			named = named || k.Kind == batch.Merge
-		case k.Kind != batch.Merge && k.Kind != batch.Out && w.from(k) == n:
+		case k.Kind != batch.Merge && k.Kind != batch.Out && w.predecessor(k) == n:
 			kids++
 			named = named || kids > 1 ||
 				slices.ContainsFunc(w.nodes[i+1:j], func(o *batch.Node) bool { return !w.fusedIntoPuts(o) })
@@ -331,7 +334,7 @@ func (w *pieceWriter) node(n *batch.Node) {
 	case batch.Merge:
 		var names []string
 		for _, f := range n.From {
-			// Use only the predecessors in this piece. The other predecessors reach this Unify in their own pieces.
+			// Skip predecessors that belong to other pieces. Each of those pieces has its own copy of this Unify.
 			if slices.Contains(w.nodes, f) {
 				names = append(names, w.places[f])
 			}
@@ -342,14 +345,14 @@ func (w *pieceWriter) node(n *batch.Node) {
 		w.places[n] = w.streamAnchor(n)
 		return
 	}
-	if from := w.from(n); from != w.at || from.Kind == batch.Out {
+	if from := w.predecessor(n); from != w.at || from.Kind == batch.Out {
 		w.out = append(w.out, &Hook{At: w.block.at, Name: w.places[from]})
 	}
 	switch n.Kind {
 	case batch.Do:
 		w.out = append(w.out, w.parts[n.Stmt].stmt)
 	case batch.Go:
-		w.out = append(w.out, w.goTo(n))
+		w.out = append(w.out, w.hashPartitioner(n))
 	case batch.Return:
 		w.out = append(w.out, w.renames(n)...)
 	case batch.Put:
@@ -357,8 +360,8 @@ func (w *pieceWriter) node(n *batch.Node) {
 	}
 }
 
-// goTo returns the call for a hash partitioner that the planner inserted.
-func (w *pieceWriter) goTo(n *batch.Node) *Call {
+// hashPartitioner returns the call for a hash partitioner that the planner inserted.
+func (w *pieceWriter) hashPartitioner(n *batch.Node) *Call {
 	key := any(nil)
 	var vars []any
 	for _, v := range n.Vars {
@@ -370,8 +373,8 @@ func (w *pieceWriter) goTo(n *batch.Node) *Call {
 	return &Call{At: w.block.at, Op: PartitionOp{Kind: PartHash}, Args: []any{key}}
 }
 
-// renames returns statements that bind a SubBatch's outputs to their outer names, as a parallel
-// assignment.
+// renames returns statements that assign a SubBatch's outputs to the variables of the enclosing Batch. The values pass
+// through temporary variables, so that no assignment overwrites the input of another.
 func (w *pieceWriter) renames(n *batch.Node) []Stmt {
 	at := Pos(n.Stmt.At)
 	let := func(from, to string) Stmt {
@@ -380,7 +383,7 @@ func (w *pieceWriter) renames(n *batch.Node) []Stmt {
 	var out, last []Stmt
 	for i, v := range n.Stmt.Outs {
 		if i < len(n.Stmt.Binds) {
-			tmp := w.fresh("*out")
+			tmp := w.uniqueName("*out")
 			out, last = append(out, let(v, tmp)), append(last, let(tmp, n.Stmt.Binds[i]))
 		}
 	}
@@ -412,8 +415,8 @@ func (w *pieceWriter) put(n *batch.Node) *Call {
 	}
 	o := putOp{put: p}
 	if f := n.From[0]; w.fusedIntoPuts(f) {
-		if o.to = w.hopOf(f); a.At == w.block.at {
-			a.At = o.to.At
+		if o.partitioner = w.hopOf(f); a.At == w.block.at {
+			a.At = o.partitioner.At
 		}
 	}
 	a.Op = o
@@ -422,17 +425,17 @@ func (w *pieceWriter) put(n *batch.Node) *Call {
 
 func (w *pieceWriter) hopOf(n *batch.Node) *Call {
 	if n.Kind == batch.Go {
-		return w.goTo(n)
+		return w.hashPartitioner(n)
 	}
 	return w.parts[n.Stmt].stmt.(*Call)
 }
 
-// put checks a statement that adds rows to a buffer. A putOp without a buffer serves only to
+// put checks a statement that adds rows to a buffer. o.put is nil if the statement is a dummy that was built only to
 // analyze its arguments.
 func (c *checker) put(a *Call, o putOp) {
 	n := &nPut{at: a.At, put: o.put, args: c.exprs(a.At, a.Args)}
-	if o.to != nil {
-		n.hop = c.compileHop(o.to, o.to.Op.(PartitionOp))
+	if o.partitioner != nil {
+		n.hop = c.compileHop(o.partitioner, o.partitioner.Op.(PartitionOp))
 		if n.hop == nil {
 			return
 		}

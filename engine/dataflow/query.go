@@ -8,12 +8,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Query is a compiled query topology. It is a Batch whose rows return to the origin task, where it
-// emits one value.
+// Query is a compiled query topology. Its body is a Batch that ends on the origin task (the task on which the query
+// started), and emits one value there.
 type Query struct {
 	prog *prog
-	// lead is the program for a leading partitioner that depends only on the query's inputs, or
-	// nil.
+	// lead is the compiled partitioner that chooses the query's first task. It is nil unless the query starts with a
+	// partitioner that depends only on the query's inputs.
 	lead    *prog
 	leadHop *nHop
 	in      int
@@ -42,9 +42,8 @@ type nQuery struct {
 	site   *point
 }
 
-// Temp identifies a temporary PState, which holds one in-memory value per task for the duration of
-// a run. Each query has one, with ID 0. In a microbatch, Batches use them to pass results to later
-// Batches.
+// Temp identifies a temporary PState, which holds one in-memory value per task while a query or microbatch runs. Each
+// query has one Temp, with ID 0. In a microbatch, a Batch uses Temps to pass results to later Batches.
 type Temp struct {
 	Name string
 	ID   uint64
@@ -53,8 +52,7 @@ type Temp struct {
 // String returns the Temp's name.
 func (t Temp) String() string { return t.Name }
 
-// Query compiles the body of a query topology. Each run binds its arguments to in and returns the
-// value of out.
+// Query compiles the body of a query topology. "in" lists the query's parameters, and "out" names its result variable.
 func (u *Unit) Query(
 	name string, at Pos, names Names, in []Bind, out string, body []Stmt, trace bool,
 ) (*Query, error) {
@@ -112,8 +110,8 @@ func flattenDo(ss []Stmt) []Stmt {
 	return out
 }
 
-// leadingPartitioner returns the first statement if it is a partitioner to a single task that a client can
-// compute from the query's inputs. Otherwise it returns nil.
+// leadingPartitioner returns the first statement of body if a client can use it to route the query, and otherwise nil.
+// The statement must be a partitioner that selects a single task and depends only on the query's inputs.
 func leadingPartitioner(body []Stmt, c *checker) *Call {
 	if len(body) == 0 {
 		return nil
@@ -149,8 +147,8 @@ func (c *checker) checkEndsAtOrigin(at Pos, body []Stmt) {
 	}
 }
 
-// warnUnpartitionedRead warns if a query that starts on an arbitrary task reads a PState before its first
-// partitioner.
+// warnUnpartitionedRead warns if a query reads a PState before its first partitioner. Such a query starts on an
+// arbitrary task, so it reads an arbitrary partition.
 func (c *checker) warnUnpartitionedRead(body []Stmt) {
 	for _, s := range body {
 		a, _ := s.(*Call)

@@ -19,7 +19,7 @@ func buildBatch(n *nBatch, k step) step {
 			return failAt(n.at, err)
 		}
 		if n.alone {
-			if err := n.block.alone(f.x, outer); err != nil || k == nil {
+			if err := n.block.runStandalone(f.x, outer); err != nil || k == nil {
 				return failAt(n.at, err)
 			}
 			return k(f)
@@ -39,10 +39,12 @@ func buildPut(n *nPut) step {
 		key = n.hop.key()
 	}
 	return func(f *frame) error {
-		// Aggregation buffers do not retain the row, so its slice can be reused.
+		// Reuse a spare slice for the row. This is safe because aggregation buffers, unlike joins, do not retain the
+		// slice.
 		if key == nil && n.put.into.Kind != batch.Join {
 			row := f.x.spare
-			// Take the spare slice while it is in use, because evaluating an argument may run another Batch.
+			// Clear the field while the slice is in use. Evaluating an argument may run another Batch, which must not
+			// reuse the same slice.
 			f.x.spare = nil
 			row, err := evalTo(f, row, args)
 			if err == nil {
@@ -74,8 +76,8 @@ func (f *frame) put(n *nPut, task int, row []any) error {
 	return f.x.host.Put(n.at, n.put.block, n.put.n, task, row)
 }
 
-// The alone method runs all rounds of a block synchronously, outside a module.
-func (b *Block) alone(x *Exec, outer []any) error {
+// runStandalone runs all rounds of a block synchronously, outside a module.
+func (b *Block) runStandalone(x *Exec, outer []any) error {
 	before := x.alone
 	defer func() { x.alone = before }()
 	x.alone = b.NewRows(&batch.Room{})
@@ -93,11 +95,11 @@ func (b *Block) alone(x *Exec, outer []any) error {
 // Rounds returns the number of rounds in the block.
 func (b *Block) Rounds() int { return len(b.rounds) }
 
-// Places calls f with the Place of each piece in a round. needsRows is true if the piece does nothing on a task that
-// has no buffered rows. It is false for an aggregator without keys, which emits its initial value even if it has no
+// Places calls f with the Place of each piece in a round. needsRows is true if the piece can be skipped on a task that
+// has no buffered rows. An aggregator without keys cannot be skipped, because it emits its initial value even without
 // rows.
 func (b *Block) Places(round int, f func(at Place, needsRows bool)) {
-	grouped := func(t *table) bool { return t.emits && t.keys > 0 }
+	grouped := func(t *table) bool { return t.emitsKeys && t.keys > 0 }
 	for _, p := range b.rounds[round] {
 		f(p.at, p.from != nil && (p.from.Kind != batch.Total || slices.ContainsFunc(p.from.tables, grouped)))
 	}
@@ -113,8 +115,8 @@ type Rows struct {
 	joined []*batch.Joined
 	tables [][]*batch.Groups
 	at     *path.Env
-	// piece is the index of the current round's running piece, and pass counts its completed passes
-	// over the rows.
+	// piece and pass record where the next call of Run resumes. piece is an index into the current round, and pass is
+	// the number of passes that this piece has completed over its rows.
 	piece, pass int
 	// filled marks the buffers that have received rows since the last call of Tell.
 	filled []bool
@@ -132,8 +134,8 @@ func (b *Block) NewRows(room *batch.Room) *Rows {
 // sampleRows is the number of buffered rows that Tell reports.
 const sampleRows = 8
 
-// Tell calls f for each buffer that has changed since the last call, with its number of rows or
-// groups and a sample of them.
+// Tell calls f for each buffer that has changed since the last call of Tell. f receives the buffer's label, its number
+// of rows or groups, and a sample of its contents.
 func (r *Rows) Tell(f func(where string, n int, first []any)) {
 	for i, buf := range r.b.buffers {
 		if !r.filled[i] {
@@ -154,7 +156,7 @@ func (r *Rows) Tell(f func(where string, n int, first []any)) {
 // At returns the block's source position.
 func (r *Rows) At() Pos { return r.b.at }
 
-// Waits returns the name of the buffer that a put writes to.
+// Waits returns the name of the buffer to which the put statement with the given index adds rows.
 func (b *Block) Waits(put int) string { return b.puts[put].into.Name() }
 
 // Over returns the names of the buffers that a round reads.
@@ -215,7 +217,7 @@ func (r *Rows) env(x *Exec) *path.Env {
 	return r.at
 }
 
-// Put adds a row to the buffer of the given put.
+// Put adds a row to a buffer. put is the index of the statement that produced the row, which determines the buffer.
 func (r *Rows) Put(x *Exec, put int, row []any) error {
 	p := r.b.puts[put]
 	buf := p.into
@@ -238,12 +240,12 @@ func (r *Rows) Put(x *Exec, put int, row []any) error {
 // maxGroupsPerEvent is the maximum number of groups or join keys that one event processes.
 const maxGroupsPerEvent = 10_000
 
-// Run runs the pieces of a round over their buffered rows. It skips a piece if the function here returns false for the
-// piece's Place. Each call does a limited amount of work, and reports whether Run must be called again.
-func (r *Rows) Run(x *Exec, round int, outer []any, here func(Place) bool) (more bool, err error) {
+// Run runs the pieces of a round over their buffered rows. It skips the pieces for which runsHere returns false. Each
+// call does a limited amount of work, and reports whether Run must be called again.
+func (r *Rows) Run(x *Exec, round int, outer []any, runsHere func(Place) bool) (more bool, err error) {
 	for pieces := r.b.rounds[round]; r.piece < len(pieces); r.piece++ {
 		p := pieces[r.piece]
-		if !here(p.at) {
+		if !runsHere(p.at) {
 			continue
 		}
 		more, err := r.run(x, p, outer)
@@ -281,7 +283,7 @@ func (r *Rows) run(x *Exec, p *piece, outer []any) (more bool, err error) {
 	}
 }
 
-// row runs a program of a block for a row.
+// row runs p for one row. The arguments of p are the values in outer, followed by the values in row.
 func (x *Exec) row(p *prog, outer, row []any) error {
 	f := x.frame(p)
 	for i, b := range p.in {
@@ -302,8 +304,10 @@ func (x *Exec) row(p *prog, outer, row []any) error {
 	return nil
 }
 
-// total writes the aggregated values to PStates and emits the result rows. Each row holds the
-// values of all single-row tables, followed by one row of the multi-row table, if there is one.
+// total completes an aggregation: it writes the aggregated values to PStates and emits the result rows.
+//
+// At most one table of buf produces multiple rows, for example a GroupBy. Each result row consists of the values of all
+// other tables, followed by one row of that table.
 func (r *Rows) total(x *Exec, buf *buffer, outer []any, emit func(row []any) error) (more bool, err error) {
 	gs := r.groups(buf)
 	pass := 0
@@ -325,7 +329,7 @@ func (r *Rows) total(x *Exec, buf *buffer, outer []any, emit func(row []any) err
 	var many *table
 	var of *batch.Groups
 	for i, t := range buf.tables {
-		if t.many() {
+		if t.isMultiRow() {
 			many, of = t, gs[i]
 		} else if len(t.vals) > 0 {
 			vals, err := gs[i].One(e)
@@ -339,7 +343,8 @@ func (r *Rows) total(x *Exec, buf *buffer, outer []any, emit func(row []any) err
 		return false, emit(row)
 	}
 	row = row[:len(row):len(row)]
-	if !many.emits { // a Limit without keys, which has a result even without rows
+	// The table is a Limit without keys. It has exactly one group, even if it received no rows.
+	if !many.emitsKeys {
 		vals, err := of.One(e)
 		if err != nil {
 			return false, err
@@ -360,17 +365,17 @@ func (r *Rows) total(x *Exec, buf *buffer, outer []any, emit func(row []any) err
 
 // emit emits the result rows of one group.
 func (r *Rows) emit(t *table, row, keys, vals []any, emit func(row []any) error) error {
-	if t.emits {
+	if t.emitsKeys {
 		row = append(row, keys...)
 	}
-	if t.rows < 0 {
+	if t.limitCall < 0 {
 		return emit(append(row, t.valsOf(vals)...))
 	}
-	return t.limited(row, vals, emit)
+	return t.emitLimitRows(row, vals, emit)
 }
 
-// The many method reports whether a table can emit multiple rows.
-func (t *table) many() bool { return t.emits || t.rows >= 0 }
+// isMultiRow reports whether the table can emit multiple rows.
+func (t *table) isMultiRow() bool { return t.emitsKeys || t.limitCall >= 0 }
 
 func (t *table) valsOf(vals []any) []any {
 	out := make([]any, len(t.vals))
@@ -380,20 +385,20 @@ func (t *table) valsOf(vals []any) []any {
 	return out
 }
 
-// The limited method emits each row that a Limit kept, followed by its position if that was requested.
-func (t *table) limited(row, vals []any, emit func(row []any) error) error {
+// emitLimitRows emits each row that a Limit has kept. If t.withIndex is set, each row includes its position.
+func (t *table) emitLimitRows(row, vals []any, emit func(row []any) error) error {
 	var before, after []any
 	for _, v := range t.vals {
-		if v < t.rows {
+		if v < t.limitCall {
 			before = append(before, vals[v])
-		} else if v > t.rows {
+		} else if v > t.limitCall {
 			after = append(after, vals[v])
 		}
 	}
 	row = append(row[:len(row):len(row)], before...)
-	for i, kept := range value.ElemsOf(vals[t.rows].(*value.List)) {
+	for i, kept := range value.ElemsOf(vals[t.limitCall].(*value.List)) {
 		next := append(row[:len(row):len(row)], value.ElemsOf(kept.(*value.List))...)
-		if t.index {
+		if t.withIndex {
 			next = append(next, int64(i))
 		}
 		if err := emit(append(next, after...)); err != nil {
@@ -413,7 +418,7 @@ func (w *write) run(x *Exec, keys, parts, outer []any) error {
 		}
 		return nil
 	}
-	row := append(make([]any, 0, 8), keys...) // stays on the stack
+	row := append(make([]any, 0, 8), keys...) // the constant capacity avoids a heap allocation
 	for _, p := range w.parts {
 		row = append(row, parts[p])
 	}

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// The journal shows delayed unground variables, but not the names that GenVar generates.
+// TestTracedVariables checks that the journal omits variables that GenVar generates, such as "*sum__7". It must still
+// show the similar names that programs use in outer joins, such as "*___entry".
 func TestTracedVariables(t *testing.T) {
 	c := &checker{prog: &prog{}, vars: scope{}}
 	binds := []Bind{{Var: "*v"}, {Var: "*___entry"}, {Var: "*sum__7"}, {Var: "*___entry__8"}}

@@ -22,9 +22,11 @@ func Warnf(at Pos, format string, args ...any) {
 	}
 }
 
-// The slips method warns about a forgotten *. It looks for string literals in arg that match a variable in scope except
-// for the *, such as "k1" when "*k1" is bound. It ignores key names, Lit("k1"), and strings in a statement that also
-// uses the variable, as in M{"name": "*name"}.
+// slips warns about string literals in arg that look like a variable with a forgotten *. An example is "k1" when "*k1"
+// is in scope.
+//
+// There is no warning for key names or for Lit("k1"). There is also none if the statement uses the variable too, as in
+// M{"name": "*name"}.
 func (c *checker) slips(at Pos, arg any, outs []Bind) {
 	if Warn == nil || c.dry {
 		return
@@ -35,7 +37,7 @@ func (c *checker) slips(at Pos, arg any, outs []Bind) {
 	w.arg(at, arg, true)
 }
 
-// condition warns if a condition is a function rather than a call, which makes it always true.
+// condition warns if cond is a function that the program forgot to call. Such a condition is always true.
 func (c *checker) condition(at Pos, cond any) {
 	k, _ := cond.(Const)
 	if fn, ok := k.V.(Callee); ok && !c.dry {
@@ -43,9 +45,9 @@ func (c *checker) condition(at Pos, cond any) {
 	}
 }
 
-// expression matches a variable name that contains an operator, such as "*index < 3". "*a*b"
-// results from the Go expression "*a" + "*b".
-var expression = regexp.MustCompile(`^(\*[\pL_][\pL\d_]*)\s*(<=|>=|==|!=|<|>|\+|-|\*|/|%)\s*(\S+)$`)
+// quotedExprPattern matches an expression that was mistakenly written as a variable name, such as "*index < 3". It also
+// matches "*a*b", which results from writing "*a" + "*b" in Go.
+var quotedExprPattern = regexp.MustCompile(`^(\*[\pL_][\pL\d_]*)\s*(<=|>=|==|!=|<|>|\+|-|\*|/|%)\s*(\S+)$`)
 
 // operators maps Go operators to their equivalents in package ops.
 var operators = map[string]string{
@@ -53,10 +55,10 @@ var operators = map[string]string{
 	"+": "Plus", "-": "Minus", "*": "Times", "/": "Div", "%": "Mod",
 }
 
-// inQuotes suggests a replacement if name is a quoted expression that starts with a bound variable.
-// Otherwise it returns "".
+// inQuotes suggests a fix if name is really an expression in quotes, such as "*index < 3", and starts with a bound
+// variable. Otherwise it returns "".
 func (c *checker) inQuotes(name string) string {
-	m := expression.FindStringSubmatch(name)
+	m := quotedExprPattern.FindStringSubmatch(name)
 	if m == nil || strings.HasSuffix(name, "*"+m[3]) {
 		return ""
 	}
@@ -93,8 +95,8 @@ func (w *warningWalk) mention(a any) {
 	}
 }
 
-// arg checks an argument. The meant flag is true if a string in this position is a value rather than a key or a label.
-func (w *warningWalk) arg(at Pos, a any, meant bool) {
+// arg checks an argument. isValue is true if a string in this position is a value rather than a key or a label.
+func (w *warningWalk) arg(at Pos, a any, isValue bool) {
 	if w.depth > maxNested {
 		return
 	}
@@ -103,11 +105,11 @@ func (w *warningWalk) arg(at Pos, a any, meant bool) {
 	switch a := a.(type) {
 	case Const:
 		if !a.Lit {
-			w.constant(at, a.V, meant)
+			w.constant(at, a.V, isValue)
 		}
 	case *Template:
 		for i, x := range a.Items {
-			w.arg(at, x, meant && (a.Kind != value.KindMap || i%2 == 1))
+			w.arg(at, x, isValue && (a.Kind != value.KindMap || i%2 == 1))
 		}
 	case *Call:
 		if a.At != "" {
@@ -117,20 +119,21 @@ func (w *warningWalk) arg(at Pos, a any, meant bool) {
 	}
 }
 
-func (w *warningWalk) constant(at Pos, v any, meant bool) {
+func (w *warningWalk) constant(at Pos, v any, isValue bool) {
 	s, ok := v.(string)
 	if !ok {
-		w.inside(at, v, "", 0)
+		w.warnVarsInConstant(at, v, "", 0)
 		return
 	}
 	name := "*" + s
-	if _, bound := w.c.vars[name]; meant && bound && !w.used[name] {
+	if _, bound := w.c.vars[name]; isValue && bound && !w.used[name] {
 		Warnf(at, "%q is a literal string here; did you mean %q? If you meant the string, write Lit(%[1]q)", s, name)
 	}
 }
 
-// The inside method warns about variable names inside a constant record or map, where they are plain strings.
-func (w *warningWalk) inside(at Pos, v any, of string, depth int) {
+// warnVarsInConstant warns about variable names inside a constant record or map. Such names remain plain strings, and
+// are not replaced by the variables' values.
+func (w *warningWalk) warnVarsInConstant(at Pos, v any, of string, depth int) {
 	switch v := v.(type) {
 	case string:
 		switch _, bound := w.c.vars[v]; {
@@ -142,15 +145,16 @@ func (w *warningWalk) inside(at Pos, v any, of string, depth int) {
 			Warnf(at, "%s contains the literal string %q, not the variable's value: use Make(%s{}, M{...}) to build a record "+
 				"from variables", of, v, of)
 		}
-	case *value.Map: // built by MapOf; M{...} would be a Template
+	// A constant map comes from MapOf. M{...} compiles to a Template instead.
+	case *value.Map:
 		for k, x := range v.All() {
-			w.inside(at, k, "", depth+1)
-			w.inside(at, x, "", depth+1)
+			w.warnVarsInConstant(at, k, "", depth+1)
+			w.warnVarsInConstant(at, x, "", depth+1)
 		}
 	case *value.Record:
 		for i := range value.TypeOf(v).Fields {
 			if depth < 4 {
-				w.inside(at, v.At(i), v.TypeName(), depth+1)
+				w.warnVarsInConstant(at, v.At(i), v.TypeName(), depth+1)
 			}
 		}
 	}
@@ -169,14 +173,15 @@ func isLabelArg(o Callee, args []any, i int) bool {
 		return len(args) > 1
 	case "Get", "GetIn", "Assoc", "AssocIn", "Dissoc", "SelectKeys", "Contains":
 		return i == 1
-	case "Eq", "NotEq": // a Case of a Switch
+	// A Case of a Switch compares its label with a generated variable, whose name contains "__".
+	case "Eq", "NotEq":
 		v, ok := args[0].(Var)
 		return ok && strings.Contains(string(v), "__")
 	}
 	return false
 }
 
-// takesKey reports whether an operation's second argument is a key into its first.
+// takesKey reports whether an operation takes a collection followed by a key, as ops.Get does.
 func takesKey(o Callee) bool {
 	b, ok := o.(Builtin)
 	return ok && slices.Contains([]string{"SortBy", "Get", "GetIn", "Contains", "Assoc", "Dissoc"}, b.Name)
@@ -205,19 +210,19 @@ func (w *warningWalk) call(at Pos, a *Call) {
 	}
 }
 
-// keyed lists the navigators whose arguments are keys.
-var keyed = []string{"Key", "Must", "MapKey", "Submap"}
+// keyNavigators lists the navigators whose arguments are keys.
+var keyNavigators = []string{"Key", "Must", "MapKey", "Submap"}
 
 func (w *warningWalk) path(at Pos, pstate string, nav []path.Nav, top bool) {
 	for i, n := range nav {
 		for j, a := range n.Args {
-			meant := true
-			if s, ok := a.(Const); ok && slices.Contains(keyed, n.Name) {
+			isValue := true
+			if s, ok := a.(Const); ok && slices.Contains(keyNavigators, n.Name) {
 				text, _ := s.V.(string)
 				first := top && i == 0 && j == 0 && n.Name != "Submap"
-				meant = strings.HasPrefix(pstate, "$$") && !w.c.names.PStateKey(pstate, text, first)
+				isValue = strings.HasPrefix(pstate, "$$") && !w.c.names.PStateKey(pstate, text, first)
 			}
-			w.arg(at, a, meant)
+			w.arg(at, a, isValue)
 		}
 		for _, p := range n.Paths {
 			w.path(at, pstate, p, false)

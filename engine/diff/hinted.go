@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// The places method compares two collections only at the locations that the hints identify. If a hint does not identify
-// exact locations, the method reports no changes and returns false.
+// places diffs two collections without a full scan, by comparing only the elements that the hints point to. If the
+// hints do not identify exact elements, it records no changes and returns false.
 func (w *walker) places(old, new any, hs []hint) (ok bool) {
 	switch x := old.(type) {
 	case *value.Map:
@@ -31,7 +31,7 @@ func only(hs []hint, names ...string) bool {
 	return len(hs) > 0 && !slices.ContainsFunc(hs, func(h hint) bool { return !slices.Contains(names, h.name()) })
 }
 
-// diffKeys compares the values of two maps at the keys of a guide.
+// diffKeys compares two maps, but only at the keys that g lists.
 func (w *walker) diffKeys(g guide, x, y *value.Map) {
 	var cs []change
 	for i, k := range g.at {

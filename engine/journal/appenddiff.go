@@ -7,16 +7,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// appendDetector detects appends, the most common change to a large list, without the allocations of a
-// full diff. It caches the elements of the last list it saw, which is usually the next one to
-// change.
+// appendDetector recognizes appends to a list without the allocations of a full diff. Appends are the most common
+// change to a large list. The detector caches the elements of the last list that it saw, because that list is usually
+// the next one to change.
 type appendDetector struct {
 	list         *value.List
 	elems, spare []any
 }
 
-// The between method returns the diff from old to new, provided that new is exactly old with a few elements appended.
-func (a *appendDetector) between(old, new *value.List) (d diff.Diff, ok bool) {
+// detect returns the diff between two lists if the only change is a few appended elements. Otherwise ok is false.
+func (a *appendDetector) detect(old, new *value.List) (d diff.Diff, ok bool) {
 	n := old.Len()
 	if new.Len() <= n || new.Len() > n+fewSteps {
 		return d, false

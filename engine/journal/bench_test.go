@@ -17,7 +17,7 @@ func BenchmarkEncode(b *testing.B) {
 		maps.Add(journal.Entry{Kind: journal.Write, Object: "$$p", Path: []any{"a"}, Old: old, New: m})
 		old = m
 	}
-	for name, es := range map[string][]*journal.Entry{"list": growing(5000), "map": maps.Entries()} {
+	for name, es := range map[string][]*journal.Entry{"list": growingListJournal(5000), "map": maps.Entries()} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
 				var enc journal.Encoder

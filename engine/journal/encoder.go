@@ -8,18 +8,20 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Encoder serializes journal entries for a Decoder, which must read all of them in order. A large
-// value is written once, and later entries refer to it or store a diff against it. The journal's
-// size therefore depends on the changes rather than on the size of the data, and decoded values
-// share structure as the originals did. The zero value is ready to use.
+// Encoder serializes journal entries. A Decoder must read all of them in the same order. The zero value is ready to
+// use.
+//
+// A large value is written only once. Later entries refer to that value or store a diff against it. The journal's size
+// therefore depends on the size of the changes, not on the size of the data. Decoded values share memory in the same
+// way as the originals.
 type Encoder struct {
 	room Room
 
 	held   [cacheSlots]cachedValue
 	next   int            // the next cache slot to evict
 	weight int            // total size of the cached values
-	known  map[any]int    // cache slot by value identity
-	latest map[string]int // cache slot of the latest value of each place
+	known  map[any]int    // maps identity(v) to the cache slot of v
+	latest map[string]int // maps a key from placeOf to the slot of the latest value with that key
 
 	compared int // number of elements compared so far
 	appended appendDetector
@@ -33,22 +35,22 @@ type cachedValue struct {
 }
 
 const (
-	// cacheSlots is the number of cached values. Two uses of a value are rarely further apart than
-	// this.
+	// cacheSlots is the number of values that the cache holds. It is large enough that a value is rarely evicted before
+	// its next use.
 	cacheSlots = 64
 	// cacheBytes limits the size of the cache to a fraction of the memory available to a learner's
 	// program.
 	cacheBytes = 32 << 20
 	// largeValue is the size in bytes above which a value is cached.
 	largeValue = 1 << 10
-	// maxCompared limits the total number of elements compared for diffs to a few seconds of work.
-	// It suffices for a list that grows to 20,000 elements one at a time.
+	// maxCompared limits the total number of elements that an Encoder compares to compute diffs. The limit amounts to a
+	// few seconds of work, and suffices for a list that grows to 20,000 elements one at a time.
 	maxCompared = 200_000_000
-	// fewSteps is the number of steps up to which a diff is always preferred to the full value.
+	// fewSteps is the size of a small diff. A diff with at most this many steps is always preferred to the full value.
 	fewSteps = 8
 )
 
-// The forms of a value.
+// Each encoded value starts with one of these tags, which specifies the data that follows.
 const (
 	formPlain   byte = iota // the full value
 	formKnown               // the slot of a cached value
@@ -86,8 +88,8 @@ func (c *Encoder) Encode(b []byte, e *Entry) []byte {
 	))
 }
 
-// steps appends the values that a path's steps visited, and returns the steps' other fields as a
-// List.
+// steps encodes e.Steps in two parts. It appends the visited values to b, and returns the remaining fields as a List
+// for the caller to encode.
 func (c *Encoder) steps(b []byte, e *Entry) ([]byte, any) {
 	n := 0
 	var rest []any
@@ -107,8 +109,8 @@ func (c *Encoder) steps(b []byte, e *Entry) ([]byte, any) {
 // Note returns a notice if any values were truncated, and otherwise "".
 func (c *Encoder) Note() string { return c.room.Note() }
 
-// value appends the encoding of v, one of the values of an entry. The part argument identifies the entry's field. The
-// before argument is the value that v replaces.
+// value appends the encoding of v to b. v is a field of e, and part identifies that field. If v replaces an earlier
+// value, pass the earlier value as "before", so that v can be encoded as a diff.
 func (c *Encoder) value(b []byte, v any, e *Entry, part int, before any) []byte {
 	if w := estimateSize(v, largeValue); w <= largeValue && c.room.take(w) {
 		return value.AppendBody(append(b, formPlain), v)
@@ -118,9 +120,9 @@ func (c *Encoder) value(b []byte, v any, e *Entry, part int, before any) []byte 
 		return append(b, formKnown, byte(i))
 	}
 	place := placeOf(e, part)
-	if i, d, w := c.change(v, place, before); w > 0 && c.room.take(w) {
+	if i, d, w := c.diffFromCache(v, place, before); w > 0 && c.room.take(w) {
 		b = value.AppendBody(append(b, formChanged, byte(i)), diff.Encode(d))
-		return append(b, c.hold(v, id, place, c.held[i].weight+w))
+		return append(b, c.addToCache(v, id, place, c.held[i].weight+w))
 	}
 	var fits Entry
 	if v = c.room.value(&fits, v); fits.Cut {
@@ -128,13 +130,14 @@ func (c *Encoder) value(b []byte, v any, e *Entry, part int, before any) []byte 
 	}
 	n := len(b)
 	b = value.AppendBody(append(b, formFresh), v)
-	return append(b, c.hold(v, id, place, len(b)-n))
+	return append(b, c.addToCache(v, id, place, len(b)-n))
 }
 
-// change computes a diff from a cached value to v, and returns that value's cache slot as i. It starts from the before
-// argument if that value is cached, and otherwise from the latest value of the same place. w is the diff's approximate
-// size in bytes, or 0 if a diff is not worthwhile.
-func (c *Encoder) change(v any, place string, before any) (i int, d diff.Diff, w int) {
+// diffFromCache tries to express v as a diff against a cached value. It returns the slot of that base value, the diff,
+// and the diff's approximate size in bytes. The size is 0 if a diff is not worthwhile.
+//
+// The base is the "before" value if that is cached. Otherwise it is the latest value from the same place; see placeOf.
+func (c *Encoder) diffFromCache(v any, place string, before any) (i int, d diff.Diff, w int) {
 	i, ok := c.known[identity(before)]
 	if !ok {
 		i, ok = c.latest[place]
@@ -150,7 +153,7 @@ func (c *Encoder) change(v any, place string, before any) (i int, d diff.Diff, w
 	from, isList := old.(*value.List)
 	to, _ := v.(*value.List)
 	if isList {
-		d, ok = c.appended.between(from, to)
+		d, ok = c.appended.detect(from, to)
 	}
 	if !isList || !ok {
 		c.compared += size(old)
@@ -168,8 +171,8 @@ func (c *Encoder) change(v any, place string, before any) (i int, d diff.Diff, w
 	return i, d, w
 }
 
-// hold caches a value and returns its slot. The decoder uses the same slot.
-func (c *Encoder) hold(v, id any, place string, weight int) byte {
+// addToCache caches a value and returns its slot. The decoder uses the same slot.
+func (c *Encoder) addToCache(v, id any, place string, weight int) byte {
 	if c.known == nil {
 		c.known, c.latest = map[any]int{}, map[string]int{}
 	}
@@ -200,8 +203,7 @@ func (c *Encoder) drop(i int) {
 	c.held[i] = cachedValue{}
 }
 
-// identity returns a cache key for v that compares collections by pointer, or nil if v's type has
-// no such key.
+// identity returns the cache key for v, or nil if v's type cannot be a key. Collections are compared by pointer.
 func identity(v any) any {
 	switch v.(type) {
 	case *value.List, *value.Set, *value.Map, *value.Record, string:
@@ -210,8 +212,8 @@ func identity(v any) any {
 	return nil
 }
 
-// placeOf returns a key for the place where a value occurred. Successive values of one place tend
-// to be similar.
+// placeOf returns a key that identifies where a value occurred, including the task, object, statement and entry field.
+// Successive values with the same key tend to be similar, so they produce small diffs.
 func placeOf(e *Entry, part int) string {
 	place := fmt.Sprint(int(e.Kind), part, e.Task, " ", e.Module, " ", e.Object, " ", e.At)
 	if e.Kind == Write {
@@ -226,7 +228,7 @@ type Decoder struct {
 	texts map[string]string
 }
 
-// Decode reads one entry and returns the rest.
+// Decode decodes the first entry in b, and also returns the remaining bytes.
 func (c *Decoder) Decode(b []byte) (e *Entry, rest []byte, err error) {
 	if len(b) == 0 || b[0] != codecVersion {
 		return nil, nil, fmt.Errorf("journal: unknown entry version")

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
 )
 
-// The through helper encodes entries with one Encoder, and decodes them with one Decoder.
-func through(t *testing.T, es []*journal.Entry) (out []*journal.Entry, size int, note string) {
+// roundTrip encodes entries with one Encoder, and decodes them with one Decoder.
+func roundTrip(t *testing.T, es []*journal.Entry) (out []*journal.Entry, size int, note string) {
 	t.Helper()
 	var enc journal.Encoder
 	var dec journal.Decoder
@@ -29,8 +29,8 @@ func through(t *testing.T, es []*journal.Entry) (out []*journal.Entry, size int,
 	return out, size, enc.Note()
 }
 
-// The growing helper returns the journal of a list that gets one more element with each record.
-func growing(n int) []*journal.Entry {
+// growingListJournal returns the journal of a list that gets one more element with each record.
+func growingListJournal(n int) []*journal.Entry {
 	r := journal.NewRecorder(0, nil)
 	var old any
 	l := value.EmptyList
@@ -44,12 +44,12 @@ func growing(n int) []*journal.Entry {
 	return r.Entries()
 }
 
-// A journal's size is linear in the number of changes: ten times the elements take about ten times
-// the bytes.
+// TestGrowingList checks that a journal's size is linear in the number of changes: ten times the elements take about
+// ten times the bytes.
 func TestGrowingList(t *testing.T) {
-	es := growing(5000)
-	got, size, note := through(t, es)
-	if _, small, _ := through(t, growing(500)); size > 12*small || size > 200*len(es) {
+	es := growingListJournal(5000)
+	got, size, note := roundTrip(t, es)
+	if _, small, _ := roundTrip(t, growingListJournal(500)); size > 12*small || size > 200*len(es) {
 		t.Errorf("%d bytes for 5,000 elements, %d for 500", size, small)
 	}
 	if note != "" {
@@ -62,7 +62,8 @@ func TestGrowingList(t *testing.T) {
 	}
 }
 
-// Entries round-trip, whatever changes between successive values of one location.
+// TestEncoderOnAnyValues checks that entries survive encoding and decoding when the value at one location changes in
+// random ways.
 func TestEncoderOnAnyValues(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		var last any
@@ -87,7 +88,7 @@ func TestEncoderOnAnyValues(t *testing.T) {
 			})
 			last = v
 		}
-		got, _, _ := through(t, es)
+		got, _, _ := roundTrip(t, es)
 		for i, e := range es {
 			if a, b := journal.Encode(nil, e), journal.Encode(nil, got[i]); !bytes.Equal(a, b) {
 				r.Fatalf("entry %d: got %v, want %v", e.ID, got[i], e)
@@ -96,14 +97,15 @@ func TestEncoderOnAnyValues(t *testing.T) {
 	})
 }
 
-// Once the budget is used up, large values are truncated and marked. Small values are kept whole.
+// TestLargeValuesAreCut checks that large values are truncated and marked once the memory budget is used up. Small
+// values must stay complete.
 func TestLargeValuesAreCut(t *testing.T) {
 	var es []*journal.Entry
 	for i := range 100 {
 		text := fmt.Sprint(i, strings.Repeat("x", 1<<20))
 		es = append(es, &journal.Entry{ID: int64(i) + 1, Kind: journal.Append, New: text, Key: "small"})
 	}
-	got, size, note := through(t, es)
+	got, size, note := roundTrip(t, es)
 	if size > journal.MaxValues || !strings.Contains(note, "were truncated") {
 		t.Errorf("%d bytes, %q", size, note)
 	}
@@ -115,7 +117,7 @@ func TestLargeValuesAreCut(t *testing.T) {
 	}
 }
 
-// A truncated value keeps its beginning and its end.
+// TestFit checks that a truncated value keeps its beginning and its end.
 func TestFit(t *testing.T) {
 	var room journal.Room
 	huge := strings.Repeat("x", journal.MaxValues)

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
 )
 
-// Decoding arbitrary bytes returns either an error or an entry that round-trips.
+// FuzzEntry checks that arbitrary bytes either fail to decode, or decode to an entry that survives a round trip.
 func FuzzEntry(f *testing.F) {
 	for _, e := range []*journal.Entry{
 		{},

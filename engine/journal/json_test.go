@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// The JSON for a write to a set shows whether the element already existed.
+// TestSetJSON checks that the JSON for a write to a set shows whether the element already existed.
 func TestSetJSON(t *testing.T) {
 	for _, c := range []struct {
 		e    journal.Entry

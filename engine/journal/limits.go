@@ -7,21 +7,22 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// MaxValues is the memory budget, in bytes, for the values in a journal. Programs that people step
-// through typically use less than 1% of it, and it leaves enough memory for the UI, a terminal and
-// an editor on a small machine.
+// MaxValues is the memory budget, in bytes, for the values in a journal. A typical program in the stepper uses less
+// than 1% of the budget. Even a full journal leaves enough memory for the UI, a terminal and an editor on a small
+// machine.
 const MaxValues = 48 << 20
 
 const (
-	// smallValue is the size in bytes up to which a value is never truncated. Such a value is small
-	// compared with its entry.
+	// smallValue is the size in bytes up to which a value is never truncated. Truncating such a value would save
+	// little, compared with the size of the Entry itself.
 	smallValue = 256
-	// elementWeight is the approximate overhead of an element: an interface and the number that it
-	// points to.
+	// elementWeight is the approximate memory use of one collection element in bytes: an interface value plus a boxed
+	// number.
 	elementWeight = 24
 )
 
-// A truncated value keeps its beginning and its end, where most changes occur.
+// These constants specify how much of a truncated value is kept. The beginning and the end are kept because most
+// changes occur there.
 const (
 	keptFirst = 12
 	keptLast  = 4
@@ -58,13 +59,13 @@ func (r *Room) value(e *Entry, v any) any {
 	if r.take(estimateSize(v, left)) {
 		return v
 	}
-	// The value does not fit, but measuring it took time in proportion to the remaining budget. Halve that budget, so
-	// that measuring many oversized values takes a bounded time.
+	// Halve the remaining budget, although the value does not fit. estimateSize takes time proportional to the
+	// remaining budget, so halving bounds the total time spent on oversized values.
 	r.used = max(r.used, MaxValues-left/2)
 	e.Cut = true
 	r.cut++
 	kept := keptDeep
-	return cut(v, &kept)
+	return truncateValue(v, &kept)
 }
 
 func (r *Room) left() int { return max(MaxValues-r.used, smallValue) }
@@ -89,7 +90,7 @@ func (r *Room) Note() string {
 }
 
 // estimateSize estimates the size of v in bytes. It stops early once the size exceeds the given limit.
-func estimateSize(v any, most int) int {
+func estimateSize(v any, limit int) int {
 	w := elementWeight
 	switch v := v.(type) {
 	case string:
@@ -98,21 +99,21 @@ func estimateSize(v any, most int) int {
 		return w + len(v)
 	case *value.Record:
 		for i := range value.TypeOf(v).Fields {
-			if w += estimateSize(v.At(i), most-w); w > most {
+			if w += estimateSize(v.At(i), limit-w); w > limit {
 				return w
 			}
 		}
 		return w
 	}
-	if size(v)*elementWeight > most {
+	if size(v)*elementWeight > limit {
 		return size(v) * elementWeight
 	}
 	for k, e := range parts(v) {
-		w += estimateSize(k, most-w)
+		w += estimateSize(k, limit-w)
 		if e != nil {
-			w += estimateSize(e, most-w)
+			w += estimateSize(e, limit-w)
 		}
-		if w > most {
+		if w > limit {
 			break
 		}
 	}
@@ -154,9 +155,9 @@ func parts(v any) iter.Seq2[any, any] {
 	}
 }
 
-// cut truncates v and replaces the omitted parts with a placeholder string. *kept is the number of elements that may
-// still be kept.
-func cut(v any, kept *int) any {
+// truncateValue truncates v and replaces the omitted parts with a placeholder string. *kept is the number of elements
+// that may still be kept.
+func truncateValue(v any, kept *int) any {
 	*kept--
 	switch v := v.(type) {
 	case string:
@@ -170,7 +171,7 @@ func cut(v any, kept *int) any {
 	case *value.Record:
 		vals := make([]any, len(value.TypeOf(v).Fields))
 		for i := range vals {
-			vals[i] = cut(v.At(i), kept)
+			vals[i] = truncateValue(v.At(i), kept)
 		}
 		return value.NewRecord(value.TypeOf(v), vals...)
 	case *value.List, *value.Set, *value.Map:
@@ -193,19 +194,19 @@ func cutCollection(v any, kept *int) any {
 	case *value.List:
 		var es []any
 		for i := range first {
-			es = append(es, cut(v.At(i), kept))
+			es = append(es, truncateValue(v.At(i), kept))
 		}
 		if left != "" {
 			es = append(es, left)
 		}
 		for i := n - last; i < n; i++ {
-			es = append(es, cut(v.At(i), kept))
+			es = append(es, truncateValue(v.At(i), kept))
 		}
 		return value.NewList(es...)
 	case *value.Set:
 		var es []any
-		take(v.All(), first, func(e any) { es = append(es, cut(e, kept)) })
-		take(v.Backward(), last, func(e any) { es = append(es, cut(e, kept)) })
+		take(v.All(), first, func(e any) { es = append(es, truncateValue(e, kept)) })
+		take(v.Backward(), last, func(e any) { es = append(es, truncateValue(e, kept)) })
 		if left != "" {
 			es = append(es, left)
 		}
@@ -215,7 +216,7 @@ func cutCollection(v any, kept *int) any {
 	m := v.(*value.Map)
 	add := func(k any) {
 		e, _ := m.Get(k)
-		es = append(es, value.Entry{K: cut(k, kept), V: cut(e, kept)})
+		es = append(es, value.Entry{K: truncateValue(k, kept), V: truncateValue(e, kept)})
 	}
 	take(keys(m.All()), first, add)
 	take(keys(m.Backward()), last, add)

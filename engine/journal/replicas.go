@@ -23,42 +23,44 @@ type ReplicaState struct {
 	Last int64 `json:"last"`
 	// Commit is the replica's commit index.
 	Commit int64 `json:"commit"`
-	// LastTerms holds the terms of the entries Last, Last-1 and Last-2, or 0 for an entry that the log does not have.
+	// LastTerms holds the terms of the log entries at the indexes Last, Last-1 and Last-2. The term of a missing entry
+	// is 0.
 	LastTerms [3]int64 `json:"last_terms"`
 }
 
 // Some roles of a ReplicaState.
 const (
 	RoleLeader       = "leader"
-	RolePreCandidate = "pre-candidate" // it asks whether it could win, before it starts an election
+	RolePreCandidate = "pre-candidate" // the replica is asking whether it could win an election
 	RoleDown         = "down"
 )
 
-// The values of Why in a Replica entry. In the comments below, "it" is the replica that the entry is about, and Vals,
-// Thread and Cause are fields of the entry.
+// The values of Entry.Why in a Replica entry. Each comment describes what the replica does. Vals, Thread and Cause are
+// fields of the entry.
 const (
-	ReplicaTimesOut    = "times-out"   // it has not heard from a leader, and asks for pre-votes
-	ReplicaCampaigns   = "campaigns"   // it starts an election in a new term
-	ReplicaVotes       = "votes"       // it votes for another replica
-	ReplicaSeesTerm    = "sees-term"   // it moves to a higher term without voting
-	ReplicaWins        = "wins"        // it becomes the leader
-	ReplicaFollows     = "follows"     // it hears from the leader Vals[0]
-	ReplicaServes      = "serves"      // it starts the worker's threads
-	ReplicaStepsDown   = "steps-down"  // it stops leading the term Vals[0]
-	ReplicaKeeps       = "keeps"       // the unconfirmed turn of Thread that began at the entry Cause is committed
-	ReplicaDiscards    = "discards"    // that turn is not committed, and never will be
-	ReplicaReceives    = "receives"    // clients send it Vals[0] requests that were waiting
-	ReplicaFences      = "fences"      // it drops messages from the term Vals[1] of the worker Vals[0]
-	ReplicaCrashes     = "crashes"     // it stops
-	ReplicaRestarts    = "restarts"    // it starts again from its disk
-	ReplicaPartitioned = "partitioned" // it is cut off from the other replicas and workers
-	ReplicaReconnects  = "reconnects"  // the partition heals
-	ReplicaCatchesUp   = "catches-up"  // after a fault, it has reached the leader's commit index
+	ReplicaTimesOut    = "times-out"   // asks for pre-votes, because it has not heard from a leader
+	ReplicaCampaigns   = "campaigns"   // starts an election in a new term
+	ReplicaVotes       = "votes"       // votes for another replica
+	ReplicaSeesTerm    = "sees-term"   // moves to a higher term without voting
+	ReplicaWins        = "wins"        // becomes the leader
+	ReplicaFollows     = "follows"     // hears from a leader, whose ID is Vals[0]
+	ReplicaServes      = "serves"      // starts the worker's threads
+	ReplicaStepsDown   = "steps-down"  // stops being the leader of term Vals[0]
+	ReplicaKeeps       = "keeps"       // commits Thread's unconfirmed turn, which began at entry Cause
+	ReplicaDiscards    = "discards"    // permanently discards such an unconfirmed turn
+	ReplicaReceives    = "receives"    // receives the waiting client requests; Vals[0] is their number
+	ReplicaFences      = "fences"      // drops messages that worker Vals[0] sent in term Vals[1]
+	ReplicaCrashes     = "crashes"     // crashes
+	ReplicaRestarts    = "restarts"    // restarts from its disk
+	ReplicaPartitioned = "partitioned" // loses contact with the other replicas and workers
+	ReplicaReconnects  = "reconnects"  // regains contact after a network partition
+	ReplicaCatchesUp   = "catches-up"  // reaches the leader's commit index after a fault
 )
 
 type replicaKey struct{ worker, id int }
 
-// NoteReplicas attaches the states of replicas to the next entry. A later state of a replica replaces an earlier one.
+// NoteReplicas attaches replica states to the next entry that is recorded. If a replica is noted more than once, only
+// its latest state is kept.
 func (r *Recorder) NoteReplicas(states ...ReplicaState) {
 	if r == nil {
 		return
@@ -105,7 +107,7 @@ func (f *fields) replicas() (out []ReplicaState) {
 	return out
 }
 
-// Subject returns the state of the replica that a Replica entry is about, as of just after that entry.
+// Subject returns the state of the replica that e describes, as it is just after e. e must be a Replica entry.
 func (e *Entry) Subject() ReplicaState {
 	for _, s := range e.Replicas {
 		if s.Module == e.Module && s.Worker == e.Partition && s.ID == e.To {
@@ -115,8 +117,8 @@ func (e *Entry) Subject() ReplicaState {
 	return ReplicaState{}
 }
 
-// Groups returns the states of the module's replicas, by worker and in the order of their IDs. It returns nil for a
-// module that is not replicated.
+// Groups returns the states of the module's replicas, with one slice per worker. Each slice is sorted by replica ID.
+// The result is nil if the module is not replicated.
 func (m *Module) Groups() (out [][]ReplicaState) {
 	for _, s := range slices.SortedFunc(maps.Values(m.replicas), func(a, b ReplicaState) int {
 		return cmp.Compare(a.ID, b.ID)
@@ -139,7 +141,8 @@ func (f *Fold) noteReplicas(e *Entry) {
 
 // failOver applies the effects of a change of leader on the module's data.
 func (m *Module) failOver(e *Entry) {
-	if e.Why == ReplicaServes { // the hops of the previous leader's threads are lost
+	// A new leader has started the worker's threads. Mark the in-flight hops from and to this worker as lost.
+	if e.Why == ReplicaServes {
 		workers := max(1, len(m.Groups()))
 		here := func(task int) bool { return task%m.Threads%workers == e.Partition }
 		m.lose(func(h *Entry) bool { return here(h.Task) || here(h.To) })

@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// Entries returns entries that recreate the fold's current state without its history. The parameter named most limits
-// the number of recent records included for each depot partition.
-func (f *Fold) Entries(most int) (out []*Entry) {
+// Entries returns a short journal that recreates the fold's current state without its history. It includes only the
+// latest maxRecords records of each depot partition.
+func (f *Fold) Entries(maxRecords int) (out []*Entry) {
 	for _, name := range slices.Sorted(maps.Keys(f.Modules)) {
 		m := f.Modules[name]
 		e := Entry{Kind: Launch, Module: name, To: m.Tasks, Partition: m.Threads, Replicas: slices.Concat(m.Groups()...)}
@@ -17,7 +17,7 @@ func (f *Fold) Entries(most int) (out []*Entry) {
 		out = append(out, &e)
 		for _, o := range m.order {
 			if d := m.Depots[o]; d != nil {
-				out = append(out, d.entries(name, most)...)
+				out = append(out, d.entries(name, maxRecords)...)
 			} else {
 				out = append(out, m.PStates[o].entries(name)...)
 			}
@@ -38,10 +38,10 @@ func (f *Fold) Entries(most int) (out []*Entry) {
 	return out
 }
 
-func (d *Depot) entries(module string, most int) (out []*Entry) {
+func (d *Depot) entries(module string, maxRecords int) (out []*Entry) {
 	for _, task := range slices.Sorted(maps.Keys(d.Records)) {
 		rs := d.Records[task]
-		rs = rs[max(0, len(rs)-most):]
+		rs = rs[max(0, len(rs)-maxRecords):]
 		left := d.Count(task) - len(rs)
 		for i, r := range rs {
 			e := Entry{Kind: Append, Module: module, Object: d.Name, Task: task, Partition: task, Offset: r.Offset}
@@ -62,7 +62,9 @@ func (d *Depot) entries(module string, most int) (out []*Entry) {
 func (p *PState) entries(module string) (out []*Entry) {
 	for _, task := range slices.Sorted(maps.Keys(p.Tasks)) {
 		e := Entry{Kind: Write, Module: module, Object: p.Name, Task: task, Container: AtTop, New: p.Tasks[task]}
-		if was, ok := p.undo[task]; ok { // uncommitted writes are visible only to the topology
+		// If the task has uncommitted writes, commit the old value and leave the new value uncommitted. Only the
+		// topology can see the new value.
+		if was, ok := p.undo[task]; ok {
 			shown := e
 			shown.New = was
 			out = append(out, &shown, &Entry{Kind: Commit, Module: module, Task: task, Names: []string{p.Name}})

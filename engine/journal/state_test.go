@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// At every point of a run, Fold.Entries reproduces the fold's state.
+// TestEntriesOfState checks that Fold.Entries reproduces the fold's state at every point of a run.
 func TestEntriesOfState(t *testing.T) {
 	record := func(k journal.Kind, offset int64, text string, attempts int) journal.Entry {
 		return journal.Entry{Kind: k, Task: 1, Partition: 1, Object: "*d", Offset: offset, New: offset * 10, Text: text, To: attempts}
@@ -46,7 +46,8 @@ func TestEntriesOfState(t *testing.T) {
 	}
 }
 
-// Discarded records are still counted, including in states that are rebuilt from this one.
+// TestForgottenRecordsCount checks that a depot's record count includes the records that the fold has discarded. The
+// count must also survive rebuilding the fold from Entries.
 func TestForgottenRecordsCount(t *testing.T) {
 	var es []journal.Entry
 	for i := range 10 {

@@ -1,14 +1,15 @@
 package journal
 
-// past is a Fold's undo log. Undoing or redoing an entry costs only as much as that entry's
-// changes. Every change to the Fold's state must be recorded with put, drop, keep or add. A nil log
-// records nothing.
+// past is a Fold's undo log. The time to undo or redo an entry is proportional to the number of changes that the entry
+// made.
+//
+// Every change to the Fold's state must be recorded by calling put, drop, keep or past.add. A nil log records nothing.
 type past struct {
 	before  *Entry // the entry that precedes the log
 	applied int    // number of applied entries; the rest are undone
 	entries []*Entry
 	changes []change
-	ends    []int // for each entry, its end index in changes
+	ends    []int // ends[i] is the index in changes just after the last change of entries[i]
 }
 
 // change is a reversible change. Calls of swap alternately undo and redo it.
@@ -22,8 +23,8 @@ func (f *Fold) Remember() {
 	}
 }
 
-// Back undoes the last entry applied since Remember, and reports whether there was one. The next
-// entry to be applied must be that same entry.
+// Back undoes the most recently applied entry. It returns false if no entry since Remember is left to undo. To move
+// forward again, the caller must apply the same entry that was undone.
 func (f *Fold) Back() bool {
 	p := f.past
 	if p == nil || p.applied == 0 {
@@ -42,7 +43,7 @@ func (f *Fold) Back() bool {
 	return true
 }
 
-// The again method redoes the most recently undone entry.
+// again redoes the most recently undone entry.
 func (p *past) again() {
 	first := 0
 	if p.applied > 0 {
@@ -108,8 +109,8 @@ type varChange[V any] struct {
 
 func (c *varChange[V]) swap() { *c.at, c.v = c.v, *c.at }
 
-// keep records *at and must be called before *at changes. For a slice it saves only the header, so
-// the elements must not be modified.
+// keep saves a variable's current value in the undo log. Call it before changing the variable. For a slice, only the
+// header is saved, so the caller must not modify the elements.
 func keep[V any](p *past, at *V) {
 	if p != nil {
 		p.add(&varChange[V]{at, *at})

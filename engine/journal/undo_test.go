@@ -8,9 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// anyStory generates random entries of every kind that changes state. It uses few tasks, records
+// randomEntries generates random entries of every kind that changes state. It uses few tasks, records
 // and keys, so that the entries interact.
-func anyStory(rng *rand.Rand, n int) []*journal.Entry {
+func randomEntries(rng *rand.Rand, n int) []*journal.Entry {
 	r := journal.NewRecorder(0, nil)
 	launch := journal.Entry{Kind: journal.Launch, Module: "M", To: 3, Partition: 1, Vals: []any{"*d", "*e", "$$p", "$$q"}}
 	r.Add(launch)
@@ -53,13 +53,13 @@ func anyStory(rng *rand.Rand, n int) []*journal.Entry {
 	return r.Entries()
 }
 
-// After any sequence of steps back and forward, the state equals that of folding the same prefix
-// from scratch.
+// TestBack steps a fold backward and forward at random. It checks that the state always equals that of a new fold of
+// the same entries.
 func TestBack(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(40) {
 		rng := rand.New(rand.NewPCG(seed, 7))
-		es := anyStory(rng, 200)
+		es := randomEntries(rng, 200)
 		f := journal.NewFold()
 		from := rng.IntN(10)
 		for _, e := range es[:from] {

@@ -1,4 +1,4 @@
 package op
 
-// ClassName returns the name that Class was given, if v is a result of Class.
+// ClassName returns the class name in v. ok is false if v was not created by Class.
 func ClassName(v any) (name string, ok bool) { return className(v) }

@@ -2,13 +2,14 @@ package path
 
 import "slices"
 
-// A missing stored structure is equivalent to nil, and nil acts as an empty collection of any kind.
-// A navigator that expects a different kind of structure therefore continues with nil.
+// This file handles stored structures that do not exist. Such a structure is equivalent to nil, and nil acts as an
+// empty collection of any kind. For example, a list navigator that reaches a missing map continues with nil instead of
+// failing.
 
 type build = func(a at, n *Nav, next *chain) (*chain, error)
 
-// nilUnless wraps a navigator so that it sees a missing structure as nil. Structures of the given
-// shapes are exempt: they are navigated, and created, as usual.
+// nilUnless wraps the builder b so that its navigator receives nil in place of a missing structure. Structures with one
+// of the given shapes are passed through unchanged, so the navigator can still create them.
 func nilUnless(b build, shapes ...Shape) build {
 	return func(a at, n *Nav, next *chain) (*chain, error) {
 		ch, err := b(a, n, next)

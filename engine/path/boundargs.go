@@ -2,16 +2,17 @@ package path
 
 import "slices"
 
-// withArgs returns a function that calls f with args after its own arguments.
+// withArgs returns a wrapper for f that appends the values of args to the arguments of each call.
 func withArgs(f *Func, args []arg) *Func {
 	return &Func{Name: f.Name, Call: func(e *Env, as []any) (any, error) {
 		return f.Call(e, append(as, evalAll(e, args)...))
 	}}
 }
 
-// bound returns a copy of the navigator whose functions have captured the navigator's arguments. SRangeDynamic has two
-// functions: each one that is Indirect captures one argument, in order.
-func (n Nav) bound() Nav {
+// withBoundArgs returns a copy of n in which the arguments are moved from n.Args into a closure around n.Fn.
+// SRangeDynamic has two functions, Fn and Fn2. In that case, each function that is marked Indirect takes the next
+// argument.
+func (n Nav) withBoundArgs() Nav {
 	if n.Fn2 == nil {
 		n.Fn, n.Args = withArgs(n.Fn, argsOf(n.Args)), nil
 		return n
@@ -24,14 +25,15 @@ func (n Nav) bound() Nav {
 	return n
 }
 
-// BindArgs returns a copy of the path that is prepared for sending. The local function reports whether an argument
-// cannot be encoded. If a navigator's function takes such an argument, the arguments become part of that function.
+// BindArgs returns a copy of p that is prepared for sending to another process. local reports whether an argument is
+// impossible to encode. If a navigator's function has such an argument, BindArgs moves the navigator's arguments into a
+// closure around the function.
 func BindArgs(p []Nav, local func(arg any) bool) []Nav {
 	p = slices.Clone(p)
 	for i := range p {
 		n := &p[i]
 		if n.Fn != nil && n.Fn.Call != nil && slices.ContainsFunc(n.Args, local) {
-			*n = n.bound()
+			*n = n.withBoundArgs()
 		}
 		n.Paths = slices.Clone(n.Paths)
 		for j, inner := range n.Paths {
@@ -43,7 +45,7 @@ func BindArgs(p []Nav, local func(arg any) bool) []Nav {
 
 // buildSRangeIndirect is buildSRangeDynamic for functions that may be Indirect.
 func buildSRangeIndirect(a at, n *Nav, next *chain) (*chain, error) {
-	b := n.bound()
+	b := n.withBoundArgs()
 	if len(b.Args) > 0 {
 		return nil, a.errf("wrong number of arguments for %s: got %d", n.Name, len(n.Args))
 	}

@@ -7,8 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// draft is a mutable in-memory Struct that is never stored. It represents either a selection from a
-// stored structure whose elements are structures too, or a stored structure with tentative changes.
+// draft is a mutable in-memory Struct that is never stored. It has two uses. With a base, it is an overlay that holds
+// tentative changes to a stored structure. Without a base, it is a temporary collection whose elements include stored
+// structures.
 type draft struct {
 	shape    Shape
 	base     Struct     // the existing structure that the draft overlays, or nil
@@ -21,9 +22,8 @@ var _ Struct = (*draft)(nil)
 // tombstone marks an element that was deleted from a draft.
 var tombstone any = &struct{ name string }{"gone"}
 
-// draftOf returns a draft that can be changed without affecting the stored structure v, or nil if
-// the structure does not exist. The draft of a draft is a copy, so a draft's base is never another
-// draft.
+// draftOf returns a draft over the stored structure v, or nil if the structure does not exist. Changes to the draft do
+// not affect v. If v is already a draft, draftOf clones it, so a draft's base is never another draft.
 func draftOf(v any) (any, error) {
 	if d, ok := v.(*draft); ok {
 		return d.clone()
@@ -122,7 +122,7 @@ func (d *draft) Value() (any, error) {
 		return true, err
 	})
 	if err != nil || d.shape != ShapeList {
-		return value.NewMap(es...), err // every other shape that has a plain value is a map
+		return value.NewMap(es...), err // all remaining shapes are represented as maps
 	}
 	vs := make([]any, len(es))
 	for i, e := range es {
@@ -131,9 +131,9 @@ func (d *draft) Value() (any, error) {
 	return value.NewList(vs...), nil
 }
 
-// The own method converts an element of d.base to an element of the draft. It wraps a nested structure in a separate
-// draft.
-func (d *draft) own(k, v any) (any, error) {
+// adoptElem converts an element of d.base to an element of the draft. If the element is a nested structure, it gets a
+// draft of its own.
+func (d *draft) adoptElem(k, v any) (any, error) {
 	if _, ok := v.(Struct); !ok {
 		return v, nil
 	}
@@ -156,7 +156,7 @@ func (d *draft) Get(k any) (any, bool, error) {
 	if err != nil || !ok {
 		return nil, false, err
 	}
-	v, err = d.own(k, v)
+	v, err = d.adoptElem(k, v)
 	return v, true, err
 }
 
@@ -234,8 +234,8 @@ func (d *draft) Scan(b Bounds, backward bool, visit func(k, v any) (bool, error)
 		return err
 	}
 	more := true
-	// step visits the draft's changed elements up to the key k, and reports whether one of them has that key. With the
-	// all flag, it ignores k and visits the remaining ones.
+	// step visits the draft's changed elements up to and including the key k. It reports whether the draft has a change
+	// at k, which overrides the base's element. If all is true, step ignores k and visits all remaining changes.
 	step := func(k any, all bool) (at bool, err error) {
 		for len(own) > 0 && more && !at {
 			c := -1
@@ -262,7 +262,7 @@ func (d *draft) Scan(b Bounds, backward bool, visit func(k, v any) (bool, error)
 		err = d.base.Scan(b, backward, func(k, v any) (bool, error) {
 			at, err := step(k, false)
 			if err == nil && more && !at {
-				if v, err = d.own(k, v); err == nil {
+				if v, err = d.adoptElem(k, v); err == nil {
 					more, err = visit(k, v)
 				}
 			}
@@ -290,8 +290,8 @@ func (d *draft) Clear() error {
 	return err
 }
 
-// keep applies the draft's changes to its base.
-func (d *draft) keep() error {
+// applyToBase applies the draft's changes to its base.
+func (d *draft) applyToBase() error {
 	var without []any
 	var with []value.Entry
 	for k, v := range d.elems.All() {
@@ -310,7 +310,8 @@ func (d *draft) keep() error {
 			return err
 		}
 	}
-	for i := len(without) - 1; i >= 0; i-- { // in reverse, so that list indexes stay valid
+	// Delete in reverse order, so that the remaining list indexes stay valid.
+	for i := len(without) - 1; i >= 0; i-- {
 		if err := d.base.Delete(without[i]); err != nil {
 			return err
 		}
@@ -335,12 +336,12 @@ func keepAt(s Struct, k, v any) error {
 	return s.Put(k, v)
 }
 
-// settle returns the value to store when d replaces v. If d is a draft of v, its changes are applied to v. If d can be
-// converted to a plain value, the result is that value. Otherwise the result is d itself, which the parent structure
-// accepts or rejects.
+// settle returns the value to store when a transform replaces v with d. If d is a draft of v, settle applies the
+// changes to v and returns v. Otherwise it converts d to a plain value if possible. Failing that, it returns d itself,
+// and the parent structure decides whether to accept it.
 func (d *draft) settle(v any) (any, error) {
 	if s, ok := v.(Struct); ok && d.base != nil && s.Is(d.base) {
-		return v, d.keep()
+		return v, d.applyToBase()
 	}
 	if d.base == nil {
 		if x, err := d.Value(); err == nil {
@@ -350,9 +351,9 @@ func (d *draft) settle(v any) (any, error) {
 	return d, nil
 }
 
-// dealtTo returns the value to store when a Subselect writes d back to the location of v. Only a
-// location that held a structure can take one. Any other location may be inside a plain collection,
-// so it receives the contents of d.
+// dealtTo returns the value to store when a Subselect replaces v with d. The result can be a structure only if v was a
+// structure. Otherwise d is copied to a plain value, because v may be inside a plain collection, which cannot hold
+// structures.
 func (d *draft) dealtTo(v any) (any, error) {
 	if place, ok := v.(*draft); ok && (place.base != nil || d.base == nil) {
 		return d.settle(v)

@@ -6,14 +6,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// MaxWay limits the navigator steps taken to reach one location, counting every iteration of a
-// recursive path. Values nest at most value.MaxDepth levels, so exceeding it means infinite
-// recursion. Each step uses up to 1,300 bytes of stack, and a stack overflow would kill the
-// process.
+// MaxWay is the maximum number of navigator steps to reach one location, including every iteration of a recursive path.
+// The limit prevents a stack overflow, which would kill the process: each step uses up to 1,300 bytes of stack. Only
+// infinite recursion should reach the limit, because values nest at most value.MaxDepth levels deep.
 const MaxWay = 50_000
 
-// MaxNesting limits how deeply paths can be nested. It is more than any program needs, and still
-// lets a path be encoded as a value, which takes three levels per nested path.
+// MaxNesting limits how deeply paths can be nested. The limit is far more than programs need. It ensures that an
+// encoded path stays within value.MaxDepth, given that each nested path adds three levels to the encoding.
 const MaxNesting = 300
 
 // maxQuoted is the maximum number of characters of a path that an error quotes.
@@ -22,8 +21,8 @@ const maxQuoted = 300
 var errEndless = fmt.Errorf("more than %d navigator steps were taken to reach one value: check for infinite "+
 	"recursion. To stop at a missing key, use the navigator Must instead of Key", MaxWay)
 
-// customLength is the number of steps charged for a custom navigator, which calls the rest of the
-// path and may be interpreted.
+// customLength is the number of steps that a custom navigator counts towards MaxWay. Such a navigator needs extra
+// stack, because it may be interpreted and it calls the rest of the path.
 const customLength = 20
 
 // lengthOf returns an upper bound on the number of steps in the longest branch of a path.

@@ -2,10 +2,11 @@ package path
 
 import "github.com/ramaworkshop/ramaworkshop/engine/value"
 
-// A Declared is a Struct that knows how its schema declares it.
+// A Declared is a Struct that belongs to a PState and has a schema.
 type Declared interface {
-	// Subindexed reports whether the structure is subindexed, and therefore cannot be read as a single value. It is
-	// false for a structure that is stored element by element only because it contains a subindexed one.
+	// Subindexed reports whether the schema declares the structure as subindexed. Such a structure cannot be read as a
+	// single value. The result is false for the plain parent of a subindexed structure, although that parent is also
+	// stored element by element.
 	Subindexed() bool
 	// Reference returns a read-only Struct for the same location that stays valid after the path has run.
 	Reference() value.Reference
@@ -16,14 +17,15 @@ func subindexed(s Struct) bool {
 	return ok && d.Subindexed()
 }
 
-// declaredPlain reports whether s has to behave like a plain value although it is stored element by element.
+// declaredPlain reports whether the schema declares s as a plain (not subindexed) collection. Such a Struct must behave
+// like an ordinary value, although it is stored element by element.
 func declaredPlain(s Struct) bool {
 	d, ok := s.(Declared)
 	return ok && !d.Subindexed()
 }
 
-// refers reports whether v is a Struct or contains a reference to one.
-func refers(v any) bool { return isStored(v) || value.ReferenceIn(v) != nil }
+// containsStruct reports whether v is a Struct or contains a reference to one.
+func containsStruct(v any) bool { return isStored(v) || value.ReferenceIn(v) != nil }
 
 // AsValue converts a value that a path has visited to the value that a variable receives. A Struct that does not exist
 // becomes nil. A subindexed Struct becomes a value.Reference. Any other Struct becomes a plain collection that holds
@@ -35,8 +37,8 @@ func AsValue(v any) (any, error) {
 	}
 	if d, ok := s.(*draft); ok && subindexed(d.base) {
 		if d.elems.Len() > 0 {
-			// Value returns an error here. A draft's changes are not stored anywhere, so no reference can point to
-			// them.
+			// Return the error that Value reports for a subindexed structure. A reference is not an option here,
+			// because it could not show the draft's unstored changes.
 			return d.Value()
 		}
 		s = d.base
@@ -50,8 +52,8 @@ func AsValue(v any) (any, error) {
 	return s.(Declared).Reference(), nil
 }
 
-// argument converts v to an argument for a function that cannot read a Struct. A subindexed
-// structure is an error.
+// argument converts v to a plain value, so that it can be passed to a function that does not accept a Struct. It
+// returns an error for a subindexed structure.
 func argument(v any) (any, error) {
 	switch v.(type) {
 	case nil, int64, string, float64, bool, *value.Map, *value.List, *value.Set, *value.Record:
@@ -73,7 +75,7 @@ func isScalar(v any) bool {
 	return false
 }
 
-// result returns what a select hands to its caller for a visited value.
+// result converts a visited value to the form that a select returns to its caller.
 func result(e *Env, v any) (any, error) {
 	if isScalar(v) {
 		return v, nil
@@ -119,7 +121,8 @@ func Gather(s Struct, of func(elem any) (any, error)) (any, error) {
 	return value.MapOf(vs...), nil
 }
 
-// Contents returns v as a plain value, with the elements of all structures in it. The result may be very large.
+// Contents converts v to a plain value by reading every stored structure in v into memory. The result may be very
+// large.
 func Contents(v any) (out any, err error) {
 	if s, ok := v.(Struct); ok {
 		return Gather(s, Contents)
@@ -139,11 +142,11 @@ func Equal(a, b any) (equal bool, err error) {
 	case int64, string, float64, bool:
 		return value.Equal(a, b), nil
 	}
-	if refers(b) {
+	if containsStruct(b) {
 		a, b = b, a
 	}
 	switch {
-	case !refers(a):
+	case !containsStruct(a):
 		return value.Equal(a, b), nil
 	case same(a, b):
 		return true, nil
@@ -161,9 +164,9 @@ func Equal(a, b any) (equal bool, err error) {
 	return err == nil && value.Equal(a, b), err
 }
 
-// Refill replaces the elements of s with those of v, a plain collection that contains references. If a reference in v
-// points to the location that it is written to, the rows of that structure are left unchanged. ok is false if v and s
-// are different kinds of collection.
+// Refill replaces the elements of s with the elements of v. v is a plain collection that contains references to stored
+// structures. If a referenced structure is already at its destination, its rows are not rewritten. ok is false if v and
+// s are different kinds of collection.
 func Refill(s Struct, v any) (ok bool, err error) {
 	if value.KindOf(v) != kinds[s.Shape()] || s.Shape() == ShapeSet {
 		return false, nil
@@ -193,21 +196,21 @@ func Refill(s Struct, v any) (ok bool, err error) {
 	return true, err
 }
 
-// relocated returns the value to write so that index i of the stored list s holds x. Moving an
-// element of a plain list to another index copies the structures in it. A subindexed list rejects
-// such a move.
+// relocated prepares x for being written to index i of the stored list s. If s is a plain list and x contains
+// structures that are stored elsewhere, the result is an in-memory copy of x. Otherwise the result is x itself. A
+// subindexed list gets no copy, and rejects the write of a moved structure.
 func relocated(s Struct, i, x any) (any, error) {
 	if !declaredPlain(s) || s.Shape() != ShapeList {
 		return x, nil
 	}
-	if ok, err := restsAt(s, i, x); ok || err != nil {
+	if ok, err := isInPlace(s, i, x); ok || err != nil {
 		return x, err
 	}
 	return Contents(x)
 }
 
-// relocatedAll calls relocated for each of xs, which are to be written at consecutive indexes. It reads all elements
-// before the caller overwrites any.
+// relocatedAll is like relocated, but for values that will be written to consecutive indexes. It makes all copies at
+// once, so that the caller's writes cannot overwrite an element that has yet to be copied.
 func relocatedAll(s Struct, from int, xs []any) ([]any, error) {
 	if !declaredPlain(s) {
 		return xs, nil
@@ -222,9 +225,9 @@ func relocatedAll(s Struct, from int, xs []any) ([]any, error) {
 	return out, nil
 }
 
-// restsAt reports whether x can become the element k of s without moving any of the stored structures in x.
-func restsAt(s Struct, k, x any) (bool, error) {
-	if !refers(x) {
+// isInPlace reports whether x can be written to key k of s without moving any stored structure that x contains.
+func isInPlace(s Struct, k, x any) (bool, error) {
+	if !containsStruct(x) {
 		return true, nil
 	}
 	was, _, err := s.Get(k)
@@ -239,7 +242,7 @@ func restsAt(s Struct, k, x any) (bool, error) {
 		return place.Is(x), nil
 	}
 	err = each(at{}, x, false, anyColl, func(k, e any) (more bool, err error) {
-		ok, err = restsAt(place, k, e)
+		ok, err = isInPlace(place, k, e)
 		return ok, err
 	})
 	return ok, err

@@ -8,10 +8,10 @@ import (
 
 // Step records the values that one navigator visited while a path ran.
 type Step struct {
-	// Nav is the navigator as a program writes it, with the values of its arguments.
+	// Nav is the navigator in source form, with its arguments replaced by their values, for example Key("a").
 	Nav string
-	// Visited is the number of visited values, and First holds snapshots of the first few. For a
-	// terminal, they are the values that it wrote.
+	// Visited is the number of visited values, and First holds snapshots of the first few. For a terminal, such as
+	// TermVal, both fields describe the written values instead.
 	Visited int
 	First   []any
 }
@@ -43,7 +43,8 @@ func (s *Steps) visit(i int, v any) {
 	left := maxStepBytes
 	v, err := Beginning(v, &left)
 	if err != nil {
-		v = nil // the path itself reports the error
+		// Ignore the error here, because running the path reports it.
+		v = nil
 	}
 	st.First = append(st.First, v)
 }
@@ -51,7 +52,7 @@ func (s *Steps) visit(i int, v any) {
 // removed is the placeholder that a Step records when a terminal deletes a value.
 const removed = "removed"
 
-// This method returns the chain to run: an instrumented one if e records steps, and otherwise the normal one.
+// following returns the navigator chain to run in e. If e.Steps is set, the chain is instrumented to record its steps.
 func (c *Compiled) following(e *Env) *chain {
 	if e.Steps == nil {
 		return c.chain
@@ -60,7 +61,8 @@ func (c *Compiled) following(e *Env) *chain {
 	if ch == nil {
 		var err error
 		if ch, err = compileTraced(c.nav, ending(c.nav, c.places)); err != nil {
-			// Run without tracing. The same path has compiled without tracing, so the error is not the program's fault.
+			// Fall back to the untraced chain. That chain compiled successfully, so the error comes from tracing and
+			// must not fail the user's program.
 			ch = c.chain
 		}
 		c.watched.Store(ch)

@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Steps record the values that each navigator visits, in order, without changing the path's result.
+// TestSteps checks that Steps record the values that each navigator visits, in order, without changing the path's
+// result.
 func TestSteps(t *testing.T) {
 	even := &path.Func{Name: "isEven", Call: func(_ *path.Env, args []any) (any, error) { return args[0].(int64)%2 == 0, nil }}
 	inc := &path.Func{Name: "inc", Call: func(_ *path.Env, args []any) (any, error) { return args[0].(int64) + 1, nil }}
@@ -34,7 +35,8 @@ func TestSteps(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for range 2 { // the second run starts with no steps
+		// Run twice to check that the second run does not keep the steps of the first.
+		for range 2 {
 			steps := &path.Steps{}
 			e := &path.Env{Args: c.args, Steps: steps}
 			end := ""

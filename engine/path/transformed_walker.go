@@ -55,8 +55,8 @@ func buildTransformed(a at, n *Nav, next *chain) (*chain, error) {
 	}, nil
 }
 
-// buildWalker builds a navigator that visits the outermost nested values, including the root, that
-// satisfy a predicate. It walks a map as key-value pairs.
+// buildWalker builds a navigator that searches a value recursively, starting at the root, and visits the values that
+// satisfy a predicate. It does not search inside a match. A map is searched as key-value pairs.
 func buildWalker(a at, n *Nav, next *chain) (*chain, error) {
 	call := caller(a, n)
 	walk := &chain{}
@@ -64,8 +64,8 @@ func buildWalker(a at, n *Nav, next *chain) (*chain, error) {
 	if err != nil {
 		return nil, err
 	}
-	// way returns the chain to continue with at v, or nil to stop.
-	way := func(e *Env, v any) (*chain, error) {
+	// chainFor returns the chain to run on v, or nil if the search ends at v.
+	chainFor := func(e *Env, v any) (*chain, error) {
 		r, err := call(e, v)
 		switch {
 		case err != nil:
@@ -78,14 +78,14 @@ func buildWalker(a at, n *Nav, next *chain) (*chain, error) {
 		return nil, nil
 	}
 	walk.sel = func(e *Env, v any) error {
-		on, err := way(e, v)
+		on, err := chainFor(e, v)
 		if err != nil || on == nil {
 			return err
 		}
 		return on.sel(e, v)
 	}
 	walk.xf = func(e *Env, v any) (any, bool, error) {
-		on, err := way(e, v)
+		on, err := chainFor(e, v)
 		if err != nil || on == nil {
 			return v, false, err
 		}

@@ -3,8 +3,8 @@
 // Tasks, threads and workers are numbered from 0, and both assignments are round-robin. With 8 tasks, 4 threads and 2
 // workers, task 7 runs on thread 3, which runs in worker 1.
 //
-// Clients, workers and conductors each compute the placement from the same three numbers, and a worker's store contains
-// the data of its tasks only. The formulas are therefore part of the wire protocol and of the stored format.
+// Do not change the formulas: they are part of the wire protocol and of the stored format. Clients, workers and
+// conductors each compute the placement independently, and a worker's store contains only the data of its own tasks.
 package placement
 
 import "iter"

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// Stored data depends on these assignments. The counts do not divide each other, so task%Workers would be wrong.
+// TestAssignments pins the placement formulas, because stored data depends on them. The counts are chosen so that the
+// incorrect shortcut task%Workers gives a different result.
 func TestAssignments(t *testing.T) {
 	l := Layout{Tasks: 8, Threads: 3, Workers: 2}
 	threads, workers := []int{0, 1, 2, 0, 1, 2, 0, 1}, []int{0, 1, 0, 0, 1, 0, 0, 1}

@@ -8,7 +8,7 @@ import (
 // The capacity of a Ring. Only a record with very many events reaches the limit for a single trace.
 const (
 	maxTraces        = 200
-	maxSpans         = 10_000 // over all traces
+	maxSpans         = 10_000 // the total across all traces
 	maxSpansPerTrace = 300
 )
 
@@ -29,7 +29,7 @@ func (r *Ring) Tell(f func(r Record, s Span)) {
 	r.onEnd = f
 }
 
-// Open begins the trace of a record, if there is none.
+// Open starts a trace for a record, unless the record already has one.
 func (r *Ring) Open(of Record) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -60,7 +60,7 @@ func (r *Ring) evict() {
 	}
 }
 
-// Has reports whether a record has a trace here.
+// Has reports whether the ring holds a trace of the record.
 func (r *Ring) Has(of Record) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -100,7 +100,7 @@ func (r *Ring) Add(of Record, s Span, caused ...Span) {
 // unfinishedAttempt is the failure recorded for an attempt that never ended because its thread crashed.
 const unfinishedAttempt = "the attempt did not finish, and another attempt has started"
 
-// add adds spans to the trace, and returns those that have ended as a result.
+// add adds s and its child spans to the trace. It returns the spans that this call has completed.
 func (t *Trace) add(s Span, caused []Span) (ended []Span) {
 	if len(t.Spans) >= maxSpansPerTrace && s.Kind != Attempt {
 		t.More += 1 + len(caused)
@@ -150,7 +150,8 @@ func (r *Ring) All() []Trace {
 		t.Spans = slices.DeleteFunc(slices.Clone(t.Spans), func(s Span) bool {
 			return s.Kind != Append && s.Kind != Attempt && s.Kind != Answer
 		})
-		if len(t.Spans) > 0 { // otherwise the trace started in another process
+		// Omit a trace that has none of these spans. Such a trace started in another process.
+		if len(t.Spans) > 0 {
 			out = append(out, t)
 		}
 	}

@@ -4,7 +4,8 @@ import (
 	"testing"
 )
 
-// Exactly one record is sampled in each block of offsets, at varying positions.
+// TestPicked checks that exactly one record in each block of offsets is sampled, and that its position in the block
+// varies.
 func TestPicked(t *testing.T) {
 	for _, oneIn := range []int64{0, 1, 2, 10, 1000} {
 		places := map[int64]bool{}
@@ -26,7 +27,7 @@ func TestPicked(t *testing.T) {
 	}
 }
 
-// The ring keeps only the latest traces, and a limited number of spans of each.
+// TestRingIsBounded checks that the ring keeps only the latest traces, and limits the number of spans per trace.
 func TestRingIsBounded(t *testing.T) {
 	var r Ring
 	ended := 0
@@ -55,7 +56,8 @@ func TestRingIsBounded(t *testing.T) {
 	}
 }
 
-// Every attempt gets an end time. If its thread crashed, that is the start of the next attempt.
+// TestAttemptsEnd checks that every attempt gets an end time. An attempt whose thread crashed ends when the next
+// attempt starts.
 func TestAttemptsEnd(t *testing.T) {
 	var r Ring
 	of := Record{"*d", 0, 7}

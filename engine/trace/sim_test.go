@@ -19,8 +19,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// clicks returns a module that counts clicks by page on one task and by country on another, and
-// appends records for a microbatch topology to count.
+// clicks returns a module that counts each click twice: by page on one task, and by country on another task. The module
+// also appends records to a depot that a microbatch topology counts.
 func clicks(t *testing.T) *engine.Module {
 	t.Helper()
 	m, err := ramabridge.Module(Module("Clicks", func(setup *Setup, topologies *Topologies) {
@@ -67,7 +67,8 @@ func run(t *testing.T, seed uint64, oneIn int64, faults sched.Faults) ([]trace.T
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, _ = p.Wait(t.Context()) // the append may be lost, or fail its first attempt
+		// Ignore the error, because an injected fault may lose the append or fail its first attempt.
+		_, _ = p.Wait(t.Context())
 	}
 	sim.Calm()
 	sim.Advance(600_000)
@@ -82,8 +83,8 @@ func run(t *testing.T, seed uint64, oneIn int64, faults sched.Faults) ([]trace.T
 	return out, sim.Had(), sim.Turns()
 }
 
-// tell formats a trace as a tree, with each span's relative start time in milliseconds.
-func tell(of trace.Trace) string {
+// formatTrace formats a trace as a tree, with each span's relative start time in milliseconds.
+func formatTrace(of trace.Trace) string {
 	var b strings.Builder
 	began, _, _ := of.Took()
 	fmt.Fprintf(&b, "%s %d/%d\n", of.Depot, of.Partition, of.Offset)
@@ -118,13 +119,13 @@ func tell(of trace.Trace) string {
 	return b.String()
 }
 
-// A trace follows a record across topologies and tasks, and links to the record that its event
-// appends.
-func TestWay(t *testing.T) {
+// TestTraceAcrossTasks checks that a trace follows a record across topologies and tasks. If an event appends another
+// record, the trace must link to that record.
+func TestTraceAcrossTasks(t *testing.T) {
 	got, _, _ := run(t, 1, 1, sched.Faults{})
 	var b strings.Builder
 	for _, tr := range got[len(got)-2:] {
-		b.WriteString(tell(tr))
+		b.WriteString(formatTrace(tr))
 	}
 	want := `*pages 0/0
   append on 0 (*clicks 0/0) +0
@@ -147,10 +148,11 @@ func TestWay(t *testing.T) {
 	}
 }
 
-// Under any faults, the same seed gives the same traces, and each trace shows its outcome.
+// TestSimFaults checks that traces are deterministic under injected faults, and that each trace shows the outcome of
+// its record.
 func TestSimFaults(t *testing.T) {
 	var all sched.Had
-	said := map[string]int{}
+	faultCounts := map[string]int{}
 	for seed := uint64(1); seed <= suite.Size[uint64](15, 60); seed++ {
 		faults := sched.Faults{Drop: 0.15, Duplicate: 0.15, Restart: 0.02, Crash: 0.01, Tell: seed%2 == 0}
 		got, had, turns := run(t, seed, 1, faults)
@@ -162,22 +164,22 @@ func TestSimFaults(t *testing.T) {
 			t.Fatalf("seed %d without traces: %d traces, %+v in %d turns; with them %+v in %d", seed, len(none), same, n, had, turns)
 		}
 		for _, tr := range got {
-			if wrong := senseless(tr, said); wrong != "" {
-				t.Fatalf("seed %d: %s:\n%s", seed, wrong, tell(tr))
+			if wrong := findInconsistency(tr, faultCounts); wrong != "" {
+				t.Fatalf("seed %d: %s:\n%s", seed, wrong, formatTrace(tr))
 			}
 		}
 	}
-	t.Logf("what went wrong: %+v, and what traces said of it: %v", all, said)
+	t.Logf("what went wrong: %+v, and what traces said of it: %v", all, faultCounts)
 	for _, what := range []string{"twice", "tried again", "leads nowhere"} {
-		if said[what] == 0 {
-			t.Errorf("no trace says %q: %v", what, said)
+		if faultCounts[what] == 0 {
+			t.Errorf("no trace says %q: %v", what, faultCounts)
 		}
 	}
 }
 
-// The senseless helper describes an inconsistency in a trace, or returns "". It also counts the faults that the trace
-// shows.
-func senseless(tr trace.Trace, said map[string]int) string {
+// findInconsistency describes an inconsistency in tr, or returns "" if there is none. It also adds the faults that tr
+// shows to faultCounts.
+func findInconsistency(tr trace.Trace, faultCounts map[string]int) string {
 	spans := map[uint64]trace.Span{}
 	led := map[uint64]bool{}
 	for _, s := range tr.Spans {
@@ -200,16 +202,16 @@ func senseless(tr trace.Trace, said map[string]int) string {
 		case s.Ended == 0 || s.Ended < s.Began:
 			return fmt.Sprintf("the %s at %d has no end", s.Kind, s.Began)
 		case s.Twice:
-			said["twice"]++
+			faultCounts["twice"]++
 		case s.Kind == trace.Hop && s.Other == nil && !led[s.ID]:
-			said["leads nowhere"]++
+			faultCounts["leads nowhere"]++
 		}
 		if s.Kind != trace.Attempt {
 			continue
 		}
 		if was := ends[s.Topology]; was.Began <= s.Began {
 			if was.Failed != "" {
-				said["tried again"]++
+				faultCounts["tried again"]++
 			}
 			ends[s.Topology] = s
 		}
@@ -220,10 +222,9 @@ func senseless(tr trace.Trace, said map[string]int) string {
 	return ""
 }
 
-// A trace continues in modules that mirror the record's depot, and in modules that its event
-// appends to. Each of their traces links back, although tracing is enabled only in the first
-// module.
-func TestWayOverModules(t *testing.T) {
+// TestTraceAcrossModules checks that a trace continues into other modules, through mirrored depots and through appends.
+// The other modules' traces must link back to the first module, although only the first module has tracing enabled.
+func TestTraceAcrossModules(t *testing.T) {
 	ctx := t.Context()
 	c, err := engine.New(engine.Config{Scheduler: sched.NewSim(3), Seed: 3})
 	if err != nil {
@@ -281,7 +282,7 @@ func TestWayOverModules(t *testing.T) {
 	for _, tr := range traces["Last"] {
 		from := tr.Spans[0].Other
 		if tr.Spans[0].Kind != trace.Append || from == nil || from.Module != "First" || sent[from.Span] != from.Record {
-			t.Errorf("it does not lead back to what appended it:\n%s", tell(tr))
+			t.Errorf("it does not lead back to what appended it:\n%s", formatTrace(tr))
 		}
 		delete(sent, from.Span)
 	}
@@ -294,17 +295,17 @@ func TestWayOverModules(t *testing.T) {
 			if !slices.ContainsFunc(traces["First"], func(f trace.Trace) bool {
 				return s.Other.Module == "First" && s.Other.Record == f.Record && s.Other.Span == f.Spans[0].ID
 			}) {
-				t.Errorf("it does not lead back to where it was appended:\n%s", tell(tr))
+				t.Errorf("it does not lead back to where it was appended:\n%s", formatTrace(tr))
 			}
 		}
 		if kinds[trace.Pull] != 1 || kinds[trace.Attempt] != 2 || kinds[trace.Event] != 2 {
-			t.Errorf("it has %v:\n%s", kinds, tell(tr))
+			t.Errorf("it has %v:\n%s", kinds, formatTrace(tr))
 		}
 	}
 }
 
-// Records of mirrored depots are traced for any task counts. Every task attributes its events to
-// the right record.
+// TestMirrors checks that records of mirrored depots are traced for any task counts. Every task attributes its events
+// to the right record.
 func TestMirrors(t *testing.T) {
 	ctx := t.Context()
 	for _, tasks := range []int{1, 2, 4, 8} {

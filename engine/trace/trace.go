@@ -1,6 +1,7 @@
-// Package trace stores traces of sampled records: the work that a module did for each record, on
-// which task, and when. It is deterministic. Callers supply all timestamps, and sampling depends
-// only on a record's position.
+// Package trace stores traces of sampled depot records. A trace shows the work that a module did for one record, with
+// the task and time of each step.
+//
+// The package is deterministic: callers supply all timestamps, and sampling depends only on a record's position.
 package trace
 
 import (
@@ -17,7 +18,7 @@ type Record struct {
 	Offset    int64  `json:"offset"`
 }
 
-// Of returns a nonzero hash of the record and n that is the same in every process.
+// Of hashes the record together with n. The result is never zero, and is the same in every process.
 func (r Record) Of(n uint64) uint64 {
 	h := topology.Mix(uint64(r.Partition)<<32 ^ n)
 	for _, b := range []byte(r.Depot) {
@@ -26,9 +27,9 @@ func (r Record) Of(n uint64) uint64 {
 	return max(1, topology.Mix(h^uint64(r.Offset)))
 }
 
-// Picked reports whether the record is sampled. Exactly one record is sampled in each block of
-// oneIn offsets, or none if oneIn is 0. Its position varies between blocks, so that a periodic
-// workload does not bias the sample.
+// Picked reports whether the record is sampled. The offsets are divided into blocks of size oneIn, and one record per
+// block is sampled. Its position varies from block to block, so that a periodic workload does not bias the sample. If
+// oneIn is 0, no record is sampled.
 func (r Record) Picked(oneIn int64) bool {
 	if oneIn <= 1 {
 		return oneIn == 1
@@ -48,7 +49,7 @@ const (
 	Store   Kind = "store"   // writes became durable
 	Attempt Kind = "attempt" // a topology processed the record or its microbatch
 	Event   Kind = "event"   // dataflow ran on a task
-	Hop     Kind = "hop"     // the computation moved on once its writes were durable
+	Hop     Kind = "hop"     // the computation moved to the next event, after its writes became durable
 	Answer  Kind = "answer"  // the append was answered
 )
 
@@ -60,8 +61,8 @@ type Span struct {
 	Task   int    `json:"task"`
 	Began  int64  `json:"began"`
 	Ended  int64  `json:"ended,omitempty"` // 0 while in progress
-	// Topology is set for an Attempt or Event. At is the statement at which an Event starts or a
-	// Hop leaves.
+	// Topology is set for Attempt and Event spans. At is the position of the statement that starts an Event or causes a
+	// Hop.
 	Topology string `json:"topology,omitempty"`
 	At       string `json:"at,omitempty"`
 	// To is a Hop's destination task, and Why names the cause of the Hop.
@@ -72,14 +73,15 @@ type Span struct {
 	// Number is the attempt number, starting from 0.
 	Number int    `json:"number,omitempty"`
 	Failed string `json:"failed,omitempty"`
-	// Twice is true if the event ran before and the network duplicated it.
+	// Twice is true if this is a repeated run of the event, caused by a duplicated message.
 	Twice bool `json:"twice,omitempty"`
-	// Other is a link to a related record. For a Hop, it is the record being appended. For an Append, it is the record
-	// whose event made the append. For a Pull, it is the same record in its own module.
+	// Other links to a related record. A Hop links to the record that it appends. An Append links to the record whose
+	// processing caused the append. A Pull links to the original record in the mirrored module.
 	Other *Link `json:"other,omitempty"`
 }
 
-// HopTo derives the ID of a Hop from the ID of the Event that it starts, which the message carries.
+// HopTo returns the ID of the Hop span that leads to the given Event. The ID is derived, so that a message needs to
+// carry only the Event's ID.
 func HopTo(event uint64) uint64 { return topology.Mix(event) }
 
 // StoreOf derives the ID of a Store span from the ID of its Event.
@@ -90,9 +92,10 @@ func duplicateID(event uint64) uint64 { return topology.Mix(event + 2) }
 
 // Link refers to a Span of another record.
 type Link struct {
-	// Module is the record's module, or "" for the same module, and Of is that module's storage ID.
-	// A link to a record sent to another module has a negative Offset and no Span. That record's
-	// own trace links back to the sending span.
+	// Module is the name of the linked record's module, or "" for the current module. Of is that module's storage ID.
+	//
+	// If the record was appended to another module, the link is incomplete: Offset is negative and Span is unset. The
+	// trace in the other module links back to the sending span.
 	Module string `json:"module,omitempty"`
 	Of     uint32 `json:"of,omitempty"`
 	Record
@@ -120,7 +123,8 @@ func (t *Trace) Took() (began, ended int64, goesOn bool) {
 	return began, ended, goesOn
 }
 
-// Failed returns the error of a topology whose latest attempt at the record failed, or "".
+// Failed returns the error message of a topology whose latest attempt to process the record failed. It returns "" if
+// there is no such topology.
 func (t *Trace) Failed() string {
 	last := map[string]Span{}
 	for _, s := range t.Spans {

@@ -76,12 +76,13 @@ type TopOptions struct {
 	Ascending bool
 }
 
-// TopMonotonic is a List of the first n elements of a ranking. Of several elements with the same ID, the best ranked is
-// kept, so an element's sort key should only move toward the front, as a growing score does. Elements with equal sort
-// keys are ordered by their own values, smallest first.
+// TopMonotonic is a List of the first n elements of a ranking. If several elements have the same ID, only the
+// best-ranked one is kept. An element's rank should therefore only improve over time, as with a score that only grows.
+// Elements with equal sort keys are ordered by their own values, smallest first.
 //
-// A Batch produces a sorted List of at most n elements. Outside a Batch, or in a template that also has Remove or
-// SetRemove, the List holds up to 2n-1 elements in any order, which may share an ID: the reader must sort it.
+// A Batch produces a sorted List of at most n elements. Outside a Batch, the List is unsorted, holds up to 2n-1
+// elements and may contain duplicate IDs, so the reader must sort it. The same applies in a template that also has
+// Remove or SetRemove.
 //
 //	aggs.TopMonotonic(10, L{"*player", "*score"}, aggs.TopOptions{ID: ops.First, Sort: ops.Last}).Into("$$top")
 func TopMonotonic(n, v any, o ...TopOptions) *rama.Expr {

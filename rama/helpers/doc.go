@@ -25,7 +25,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// declaration is the call of a Declare function.
+// declaration records the name and source position of a call to a Declare function, such as DeclareIDs.
 type declaration struct {
 	name string // the PState's name
 	at   string // the position of the call
@@ -44,11 +44,11 @@ func declare(name string, t Topology) declaration {
 	return d
 }
 
-// failf rejects the module's definition. Launch and Update return the error.
+// failf aborts the module's definition by panicking with a DefinitionError. Launch and Update return that error.
 func (d declaration) failf(format string, args ...any) {
 	panic(&DefinitionError{At: d.at, Reason: fmt.Sprintf(format, args...)})
 }
 
-// The named method returns the name of a depot or PState that is about to be declared. It also sets the source position
-// of that declaration to the position of the helper's Declare call.
-func (d declaration) named(object string) string { return AtName(d.at, object) }
+// withPosition returns the name to use when declaring a depot or PState. As a side effect, the declaration gets the
+// source position of the user's Declare call.
+func (d declaration) withPosition(object string) string { return AtName(d.at, object) }

@@ -44,7 +44,8 @@ func ExampleSets() {
 		s := topologies.Stream("views")
 		recent := helpers.DeclareBoundedSets("$$recent", s, String, String, 3)
 		s.Source("*views", Keys("*user", "*product"),
-			recent.Remove("*user", "*product"), // a product that is viewed again becomes the newest
+			// Remove the product first, so that a product that is viewed again becomes the newest.
+			recent.Remove("*user", "*product"),
 			recent.Add("*user", "*product"),
 		)
 	}), Launch{Tasks: 4}))
@@ -79,7 +80,7 @@ func ExampleScheduler() {
 		s := topologies.Stream("carts")
 		s.DeclarePState("$$abandoned", MapSchema(String, Long))
 		timers := helpers.DeclareScheduler("$$timers", setup, s)
-		// The user is the ID, so each change of a cart restarts that user's timer.
+		// Use the user as the timer's ID, so that each change to a cart replaces that user's timer.
 		s.Source("*carts", Keys("*user"), timers.Schedule("*user", ops.Plus(ops.NowMillis(), 60_000), "*user"))
 		timers.Handle("*user", LocalTransform("$$abandoned", Key("*user"), TermVal(ops.NowMillis())))
 	}), Launch{Tasks: 4}))

@@ -56,8 +56,8 @@ func launch(t *testing.T, m *ModuleDef, l Launch) harness {
 	return h
 }
 
-// The timed helper launches a module on one task, under a clock that only the test moves.
-func timed(t *testing.T, m *ModuleDef) (harness, *SimTime) {
+// launchWithSimTime launches a module on one task, with a simulated clock that the test controls.
+func launchWithSimTime(t *testing.T, m *ModuleDef) (harness, *SimTime) {
 	t.Helper()
 	clock := StartSimTime()
 	t.Cleanup(func() { clock.Close() })
@@ -99,9 +99,9 @@ func (h harness) expect(want any, pstate string, key any, path ...Nav) {
 	}
 }
 
-// declareLog declares $$log, in which each task lists what it did. The list is committed together with the helper's
-// writes. Even after retries, it therefore holds exactly the operations that took effect, in order, and a test can
-// replay them on a model.
+// declareLog declares $$log, in which each task records its operations so that a test can replay them on a model. The
+// log is committed together with the helper's writes. It therefore lists exactly the operations that took effect, in
+// order, even after retries.
 func declareLog(t Topology) {
 	t.DeclarePState("$$log", FixedKeys{"entries": ListSchema(Object).Subindexed()})
 }
@@ -188,11 +188,11 @@ func TestErrorsReferToTheCaller(t *testing.T) {
 	}
 }
 
-// The test measures cost by counting allocations, because reading or copying a whole set would allocate for each
-// element.
+// TestCostIsIndependentOfSize checks that the cost of an operation does not grow with the amount of data. It measures
+// allocations, because reading or copying a whole set would allocate for each element.
 func TestCostIsIndependentOfSize(t *testing.T) {
 	cost := func(size int) float64 {
-		h, clock := timed(t, module(stream, func(setup *Setup, t Topology) Stmt {
+		h, clock := launchWithSimTime(t, module(stream, func(setup *Setup, t Topology) Stmt {
 			sets := helpers.DeclareBoundedSets("$$sets", t, String, Long, size)
 			jobs := helpers.DeclareScheduler("$$jobs", setup, t)
 			jobs.Handle("*job")

@@ -5,7 +5,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// idSpace is the number of non-negative integers that a float64, and therefore any JSON client, represents exactly.
+// idSpace is the upper bound for IDs. Integers below it are exact in a float64, so JSON clients can read IDs without
+// rounding.
 const idSpace = int64(1) << 53
 
 // IDs generates Longs that are unique across all tasks, without coordination between the tasks. An ID modulo the number
@@ -18,7 +19,7 @@ type IDs struct {
 // DeclareIDs declares a generator whose IDs are positive and increase on each task. name is the name of a private
 // PState that counts the IDs.
 func DeclareIDs(name string, t Topology) *IDs {
-	t.DeclarePState(declare(name, t).named(name), Long, Private, InitialValue(0))
+	t.DeclarePState(declare(name, t).withPosition(name), Long, Private, InitialValue(0))
 	return &IDs{name: name}
 }
 

@@ -20,7 +20,7 @@ func Size(key any) []Nav { return Path(Key(key, fieldPositions), View(ops.Count)
 // first page, and a page's cursor for the page that follows it. A page with fewer than n elements is the last one.
 func Newest(key, cursor, n any) []Nav {
 	before := cursor
-	if dynamic(cursor) {
+	if isDynamic(cursor) {
 		before = IfExpr(ops.IsZero(Or(cursor, 0)), math.MaxInt64, cursor)
 	} else if cursor == nil || Equal(cursor, 0) {
 		before = math.MaxInt64
@@ -28,16 +28,16 @@ func Newest(key, cursor, n any) []Nav {
 	return page(key, cursor, SortedMapRangeTo(before, RangeOptions{Max: atMost(n)}), ops.Reverse, ops.First)
 }
 
-// Oldest is like Newest, but selects the oldest element first. The cursor of the last page remains useful: the page
-// that follows it has the elements that were added later.
+// Oldest is like Newest, but selects the oldest element first. To read elements that are added later, select again with
+// the cursor of the last page.
 func Oldest(key, cursor, n any) []Nav {
 	entries := SortedMapRangeFrom(orZero(cursor), RangeOptions{ExcludeStart: true, Max: atMost(n)})
 	return page(key, cursor, entries, ops.Identity, ops.Last)
 }
 
-// page converts a range of a set's elements to a page. The order function sorts the elements, and the end function
-// picks the next cursor from their positions. The path uses only functions of ops, so that a remote cluster evaluates
-// all of it.
+// page returns the path that selects one page of key's set. entries selects the range, order sorts its elements, and
+// end computes the next cursor from their positions. The path uses only functions of package ops, so that a remote
+// cluster can evaluate the whole path.
 func page(key, cursor any, entries Nav, order, end func(any) *Expr) []Nav {
 	return Path(Key(key, fieldElements), entries,
 		Subselect(MultiPath(
@@ -48,8 +48,8 @@ func page(key, cursor any, entries Nav, order, end func(any) *Expr) []Nav {
 	)
 }
 
-// dynamic reports whether an argument may be a variable or an expression, whose value only dataflow knows.
-func dynamic(v any) bool {
+// isDynamic reports whether v may be a dataflow variable or expression, whose value is known only at run time.
+func isDynamic(v any) bool {
 	switch v.(type) {
 	case string, *Expr:
 		return true
@@ -59,7 +59,7 @@ func dynamic(v any) bool {
 
 func orZero(cursor any) any {
 	switch {
-	case dynamic(cursor):
+	case isDynamic(cursor):
 		return Or(cursor, 0)
 	case cursor == nil:
 		return 0
@@ -72,7 +72,7 @@ func orZero(cursor any) any {
 func atMost(n any) any {
 	const none = -1
 	switch {
-	case dynamic(n):
+	case isDynamic(n):
 		return IfExpr(ops.IsPos(n), n, none)
 	case n == nil || Equal(n, 0):
 		return none

@@ -13,7 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Under every single crash or rerun, the helpers have only the outcomes that docs/modules/helpers.md describes.
+// TestReruns injects every possible single crash or rerun. It checks that the helpers produce only the outcomes that
+// docs/modules/helpers.md describes.
 func TestReruns(t *testing.T) {
 	sets := func(_ *Setup, t Topology) Stmt {
 		s := helpers.DeclareOrderedSets("$$out", t, String, String)
@@ -55,7 +56,7 @@ func TestReruns(t *testing.T) {
 				return err
 			}
 			for _, record := range c.records {
-				// After a crash, the record is stored although the append fails.
+				// Ignore ErrUnanswered: a crash fails the append, but the record is already stored.
 				if _, err := cluster.Depot("M", "*in").Append(ctx, record); err != nil && !errors.Is(err, ErrUnanswered) {
 					return err
 				}

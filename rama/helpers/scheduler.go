@@ -10,8 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// The fields of a scheduler's PState, besides fieldLast. A slot is a pair [time number]. The number makes the slot
-// unique, and orders the items that have the same time.
+// The fields of a scheduler's PState, which also has fieldLast. A slot is an item's key in the queue: the pair of its
+// due time and a sequence number. The sequence number makes the slot unique, and orders items that are due at the same
+// time.
 const (
 	fieldQueue = "queue" // slot → [ID item]
 	fieldSlots = "slots" // ID → slot
@@ -24,20 +25,20 @@ const keptRecords = 1000
 type SchedulerOptions struct {
 	// Every is the interval between ticks, at which the scheduler looks for due items. The default is one second.
 	Every time.Duration
-	// MaxPerTick is the number of items that each task starts per tick, at most. The default is 1000.
+	// MaxPerTick is the maximum number of items that each task starts per tick. The default is 1000.
 	MaxPerTick int
 }
 
 // Scheduler stores items until their time has come, and then passes them to a handler. An item stays on the task that
 // scheduled it.
 //
-// In a microbatch topology, each item is handled exactly once. In a stream topology, a due item is moved to a depot
-// that the handler consumes, so it is handled at least once, and is retried like any other record.
+// In a microbatch topology, each item is handled exactly once. In a stream topology, each item is handled at least
+// once: a due item is moved to a depot that the handler consumes, and is retried like any other record.
 type Scheduler struct {
 	declaration
 	topology   Topology
 	maxPerTick int
-	tick, due  string // depots
+	tick, due  string // the names of the tick depot and of the depot of due items
 	handled    bool
 }
 
@@ -45,7 +46,7 @@ type Scheduler struct {
 // depot *jobsTick and, for a stream topology, the depot *jobsDue. You must also call Handle.
 func DeclareScheduler(name string, setup *Setup, t Topology, options ...SchedulerOptions) *Scheduler {
 	d := declare(name, t)
-	o := only(d, options)
+	o := optionalArg(d, options)
 	switch {
 	case setup == nil:
 		d.failf("the Setup of %s is nil: pass the first parameter of the module's function", name)
@@ -60,15 +61,15 @@ func DeclareScheduler(name string, setup *Setup, t Topology, options ...Schedule
 	case *MicrobatchTopology:
 	case *StreamTopology:
 		s.due = depot + "Due"
-		setup.DeclareDepot(d.named(s.due), Disallow)
-		setup.SetOption(d.named(s.due), "depot.max.entries.per.partition", keptRecords)
-		setup.SetOption(d.named(s.due), "depot.trim.coordinate.local.topologies", true)
+		setup.DeclareDepot(d.withPosition(s.due), Disallow)
+		setup.SetOption(d.withPosition(s.due), "depot.max.entries.per.partition", keptRecords)
+		setup.SetOption(d.withPosition(s.due), "depot.trim.coordinate.local.topologies", true)
 	default:
 		d.failf("the topology of %s must be the result of topologies.Stream or topologies.Microbatch, but got a %T",
 			name, t)
 	}
-	setup.DeclareTickDepot(d.named(s.tick), cmp.Or(o.Every, time.Second))
-	t.DeclarePState(d.named(name), FixedKeys{
+	setup.DeclareTickDepot(d.withPosition(s.tick), cmp.Or(o.Every, time.Second))
+	t.DeclarePState(d.withPosition(name), FixedKeys{
 		fieldQueue: MapSchema(List, List).Subindexed().WithoutSize(),
 		fieldSlots: MapSchema(Object, List).Subindexed(),
 		fieldLast:  Long,
@@ -79,15 +80,15 @@ func DeclareScheduler(name string, setup *Setup, t Topology, options ...Schedule
 // Schedule stores an item on the current task, to be handled at the first tick at or after a time. The time is a Long,
 // in milliseconds since 1970.
 //
-// id is any value except nil. If the task has a pending item with the same ID, the new item replaces it. An ID that
-// comes from the depot record therefore keeps a retry from scheduling a second item.
+// id is any value except nil. If the task has a pending item with the same ID, the new item replaces it. Take the ID
+// from the depot record, so that a retry of the record does not schedule a second item.
 func (s *Scheduler) Schedule(id, millis, item any) Stmt {
 	i, at, it, n := GenVar("*id"), GenVar("*millis"), GenVar("*item"), GenVar("*number")
 	return Do(
 		Let(id).Out(i),
 		Let(millis).Out(at),
 		Let(item).Out(it),
-		Call(s.schedulable, ops.IsNil(i), ops.TypeName(at)),
+		Call(s.checkSchedulable, ops.IsNil(i), ops.TypeName(at)),
 		s.Cancel(i),
 		LocalSelect(s.name, Key(fieldLast), NilToVal(0), View(ops.Inc)).Out(n),
 		LocalTransform(s.name, MultiPath(
@@ -98,8 +99,8 @@ func (s *Scheduler) Schedule(id, millis, item any) Stmt {
 	)
 }
 
-// schedulable rejects an item that would never be handled.
-func (s *Scheduler) schedulable(nilID bool, timeType string) error {
+// checkSchedulable returns an error for an item that would never be handled.
+func (s *Scheduler) checkSchedulable(nilID bool, timeType string) error {
 	switch {
 	case !s.handled:
 		return fmt.Errorf("%s has no handler: call its Handle method in the module's definition", s.name)
@@ -131,7 +132,8 @@ func (s *Scheduler) delete(id, slot string) Stmt {
 // destructure the item. The body starts on the task that scheduled the item. It may use partitioners, emit any number
 // of times, and schedule further items.
 func (s *Scheduler) Handle(binding any, body ...Stmt) {
-	call := declaration{s.name, cmp.Or(AtDeclaration(""), s.at)} // an interpreted call has no position
+	// Fall back to the position of DeclareScheduler, because a call from interpreted code has no position.
+	call := declaration{s.name, cmp.Or(AtDeclaration(""), s.at)}
 	if s.handled {
 		call.failf("Handle is called twice for %s: a scheduler has one handler", s.name)
 	}
@@ -147,7 +149,8 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 			SortedMapRange(L{}, L{ops.Inc(ops.NowMillis())}, RangeOptions{Max: s.maxPerTick}), All,
 		).Out(Elems(slot, Elems(id, item))),
 	)
-	// The slot is gone if the item has been taken, canceled or replaced since the tick found it.
+	// take removes the item from the queue if its slot still exists. The item may have been taken, canceled or replaced
+	// since the tick found it.
 	take := func() Stmt {
 		return Do(LocalSelect(s.name, Key(fieldQueue, slot), View(ops.NotNil)).Out(pending), If(pending, s.delete(id, slot)))
 	}
@@ -156,13 +159,17 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 	switch t := s.topology.(type) {
 	case *MicrobatchTopology:
 		tick := GenVar("%tick")
-		t.Source(call.named(s.tick), tick, source(Invoke(tick), dueItems, take(), Filter(pending), handle))
+		t.Source(call.withPosition(s.tick), tick, source(Invoke(tick), dueItems, take(), Filter(pending), handle))
 	case *StreamTopology:
-		// An item leaves the queue only after it is durable in the depot of due items. Both sources below remove the
-		// item from the queue. The tick source removes it right after the append, so the removal does not wait for the
-		// depot's backlog. The depot's source commits its removal before the handler runs. Otherwise, a failing handler
-		// could roll the removal back, and every tick would append the item again.
-		t.Source(call.named(s.tick), GenVar("*tick"), source(dueItems, DepotAppend(s.due, L{slot, id, item}), take()))
-		t.Source(call.named(s.due), Elems(slot, id, item), source(take(), DirectPartition(ops.CurrentTaskID()), handle))
+		// Move due items from the queue to the depot of due items. An item is removed from the queue only after its
+		// append is durable.
+		//
+		// Both sources remove the item. The tick source does so right after the append, so that the removal does not
+		// wait for the depot's backlog. The second source commits its removal before the handler runs. Otherwise, a
+		// failing handler could roll the removal back, and every tick would append the item again.
+		t.Source(call.withPosition(s.tick), GenVar("*tick"),
+			source(dueItems, DepotAppend(s.due, L{slot, id, item}), take()))
+		t.Source(call.withPosition(s.due), Elems(slot, id, item),
+			source(take(), DirectPartition(ops.CurrentTaskID()), handle))
 	}
 }

@@ -27,7 +27,7 @@ func jobs(kind string, o helpers.SchedulerOptions, handler func(*helpers.Schedul
 func TestScheduler(t *testing.T) {
 	for _, kind := range []string{stream, microbatch} {
 		t.Run(kind, func(t *testing.T) {
-			h, clock := timed(t, jobs(kind, helpers.SchedulerOptions{Every: time.Minute, MaxPerTick: 2},
+			h, clock := launchWithSimTime(t, jobs(kind, helpers.SchedulerOptions{Every: time.Minute, MaxPerTick: 2},
 				func(s *helpers.Scheduler) Stmt {
 					return Do(log("*job"), Filter(ops.Eq("*job", "repeat")), s.Schedule("r", 0, "again"))
 				}))
@@ -50,11 +50,13 @@ func TestScheduler(t *testing.T) {
 	}
 }
 
-// An item whose handler fails is retried as one record. It does not block the queue, and ticks do not multiply it.
+// TestFailingHandler checks that an item is retried if its handler fails. The item must not block the queue, and later
+// ticks must not create copies of it.
 func TestFailingHandler(t *testing.T) {
 	for hops := range 3 {
 		broken := true
-		h, clock := timed(t, jobs(stream, helpers.SchedulerOptions{MaxPerTick: 2}, func(*helpers.Scheduler) Stmt {
+		options := helpers.SchedulerOptions{MaxPerTick: 2}
+		h, clock := launchWithSimTime(t, jobs(stream, options, func(*helpers.Scheduler) Stmt {
 			var body []Stmt
 			for range hops {
 				body = append(body, GlobalPartition())
@@ -75,11 +77,12 @@ func TestFailingHandler(t *testing.T) {
 	}
 }
 
-// The scheduler's depot is trimmed, but not past a failing item. A throttled topology gets each item once.
+// TestBacklogInHandler checks that the scheduler's depot is trimmed, but not past a failing item. It also checks that a
+// throttled topology receives each item once.
 func TestBacklogInHandler(t *testing.T) {
 	const items = 1500
 	broken := true
-	h, clock := timed(t, module(stream, func(setup *Setup, t Topology) Stmt {
+	h, clock := launchWithSimTime(t, module(stream, func(setup *Setup, t Topology) Stmt {
 		setup.SetOption("t", "topology.stream.max.executing.per.task", 50)
 		s := helpers.DeclareScheduler("$$jobs", setup, t, helpers.SchedulerOptions{Every: time.Minute})
 		declareLog(t)
@@ -99,10 +102,11 @@ func TestBacklogInHandler(t *testing.T) {
 	}
 }
 
-// entry is what a task logs: "schedule" or "cancel" for a record, "start" and "finish" in the handler.
+// entry is an element of $$log. Op is "schedule" or "cancel" when a record is processed, and "start" or "finish" when
+// the handler runs.
 type entry struct {
 	Op   string
-	Name string // the ID
+	Name string // the item's ID
 	Job  int64  // unique for each call of Schedule
 	// Part identifies which of the handler's two branches has finished.
 	Part int
@@ -110,7 +114,9 @@ type entry struct {
 
 func TestSimScheduler(t *testing.T) {
 	underFaults(t, func(t *testing.T, kind string, l Launch, seed int64, sim *sched.Sim) {
-		sim.Faults.Clock = 0 // this fault sets the clock back by up to two days, which rightly postpones the items
+		// Disable clock faults. They set the clock back by up to two days, and the scheduler would correctly postpone
+		// the items.
+		sim.Faults.Clock = 0
 		h := launch(t, module(kind, func(setup *Setup, t Topology) Stmt {
 			s := helpers.DeclareScheduler("$$jobs", setup, t, helpers.SchedulerOptions{Every: 5 * time.Second, MaxPerTick: 3})
 			ids := helpers.DeclareIDs("$$ids", t)

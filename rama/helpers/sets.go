@@ -13,14 +13,15 @@ const (
 	fieldEvicted   = "evicted"   // the last position that was evicted
 )
 
-// maxEvictions bounds the work of one Add after an update has lowered the limit.
+// maxEvictions is the maximum number of elements that one Add evicts. A set can be far over its limit after a module
+// update has lowered the limit.
 const maxEvictions = 100
 
 // Sets stores one insertion-ordered set per key. Read the sets with Newest, Oldest, Has and Size.
 type Sets struct {
 	name  string
 	id    any // the function that returns an element's ID
-	limit int // 0 for none
+	limit int // the maximum size of a set, or 0 for no limit
 }
 
 // SetOptions make a set identify its elements by an ID, such as a field of a record. By default, an element is its own
@@ -51,14 +52,14 @@ func DeclareBoundedSets(name string, t Topology, key, element Schema, limit int,
 }
 
 func declareSets(d declaration, t Topology, key, element Schema, options []SetOptions) *Sets {
-	o := only(d, options)
+	o := optionalArg(d, options)
 	switch {
 	case (o.ID == nil) != (o.IDClass == nil):
 		d.failf("the options of %s set only one of ID and IDClass: set both, or neither", d.name)
 	case o.ID == nil:
 		o = SetOptions{ID: ops.Identity, IDClass: element}
 	}
-	t.DeclarePState(d.named(d.name), MapSchema(key, FixedKeys{
+	t.DeclarePState(d.withPosition(d.name), MapSchema(key, FixedKeys{
 		fieldElements:  MapSchema(Long, element).Subindexed().WithoutSize(),
 		fieldPositions: MapSchema(o.IDClass, Long).Subindexed(),
 		fieldLast:      Long,
@@ -67,9 +68,8 @@ func declareSets(d declaration, t Topology, key, element Schema, options []SetOp
 	return &Sets{name: d.name, id: o.ID}
 }
 
-// This function returns the optional last argument of a Declare function, or the zero value if the argument was
-// omitted.
-func only[T any](d declaration, options []T) (o T) {
+// optionalArg returns the optional last argument of a Declare function, or the zero value if the argument was omitted.
+func optionalArg[T any](d declaration, options []T) (o T) {
 	if len(options) > 1 {
 		d.failf("%s is declared with %d option structs: combine them into one", d.name, len(options))
 	}
@@ -114,7 +114,7 @@ func (s *Sets) evict(k string) Stmt {
 	return Atomic(
 		LocalSelect(s.name, Size(k)...).Out(size),
 		Filter(ops.Gt(size, s.limit)),
-		// The scan starts after the last eviction, so that storage need not skip the rows that were deleted before.
+		// Start the scan after the last evicted position, so that the store does not have to skip over deleted rows.
 		LocalSelect(s.name, Key(k, fieldEvicted), NilToVal(0)).Out(evicted),
 		LocalSelect(s.name, Key(k, fieldElements),
 			SortedMapRangeFrom(evicted, RangeOptions{ExcludeStart: true, Max: excess}), All).Out(Elems(position, e)),

@@ -24,9 +24,9 @@ type setOp struct {
 	Element element
 }
 
-// The applied method applies the operation to the model of a set, which is a slice in insertion order, and returns the
-// result.
-func (o setOp) applied(set []element, limit int) []element {
+// applyTo applies the operation to a model of a set, and returns the new model. The model is a slice in insertion
+// order.
+func (o setOp) applyTo(set []element, limit int) []element {
 	i := slices.IndexFunc(set, func(e element) bool { return e.ID == o.Element.ID })
 	switch {
 	case o.Op == "clear":
@@ -55,7 +55,8 @@ func TestSimSets(t *testing.T) {
 					Case("add", a.Add("*key", "*element"), b.Add("*key", "*element")),
 					Case("remove", a.Remove("*key", "*n"), b.Remove("*key", "*n")),
 					Case("clear", a.Clear("*key"), b.Clear("*key"))),
-				log("*record"), ShufflePartition()) // a fault in this hop makes a stream repeat the operation
+				// End with a hop, so that a fault in the hop can make a stream topology repeat the operation.
+				log("*record"), ShufflePartition())
 		}), l)
 		rng := rand.New(rand.NewPCG(uint64(seed), 1))
 		keys := HashingKeys("k", tasks)[:3]
@@ -80,9 +81,9 @@ func TestSimSets(t *testing.T) {
 			for pstate, limit := range []int{ids, limit} {
 				var want []element
 				for _, o := range history {
-					want, versions[o.Element.Version] = o.applied(want, limit), true
+					want, versions[o.Element.Version] = o.applyTo(want, limit), true
 				}
-				h.compare([]string{"$$ordered", "$$bounded"}[pstate], key, want, ids, 1+rng.IntN(4))
+				h.checkSet([]string{"$$ordered", "$$bounded"}[pstate], key, want, ids, 1+rng.IntN(4))
 			}
 		}
 		if len(versions) != records {
@@ -91,8 +92,8 @@ func TestSimSets(t *testing.T) {
 	})
 }
 
-// compare reads a set with every path, in pages of n elements.
-func (h harness) compare(pstate, key string, want []element, ids, n int) {
+// checkSet reads a set with each of the package's paths, and compares the results with want. n is the page size.
+func (h harness) checkSet(pstate, key string, want []element, ids, n int) {
 	h.Helper()
 	h.expect(len(want), pstate, key, helpers.Size(key)...)
 	for id := range ids {
@@ -119,10 +120,10 @@ func numbers(limit int) *ModuleDef {
 	})
 }
 
-// Constants and variables in a path give the same pages.
+// TestPages checks that a path selects the same pages whether its arguments are constants or variables.
 func TestPages(t *testing.T) {
 	m := numbers(5)
-	h, _ := timed(t, Module("M", func(setup *Setup, topologies *Topologies) {
+	h, _ := launchWithSimTime(t, Module("M", func(setup *Setup, topologies *Topologies) {
 		m.Define(setup, topologies)
 		topologies.Query("pages", In("*key", "*cursor", "*n"), "*pages",
 			Select("$$s", helpers.Oldest("*key", "*cursor", "*n")...).Out("*oldest"),
@@ -156,7 +157,7 @@ func TestPages(t *testing.T) {
 }
 
 func TestLowerLimit(t *testing.T) {
-	h, _ := timed(t, numbers(200))
+	h, _ := launchWithSimTime(t, numbers(200))
 	var all L
 	for i := range 150 {
 		all = append(all, i)

@@ -1,6 +1,6 @@
-// Package native is the main function of a compiled module. "ramaworkshop deploy --native" generates the code that
-// calls [Main], so applications do not call it themselves. An application that vendors its dependencies imports the
-// package for its presence in the vendor directory:
+// Package native provides the main function of a compiled module. "ramaworkshop deploy --native" generates the code
+// that calls [Main], so applications do not call it themselves. If an application vendors its dependencies, it needs a
+// blank import to get this package into the vendor directory:
 //
 //	import _ "github.com/ramaworkshop/ramaworkshop/rama/native"
 //
@@ -34,16 +34,16 @@ import (
 type Package struct {
 	// Name is the package's name.
 	Name string
-	// Variables has a pointer to each package variable, by the variable's name.
+	// Variables maps the name of each package-level variable to a pointer to that variable.
 	Variables map[string]any
-	// Types has a nil pointer for each type of the application that can occur in records.
+	// Types lists the application's types that can occur in records. Each type T is given as (*T)(nil).
 	Types []any
-	// Constants has the application's constants by their qualified names, such as model.Admin.
+	// Constants maps qualified names, such as model.Admin, to the values of the application's constants.
 	Constants map[string]any
 }
 
-// Main does what the node that started the process has asked for: it runs a worker, or describes the module. It does
-// not return.
+// Main either runs a worker or describes the module, as requested by the node that started the process. It does not
+// return.
 func Main(p Package) {
 	err := errors.New(`this program is a compiled module, which only a node can run: use "ramaworkshop deploy --native"`)
 	if len(os.Args) == 2 && (os.Args[1] == supervisor.WorkerArgument || os.Args[1] == inspect.Argument) {
@@ -65,7 +65,8 @@ func (p Package) run(ctx context.Context, mode string) error {
 	runenv.RegisterTypes(p.Types...)
 	value.RefuseNamesakes()
 	if mode == supervisor.WorkerArgument {
-		fmt.Fprintln(out) // an init function may have left a line unfinished
+		// Start a new line, because an init function may have printed text without a final newline.
+		fmt.Fprintln(out)
 		return process.Main(ctx, p.load, os.Stdin, out, os.Stderr)
 	}
 	response := inspect.Response{Protocol: api.Protocol}
@@ -98,7 +99,8 @@ func (p Package) load(_ []byte, variable string, d ramabridge.Deployment, _ io.W
 // define runs the function that defines a module.
 func define(def *rama.ModuleDef, d ramabridge.Deployment) (*engine.Module, error) {
 	m, err := ramabridge.Deployed(def, d)
-	if clash := value.FirstNameClash(); clash != nil { // it may be the cause of err
+	// Report a name clash in preference to err, because the clash may have caused err.
+	if clash := value.FirstNameClash(); clash != nil {
 		return nil, clash
 	}
 	return m, err

@@ -4,7 +4,8 @@ package native
 
 import "os"
 
-// takeStdout returns the process's standard output, and sends later writes to os.Stdout to standard error.
+// takeStdout reserves standard output for the caller. It returns the original file, and redirects os.Stdout to standard
+// error.
 func takeStdout() (*os.File, error) {
 	out := os.Stdout
 	os.Stdout = os.Stderr

@@ -8,7 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// takeStdout returns the process's standard output, and sends later writes to descriptor 1 to standard error.
+// takeStdout reserves standard output for the caller. It returns a duplicate of descriptor 1, and redirects descriptor
+// 1 to standard error.
 func takeStdout() (*os.File, error) {
 	fd, err := unix.FcntlInt(1, unix.F_DUPFD_CLOEXEC, 3)
 	if err != nil {
