@@ -12,8 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// A binary is transferred on a stream. The caller sends a BinaryQuery, and the node answers whether a transfer follows.
-// Then one side sends the content in chunks. After an upload, the node answers again when the binary is durable.
+// Each transfer of a binary uses one gRPC stream. The caller sends a BinaryQuery, and the node replies whether the
+// transfer will take place. The side that has the binary then sends it in chunks. After an upload, the node sends a
+// second reply once it has stored the binary durably.
 
 // chunkSize is the maximum number of bytes of a binary that one message carries.
 const chunkSize = 1 << 20
@@ -97,7 +98,7 @@ func (r *chunkReader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// beginTransfer opens a stream and returns the node's first answer.
+// beginTransfer opens a stream, sends the BinaryQuery, and reports whether the node agrees to a transfer.
 func (c *Client) beginTransfer(ctx context.Context, name string, b meta.Binary) (grpc.ClientStream, bool, error) {
 	proof, err := c.Prove(ctx)
 	if err != nil {
@@ -134,7 +135,7 @@ func (c *Client) Upload(ctx context.Context, b meta.Binary, content io.Reader) e
 	if err := sendChunks(s.SendMsg, content); err != nil && err != io.EOF { // EOF means that the node closed the stream
 		return err
 	}
-	_ = s.CloseSend() // it never fails
+	_ = s.CloseSend() // CloseSend never fails
 	_, err = c.awaitReply(ctx, s)
 	return err
 }

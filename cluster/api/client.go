@@ -39,7 +39,7 @@ const (
 	// state.
 	MaxMessage = 64 << 20
 
-	callTimeout     = 30 * time.Second // for a call whose context has no deadline
+	callTimeout     = 30 * time.Second // the timeout of a call whose context has no deadline
 	longPollTimeout = 20 * time.Second // the longest wait for a newer state
 )
 
@@ -60,7 +60,7 @@ func Dial(address string, security *tls.Config, more ...grpc.DialOption) (*Clien
 	if err != nil {
 		return nil, fmt.Errorf("invalid node address %q (expected HOST:PORT, such as localhost:1973): %w", address, err)
 	}
-	c := &Client{Conn: conn, address: address, secure: security != nil, security: security, advice: startCluster}
+	c := &Client{Conn: conn, address: address, secure: security != nil, security: security, advice: startClusterAdvice}
 	for _, o := range more {
 		if o, ok := o.(ifRefused); ok {
 			c.advice = o.advice
@@ -129,17 +129,17 @@ func withRetry[A any](ctx context.Context, ask func(ctx context.Context) (A, err
 			if cause := context.Cause(ctx); cause != context.DeadlineExceeded {
 				return a, fmt.Errorf("%w (%w)", err, cause)
 			}
-			return a, fmt.Errorf("%w (%w)", err, timedOut{})
+			return a, fmt.Errorf("%w (%w)", err, timeoutError{})
 		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }
 
-// timedOut is context.DeadlineExceeded with a message for operators.
-type timedOut struct{}
+// timeoutError is context.DeadlineExceeded with a message for operators.
+type timeoutError struct{}
 
-func (timedOut) Error() string { return "timed out" }
-func (timedOut) Unwrap() error { return context.DeadlineExceeded }
+func (timeoutError) Error() string { return "timed out" }
+func (timeoutError) Unwrap() error { return context.DeadlineExceeded }
 
 // Newer waits for a state that is newer than version q.After.
 func (c *Client) Newer(ctx context.Context, q StateQuery) (*Seen, error) {
@@ -201,7 +201,7 @@ func (c *Client) Profile(ctx context.Context, q ProfileQuery) ([]byte, error) {
 	return call[[]byte](ctx, c, "Profile", &q)
 }
 
-// Vouch asks the node to promise that it will join the cluster that the founder q is bootstrapping.
+// Vouch asks the node for a promise to join a new cluster. q identifies the node that is bootstrapping that cluster.
 func (c *Client) Vouch(ctx context.Context, q Founder) (Vouched, error) {
 	return call[Vouched](ctx, c, "Vouch", &q)
 }
@@ -273,9 +273,9 @@ func (c *Client) Do(ctx context.Context, a meta.Action) (meta.Answer, error) {
 // maxWorkerFailures is how many times a new worker may fail before Settled stops waiting for it.
 const maxWorkerFailures = 5
 
-// Settled waits for a launch, update, scale or destroy operation to finish and returns the module, or nil if the
-// module no longer exists. It returns an error if the operation fails or is stuck. While it waits, it passes each
-// change of the module to the non-nil callbacks in seen.
+// Settled waits for a launch, update, scale or destroy operation to finish. It returns the module, or nil if the module
+// no longer exists. It returns an error if the operation fails or is stuck. While it waits, it calls each non-nil
+// callback whenever the module changes.
 func (c *Client) Settled(
 	ctx context.Context, module string, a meta.Answer, seen ...func(m *meta.Module),
 ) (*meta.Module, error) {

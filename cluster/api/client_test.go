@@ -23,20 +23,20 @@ import (
 
 func TestMain(m *testing.M) { suite.MainWithoutLeaks(m) }
 
-// The odd type is a fake node that has no leader at first, and whose responses echo the requests.
-type odd struct {
+// echoNode is a fake node whose responses echo the requests. It has no leader at first.
+type echoNode struct {
 	Service
 	asked int
 }
 
-func (o *odd) State(context.Context, *StateQuery) (*Seen, error) {
+func (o *echoNode) State(context.Context, *StateQuery) (*Seen, error) {
 	if o.asked++; o.asked < 3 {
 		return nil, errors.New("no conductor leads")
 	}
 	return &Seen{State: &meta.State{Version: 7}}, nil
 }
 
-func (o *odd) Do(_ context.Context, q *Order) (meta.Answer, error) {
+func (o *echoNode) Do(_ context.Context, q *Order) (meta.Answer, error) {
 	cmd, err := meta.DecodeCommand(q.Command)
 	if err != nil {
 		return meta.Answer{}, err
@@ -45,7 +45,7 @@ func (o *odd) Do(_ context.Context, q *Order) (meta.Answer, error) {
 	return a, err
 }
 
-func (o *odd) Nodes(context.Context, *NodesQuery) ([]Node, error) {
+func (o *echoNode) Nodes(context.Context, *NodesQuery) ([]Node, error) {
 	return []Node{{Name: "a", State: "alive", Roles: []string{"supervisor"}}, {Name: "b", State: "failed",
 		Roles: []string{"supervisor"}}, {Name: "c", State: "alive", Roles: []string{"conductor"}}}, nil
 }
@@ -57,7 +57,7 @@ func serve(t *testing.T, options ...grpc.ServerOption) string {
 		t.Fatal(err)
 	}
 	s := grpc.NewServer(options...)
-	Register(s, &odd{}, func(_ context.Context, method string) error {
+	Register(s, &echoNode{}, func(_ context.Context, method string) error {
 		if method == "Vouch" {
 			return errors.New("only nodes may")
 		}
@@ -159,7 +159,8 @@ func TestUnreachable(t *testing.T) {
 	}
 }
 
-// A paused process sends nothing, but connecting to it succeeds, because the kernel accepts the connections.
+// TestStalled checks the error for a paused node. Connecting to a paused process succeeds, because the kernel accepts
+// the connection, but the process never responds.
 func TestStalled(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

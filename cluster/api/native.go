@@ -66,7 +66,7 @@ type Shipment struct {
 	Proof string `json:"proof,omitempty"`
 }
 
-// Inspection asks a node to run a binary with a request of package inspect.
+// Inspection asks a node to run a binary and pass it an inspect.Request.
 type Inspection struct {
 	BinaryQuery
 	Request json.RawMessage `json:"request"`
@@ -84,9 +84,9 @@ type Inspected struct {
 // SecretName is the name of the file in which a node without certificates keeps its secret. See Proof.
 const SecretName = "native-secret"
 
-// Proof returns a value that proves that a caller can read the secret of the node at an address. The proof is valid
-// only for that address. Otherwise an impostor could name a real node's secret file, obtain the caller's proof, and
-// replay the proof to the real node.
+// Proof returns a token with which a caller proves that it can read a node's secret file. The token is valid only for
+// the given node address, to prevent a replay attack. Without that restriction, an impostor could request the proof for
+// a real node's secret file and then present it to the real node.
 func Proof(secret []byte, node net.Addr) string {
 	address, _ := netip.ParseAddrPort(node.String()) // a TCP address always parses
 	mac := hmac.New(sha256.New, secret)

@@ -35,10 +35,10 @@ type Service interface {
 	Conducts(ctx context.Context, q *ConductsQuery) (meta.Progress, error)
 	// Profile returns a profile of this node's process.
 	Profile(ctx context.Context, q *ProfileQuery) ([]byte, error)
-	// Vouch is called by a node that wants to bootstrap a cluster that includes this node.
+	// Vouch asks this node for a promise to join the cluster that the caller is bootstrapping.
 	Vouch(ctx context.Context, q *Founder) (Vouched, error)
-	// Survey returns this node's local view of the cluster. It is called by nodes that find no leader or were
-	// restored.
+	// Survey returns this node's local view of the cluster. Another node calls it if that node finds no leader or has
+	// been restored.
 	Survey(ctx context.Context, q *SurveyQuery) (*Surveyed, error)
 	// Drain sets or clears the mark that keeps new workers off this node.
 	Drain(ctx context.Context, q *Drainage) (Empty, error)
@@ -127,7 +127,7 @@ type Node struct {
 type Order struct {
 	Command json.RawMessage `json:"command"` // encoded by meta.Command.Encode
 	Hops    int             `json:"hops,omitempty"`
-	Proof   string          `json:"proof,omitempty"` // as in BinaryQuery
+	Proof   string          `json:"proof,omitempty"` // see BinaryQuery.Proof
 }
 
 // SourceQuery asks for a source by its hash.
@@ -216,8 +216,8 @@ type Drainage struct {
 	Drained bool   `json:"drained"`
 }
 
-// SurveyQuery requests the node's state if it is newer than version After. If Position or Health is set, it requests
-// that information instead.
+// SurveyQuery requests the node's state, provided that the state is newer than version After. If Position or Health is
+// set, the query requests the node's Raft position or health instead.
 type SurveyQuery struct {
 	After    uint64 `json:"after,omitempty"`
 	Position bool   `json:"position,omitempty"`

@@ -27,25 +27,27 @@ var (
 	ErrNoTLS = errors.New("the node does not use TLS")
 )
 
-// ErrUnsupported means that the node runs an earlier release, which does not have the call.
+// ErrUnsupported means that the node runs an earlier release that does not implement the method.
 var ErrUnsupported = errors.New("this request is not supported by the node's release of ramaworkshop: upgrade the node")
 
-// An unreachable error matches ErrUnreachable and describes the cause. If its field "also" holds a sentinel error, it
-// matches that error too.
-type unreachable struct {
-	text string
-	also error
+// unreachableError describes why a call reached no node. It matches ErrUnreachable, and also its sentinel field if that
+// is set.
+type unreachableError struct {
+	text     string
+	sentinel error
 }
 
-func (u *unreachable) Error() string        { return u.text }
-func (u *unreachable) Is(target error) bool { return target == ErrUnreachable || target == u.also }
+func (u *unreachableError) Error() string { return u.text }
+func (u *unreachableError) Is(target error) bool {
+	return target == ErrUnreachable || target == u.sentinel
+}
 
-// startCluster is the advice shown when nothing listens at an address that the user specified.
-const startCluster = `Start a node with "ramaworkshop serve" or a local cluster with "ramaworkshop cluster up", or ` +
-	"use --cluster to specify another address"
+// startClusterAdvice is the advice shown when nothing listens at an address that the user specified.
+const startClusterAdvice = `Start a node with "ramaworkshop serve" or a local cluster with "ramaworkshop cluster up", ` +
+	"or use --cluster to specify another address"
 
-// IfRefused returns a Dial option that replaces the advice in "connection refused" errors. The default advice assumes
-// that no cluster is running, which is wrong if the cluster itself has reported the address.
+// IfRefused returns a Dial option that replaces the advice in "connection refused" errors. Use it for an address that
+// the cluster itself has reported, because the default advice is to start a cluster.
 func IfRefused(advice string) grpc.DialOption { return ifRefused{advice: advice} }
 
 type ifRefused struct {
@@ -59,7 +61,9 @@ func (c *Client) explain(ctx context.Context, err error) error {
 	text := s.Message()
 	has := func(phrase string) bool { return strings.Contains(text, phrase) }
 	because := func(also error, format string, args ...any) error {
-		return &unreachable{fmt.Sprintf("%v at %s", ErrUnreachable, c.address) + fmt.Sprintf(format, args...), also}
+		return &unreachableError{
+			fmt.Sprintf("%v at %s", ErrUnreachable, c.address) + fmt.Sprintf(format, args...), also,
+		}
 	}
 	const wrongPort = ": this is not a node's RPC port. Use the node's --rpc address (port 1973 by default)"
 	switch {
@@ -112,27 +116,27 @@ func trimGRPCError(text string) string {
 	return strings.Trim(strings.TrimPrefix(strings.Trim(text, `"`), "transport: "), `"`)
 }
 
-// listener is the kind of server that a probe finds at an address.
-type listener int
+// serverKind is the kind of server that a probe finds at an address.
+type serverKind int
 
 const (
-	unknown    listener = iota
-	stalled             // accepts connections and sends nothing
-	foreign             // does not speak the protocol of a node's RPC port
-	plainNode           // HTTP/2 without TLS
-	secureNode          // TLS that asks for a client certificate
+	unknown    serverKind = iota
+	stalled               // accepts connections and sends nothing
+	foreign               // does not speak the protocol of a node's RPC port
+	plainNode             // HTTP/2 without TLS
+	secureNode            // a TLS server that asks for a client certificate
 )
 
 // probe briefly caches the kind of server at an address, so that retries do not open more connections.
 type probe struct {
 	mu    sync.Mutex
-	found listener
+	found serverKind
 	until time.Time
 }
 
 const probeTimeout = 3 * time.Second
 
-func (p *probe) at(ctx context.Context, address string) listener {
+func (p *probe) at(ctx context.Context, address string) serverKind {
 	p.mu.Lock()
 	found, valid := p.found, time.Now().Before(p.until)
 	p.mu.Unlock()
@@ -152,7 +156,7 @@ func (p *probe) at(ctx context.Context, address string) listener {
 }
 
 // examine connects to address and calls greet to identify the server.
-func examine(ctx context.Context, address string, greet func(net.Conn) (listener, error)) listener {
+func examine(ctx context.Context, address string, greet func(net.Conn) (serverKind, error)) serverKind {
 	conn, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return unknown
@@ -168,7 +172,7 @@ func examine(ctx context.Context, address string, greet func(net.Conn) (listener
 }
 
 // greetPlain sends the HTTP/2 preface, which a node without TLS answers with a SETTINGS frame.
-func greetPlain(conn net.Conn) (listener, error) {
+func greetPlain(conn net.Conn) (serverKind, error) {
 	const settings = 4
 	var header [9]byte
 	_, err := io.WriteString(conn, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
@@ -183,7 +187,7 @@ func greetPlain(conn net.Conn) (listener, error) {
 
 // greetTLS begins a handshake only to see whether the server asks for a client certificate. It sends neither a
 // certificate nor application data.
-func greetTLS(conn net.Conn) (listener, error) {
+func greetTLS(conn net.Conn) (serverKind, error) {
 	found := foreign
 	_ = tls.Client(conn, &tls.Config{
 		InsecureSkipVerify: true, NextProtos: []string{"h2"},

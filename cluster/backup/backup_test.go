@@ -62,7 +62,8 @@ func chunked(t *testing.T, entries []entry) (chunks [][]byte) {
 	return chunks
 }
 
-// Trimming a depot, inserting a key and appending change only the chunks at those places, for any size of values.
+// TestBoundariesSurviveChanges checks that trimming a depot, inserting a key or appending a record changes only the
+// nearby chunks, for both small and large values.
 func TestBoundariesSurviveChanges(t *testing.T) {
 	for _, size := range []int{100, 20_000} {
 		var entries []entry

@@ -33,8 +33,8 @@ func (h *Hash) UnmarshalText(text []byte) error {
 	return err
 }
 
-// The sizes of chunks before compression. If minChunk, typicalChunk, maxChunk or isBoundary changes, existing backups
-// stay readable, but the next backup shares few chunks with them.
+// Chunk sizes are measured before compression. Changing these sizes or isBoundary does not break existing backups, but
+// the next backup will share few chunks with them.
 const (
 	minChunk     = 16 << 10
 	typicalChunk = 256 << 10
@@ -82,7 +82,8 @@ func isBoundary(key []byte, size int) bool {
 	f := fnv.New64a()
 	f.Write(key)
 	h := f.Sum64()
-	h = (h ^ h>>32) * 0x9e3779b97f4a7c15 // FNV alone mixes the last bytes of a key poorly
+	// Mix the bits again, because FNV mixes the last bytes of a key poorly.
+	h = (h ^ h>>32) * 0x9e3779b97f4a7c15
 	return (h>>32)%typicalChunk < uint64(size)
 }
 
@@ -117,7 +118,7 @@ func Entries(entries []byte, visit func(key, val []byte)) error {
 const chunkMagic = "rwchunk1"
 
 var compressors = sync.Pool{New: func() any {
-	w, _ := flate.NewWriter(nil, flate.BestSpeed) // the level is valid
+	w, _ := flate.NewWriter(nil, flate.BestSpeed) // cannot fail, because the level is valid
 	return w
 }}
 
@@ -126,7 +127,7 @@ func compress(buf, entries []byte) []byte {
 	out := bytes.NewBuffer(binary.BigEndian.AppendUint32(append(buf, chunkMagic...), uint32(len(entries))))
 	w := compressors.Get().(*flate.Writer)
 	w.Reset(out)
-	_, _ = w.Write(entries) // a buffer does not fail
+	_, _ = w.Write(entries) // writing to a bytes.Buffer cannot fail
 	_ = w.Close()
 	w.Reset(nil)
 	compressors.Put(w)

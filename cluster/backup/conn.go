@@ -22,7 +22,7 @@ type Kind byte
 //	client  Freeze    once all workers have said Hello
 //	worker  Frozen    its writes are blocked, and it has opened an export
 //	client  Resume    once all workers are frozen
-//	worker  Resumed   it was frozen, and the leader, until Resume
+//	worker  Resumed   it stayed frozen and remained the leader until Resume
 //	client  Have...   hashes of chunks that need not be sent
 //	client  Done
 //	worker  Chunk...
@@ -45,8 +45,8 @@ const (
 	Chunk   Kind = 'c'
 	Done    Kind = 'd'
 	Start   Kind = 's'
-	// A message of the kind "failed" carries an error text. It may be sent in place of any other message.
-	failed Kind = '!'
+	// kindError marks a message that carries an error text. It may be sent in place of any other message.
+	kindError Kind = '!'
 )
 
 // Protocol identifies the version of the messages.
@@ -55,8 +55,8 @@ const Protocol = "backup 1"
 // window is how many bytes a sender may have in flight.
 const window = 4 << 20
 
-// Conn is one side of a backup or a restore, and the handler of its link. It belongs to one goroutine at a time, which
-// must close it. A Conn that is not read applies backpressure to the other side.
+// Conn is one end of a backup or restore connection. It implements link.Handler. It is not safe for concurrent use, and
+// must be closed. If its messages are not read, it applies backpressure to the peer.
 type Conn struct {
 	link  *link.Link
 	inbox chan []byte
@@ -64,7 +64,7 @@ type Conn struct {
 	end   context.CancelCauseFunc
 }
 
-// Accept returns the Conn for a link that a client has opened. It is the link's handler.
+// Accept returns a Conn for a link that a client has opened. The Conn must be used as the link's handler.
 func Accept(l *link.Link) *Conn {
 	c := &Conn{link: l, inbox: make(chan []byte)}
 	c.open, c.end = context.WithCancelCause(context.Background())
@@ -74,7 +74,7 @@ func Accept(l *link.Link) *Conn {
 // Receive implements link.Handler.
 func (c *Conn) Receive(_ *link.Link, messages [][]byte) {
 	for _, m := range messages {
-		if len(m) > 0 && Kind(m[0]) == failed {
+		if len(m) > 0 && Kind(m[0]) == kindError {
 			c.end(errors.New(string(m[1:])))
 		}
 		select {
@@ -90,7 +90,7 @@ func (c *Conn) Gone(_ *link.Link, why error) { c.end(why) }
 // Close ends the link. If err is not nil, it first tries to report err to the other side.
 func (c *Conn) Close(err error) {
 	c.end(link.ErrClosed)
-	if err != nil && c.link.Send(append([]byte{byte(failed)}, err.Error()...)) == nil {
+	if err != nil && c.link.Send(append([]byte{byte(kindError)}, err.Error()...)) == nil {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
 		_ = c.link.Room(ctx, 0) // on failure, the peer just sees a closed link
@@ -104,7 +104,7 @@ func (c *Conn) Next(ctx context.Context) (Kind, []byte, error) {
 	case m := <-c.inbox:
 		if len(m) == 0 {
 			return 0, nil, nil
-		} else if Kind(m[0]) != failed {
+		} else if Kind(m[0]) != kindError {
 			return Kind(m[0]), m[1:], nil
 		}
 	case <-c.open.Done():
@@ -123,7 +123,8 @@ func (c *Conn) Expect(ctx context.Context, want Kind) error {
 	return err
 }
 
-// Each calls visit for the messages of one kind that precede Done, and returns the body of Done.
+// Each calls visit for each message until a Done message arrives, and returns the body of the Done message. All earlier
+// messages must have the given kind.
 func (c *Conn) Each(ctx context.Context, want Kind, visit func(body []byte) error) ([]byte, error) {
 	for {
 		kind, body, err := c.Next(ctx)
@@ -153,7 +154,7 @@ func (c *Conn) send(ctx context.Context, message []byte, inFlight int) error {
 	if err == nil {
 		err = c.link.Room(ctx, inFlight)
 	}
-	if c.open.Err() != nil { // the other side may have reported why
+	if c.open.Err() != nil { // prefer the error that the peer may have reported
 		return context.Cause(c.open)
 	} else if ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -227,8 +228,8 @@ func dial(ctx context.Context, cluster *client.Cluster, place *client.Place, hi 
 		if kind != Hello || string(body) != Protocol {
 			// A worker of an earlier release treats this link like any client's, and sends its catalog instead of
 			// Hello.
-			return all, permanent{fmt.Errorf("worker %d at %s runs a release of ramaworkshop that does not support this "+
-				"command: upgrade its node", n, place.Workers[n].Address)}
+			return all, permanentError{fmt.Errorf("worker %d at %s runs a release of ramaworkshop that does not "+
+				"support this command: upgrade its node", n, place.Workers[n].Address)}
 		}
 	}
 	return all, nil
@@ -240,10 +241,10 @@ func (all workers) close() {
 	}
 }
 
-// The permanent type wraps an error that retrying cannot fix.
-type permanent struct{ error }
+// permanentError wraps an error that retrying cannot fix.
+type permanentError struct{ error }
 
-func (p permanent) Unwrap() error { return p.error }
+func (p permanentError) Unwrap() error { return p.error }
 
 // maxParallel bounds the number of chunks that the client processes at a time.
 const maxParallel = 4

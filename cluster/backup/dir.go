@@ -230,8 +230,9 @@ func (d *Dir) commit(m *Manifest) error {
 	if m.Plain() {
 		m.Format = plainFormat
 	}
-	if n := len(ids); n > 0 && m.ID <= ids[n-1] { // the clock was set back
-		latest, _ := time.Parse(idLayout, ids[n-1]) // validated by IDs
+	// If the clock was set back, derive the ID from the latest ID, so that IDs stay in order.
+	if n := len(ids); n > 0 && m.ID <= ids[n-1] {
+		latest, _ := time.Parse(idLayout, ids[n-1]) // cannot fail, because d.IDs returns only valid IDs
 		m.ID = latest.Add(time.Millisecond).Format(idLayout)
 	}
 	file, err := m.encode()

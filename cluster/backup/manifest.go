@@ -16,7 +16,8 @@ import (
 // backups in this format.
 const Format = 2
 
-// plainFormat is the version of a backup without settings and without a binary, which earlier releases can restore.
+// plainFormat is the format version used for a backup that has neither settings nor a binary. Earlier releases can
+// restore this format.
 const plainFormat = 1
 
 // Manifest describes one backup. Its JSON names are part of the format.
@@ -32,7 +33,8 @@ type Manifest struct {
 	Source  []byte          `json:"source"`
 	Args    json.RawMessage `json:"args,omitempty"`
 	Options []meta.Option   `json:"options,omitempty"`
-	// The binary of a compiled module is in Dir.Binaries.
+	// Deployment holds the settings and identifies the binary of a compiled module. The binary itself is stored in
+	// Dir.Binaries.
 	meta.Deployment
 	// Metadata is the engine's description of the data: the module's ID, and the numbers and schemas of its objects.
 	Metadata []byte `json:"metadata"`
@@ -62,7 +64,7 @@ func (m *Manifest) Layout() placement.Layout {
 	return placement.Layout{Tasks: m.Tasks, Threads: m.Threads, Workers: m.Workers}
 }
 
-// manifestHeader returns the first line of a manifest's file. It is the same in every format.
+// manifestHeader returns the first line of a manifest file. All format versions use the same header.
 func manifestHeader(body []byte) []byte {
 	return fmt.Appendf(nil, "ramaworkshop backup %x\n", sha256.Sum256(body))
 }
@@ -90,7 +92,7 @@ func decodeManifest(file []byte) (*Manifest, error) {
 	err := json.Unmarshal(body, m)
 	switch {
 	case m.Format > Format:
-		// A newer format may have changed the types of the other fields.
+		// Ignore any decoding error, because a newer format may have changed the types of the other fields.
 		return nil, newerFormat(m.Format)
 	case err != nil:
 		return nil, fmt.Errorf("is not a valid manifest (%w)", err)

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Origin identifies the cluster that a backup was taken from. Backups of earlier releases have none.
+// Origin identifies the cluster that a backup was taken from. It is empty in backups written by earlier releases.
 type Origin struct {
 	Cluster string `json:"cluster,omitempty"`
 	// Nodes lists the nodes that ran the module. The names help the operator to recognize the cluster.
@@ -20,8 +20,8 @@ func (o Origin) Describe() string {
 	return fmt.Sprintf("cluster %.8s (%s)", o.Cluster, strings.Join(o.Nodes, ", "))
 }
 
-// identified yields the readable manifests that have an Origin, newest first.
-func (d *Dir) identified(yield func(*Manifest) bool) {
+// manifestsWithOrigin yields the readable manifests that have an Origin, newest first.
+func (d *Dir) manifestsWithOrigin(yield func(*Manifest) bool) {
 	ids, _ := d.IDs() // the subsequent backup or restore reports the error
 	for _, id := range slices.Backward(ids) {
 		if m, err := d.read(id); err == nil && m.Cluster != "" && !yield(m) {
@@ -30,11 +30,11 @@ func (d *Dir) identified(yield func(*Manifest) bool) {
 	}
 }
 
-// CheckWriter returns an error if the directory only has backups of other clusters. The cluster that o was restored
-// from does not count as another cluster.
+// CheckWriter returns an error if the cluster that o describes should not write to the directory, because all backups
+// in it come from other clusters. Backups from o.RestoredFrom count as the cluster's own.
 func (d *Dir) CheckWriter(o Origin) error {
 	var other *Manifest
-	for m := range d.identified {
+	for m := range d.manifestsWithOrigin {
 		if m.Cluster == o.Cluster || m.Cluster == o.RestoredFrom {
 			return nil
 		} else if other == nil {
@@ -49,16 +49,17 @@ func (d *Dir) CheckWriter(o Origin) error {
 		d.root, d.module, other.Describe(), o.Describe())
 }
 
-// CheckLatest returns an error if it is ambiguous whether the latest backup is the right one to restore. The argument
-// is the ID of the target cluster, or "" if unknown.
+// CheckLatest returns an error if restoring the latest backup is an ambiguous choice, because several clusters have
+// written to the directory. The argument is the ID of the target cluster, or "" if it is unknown.
 //
-// The choice is unambiguous if the module has moved between clusters only through restores, and is not returning to a
-// cluster that it has left. A backup without an Origin that follows one with an Origin may be from any cluster.
+// The choice is unambiguous if two conditions hold: the module has moved between clusters only through restores, and it
+// does not return to a cluster that it has left. The choice is ambiguous if the latest backup lacks an Origin but an
+// older backup has an Origin, because the latest backup could then be from any cluster.
 func (d *Dir) CheckLatest(into string) error {
-	var latest []*Manifest // one per cluster
+	var latest []*Manifest // the latest backup of each cluster
 	ambiguous := false
 	var next *Manifest
-	for m := range d.identified {
+	for m := range d.manifestsWithOrigin {
 		known := slices.ContainsFunc(latest, func(l *Manifest) bool { return l.Cluster == m.Cluster })
 		if next != nil && next.Cluster != m.Cluster && (known || next.RestoredFrom != m.Cluster || m.Cluster == into) {
 			ambiguous = true

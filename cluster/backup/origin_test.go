@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// An origin is written as its cluster, followed by the one that it was restored from. "-" is an earlier release.
+// testOrigin parses an Origin. For example, "ba" is cluster b, restored from a backup of cluster a. "-" is the empty
+// Origin of an earlier release.
 func testOrigin(text string) Origin {
 	if text == "-" {
 		return Origin{}

@@ -32,8 +32,8 @@ const (
 	workerLimit = 30 * time.Second
 )
 
-// taker is a backup in progress.
-type taker struct {
+// backupJob is a backup in progress.
+type backupJob struct {
 	cluster  *client.Cluster
 	dir      *Dir
 	manifest *Manifest
@@ -42,13 +42,13 @@ type taker struct {
 	newChunks, newBytes atomic.Int64
 }
 
-// Take backs up a running instance. The caller describes the instance in m, with metadata that it has fetched before
-// the call. Take fills in the rest.
+// Take backs up a running instance. The caller must first fetch the module's metadata and describe the instance in m.
+// Take fills in the remaining fields of m.
 func Take(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest) (*Summary, error) {
 	if err := d.Create(); err != nil {
 		return nil, err
 	}
-	t := &taker{cluster: cluster, dir: d, manifest: m}
+	t := &backupJob{cluster: cluster, dir: d, manifest: m}
 	if err := t.findStored(ctx); err != nil {
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func Take(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest) (*S
 		err := t.attempt(ctx)
 		if err == nil {
 			break
-		} else if errors.As(err, new(permanent)) || ctx.Err() != nil {
+		} else if errors.As(err, new(permanentError)) || ctx.Err() != nil {
 			return nil, err
 		} else if n == maxAttempts {
 			return nil, fmt.Errorf("%d attempts failed, the last one with: %w", n, err)
@@ -82,8 +82,9 @@ func Take(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest) (*S
 	return s, nil
 }
 
-// findStored verifies the chunks of the latest readable backup. Those that fail are transferred again.
-func (t *taker) findStored(ctx context.Context) error {
+// findStored verifies the chunks of the latest readable backup, and records the intact chunks in t.stored. Damaged
+// chunks will be transferred again.
+func (t *backupJob) findStored(ctx context.Context) error {
 	ids, err := t.dir.IDs()
 	if err != nil {
 		return err
@@ -108,16 +109,16 @@ func (t *taker) findStored(ctx context.Context) error {
 	})
 }
 
-func (t *taker) attempt(ctx context.Context) error {
+func (t *backupJob) attempt(ctx context.Context) error {
 	m := t.manifest
 	place, err := t.place(ctx)
 	if err != nil {
-		return permanent{err}
+		return permanentError{err}
 	}
 	all, err := dial(ctx, t.cluster, place, client.Greeting{Module: m.Module, Backup: true})
 	defer all.close()
 	if err == nil {
-		err = all.cut(ctx)
+		err = all.snapshot(ctx)
 	}
 	if err != nil {
 		return err
@@ -135,7 +136,7 @@ func (t *taker) attempt(ctx context.Context) error {
 }
 
 // place waits until all workers of the instance are running, and returns their addresses.
-func (t *taker) place(ctx context.Context) (*client.Place, error) {
+func (t *backupJob) place(ctx context.Context) (*client.Place, error) {
 	soon, cancel := context.WithTimeout(ctx, workerLimit)
 	defer cancel()
 	missing := 0
@@ -157,9 +158,9 @@ func (t *taker) place(ctx context.Context) (*client.Place, error) {
 	}
 }
 
-// cut takes a consistent snapshot: it freezes all workers, so that their exports show the same instant, and then
+// snapshot takes a consistent snapshot: it freezes all workers, so that their exports show the same instant, and then
 // resumes them. A worker that resumes before all others have frozen reports an error.
-func (all workers) cut(ctx context.Context) error {
+func (all workers) snapshot(ctx context.Context) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, replyLimit, errNoReply)
 	defer cancel()
 	for _, step := range []struct{ request, reply Kind }{{Freeze, Frozen}, {Resume, Resumed}} {
@@ -178,7 +179,7 @@ func (all workers) cut(ctx context.Context) error {
 }
 
 // receive stores the chunks of one worker.
-func (t *taker) receive(ctx context.Context, worker int, c *Conn) (mirrors []MirrorOffset, err error) {
+func (t *backupJob) receive(ctx context.Context, worker int, c *Conn) (mirrors []MirrorOffset, err error) {
 	m := t.manifest
 	owns := func(task int) bool { return task < m.Tasks && m.Layout().WorkerOfTask(task) == worker }
 	for task, stored := range t.stored {
@@ -203,7 +204,7 @@ func (t *taker) receive(ctx context.Context, worker int, c *Conn) (mirrors []Mir
 			return unexpected(Chunk)
 		case len(r.File) > 0:
 			if err := t.dir.writeChunk(r.Name, r.File); err != nil {
-				return permanent{err}
+				return permanentError{err}
 			}
 			t.stored[r.Task][r.Name] = len(r.File)
 			t.newChunks.Add(1)

@@ -21,15 +21,15 @@ const (
 	authority = "ca"
 	node      = "node"
 	client    = "client"
-	web       = "web" // a second certificate for the node's key, which browsers see; optional
+	web       = "web" // an optional certificate for browsers; it uses the node's key
 	GossipKey = "gossip.key"
 )
 
-// nodeName is the name in the certificates of nodes, whatever their addresses are.
+// nodeName is the host name in every node certificate, regardless of the node's address.
 const nodeName = "node.ramaworkshop"
 
-// copyAgain is the remedy for a damaged or missing file.
-const copyAgain = "copy the files again from a directory that has the cluster's intact certificates"
+// recopyAdvice is the remedy for a damaged or missing file.
+const recopyAdvice = "copy the files again from a directory that has the cluster's intact certificates"
 
 func read(dir, name string) (tls.Certificate, error) {
 	key := name
@@ -38,24 +38,24 @@ func read(dir, name string) (tls.Certificate, error) {
 	}
 	pair, err := tls.LoadX509KeyPair(filepath.Join(dir, name+".pem"), filepath.Join(dir, key+"-key.pem"))
 	if errors.Is(err, fs.ErrPermission) {
-		return pair, denied(err)
+		return pair, permissionError(err)
 	}
 	if err != nil {
-		return pair, fmt.Errorf("read %s.pem and %s-key.pem in %s: %w (%s)", name, key, dir, err, copyAgain)
+		return pair, fmt.Errorf("read %s.pem and %s-key.pem in %s: %w (%s)", name, key, dir, err, recopyAdvice)
 	}
 	return pair, nil
 }
 
-// denied adds advice to the error for a file that this process may not read.
-func denied(err error) error {
+// permissionError adds advice to the error for a file that this process may not read.
+func permissionError(err error) error {
 	return fmt.Errorf("%w: the user that runs this process needs read access to the file and its directory. For the "+
 		"systemd service, assign the file and the directory to the group ramaworkshop-tls. Then set the file's mode to "+
 		"0640 and the directory's mode to 0750", err)
 }
 
-// Node returns a node's TLS configurations for incoming and outgoing connections. If the directory has a usable
-// certificate for browsers, that certificate is the second one in the server configuration. Handshakes select the first
-// certificate, so only the function Web uses the second.
+// Node returns a node's TLS configurations for incoming and outgoing connections. If dir has a usable browser
+// certificate, Node appends it to server.Certificates for [Web] to use. This does not affect handshakes, which select
+// the first certificate.
 func Node(dir string) (server, out *tls.Config, err error) {
 	pair, pool, err := load(dir, node, time.Now())
 	if err != nil {
@@ -88,10 +88,10 @@ func Web(server *tls.Config) *tls.Config {
 	if server.Time != nil {
 		now = server.Time
 	}
-	// GetCertificate is not sufficient: it is skipped for clients that connect to an IP address.
+	// Use GetConfigForClient, because crypto/tls skips GetCertificate for clients that connect to an IP address.
 	c.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		if now().After(preferred.Certificates[0].Leaf.NotAfter) {
-			return nil, nil // selects c
+			return nil, nil // a nil configuration makes crypto/tls use c
 		}
 		return preferred, nil
 	}
@@ -120,14 +120,14 @@ func clientConfig(pair tls.Certificate, pool *x509.CertPool) *tls.Config {
 func load(dir, name string, now time.Time) (pair tls.Certificate, pool *x509.CertPool, err error) {
 	b, err := os.ReadFile(filepath.Join(dir, authority+".pem"))
 	if errors.Is(err, fs.ErrPermission) {
-		return pair, nil, denied(err)
+		return pair, nil, permissionError(err)
 	}
 	if err != nil {
 		return pair, nil, fmt.Errorf("%w: --tls-dir must be the directory that contains the cluster's certificates. For a "+
 			`new cluster, run "ramaworkshop tls init --tls-dir %s" once to create the certificates for all nodes`, err, dir)
 	}
 	if pool = x509.NewCertPool(); !pool.AppendCertsFromPEM(b) {
-		return pair, nil, fmt.Errorf("%s in %s is not a valid certificate: %s", authority+".pem", dir, copyAgain)
+		return pair, nil, fmt.Errorf("%s in %s is not a valid certificate: %s", authority+".pem", dir, recopyAdvice)
 	}
 	if pair, err = read(dir, name); err != nil {
 		return pair, nil, err
@@ -145,7 +145,7 @@ func load(dir, name string, now time.Time) (pair tls.Certificate, pool *x509.Cer
 		}
 		err = fmt.Errorf("%s.pem in %s failed verification against %s.pem: %w (check that all files in the directory "+
 			"belong to the same cluster, and that the system clock is correct; if a file is damaged, %s)", name, dir,
-			authority, err, copyAgain)
+			authority, err, recopyAdvice)
 	}
 	return pair, pool, err
 }
@@ -161,7 +161,7 @@ func Gossip(dir, given string) ([]byte, error) {
 		from = filepath.Join(dir, GossipKey)
 		b, err := os.ReadFile(from)
 		if errors.Is(err, fs.ErrPermission) {
-			return nil, denied(err)
+			return nil, permissionError(err)
 		}
 		if err != nil {
 			return nil, fmt.Errorf(`%w: every node needs the gossip key that "ramaworkshop tls init" created. Copy the key `+

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// shake performs a TLS handshake and returns the client certificate that the server saw.
-func shake(t *testing.T, server, client *tls.Config) (*x509.Certificate, error) {
+// handshake performs a TLS handshake and returns the client certificate that the server saw.
+func handshake(t *testing.T, server, client *tls.Config) (*x509.Certificate, error) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -62,21 +62,21 @@ func TestFolder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c, err := shake(t, server, peer); err != nil || !IsNode(c) {
+	if c, err := handshake(t, server, peer); err != nil || !IsNode(c) {
 		t.Error("a node is not taken for one:", err)
 	}
-	if c, err := shake(t, server, client); err != nil || IsNode(c) {
+	if c, err := handshake(t, server, client); err != nil || IsNode(c) {
 		t.Error("a client is taken for a node:", err)
 	}
 	stranger, err := Client(other)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := shake(t, server, stranger); err == nil {
+	if _, err := handshake(t, server, stranger); err == nil {
 		t.Error("a client of another authority is let in")
 	}
 	bare := &tls.Config{RootCAs: peer.RootCAs, ServerName: nodeName}
-	if _, err := shake(t, server, bare); err == nil {
+	if _, err := handshake(t, server, bare); err == nil {
 		t.Error("a client without a certificate is let in")
 	}
 
@@ -97,7 +97,7 @@ func TestFolder(t *testing.T) {
 	if client, err = Client(dir); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := shake(t, server, client); err != nil {
+	if _, err := handshake(t, server, client); err != nil {
 		t.Error("old and new certificates do not go together:", err)
 	}
 	for _, name := range []string{"ca-key.pem", "node-key.pem", "client-key.pem", GossipKey} {

@@ -32,9 +32,11 @@ const (
 	webLifetime = 820 * day
 )
 
-// Create writes a TLS directory. If dir already has an authority, Create renews all certificates, and keeps the
-// authority's key and the gossip key, so that old and new certificates work together. Hosts are the IP addresses and
-// names at which browsers reach the nodes; without any, the previous ones are kept.
+// Create writes a TLS directory. If dir already has a certificate authority (CA), Create renews all certificates. It
+// keeps the CA key and the gossip key, so that old and new certificates work together.
+//
+// hosts lists the IP addresses and names at which browsers reach the nodes. If it is empty, the previous hosts are
+// kept.
 func Create(dir string, hosts ...string) (renewed bool, err error) {
 	return create(dir, time.Now(), hosts...)
 }

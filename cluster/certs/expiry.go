@@ -57,8 +57,9 @@ func (e Expiry) describe(dir string, now time.Time) string {
 		e.At.Format(time.DateOnly), now.UTC().Format(time.DateOnly), howToRenew)
 }
 
-// Watch logs a warning, immediately and then daily until ctx ends, for each certificate of a node that has expired or
-// expires within 90 days. It reads dir once, as the node does. If the node serves HTTPS, web.pem is included.
+// Watch logs a warning for each of a node's certificates that has expired or expires within 90 days. It repeats the
+// warnings daily until ctx ends. It reads dir only once, because the node does not reload its certificates. If https is
+// set, Watch also checks web.pem.
 func Watch(ctx context.Context, dir string, https bool, log *slog.Logger) {
 	names := []string{authority, node}
 	if https {

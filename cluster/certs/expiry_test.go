@@ -60,10 +60,10 @@ func TestBrowsersGetAShortLivedCertificate(t *testing.T) {
 	if c := presented(t, Web(server), out.RootCAs); c.NotAfter.Sub(c.NotBefore) >= 825*day {
 		t.Errorf("the certificate is valid from %v to %v", c.NotBefore, c.NotAfter)
 	}
-	// Nodes keep using the long-lived certificate with each other.
+	// Check that connections between nodes still use the long-lived certificate.
 	later := func() time.Time { return time.Now().Add(lifetime - day) }
 	server.Time, out.Time = later, later
-	if _, err := shake(t, server, out); err != nil {
+	if _, err := handshake(t, server, out); err != nil {
 		t.Error(err)
 	}
 }
@@ -105,12 +105,13 @@ func TestRenewalAfterExpiry(t *testing.T) {
 		t.Fatal(err)
 	}
 	server, out := mustNode(t, dir)
-	if _, err := shake(t, server, out); err != nil {
+	if _, err := handshake(t, server, out); err != nil {
 		t.Error(err)
 	}
 }
 
-// During a rolling restart, nodes with the previous files and nodes with renewed files accept each other.
+// TestRollingRenewal checks that nodes with old certificates and nodes with renewed certificates accept each other, as
+// a rolling restart requires.
 func TestRollingRenewal(t *testing.T) {
 	dir := aged(t, lifetime-30*day)
 	oldServer, oldOut := mustNode(t, dir)
@@ -118,10 +119,10 @@ func TestRollingRenewal(t *testing.T) {
 		t.Fatal(err)
 	}
 	server, out := mustNode(t, dir)
-	if _, err := shake(t, oldServer, out); err != nil {
+	if _, err := handshake(t, oldServer, out); err != nil {
 		t.Error("a renewed node calls an old one:", err)
 	}
-	if _, err := shake(t, server, oldOut); err != nil {
+	if _, err := handshake(t, server, oldOut); err != nil {
 		t.Error("an old node calls a renewed one:", err)
 	}
 	if _, _, err := load(dir, node, time.Now().Add(lifetime-day)); err != nil {
@@ -129,7 +130,7 @@ func TestRollingRenewal(t *testing.T) {
 	}
 }
 
-// An authority that the operator has supplied is used, and never replaced.
+// TestForeignAuthority checks that a CA supplied by the operator is used and never replaced.
 func TestForeignAuthority(t *testing.T) {
 	s := &signer{dir: t.TempDir()}
 	var err error

@@ -26,11 +26,12 @@ func unprivileged(f func() error) error {
 	return <-done
 }
 
-// A file that cannot be read gets advice about permissions. Running "tls init" would not help.
+// TestPermissionDenied checks that the error for an unreadable file gives advice about permissions, because running
+// "tls init" would not help.
 func TestPermissionDenied(t *testing.T) {
 	for _, unreadable := range []string{"", ".", "ca.pem", "node-key.pem", "client-key.pem", GossipKey} {
 		dir := aged(t, 0)
-		t.Chdir(dir) // the parent directories may be private
+		t.Chdir(dir) // use relative paths, because the parent directories may be inaccessible
 		files, _ := filepath.Glob("*")
 		for _, name := range append(files, ".") {
 			mode := os.FileMode(0o755)

@@ -20,17 +20,17 @@ func FailedAppend(err error, sent bool) Failed {
 	if sent {
 		stored, known = task.AppendOutcome(err)
 	}
-	said := func(begins error, goesOn string) string {
-		if errors.Is(err, begins) {
+	describe := func(outcome error, detail string) string {
+		if errors.Is(err, outcome) {
 			return err.Error() // the error already states the outcome
 		}
-		return begins.Error() + goesOn + ": " + err.Error()
+		return outcome.Error() + detail + ": " + err.Error()
 	}
 	switch {
 	case !known:
 		return Failed{"the record may or may not have been stored, so retrying can create a duplicate: " + err.Error(), nil}
 	case stored:
-		return Failed{said(task.ErrStored, ", so retrying would create a duplicate; processing failed"), &stored}
+		return Failed{describe(task.ErrStored, ", so retrying would create a duplicate; processing failed"), &stored}
 	}
-	return Failed{said(task.ErrNotStored, ""), &stored}
+	return Failed{describe(task.ErrNotStored, ""), &stored}
 }

@@ -17,9 +17,8 @@ import (
 
 // Map locates the workers of modules.
 type Map interface {
-	// Place returns the location of a module's workers. It blocks until the Place's version differs from the last
-	// argument. If that argument is 0, any version is accepted. It returns engine.ErrModuleNotFound if the module does
-	// not exist.
+	// Place returns the location of a module's workers, or engine.ErrModuleNotFound. The last argument is the
+	// Place.Version that the caller already has, or 0. Place blocks until it can return a different version.
 	Place(ctx context.Context, module string, after uint64) (*Place, error)
 	// Modules returns the names of the running modules.
 	Modules(ctx context.Context) ([]string, error)
@@ -80,7 +79,7 @@ type Greeting struct {
 	Copy []int `json:"copy,omitempty"`
 	// CopyFor is the instance of the worker that asks for the copy.
 	CopyFor uint64 `json:"copy_for,omitempty"`
-	// CopyVerified asks for the messages that verify the copy.
+	// CopyVerified asks the sender of the copy to include messages with which the caller can verify it.
 	CopyVerified bool `json:"copy_verified,omitempty"`
 	// Check requests only a verification of the data. See AskCheck.
 	Check *Check `json:"check,omitempty"`
@@ -92,7 +91,7 @@ type Greeting struct {
 	Subscribe bool   `json:"subscribe,omitempty"`
 }
 
-// The IDs of workers and replicas on links begin with these words.
+// The peer IDs of workers and replicas (link.Peer.ID) begin with these prefixes.
 const workerPrefix, replicaPrefix = "worker ", "replica "
 
 // WorkerID returns a worker's peer ID on links.
@@ -102,8 +101,8 @@ func WorkerID(instance uint64, worker int) string {
 
 // Cluster locates remote modules and connects to them. It implements engine.Elsewhere.
 type Cluster struct {
-	where Map
-	host  *link.Host
+	locator Map
+	host    *link.Host
 	// outage returns an error while no node is reachable.
 	outage func() error
 	// The alive context is canceled by Close.
@@ -123,13 +122,13 @@ const unavailableTimeout = 30 * time.Second
 func New(where Map, host *link.Host) *Cluster {
 	c := &Cluster{host: host, outage: func() error { return nil }, modules: map[string]*module{}}
 	c.alive, c.end = context.WithCancel(context.Background())
-	c.where = &leaders{Map: where, host: host, alive: c.alive, modules: map[string]*tracked{}}
+	c.locator = &leaderMap{Map: where, host: host, alive: c.alive, modules: map[string]*trackedModule{}}
 	return c
 }
 
 // Place is like Map.Place. For a replicated module, the result lists the current leader of each worker.
 func (c *Cluster) Place(ctx context.Context, module string, after uint64) (*Place, error) {
-	return c.where.Place(ctx, module, after)
+	return c.locator.Place(ctx, module, after)
 }
 
 // Module implements engine.Elsewhere. It blocks while the module is unavailable.
@@ -141,8 +140,9 @@ func (c *Cluster) Module(name string) (*task.Program, task.Sender, error) {
 	return v.prog, v, nil
 }
 
-// Assume returns a Sender for messages that were built with a previously saved catalog. Afterwards, Module no longer
-// blocks while the module is unavailable: it returns the saved catalog, and messages are queued.
+// Assume makes the client use a previously saved catalog (the description of a module's objects), and returns a Sender
+// for messages built with that catalog. Afterwards, Module returns the saved catalog instead of blocking while the
+// module is unavailable, and messages are queued.
 func (c *Cluster) Assume(name string, catalog *task.Program) task.Sender {
 	m := c.module(name)
 	v := &routeTable{m: m, place: &Place{}, prog: catalog}
@@ -165,7 +165,7 @@ func (c *Cluster) module(name string) *module {
 func (c *Cluster) Modules() []string {
 	ctx, cancel := context.WithTimeout(c.alive, unavailableTimeout)
 	defer cancel()
-	names, err := c.where.Modules(ctx)
+	names, err := c.locator.Modules(ctx)
 	if err != nil { // a later call to Module reports the error
 		return nil
 	}

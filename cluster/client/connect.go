@@ -21,8 +21,9 @@ func (m *module) connect(ctx context.Context, place *Place, before *routeTable) 
 	defer cancel()
 	go func() {
 		defer cancel()
-		for n := 0; ctx.Err() == nil; n++ { // the node may be temporarily unreachable too
-			if _, err := m.c.where.Place(ctx, m.name, place.Version); err == nil || errors.Is(err, engine.ErrModuleNotFound) {
+		for n := 0; ctx.Err() == nil; n++ { // retry, because the node may be temporarily unreachable too
+			if _, err := m.c.locator.Place(ctx, m.name, place.Version); err == nil ||
+				errors.Is(err, engine.ErrModuleNotFound) {
 				return
 			}
 			backOff(ctx, n)
@@ -78,10 +79,10 @@ func (v *routeTable) readCatalogs(ctx context.Context) error {
 func (m *module) connTo(place *Place, i int, before *routeTable) *workerConn {
 	instance, w := place.Instance, place.Workers[i]
 	if before != nil && i < len(before.conns) {
-		if s := before.silent[i]; s != nil && s.is(instance, w) {
+		if s := before.silent[i]; s != nil && s.connectedTo(instance, w) {
 			return s
 		}
-		if was := before.conns[i]; was != nil && was.is(instance, w) {
+		if was := before.conns[i]; was != nil && was.connectedTo(instance, w) {
 			return was
 		} else if was != nil && was.instance == instance { // a new process has replaced the worker
 			was.end(task.ErrCrashed)
@@ -123,7 +124,7 @@ func (m *module) awaitGreetings(ctx context.Context, v *routeTable) {
 		v.conns[i], v.silent[i] = nil, w
 		go func() {
 			if <-w.responded; w.responsive() {
-				m.lost(v)
+				m.invalidate(v)
 			}
 		}()
 	}

@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// Destroy returns the same typed errors on a remote cluster as on an in-process one.
+// TestDestroyErrorsAreTyped checks that Destroy returns the same typed errors on a remote cluster as on an in-process
+// one.
 func TestDestroyErrorsAreTyped(t *testing.T) {
 	for refusal, want := range map[error]error{
 		meta.ErrNotFound: engine.ErrModuleNotFound,

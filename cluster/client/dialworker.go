@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// DialWorker opens a link to a worker, for the purpose that the greeting names. The caller closes the link.
+// DialWorker opens a link to a worker. The greeting specifies the purpose of the link. The caller must close the link.
 func (c *Cluster) DialWorker(place *Place, worker int, hi Greeting, h link.Handler) *link.Link {
 	hi.Wire, hi.Instance, hi.Identity = task.WireVersion, place.Instance, place.Identity
 	hello, _ := json.Marshal(hi) // cannot fail

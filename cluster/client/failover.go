@@ -37,15 +37,15 @@ var defaultTiming = failoverTiming{refresh: 2 * time.Second, stalled: 3 * time.S
 // stalls. It also switches from a node that knows no leader to a node that knows one. A node without a leader may be
 // partitioned, and would then never learn where the workers have moved.
 //
-// It intercepts gRPC calls, so every method of its api.Clients fails over. Repeating a call is safe: a command keeps
-// its ID, and the conductors apply it once.
+// failover is installed as a gRPC interceptor, so it applies to every method of its api.Clients. Repeating a call is
+// safe, because a command keeps its ID and the conductors apply each ID once.
 type failover struct {
 	home     string // the address that was passed to Open
 	security *tls.Config
 	timing   failoverTiming
 	cluster  string // the cluster's ID; set by start
-	// declined is set when a node has asked the client to retry later. A node that was removed from the cluster may
-	// do so forever.
+	// declined is set when a node has asked the client to retry later. The watch method then probes the node, because a
+	// node that was removed from the cluster may give that response forever.
 	declined atomic.Bool
 
 	alive    context.Context
@@ -53,8 +53,8 @@ type failover struct {
 	watching sync.WaitGroup
 
 	mu      sync.Mutex
-	clients map[string]*api.Client // by address
-	known   map[string]knownNode   // by name
+	clients map[string]*api.Client // keyed by address
+	known   map[string]knownNode   // keyed by node name
 	current *selectedNode
 	// tried lists the addresses that the last failOver probed. It is nil if a node has answered since.
 	tried []string
@@ -103,18 +103,18 @@ func (a *failover) dial(address string) error {
 
 // start waits for the first node's state, learns of the other nodes, and watches them from then on.
 func (a *failover) start(ctx context.Context) error {
-	seen, err := a.now().Newer(ctx, api.StateQuery{})
+	seen, err := a.currentNode().Newer(ctx, api.StateQuery{})
 	if err != nil {
 		return err
 	}
 	a.cluster = seen.State.Cluster
-	_, _ = a.refresh(ctx, a.now()) // watch retries on failure
+	_, _ = a.refresh(ctx, a.currentNode()) // watch retries on failure
 	a.watching.Go(a.watch)
 	return nil
 }
 
-// now returns the node that currently receives the calls.
-func (a *failover) now() *selectedNode {
+// currentNode returns the node that currently receives the calls.
+func (a *failover) currentNode() *selectedNode {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.current
@@ -137,8 +137,8 @@ func (a *failover) choose(was *selectedNode, address string) {
 // directKey marks the context of a call that is meant for one particular node.
 type directKey struct{}
 
-// directly returns the context for a probe of one node.
-func (a *failover) directly(ctx context.Context) (context.Context, context.CancelFunc) {
+// probeContext returns the context for a probe of one node.
+func (a *failover) probeContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithValue(ctx, directKey{}, true), a.timing.stalled)
 }
 
@@ -152,7 +152,7 @@ func (a *failover) route(
 		return invoke(ctx, method, q, answer, own, opts...)
 	}
 	for failures := 0; ; {
-		n := a.now()
+		n := a.currentNode()
 		once, cancel := context.WithCancel(ctx)
 		stop := context.AfterFunc(n.selected, cancel)
 		err := invoke(once, method, q, answer, n.Conn, opts...)
@@ -191,7 +191,7 @@ func (a *failover) watch() {
 			return
 		case <-time.After(a.timing.refresh):
 		}
-		n := a.now()
+		n := a.currentNode()
 		switch led, err := a.refresh(a.alive, n); {
 		case err != nil, a.declined.Swap(false) && a.probe(a.alive, n.address) != nil:
 			a.failOver(a.alive, n)
@@ -231,7 +231,7 @@ func (a *failover) addresses() []string {
 
 // refresh asks a node for the list of nodes, and reports whether one of them is the leader.
 func (a *failover) refresh(ctx context.Context, n *selectedNode) (led bool, err error) {
-	ctx, cancel := a.directly(ctx)
+	ctx, cancel := a.probeContext(ctx)
 	defer cancel()
 	nodes, err := n.Nodes(ctx)
 	if err != nil {
@@ -280,7 +280,7 @@ func (a *failover) stateAt(ctx context.Context, address string) (*api.Seen, erro
 	if c == nil {
 		return nil, api.ErrUnreachable
 	}
-	ctx, cancel := a.directly(ctx)
+	ctx, cancel := a.probeContext(ctx)
 	defer cancel()
 	seen, err := c.StateNow(ctx, api.StateQuery{})
 	if err == nil && seen.State.Cluster != a.cluster {

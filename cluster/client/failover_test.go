@@ -93,19 +93,19 @@ func (n *fakeNode) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 	return meta.Answer{}, n.stall(ctx)
 }
 
-// opened returns a client that knows all nodes, and considers a node stalled after the given time.
-func (c *fakeCluster) opened(at *fakeNode, stalled time.Duration) *Opened {
+// openClient returns a client that knows all nodes. The client considers a node stalled after the given duration.
+func (c *fakeCluster) openClient(at *fakeNode, stalled time.Duration) *Opened {
 	o, err := open(c.t.Context(), at.address, nil, failoverTiming{10 * time.Millisecond, stalled, time.Hour})
 	if err != nil {
 		c.t.Fatal(err)
 	}
 	c.t.Cleanup(func() { o.Close() })
-	c.known(o)
+	c.awaitKnownNodes(o)
 	return o
 }
 
-// known waits until a client knows the current addresses.
-func (c *fakeCluster) known(o *Opened) {
+// awaitKnownNodes waits until a client knows the current addresses.
+func (c *fakeCluster) awaitKnownNodes(o *Opened) {
 	suite.Eventually(c.t, "the client knows all nodes", func() bool {
 		o.nodes.mu.Lock()
 		defer o.nodes.mu.Unlock()
@@ -113,8 +113,8 @@ func (c *fakeCluster) known(o *Opened) {
 	})
 }
 
-// answers waits until the client's calls are routed to n.
-func (n *fakeNode) answers(c *api.Client) {
+// awaitSelected waits until the client's calls are routed to n.
+func (n *fakeNode) awaitSelected(c *api.Client) {
 	n.of.t.Helper()
 	suite.Eventually(n.of.t, n.name+" answers", func() bool {
 		seen, err := c.StateNow(n.of.t.Context(), api.StateQuery{})
@@ -122,36 +122,37 @@ func (n *fakeNode) answers(c *api.Client) {
 	})
 }
 
-// A node in a minority still answers, but its state is stale: after an update, it lists workers that have exited.
+// TestLeavesPartitionedNode checks that the client switches away from a node in a minority partition. Such a node still
+// answers, but its state is stale: after an update, it lists workers that have exited.
 func TestLeavesPartitionedNode(t *testing.T) {
 	t.Parallel()
 	c := &fakeCluster{t: t}
 	home, other := c.start("n1"), c.start("n2")
-	o := c.opened(home, time.Minute)
+	o := c.openClient(home, time.Minute)
 	home.partitioned.Store(true)
-	other.answers(o.Node())
+	other.awaitSelected(o.Node())
 	home.partitioned.Store(false)
-	home.answers(o.Node())
+	home.awaitSelected(o.Node())
 }
 
 func TestFollowsNodesThatMove(t *testing.T) {
 	t.Parallel()
 	c := &fakeCluster{t: t}
 	nodes := []*fakeNode{c.start("n1"), c.start("n2"), c.start("n3")}
-	o := c.opened(nodes[0], time.Minute)
+	o := c.openClient(nodes[0], time.Minute)
 	early := o.Node()
 	for i := 2; i >= 0; i-- {
 		moved := c.start(nodes[i].name)
 		nodes[i].Stop()
 		nodes[i] = moved
-		c.known(o)
+		c.awaitKnownNodes(o)
 	}
 	for _, node := range []*api.Client{early, o.Node()} {
 		if _, err := node.Do(t.Context(), &meta.Note{Module: "Shop"}); err != nil {
 			t.Error("after all nodes have moved:", err)
 		}
 	}
-	if _, err := o.modules.where.Modules(t.Context()); err != nil {
+	if _, err := o.modules.locator.Modules(t.Context()); err != nil {
 		t.Error("after all nodes have moved:", err)
 	}
 
@@ -171,13 +172,13 @@ func TestFailsOverFromAStalledNode(t *testing.T) {
 	t.Parallel()
 	c := &fakeCluster{t: t}
 	n1, n2 := c.start("n1"), c.start("n2")
-	o := c.opened(n1, 500*time.Millisecond)
+	o := c.openClient(n1, 500*time.Millisecond)
 	n1.stallsOnCommand.Store(true)
 	for len(n1.commands) == 0 { // on a slow machine the client may be at n2 for a moment
 		for len(n2.commands) > 0 {
 			<-n2.commands
 		}
-		n1.answers(o.Node())
+		n1.awaitSelected(o.Node())
 		if _, err := o.Node().Do(t.Context(), &meta.Note{Module: "Shop"}); err != nil {
 			t.Fatal(err)
 		}
@@ -186,17 +187,17 @@ func TestFailsOverFromAStalledNode(t *testing.T) {
 		t.Errorf("the command %s was repeated as %s", first, second)
 	}
 	n1.stalled.Store(false)
-	n1.answers(o.Node())
+	n1.awaitSelected(o.Node())
 }
 
 func TestFailsOverWithinTheCluster(t *testing.T) {
 	t.Parallel()
 	c := &fakeCluster{t: t}
 	n1, n2, n3 := c.start("n1"), c.start("n2"), c.start("n3")
-	o := c.opened(n1, time.Minute)
+	o := c.openClient(n1, time.Minute)
 	n2.foreign.Store(true)
 	n1.declines.Store(true)
-	n3.answers(o.Node())
+	n3.awaitSelected(o.Node())
 	n1.Stop()
 	n3.Stop()
 	if seen, err := o.Node().StateNow(t.Context(), api.StateQuery{}); !errors.Is(err, api.ErrUnreachable) {

@@ -10,11 +10,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 )
 
-// Identity distinguishes instances that have the same module name and number. Two clusters that were set up in the same
-// way have such instances, and so can one cluster before and after a recovery. A worker of one such instance may listen
-// on a port that the other instance used earlier.
+// Identity distinguishes instances that have the same module name and instance number. Such duplicates occur in two
+// clusters that were set up in the same way, or in one cluster before and after a recovery. The address cannot
+// distinguish them, because a worker may reuse a port of the other instance.
 //
-// An empty field matches everything, because callers of earlier releases send none.
+// An empty field matches any value, because callers of earlier releases send no Identity.
 type Identity struct {
 	// Cluster is meta.State.Cluster, and Store is meta.Instance.StoreID.
 	Cluster string `json:"cluster,omitempty"`
@@ -28,8 +28,8 @@ func (id Identity) Admit(c link.Caller) error {
 		return fmt.Errorf("invalid worker handshake: %w", err)
 	}
 	differ := func(a, b string) bool { return a != "" && b != "" && a != b }
-	// A caller also counts as internal if it merely uses the ID of a worker or replica, whatever its greeting requests.
-	// A connection with such an ID could disconnect the real process.
+	// Treat a caller as internal if it uses the peer ID of a worker or replica, whatever its greeting requests, because
+	// a connection with such an ID could disconnect the real process.
 	internal := hi.Worker != nil || hi.Replica != 0 || hi.Copy != nil ||
 		strings.HasPrefix(c.ID, workerPrefix) || strings.HasPrefix(c.ID, replicaPrefix)
 	switch {

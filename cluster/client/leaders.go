@@ -14,8 +14,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// The conductors know where the replicas of a worker are, but they learn of a new leader late, and not at all while
-// they have no quorum. So a client subscribes to the replicas, which announce when they start and stop serving.
+// A client finds a worker's leader by subscribing to the worker's replicas, which announce when they start and stop
+// serving. The conductors supply the replicas' addresses, but are not a reliable source for the leader: they learn of a
+// new leader late, and not at all while they have no quorum.
 
 // Announcement is what a replica sends to its subscribers, as JSON.
 type Announcement struct {
@@ -29,23 +30,22 @@ func ReplicaID(instance uint64, worker int, replica uint64) string {
 	return fmt.Sprintf(replicaPrefix+"%d of %s", replica, WorkerID(instance, worker))
 }
 
-// ownVersion is a bit in the version of a Place. It is set if the version was assigned locally, by the leaders type,
-// rather than by the conductors.
-const ownVersion = 1 << 63
+// localVersionBit is set in a Place.Version that was assigned by leaderMap rather than by the conductors.
+const localVersionBit = 1 << 63
 
-// leaders is a Map that replaces the workers of replicated modules with their current leaders.
-type leaders struct {
+// leaderMap is a Map that replaces the workers of replicated modules with their current leaders.
+type leaderMap struct {
 	Map
 	host  *link.Host
 	alive context.Context
 
 	mu      sync.Mutex
 	version uint64
-	modules map[string]*tracked
+	modules map[string]*trackedModule
 }
 
-// A tracked value holds the state of one replicated module. Its fields are guarded by leaders.mu.
-type tracked struct {
+// trackedModule holds the state of one replicated module. Its fields are guarded by leaderMap.mu.
+type trackedModule struct {
 	name string
 	// The reported field is the latest Place from the conductors. The place field is a copy in which each worker is
 	// replaced by its announced leader.
@@ -62,11 +62,11 @@ type replicaAt struct {
 }
 
 // Place implements Map.
-func (l *leaders) Place(ctx context.Context, module string, after uint64) (*Place, error) {
+func (l *leaderMap) Place(ctx context.Context, module string, after uint64) (*Place, error) {
 	for {
 		place, changed := l.current(module)
 		if changed == nil {
-			if after&ownVersion != 0 {
+			if after&localVersionBit != 0 {
 				after = 0
 			}
 			place, err := l.Map.Place(ctx, module, after)
@@ -83,7 +83,7 @@ func (l *leaders) Place(ctx context.Context, module string, after uint64) (*Plac
 		var again <-chan time.Time
 		if slices.Contains(place.Workers, Worker{}) {
 			// A worker has no reachable leader. Poll, because there is no notification when a link reconnects.
-			again = time.After(retryParked)
+			again = time.After(queueCheckInterval)
 		}
 		select {
 		case <-changed:
@@ -96,7 +96,7 @@ func (l *leaders) Place(ctx context.Context, module string, after uint64) (*Plac
 
 // current returns the Place of a module, and a channel that is closed when the Place changes. Both are nil if the
 // module is not tracked.
-func (l *leaders) current(module string) (*Place, <-chan struct{}) {
+func (l *leaderMap) current(module string) (*Place, <-chan struct{}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	t := l.modules[module]
@@ -107,11 +107,11 @@ func (l *leaders) current(module string) (*Place, <-chan struct{}) {
 	return t.place, t.changed
 }
 
-func (l *leaders) track(module string, place *Place) {
+func (l *leaderMap) track(module string, place *Place) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.modules[module] == nil {
-		t := &tracked{name: module, subscriptions: map[replicaAt]*subscription{}, changed: make(chan struct{})}
+		t := &trackedModule{name: module, subscriptions: map[replicaAt]*subscription{}, changed: make(chan struct{})}
 		l.modules[module] = t
 		l.subscribe(t, place)
 		go l.follow(t, place.Version)
@@ -120,7 +120,7 @@ func (l *leaders) track(module string, place *Place) {
 
 // follow watches the Place that the conductors report, until the module is gone or no longer replicated. While no node
 // answers, the last place stays in use.
-func (l *leaders) follow(t *tracked, version uint64) {
+func (l *leaderMap) follow(t *trackedModule, version uint64) {
 	for n := 0; l.alive.Err() == nil; n++ {
 		place, err := l.Map.Place(l.alive, t.name, version)
 		if errors.Is(err, engine.ErrModuleNotFound) || err == nil && place.Replicas == nil {
@@ -145,7 +145,7 @@ func (l *leaders) follow(t *tracked, version uint64) {
 }
 
 // subscribe opens and closes subscriptions so that they match the replicas listed in place. The caller holds l.mu.
-func (l *leaders) subscribe(t *tracked, place *Place) {
+func (l *leaderMap) subscribe(t *trackedModule, place *Place) {
 	t.reported = place
 	for at, s := range t.subscriptions {
 		if at.instance != place.Instance || at.identity != place.Identity ||
@@ -167,7 +167,7 @@ func (l *leaders) subscribe(t *tracked, place *Place) {
 }
 
 // update recomputes t.place. l.mu is held.
-func (l *leaders) update(t *tracked) {
+func (l *leaderMap) update(t *trackedModule) {
 	next := *t.reported
 	next.Workers = slices.Clone(next.Workers)
 	latest := make([]*subscription, len(next.Workers))
@@ -190,15 +190,15 @@ func (l *leaders) update(t *tracked) {
 		return
 	}
 	l.version++
-	next.Version, t.place = ownVersion|l.version, &next
+	next.Version, t.place = localVersionBit|l.version, &next
 	close(t.changed)
 	t.changed = make(chan struct{})
 }
 
 // subscription is a link to a replica, with the last announcement that came over it.
 type subscription struct {
-	l    *leaders
-	t    *tracked
+	l    *leaderMap
+	t    *trackedModule
 	at   replicaAt
 	link *link.Link
 	Announcement
@@ -233,8 +233,8 @@ func (s *subscription) Receive(_ *link.Link, messages [][]byte) {
 // Gone implements link.Handler.
 func (s *subscription) Gone(*link.Link, error) {
 	s.change(func() { s.Serving = false })
-	time.AfterFunc(resubscribe, func() { s.change(s.dial) })
+	time.AfterFunc(resubscribeDelay, func() { s.change(s.dial) })
 }
 
-// resubscribe is the pause before a replica is dialed again after its link has ended.
-const resubscribe = 200 * time.Millisecond
+// resubscribeDelay is the pause before a replica is dialed again after its link has ended.
+const resubscribeDelay = 200 * time.Millisecond

@@ -32,7 +32,7 @@ func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, er
 var errGone = errors.New("the worker is unavailable")
 
 func (c *Cluster) fetchMetadata(ctx context.Context, module string) ([]byte, error) {
-	place, err := c.where.Place(ctx, module, 0)
+	place, err := c.locator.Place(ctx, module, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ const LongTurn = 500 * time.Millisecond
 
 // Busy returns the module's blocked task threads: those whose current turn has exceeded LongTurn.
 func (c *Cluster) Busy(ctx context.Context, module string) ([]task.Busy, error) {
-	place, err := c.where.Place(ctx, module, 0)
+	place, err := c.locator.Place(ctx, module, 0)
 	if err != nil {
 		return nil, err
 	}

@@ -23,16 +23,16 @@ type module struct {
 	changed chan struct{}
 	sent    uint64
 	waiting []queuedMessage
-	// parked holds the messages for workers that are missing from the latest route table, until the table is
+	// parked holds the messages for workers that are missing from the latest route table. They wait until the table is
 	// replaced.
 	parked []queuedMessage
 	latest *routeTable // the newest table, whether or not it is active
-	// assumed is the table with the catalog that was passed to Cluster.Assume, or nil. Callers use it instead of
-	// waiting for a route table. It has no connections.
+	// assumed is a table without connections that holds the catalog passed to Cluster.Assume. If it is not nil, callers
+	// use it instead of waiting for an active table.
 	assumed *routeTable
 	// expiryScheduled is set while the timer that expires queued messages is running.
 	expiryScheduled bool
-	gone            error
+	closeErr        error
 }
 
 func newModule(c *Cluster, name string) *module {
@@ -44,7 +44,7 @@ func newModule(c *Cluster, name string) *module {
 // awaitTable returns the active route table. It blocks until there is one.
 func (m *module) awaitTable() (*routeTable, error) {
 	m.mu.Lock()
-	v, gone := cmp.Or(m.active, m.assumed), m.gone
+	v, gone := cmp.Or(m.active, m.assumed), m.closeErr
 	m.mu.Unlock()
 	if v != nil || gone != nil {
 		return v, gone
@@ -53,7 +53,7 @@ func (m *module) awaitTable() (*routeTable, error) {
 	defer late.Stop()
 	for {
 		m.mu.Lock()
-		v, gone, changed := m.active, m.gone, m.changed
+		v, gone, changed := m.active, m.closeErr, m.changed
 		m.mu.Unlock()
 		if v != nil || gone != nil {
 			return v, gone
@@ -61,7 +61,7 @@ func (m *module) awaitTable() (*routeTable, error) {
 		select {
 		case <-changed:
 		case <-late.C:
-			return nil, m.unavailable("none of its workers has responded")
+			return nil, m.unavailableError("none of its workers has responded")
 		}
 	}
 }
@@ -76,17 +76,17 @@ func (m *module) notify() {
 func (m *module) send(of *routeTable, msg task.Message) {
 	m.mu.Lock()
 	m.sent++
-	m.dispatch(&m.waiting, queuedMessage{of: of, m: msg, n: m.sent}, m.active)
+	m.dispatch(&m.waiting, queuedMessage{table: of, m: msg, seq: m.sent}, m.active)
 }
 
-// resend resends a message that was not served through v. A newer route table may already be active, because this
-// process can learn of a worker's crash before the other workers do.
+// resend resends a message that was sent through v but not served. A newer route table may already be active, because
+// this process can learn of a worker's crash before the other workers do.
 func (m *module) resend(v *routeTable, w queuedMessage) {
 	if w.since = (time.Time{}); w.call != nil && w.call.lost != nil {
 		w.since = w.call.began
 	}
 	m.mu.Lock()
-	m.lose(v)
+	m.invalidateLocked(v)
 	m.dispatch(&m.waiting, w, m.active)
 }
 
@@ -104,7 +104,7 @@ func (m *module) park(v *routeTable, w queuedMessage) {
 // dispatch sends a message through a route table, or queues it in list if the table is nil. The caller holds m.mu,
 // and dispatch releases it.
 func (m *module) dispatch(list *[]queuedMessage, w queuedMessage, to *routeTable) {
-	gone := m.gone
+	gone := m.closeErr
 	if to == nil && gone == nil {
 		m.enqueue(list, w)
 	}
@@ -113,19 +113,20 @@ func (m *module) dispatch(list *[]queuedMessage, w queuedMessage, to *routeTable
 	case gone != nil:
 		task.Refuse(w.m, gone)
 	case to != nil:
-		to.pass(w)
+		to.forward(w)
 	}
 }
 
-// lost is called when a route table becomes unusable.
-func (m *module) lost(v *routeTable) {
+// invalidate deactivates an unusable route table and starts to look up the workers again. It does nothing unless v is
+// the active table.
+func (m *module) invalidate(v *routeTable) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.lose(v)
+	m.invalidateLocked(v)
 }
 
-func (m *module) lose(v *routeTable) {
-	if m.active == v && m.gone == nil {
+func (m *module) invalidateLocked(v *routeTable) {
+	if m.active == v && m.closeErr == nil {
 		m.active = nil
 		go m.find(v)
 	}
@@ -135,7 +136,7 @@ func (m *module) lose(v *routeTable) {
 func (m *module) find(before *routeTable) {
 	ctx := m.c.alive
 	for n := 0; ctx.Err() == nil; n++ {
-		place, err := m.c.where.Place(ctx, m.name, 0)
+		place, err := m.c.locator.Place(ctx, m.name, 0)
 		if err == nil {
 			var v *routeTable
 			if v, err = m.connect(ctx, place, before); err == nil {
@@ -169,9 +170,9 @@ func (m *module) activate(v *routeTable) bool {
 	m.mu.Unlock()
 	for {
 		m.mu.Lock()
-		if m.gone != nil {
+		if m.closeErr != nil {
 			m.mu.Unlock()
-			v.end(m.gone)
+			v.end(m.closeErr)
 			return true
 		}
 		if v.unusable() {
@@ -188,13 +189,13 @@ func (m *module) activate(v *routeTable) bool {
 			return true
 		}
 		m.mu.Unlock()
-		slices.SortFunc(ws, func(a, b queuedMessage) int { return cmp.Compare(a.n, b.n) })
+		slices.SortFunc(ws, func(a, b queuedMessage) int { return cmp.Compare(a.seq, b.seq) })
 		for _, w := range ws {
 			if task.Abandoned(task.ReplyOf(w.m)) {
 				task.Refuse(w.m, fmt.Errorf("%w: the caller stopped waiting before a worker became available", task.ErrNotStored))
 				continue
 			}
-			v.pass(w)
+			v.forward(w)
 		}
 	}
 }
@@ -202,12 +203,12 @@ func (m *module) activate(v *routeTable) bool {
 // shutDown closes the module's connections permanently and fails all queued messages.
 func (m *module) shutDown(why error) {
 	m.mu.Lock()
-	if m.gone != nil {
+	if m.closeErr != nil {
 		m.mu.Unlock()
 		return
 	}
 	ws, v := append(m.waiting, m.parked...), m.active
-	m.gone, m.active, m.waiting, m.parked = why, nil, nil, nil
+	m.closeErr, m.active, m.waiting, m.parked = why, nil, nil, nil
 	m.notify()
 	m.mu.Unlock()
 	m.c.forget(m)

@@ -50,7 +50,8 @@ func open(ctx context.Context, address string, security *tls.Config, p failoverT
 	founded, cancel := context.WithTimeout(ctx, bootstrapTimeout)
 	defer cancel()
 	if err := nodes.start(founded); err != nil {
-		// Do not join the error from close: the CLI prints the parts of a joined error without their wrappers.
+		// Ignore the error from close. Joining it to err would make the CLI print the two errors separately, without
+		// the context that callers have wrapped around them.
 		_ = nodes.close()
 		return nil, err
 	}
@@ -152,7 +153,7 @@ func (o *Opened) note(ctx context.Context, module, what string) {
 
 // Node returns a client for cluster-wide requests. Its calls go to the node whose address was passed to Open for as
 // long as that node answers, and to another node otherwise. To ask a particular node about itself, use api.Dial.
-func (o *Opened) Node() *api.Client { return o.nodes.now().Client }
+func (o *Opened) Node() *api.Client { return o.nodes.currentNode().Client }
 
 // Program describes a module: its depots, PStates and topologies.
 func (o *Opened) Program(module string) (*task.Program, error) {

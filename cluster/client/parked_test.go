@@ -55,8 +55,8 @@ func (s *shop) Place(ctx context.Context, _ string, after uint64) (*Place, error
 
 func (*shop) Modules(context.Context) ([]string, error) { return nil, nil }
 
-// at sets the addresses of the two workers.
-func (s *shop) at(first, second string) {
+// setAddresses sets the addresses of the two workers.
+func (s *shop) setAddresses(first, second string) {
 	s.place.Store(&Place{Version: 1, Instance: 1, Workers: []Worker{{first, 1}, {second, 1}}})
 }
 
@@ -85,8 +85,8 @@ func (s *shop) start(worker int, address string) *link.Host {
 	return h
 }
 
-// view waits until the module is served.
-func (s *shop) view() *routeTable {
+// awaitTable waits until the module is available, and returns its route table.
+func (s *shop) awaitTable() *routeTable {
 	s.t.Helper()
 	_, g, err := s.c.Module("Shop")
 	if err != nil {
@@ -98,8 +98,8 @@ func (s *shop) view() *routeTable {
 // call returns a retryable message for a task.
 func call(to int) task.Message { return &task.Await{Task: to, Reply: task.NewFuture()} }
 
-// arrives waits for a message to reach a worker.
-func (s *shop) arrives() task.Reply {
+// awaitMessage waits for a message to reach a worker.
+func (s *shop) awaitMessage() task.Reply {
 	s.t.Helper()
 	select {
 	case r := <-s.asked:
@@ -110,76 +110,79 @@ func (s *shop) arrives() task.Reply {
 	}
 }
 
-// A surviving worker fails a call only after the client has connected to the restarted one.
+// TestFailureAfterTheNextView checks that a call is resent if its failure arrives after the client has already switched
+// to a new route table.
 func TestFailureAfterTheNextView(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
 		s.start(1, "b")
-		s.at("a", "b")
-		first := s.view()
+		s.setAddresses("a", "b")
+		first := s.awaitTable()
 		first.Send(call(0))
-		reply := s.arrives()
+		reply := s.awaitMessage()
 		s.start(1, "c")
-		s.at("a", "c")
-		first.m.lost(first)
-		s.view()
+		s.setAddresses("a", "c")
+		first.m.invalidate(first)
+		s.awaitTable()
 		reply.Answer(nil, task.ErrCrashed)
-		s.arrives()
+		s.awaitMessage()
 	})
 }
 
-// A call is parked by a route table that has just been replaced.
+// TestParkedAfterTheNextView checks that a call is still delivered if it is parked by a route table that has just been
+// replaced.
 func TestParkedAfterTheNextView(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
-		s.at("a", "")
-		first := s.view()
+		s.setAddresses("a", "")
+		first := s.awaitTable()
 		s.start(1, "b")
-		s.at("a", "b")
-		first.m.lost(first)
-		s.view()
-		first.pass(queuedMessage{of: first, m: call(1)})
-		s.arrives()
+		s.setAddresses("a", "b")
+		first.m.invalidate(first)
+		s.awaitTable()
+		first.forward(queuedMessage{table: first, m: call(1)})
+		s.awaitMessage()
 	})
 }
 
-// A call waits while the client has no worker to connect to.
+// TestAllWorkersAreMissing checks that a call waits while the client has no worker to connect to.
 func TestAllWorkersAreMissing(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
-		s.at("a", "")
-		first := s.view()
-		s.at("", "")
-		first.m.lost(first)
+		s.setAddresses("a", "")
+		first := s.awaitTable()
+		s.setAddresses("", "")
+		first.m.invalidate(first)
 		first.Send(call(0))
 		synctest.Wait()
 		s.start(0, "b")
-		s.at("b", "")
-		s.arrives()
+		s.setAddresses("b", "")
+		s.awaitMessage()
 	})
 }
 
 func TestParkedCallsAreRetried(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
-		s.at("a", "")
-		s.view().Send(call(1))
+		s.setAddresses("a", "")
+		s.awaitTable().Send(call(1))
 		time.Sleep(unavailableTimeout / 2)
 		s.start(1, "b")
-		s.at("a", "b")
-		s.arrives()
+		s.setAddresses("a", "b")
+		s.awaitMessage()
 	})
 }
 
-// When workers share a port range, a worker's recorded address may temporarily belong to another worker.
+// TestAddressOfAnotherWorker checks that the client recovers when a worker's recorded address temporarily belongs to
+// another worker. This can happen when workers share a port range.
 func TestAddressOfAnotherWorker(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(1, "a")
 		s.start(0, "b")
-		s.at("a", "b")
-		time.AfterFunc(5*time.Second, func() { s.at("b", "a") })
-		s.view().Send(call(0))
-		s.arrives()
+		s.setAddresses("a", "b")
+		time.AfterFunc(5*time.Second, func() { s.setAddresses("b", "a") })
+		s.awaitTable().Send(call(0))
+		s.awaitMessage()
 	})
 }
 
@@ -203,12 +206,13 @@ func TestAppendWithoutWorkers(t *testing.T) {
 	}
 }
 
-// When two workers move at once, the attempt to connect to the first can be abandoned. The second must stay reachable.
+// TestSilentWorkerOutlivesFailedConnect checks that abandoning a connection attempt does not close the existing link to
+// a worker that has not responded yet. Attempts can be abandoned when two workers move at once.
 func TestSilentWorkerOutlivesFailedConnect(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
-		s.at("a", "b")
-		v := s.view()
+		s.setAddresses("a", "b")
+		v := s.awaitTable()
 		abandoned, cancel := context.WithCancel(t.Context())
 		cancel()
 		moved := &Place{Instance: 1, Workers: []Worker{{"elsewhere", 2}, {"b", 1}}}
@@ -218,6 +222,6 @@ func TestSilentWorkerOutlivesFailedConnect(t *testing.T) {
 		}
 		s.start(1, "b")
 		v.Send(call(1))
-		s.arrives()
+		s.awaitMessage()
 	})
 }

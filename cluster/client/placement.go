@@ -68,7 +68,8 @@ func placeOf(m *meta.Module, version uint64) *Place {
 	for _, group := range i.Replicas {
 		var replicas []Replica
 		for _, r := range group {
-			if r.State == meta.Serving || r.State == meta.Lost { // Lost may only mean a network partition
+			// Include Lost replicas, because they may only be partitioned from the conductors.
+			if r.State == meta.Serving || r.State == meta.Lost {
 				replicas, some = append(replicas, Replica{r.ID, r.Address}), true
 			}
 		}

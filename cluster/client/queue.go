@@ -9,17 +9,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// queuedMessage is a queued message, with the route table that its object numbers refer to.
+// queuedMessage is a message that waits to be sent. Messages refer to depots and PStates by number, so it also records
+// the route table whose catalog defines those numbers.
 type queuedMessage struct {
-	of    *routeTable
+	table *routeTable
 	m     task.Message
-	n     uint64 // sequence number, in send order
+	seq   uint64 // sequence number, in send order
 	since time.Time
 	call  *appendCall // set once an append has been sent with an ID
 }
 
-// retryParked is the interval at which queued messages are checked.
-const retryParked = time.Second
+// queueCheckInterval is the interval at which queued messages are checked.
+const queueCheckInterval = time.Second
 
 // enqueue queues a message and starts the expiry timer if necessary. m.mu is held.
 func (m *module) enqueue(list *[]queuedMessage, w queuedMessage) {
@@ -29,7 +30,7 @@ func (m *module) enqueue(list *[]queuedMessage, w queuedMessage) {
 	*list = append(*list, w)
 	if !m.expiryScheduled {
 		m.expiryScheduled = true
-		time.AfterFunc(retryParked, m.expireQueued)
+		time.AfterFunc(queueCheckInterval, m.expireQueued)
 	}
 }
 
@@ -53,21 +54,21 @@ func (m *module) expireQueued() {
 	m.waiting = slices.DeleteFunc(m.waiting, tired)
 	m.parked = slices.DeleteFunc(m.parked, tired)
 	if m.expiryScheduled = len(m.waiting)+len(m.parked) > 0 && m.c.alive.Err() == nil; m.expiryScheduled {
-		time.AfterFunc(retryParked, m.expireQueued)
+		time.AfterFunc(queueCheckInterval, m.expireQueued)
 	}
 	v, parked := m.active, len(m.parked) > 0
 	m.mu.Unlock()
 	for _, w := range late {
-		task.Refuse(w.m, m.unserved(w.m))
+		task.Refuse(w.m, m.undeliveredError(w.m))
 	}
 	if v != nil && parked && v.outdated() {
-		m.lost(v)
+		m.invalidate(v)
 	}
 }
 
-// unavailable returns the error for a call that has waited too long for workers. If no node is reachable, the client
-// cannot know whether the workers are running.
-func (m *module) unavailable(symptom string) error {
+// unavailableError returns the error for a call that has waited too long for workers. If no node is reachable, the
+// client cannot know whether the workers are running.
+func (m *module) unavailableError(symptom string) error {
 	if err := m.c.outage(); err != nil {
 		return fmt.Errorf("module %s: cannot locate its workers: %w", m.name, err)
 	}
@@ -75,9 +76,9 @@ func (m *module) unavailable(symptom string) error {
 		m.name, symptom, unavailableTimeout)
 }
 
-// unserved returns the error for a message that never reached a worker.
-func (m *module) unserved(msg task.Message) error {
-	err := m.unavailable(fmt.Sprintf("the worker for task %d is unavailable", msg.Dest()))
+// undeliveredError returns the error for a message that never reached a worker.
+func (m *module) undeliveredError(msg task.Message) error {
+	err := m.unavailableError(fmt.Sprintf("the worker for task %d is unavailable", msg.Dest()))
 	if _, ok := msg.(*task.Await); ok {
 		return fmt.Errorf("%w, but it may not have been processed: %w", task.ErrStored, err)
 	} else if task.Stores(msg) {

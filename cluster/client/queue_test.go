@@ -33,7 +33,8 @@ func answered(t *testing.T, f *task.Future) error {
 	}
 }
 
-// A request for an unavailable worker times out with an error that says whether the record was stored.
+// TestWaitsNoLonger checks that a request for an unavailable worker times out with an error that says whether the
+// record was stored.
 func TestWaitsNoLonger(t *testing.T) {
 	c := New(nowhere{}, nil)
 	defer c.Close()
@@ -47,7 +48,7 @@ func TestWaitsNoLonger(t *testing.T) {
 	m.enqueue(&m.waiting, queuedMessage{m: &task.Select{Task: 3, Reply: fs[1]}, since: old})
 	m.enqueue(&m.waiting, queuedMessage{m: &task.Await{Task: 3, Reply: fs[2]}, since: old})
 	m.enqueue(&m.parked, queuedMessage{m: &task.Append{Task: 3, Reply: fs[3]}})
-	m.enqueue(&m.parked, queuedMessage{m: &task.Append{Task: 3}, since: old}) // without an acknowledgement
+	m.enqueue(&m.parked, queuedMessage{m: &task.Append{Task: 3}, since: old}) // expects no reply, so it never expires
 	m.expireQueued()
 	for i, want := range []struct{ kept, known bool }{{false, true}, {false, false}, {true, true}} {
 		err := answered(t, fs[i])
@@ -61,15 +62,15 @@ func TestWaitsNoLonger(t *testing.T) {
 	}
 }
 
-// An append that its caller has abandoned is not stored when the worker returns.
+// TestGivenUp checks that an append that its caller has abandoned is not stored when the worker returns.
 func TestGivenUp(t *testing.T) {
 	c := New(nowhere{}, nil)
 	defer c.Close()
 	m := &module{c: c, name: "Shop", changed: make(chan struct{})}
 	v := &routeTable{m: m, place: &Place{}, prog: &task.Program{Tasks: 1, Threads: 1}, conns: []*workerConn{nil}}
 	gone, waits := task.NewFuture(), task.NewFuture()
-	m.enqueue(&m.waiting, queuedMessage{of: v, m: &task.Append{Reply: gone}})
-	m.enqueue(&m.waiting, queuedMessage{of: v, m: &task.Append{Reply: waits}})
+	m.enqueue(&m.waiting, queuedMessage{table: v, m: &task.Append{Reply: gone}})
+	m.enqueue(&m.waiting, queuedMessage{table: v, m: &task.Append{Reply: waits}})
 	gone.GiveUp()
 	if !m.activate(v) {
 		t.Fatal("the view does not serve")
@@ -91,7 +92,8 @@ type watchFeed struct {
 func (f watchFeed) Established() bool  { return f.established }
 func (watchFeed) SentOver(func() bool) {}
 
-// An established watch waits for an outage of any length, but the call that creates one does not.
+// TestWatchOutlastsOutage checks that an established watch survives an outage of any length, whereas a request for a
+// new watch times out.
 func TestWatchOutlastsOutage(t *testing.T) {
 	c := New(nowhere{}, nil)
 	defer c.Close()

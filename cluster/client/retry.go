@@ -75,7 +75,7 @@ func (c *appendCall) Answer(v any, err error) {
 		c.to.Answer(v, err)
 		return
 	}
-	if kept, _ := task.AppendOutcome(err); !kept && !unanswered(err) {
+	if kept, _ := task.AppendOutcome(err); !kept && !isOutcomeUnknown(err) {
 		err = fmt.Errorf("%w; the retry failed: %s", c.lost, strings.TrimPrefix(err.Error(), task.ErrNotStored.Error()+": "))
 	}
 	c.to.Answer(v, err)

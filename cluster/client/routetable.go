@@ -18,9 +18,9 @@ type routeTable struct {
 	m     *module
 	place *Place
 	prog  *task.Program
-	// conns are the connections by worker number; nil for a worker that is unavailable.
+	// conns holds the connections, indexed by worker number. The entry of an unavailable worker is nil.
 	conns []*workerConn
-	// The silent slice holds the connections to workers that have not responded yet. Messages for them wait.
+	// silent holds the connections to workers that have not responded yet. Messages for those workers are queued.
 	silent []*workerConn
 	// deduplicates is set if all workers recognize the retry of an append.
 	deduplicates bool
@@ -41,14 +41,13 @@ func (v *routeTable) available() iter.Seq[*workerConn] {
 	}
 }
 
-// unusable reports whether the route table has become unusable.
 func (v *routeTable) unusable() bool {
 	if v.workerLeaving.Load() || slices.ContainsFunc(v.silent, (*workerConn).responsive) {
 		return true
 	}
 	for w := range v.available() {
 		w.mu.Lock()
-		gone := w.gone
+		gone := w.closeErr
 		w.mu.Unlock()
 		if gone != nil {
 			return true
@@ -61,12 +60,12 @@ func (v *routeTable) unusable() bool {
 // link to a silent worker has come up or has ended.
 func (v *routeTable) outdated() bool {
 	if v.unusable() || slices.ContainsFunc(v.silent,
-		func(w *workerConn) bool { return w != nil && !w.is(w.instance, w.Worker) }) {
+		func(w *workerConn) bool { return w != nil && !w.connectedTo(w.instance, w.Worker) }) {
 		return true
 	}
-	ctx, cancel := context.WithTimeout(v.m.c.alive, retryParked)
+	ctx, cancel := context.WithTimeout(v.m.c.alive, queueCheckInterval)
 	defer cancel()
-	place, err := v.m.c.where.Place(ctx, v.m.name, 0)
+	place, err := v.m.c.locator.Place(ctx, v.m.name, 0)
 	return err == nil && v.movedTo(place)
 }
 
@@ -79,7 +78,7 @@ func (v *routeTable) movedTo(p *Place) bool {
 func (v *routeTable) follow() {
 	version := v.place.Version
 	for n := 0; v.m.c.alive.Err() == nil && !v.unusable(); n++ {
-		place, err := v.m.c.where.Place(v.m.c.alive, v.m.name, version)
+		place, err := v.m.c.locator.Place(v.m.c.alive, v.m.name, version)
 		switch {
 		case errors.Is(err, engine.ErrModuleNotFound):
 			v.m.shutDown(err)
@@ -87,7 +86,7 @@ func (v *routeTable) follow() {
 		case err != nil:
 			backOff(v.m.c.alive, n)
 		case v.movedTo(place):
-			v.m.lost(v)
+			v.m.invalidate(v)
 			return
 		default:
 			version, n = place.Version, 0
@@ -95,11 +94,12 @@ func (v *routeTable) follow() {
 	}
 }
 
-// drain waits briefly for responses from the workers that the next route table no longer has, so that the messages they
-// did not process can be resent in their original order.
+// drain waits briefly for outstanding responses from the workers that are in v but not in next. Messages that those
+// workers did not process can then be resent in their original order.
 //
-// A replicated module can move to its next instance without a leader that is frozen or unreachable. That leader will
-// never answer, so its requests are then retried.
+// If the wait times out and the module is replicated, drain closes the connections to the old instance, so that their
+// requests are retried. This is needed because an update can proceed without a frozen or unreachable leader, which will
+// never answer.
 func (v *routeTable) drain(next *routeTable) {
 	waits := func(w *workerConn) bool { return w != nil && !slices.Contains(next.conns, w) && w.conn.Load().Waits() }
 	for end := time.Now().Add(time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
@@ -123,14 +123,14 @@ func (v *routeTable) end(why error) {
 	}
 }
 
-// pass sends a message. If the message was built for another instance, its object numbers are translated first.
-func (v *routeTable) pass(w queuedMessage) {
-	if w.of.place.Instance != v.place.Instance {
-		if err := task.Readdress(w.m, engine.HeirOf(v.m.name, w.of.prog, v.prog)); err != nil {
+// forward sends a message. If the message was built for another instance, its object numbers are translated first.
+func (v *routeTable) forward(w queuedMessage) {
+	if w.table.place.Instance != v.place.Instance {
+		if err := task.Readdress(w.m, engine.HeirOf(v.m.name, w.table.prog, v.prog)); err != nil {
 			task.Refuse(w.m, err)
 			return
 		}
-		w.of = v
+		w.table = v
 	}
 	way := v.conns[v.prog.Layout(len(v.conns)).WorkerOfTask(w.m.Dest())]
 	if way == nil {
@@ -170,9 +170,9 @@ func (r *reply) Answer(v any, err error) {
 	case errors.As(err, &at):
 		depot := slices.IndexFunc(r.v.prog.Depots, func(d task.Depot) bool { return d.Name == at.Depot && d.Mirror == nil })
 		r.v.workerLeaving.Store(true)
-		r.v.m.resend(r.v, queuedMessage{of: r.v, n: r.w.n,
+		r.v.m.resend(r.v, queuedMessage{table: r.v, seq: r.w.seq,
 			m: &task.Await{Task: at.Partition, Depot: depot, Offset: at.Offset, Reply: r.to}})
-	case errors.Is(err, task.ErrMoved), unanswered(err) && (!task.Stores(m) || r.w.call.retry(err)):
+	case errors.Is(err, task.ErrMoved), isOutcomeUnknown(err) && (!task.Stores(m) || r.w.call.retry(err)):
 		if errors.Is(err, task.ErrMoved) {
 			r.v.workerLeaving.Store(true)
 		}
@@ -183,8 +183,8 @@ func (r *reply) Answer(v any, err error) {
 	}
 }
 
-// unanswered reports whether err means that the outcome of a request is unknown.
-func unanswered(err error) bool {
+// isOutcomeUnknown reports whether err means that the outcome of a request is unknown.
+func isOutcomeUnknown(err error) bool {
 	return errors.Is(err, task.ErrLost) || errors.Is(err, task.ErrCrashed)
 }
 

@@ -38,7 +38,7 @@ func (c *Cluster) Profile(
 	if err := telemetry.CheckProfile(kind, lasts); err != nil {
 		return nil, err
 	}
-	place, err := c.where.Place(ctx, module, 0)
+	place, err := c.locator.Place(ctx, module, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -103,10 +103,10 @@ func (c *Cluster) Telemetry(
 			return
 		}
 		b, err := c.requestOnce(ctx, place, w.Worker, Greeting{Module: w.Module, Telemetry: true})
-		var told telemetry.Worker
+		var response telemetry.Worker
 		// Check the response, because a worker of an earlier release answers with a different kind of message.
-		if err == nil && json.Unmarshal(b, &told) == nil && told.Module == w.Module {
-			*w = told
+		if err == nil && json.Unmarshal(b, &response) == nil && response.Module == w.Module {
+			*w = response
 		}
 	})
 	return out

@@ -15,7 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// The errors of rama.OpenCluster name what a program can change, not a command-line flag.
+// TestAdviceForPrograms checks that the errors of rama.OpenCluster give advice that applies to programs, instead of
+// naming a command-line flag.
 func TestAdviceForPrograms(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := certs.Create(dir); err != nil {

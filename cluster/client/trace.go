@@ -8,9 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
-// Traces asks the workers of a module for the trace of a record, or, with the zero Record, for the latest traces.
+// Traces asks the workers of a module for the trace of a record. The zero Record requests the latest traces.
 func (c *Cluster) Traces(ctx context.Context, module string, of trace.Record) ([]telemetry.Traced, error) {
-	place, err := c.where.Place(ctx, module, 0)
+	place, err := c.locator.Place(ctx, module, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -21,16 +21,16 @@ func (c *Cluster) Traces(ctx context.Context, module string, of trace.Record) ([
 			return
 		}
 		b, err := c.requestOnce(ctx, place, i, Greeting{Module: module, Trace: &of})
-		var told telemetry.Traced
+		var response telemetry.Traced
 		// Check the response, because a worker of an earlier release answers with a different kind of message.
-		if err == nil && json.Unmarshal(b, &told) == nil && told.Module == module {
-			out[i] = told
+		if err == nil && json.Unmarshal(b, &response) == nil && response.Module == module {
+			out[i] = response
 		}
 	})
 	return out, nil
 }
 
-// Traces asks the workers of a module for the trace of a record, or, with the zero Record, for the latest traces.
+// Traces asks the workers of a module for the trace of a record. The zero Record requests the latest traces.
 func (o *Opened) Traces(ctx context.Context, module string, of trace.Record) ([]telemetry.Traced, error) {
 	return o.modules.Traces(ctx, module, of)
 }

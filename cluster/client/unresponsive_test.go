@@ -27,7 +27,8 @@ type nobody struct{}
 func (nobody) Receive(*link.Link, [][]byte) {}
 func (nobody) Gone(*link.Link, error)       {}
 
-// An undetected worker crash does not block access to the other workers, and the worker is used once it is back.
+// TestOneIsSilent checks that an undetected worker crash does not block access to the other workers, and that the
+// worker is used again after it restarts.
 func TestOneIsSilent(t *testing.T) {
 	var net link.Memory
 	start := func(worker int, address string) {

@@ -14,7 +14,7 @@ import (
 
 // Check asks a worker process to verify its data. Exactly one field is set.
 type Check struct {
-	// Files asks for the checksums of the process's files to be verified.
+	// Files asks the process to verify the checksums of its files.
 	Files bool `json:"files,omitempty"`
 	// Compare asks a leader to compare all data with that of its followers.
 	Compare bool `json:"compare,omitempty"`
@@ -49,8 +49,8 @@ type Checked struct {
 	Undecided bool     `json:"undecided,omitempty"`
 }
 
-// stalledCheck is how long a check may go without progress.
-const stalledCheck = 30 * time.Second
+// checkStallTimeout is how long a check may go without progress.
+const checkStallTimeout = 30 * time.Second
 
 // AskCheck sends a greeting with a Check to the process with the given address and peer ID, and waits for the result.
 func AskCheck(ctx context.Context, host *link.Host, address, id string, hi Greeting) Checked {
@@ -59,7 +59,7 @@ func AskCheck(ctx context.Context, host *link.Host, address, id string, hi Greet
 	responses := checkResponses{make(chan struct{}, 1), make(chan Checked, 1)}
 	l := host.Dial(address, id, hello, responses)
 	defer l.Close()
-	for limit := responseTimeout; ; limit = stalledCheck {
+	for limit := responseTimeout; ; limit = checkStallTimeout {
 		select {
 		case <-responses.progress:
 		case c := <-responses.result:
@@ -84,16 +84,16 @@ func (r checkResponses) Receive(_ *link.Link, messages [][]byte) {
 	case err != nil || !c.Running && !c.Done:
 		r.Gone(nil, errors.New("it runs an earlier release, which cannot be verified"))
 	case c.Done:
-		offer(r.result, c)
+		trySend(r.result, c)
 	default:
-		offer(r.progress, struct{}{})
+		trySend(r.progress, struct{}{})
 	}
 }
 
 // Gone implements link.Handler.
-func (r checkResponses) Gone(_ *link.Link, why error) { offer(r.result, Checked{Error: why.Error()}) }
+func (r checkResponses) Gone(_ *link.Link, why error) { trySend(r.result, Checked{Error: why.Error()}) }
 
-func offer[T any](to chan T, v T) {
+func trySend[T any](to chan T, v T) {
 	select {
 	case to <- v:
 	default:

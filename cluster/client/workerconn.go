@@ -17,7 +17,7 @@ type workerConn struct {
 	Worker
 	instance      uint64
 	link          *link.Link
-	catalog       chan []byte   // the first message
+	catalog       chan []byte   // receives the worker's first message, which is its catalog
 	responded     chan struct{} // closed when the catalog arrives or the link fails
 	respondedOnce sync.Once     // closes responded
 	conn          atomic.Pointer[remote.Conn]
@@ -29,9 +29,9 @@ type workerConn struct {
 	early     [][]byte
 	begun     bool
 
-	mu    sync.Mutex
-	table *routeTable
-	gone  error
+	mu       sync.Mutex
+	table    *routeTable
+	closeErr error
 }
 
 // responsive reports whether the worker has sent a message and is still connected.
@@ -43,17 +43,17 @@ func (w *workerConn) responsive() bool {
 	case <-w.responded:
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		return w.gone == nil
+		return w.closeErr == nil
 	default:
 		return false
 	}
 }
 
-// The "is" method reports whether w is an open connection to the given process.
-func (w *workerConn) is(instance uint64, worker Worker) bool {
+// connectedTo reports whether w is an open connection to the given process.
+func (w *workerConn) connectedTo(instance uint64, worker Worker) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.gone == nil && w.instance == instance && w.Worker == worker
+	return w.closeErr == nil && w.instance == instance && w.Worker == worker
 }
 
 // awaitCatalog waits for the catalog, which is a worker's first message.
@@ -85,7 +85,7 @@ func (w *workerConn) awaitCatalog(ctx context.Context) error {
 		w.early = nil
 		return nil
 	default:
-		return w.gone
+		return w.closeErr
 	}
 }
 
@@ -136,16 +136,16 @@ func (w *workerConn) take(messages [][]byte) error {
 // Gone implements link.Handler.
 func (w *workerConn) Gone(_ *link.Link, why error) {
 	w.mu.Lock()
-	if w.gone != nil {
+	if w.closeErr != nil {
 		w.mu.Unlock()
 		return
 	}
-	w.gone = why
+	w.closeErr = why
 	v := w.table
 	w.mu.Unlock()
 	w.respondedOnce.Do(func() { close(w.responded) })
 	if v != nil {
-		v.m.lost(v)
+		v.m.invalidate(v)
 	}
 	if conn := w.conn.Load(); conn != nil {
 		if !errors.Is(why, task.ErrCrashed) {

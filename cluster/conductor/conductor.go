@@ -48,14 +48,16 @@ type Conductor struct {
 	cfg             Config
 	raft            *raft.Raft
 	trans           *raft.NetworkTransport
-	opened          chan struct{} // closed when raft is set or Open has failed
+	opened          chan struct{} // closed when the raft field is set or Open has failed
 	transportClosed chan struct{} // closed once the transport is closed
 
 	closing sync.Once
 	done    chan struct{} // closed when Close has begun
 	ended   raft.Future   // completes when Raft has shut down
 
-	barrier atomic.Uint64 // the last term in which this conductor, as leader, has applied all earlier entries
+	// barrier is the latest term in which this conductor has completed a Raft barrier as leader. A barrier ensures that
+	// all earlier entries have been applied.
+	barrier atomic.Uint64
 
 	mu      sync.Mutex
 	state   *meta.State
@@ -95,7 +97,8 @@ func Open(cfg Config) (*Conductor, error) {
 	rc.LocalID = raft.ServerID(cfg.ID)
 	rc.Logger = logger
 	rc.HeartbeatTimeout, rc.ElectionTimeout, rc.LeaderLeaseTimeout = cfg.Election, cfg.Election, cfg.Election
-	// CommitTimeout limits how late a follower learns of a commit if it misses the barrier entry that Apply adds.
+	// Followers normally learn of a commit from the barrier entry that Apply appends. CommitTimeout bounds the delay
+	// for a follower that misses the entry.
 	rc.CommitTimeout = 2 * cfg.Election
 	rc.SnapshotInterval, rc.SnapshotThreshold, rc.TrailingLogs = time.Minute, 200, 200
 	rc.NoLegacyTelemetry = true
@@ -205,7 +208,7 @@ func (c *Conductor) Newer(ctx context.Context, version uint64) (*meta.State, err
 // term writes a barrier to the log; later ones only confirm the leadership with a round of heartbeats.
 func (c *Conductor) Fresh(ctx context.Context) (*meta.State, error) {
 	term := c.raft.CurrentTerm()
-	confirm := request(func() raft.Future {
+	confirm := lazyFuture(func() raft.Future {
 		if c.barrier.Load() == term {
 			return c.raft.VerifyLeader()
 		}
@@ -229,13 +232,14 @@ func (c *Conductor) Apply(ctx context.Context, cmd meta.Command) (meta.Answer, e
 		return meta.Answer{}, err
 	}
 	var f raft.ApplyFuture
-	if err := c.wait(ctx, request(func() raft.Future {
+	if err := c.wait(ctx, lazyFuture(func() raft.Future {
 		f = c.raft.Apply(b, enqueueTimeout(ctx))
 		return f
 	})); err != nil {
 		return meta.Answer{}, err
 	}
-	c.raft.Barrier(c.cfg.Election) // an extra entry notifies the followers of the commit immediately
+	// Append an extra entry, so that the followers learn of the commit immediately.
+	c.raft.Barrier(c.cfg.Election)
 	r, ok := f.Response().(result)
 	if !ok {
 		return meta.Answer{}, fmt.Errorf("%w: %w", ErrUnsure, c.Err())
@@ -243,7 +247,7 @@ func (c *Conductor) Apply(ctx context.Context, cmd meta.Command) (meta.Answer, e
 	return r.answer, r.err
 }
 
-// enqueueTimeout returns how long a command may wait to be enqueued by Raft.
+// enqueueTimeout returns how long to wait for Raft to enqueue a command.
 func enqueueTimeout(ctx context.Context) time.Duration {
 	if by, ok := ctx.Deadline(); ok {
 		return max(time.Until(by), time.Millisecond)
@@ -251,12 +255,12 @@ func enqueueTimeout(ctx context.Context) time.Duration {
 	return 10 * time.Second
 }
 
-// request is a raft.Future that submits its operation only when Error is called. This makes the submission part of the
-// wait, which matters because submitting blocks while Raft waits for the disk.
-type request func() raft.Future
+// lazyFuture is a raft.Future that submits its operation only when Error is called. Submitting blocks while Raft waits
+// for the disk, so it must happen inside Conductor.wait, which can be canceled.
+type lazyFuture func() raft.Future
 
 // Error implements raft.Future.
-func (r request) Error() error { return r().Error() }
+func (r lazyFuture) Error() error { return r().Error() }
 
 // wait waits for a Raft future. It also returns on shutdown, after which the future may never complete.
 func (c *Conductor) wait(ctx context.Context, f raft.Future) error {

@@ -139,8 +139,8 @@ func same(t *testing.T, nodes []*testNode) {
 	})
 }
 
-// Leaders crash while clients submit commands. Every acknowledged command is applied exactly once, and a restarted
-// conductor catches up.
+// TestLeadersAreLost crashes leaders while clients submit commands. It checks that every acknowledged command is
+// applied exactly once, and that a restarted conductor catches up.
 func TestLeadersAreLost(t *testing.T) {
 	nodes := threeNodes(t)
 	var mu sync.RWMutex // guards nodes
@@ -195,7 +195,8 @@ func TestLeadersAreLost(t *testing.T) {
 	}
 }
 
-// A snapshot replaces the log, both for a restarted node and for one that joins later.
+// TestSnapshots checks that both a restarted node and a newly joined node can get their state from a snapshot instead
+// of the log.
 func TestSnapshots(t *testing.T) {
 	nodes := []*testNode{newNode(t, "a")}
 	a := nodes[0]
@@ -264,7 +265,8 @@ func encoded(t *testing.T, c meta.Command) []byte {
 	return b
 }
 
-// A conductor with a full disk reports the error and stops. The others continue, and it recovers once there is space.
+// TestFullDisk checks that a conductor with a full disk reports the error and stops while the others continue, and that
+// it recovers once there is space.
 func TestFullDisk(t *testing.T) {
 	nodes := threeNodes(t)
 	if _, err := do(t, nodes, launched(1)); err != nil {
@@ -286,7 +288,7 @@ func TestFullDisk(t *testing.T) {
 	}
 }
 
-// A conductor stops at a command from a newer release instead of misinterpreting it.
+// TestNewerCommand checks that a conductor stops at a command from a newer release instead of misinterpreting it.
 func TestNewerCommand(t *testing.T) {
 	a := newNode(t, "a")
 	if err := a.Bootstrap([]meta.Member{a.Member}); err != nil {
@@ -304,7 +306,7 @@ func TestNewerCommand(t *testing.T) {
 	}
 }
 
-// Reads do not grow the log.
+// TestFreshWritesNothing checks that reads do not grow the log.
 func TestFreshWritesNothing(t *testing.T) {
 	nodes := threeNodes(t)
 	want, err := do(t, nodes, launched(1))

@@ -41,10 +41,11 @@ func (m *stateMachine) stop(why error) {
 	m.mu.Lock()
 	m.err = why
 	m.mu.Unlock()
-	go (*Conductor)(m).stop(why) // asynchronous: stop waits for Raft, which waits for this call
+	// Use a goroutine to avoid a deadlock: stop waits for Raft, and Raft waits for this call to return.
+	go (*Conductor)(m).stop(why)
 }
 
-// publish publishes s as the current state.
+// publish makes s the current state.
 func (m *stateMachine) publish(s *meta.State, index uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -85,8 +85,9 @@ func (c *Conductor) HandOver(ctx context.Context, to meta.Member) error {
 // resolver gives Raft the current address of a member.
 type resolver struct{ c *Conductor }
 
-// ServerAddr implements raft.ServerAddressProvider. It never returns an error, because after an error Raft would dial
-// the address in its configuration. If an earlier release wrote that address, it lacks the member's ID.
+// ServerAddr implements raft.ServerAddressProvider. It never returns an error, because Raft would then fall back to the
+// address in its configuration. That address lacks the member's ID if an earlier release wrote it, so Dial could not
+// verify the peer.
 func (r resolver) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	m := meta.Member{ID: string(id)}
 	if r.c.cfg.AddressOf != nil {

@@ -69,8 +69,8 @@ func Export(db *storage.DB, send func([]byte) error) error {
 	return errors.Join(err, it.Close())
 }
 
-// Import atomically replaces the Raft state with what Export sent on another node. The receive function returns io.EOF
-// after the last value. If the function is nil, Import leaves the state empty. Abstain must be called before a
+// Import atomically replaces the Raft state with the output of Export on another node. The receive function must return
+// io.EOF after the last value. If the function is nil, Import clears the state. Abstain must be called before a
 // Conductor uses an imported state.
 func Import(db *storage.DB, receive func() ([]byte, error)) error {
 	b := db.NewBatch()
@@ -122,7 +122,7 @@ func Replay(db *storage.DB) (*meta.State, error) {
 	if err != nil {
 		return nil, err
 	}
-	m, from := offline(), uint64(1)
+	m, from := newOfflineFSM(), uint64(1)
 	if snap != nil {
 		_, r, err := snapshots{db: db}.Open(snap.ID)
 		if err == nil {
@@ -145,8 +145,8 @@ func Replay(db *storage.DB) (*meta.State, error) {
 	return m.state, m.err
 }
 
-// offline returns a state machine without Raft.
-func offline() *stateMachine {
+// newOfflineFSM returns a state machine without Raft.
+func newOfflineFSM() *stateMachine {
 	m := &stateMachine{state: &meta.State{}, changed: make(chan struct{}), opened: make(chan struct{})}
 	close(m.opened)
 	return m
@@ -156,17 +156,17 @@ func offline() *stateMachine {
 func Recover(db *storage.DB, self meta.Member, by string, at time.Time) error {
 	rc := raft.DefaultConfig()
 	rc.LocalID, rc.Logger = raft.ServerID(self.ID), raftLogger(slog.New(slog.DiscardHandler))
-	fsm := recovering{offline(), meta.Command{By: by, At: at, Do: meta.Recovery{Node: self.Name}}}
+	fsm := recoveryFSM{newOfflineFSM(), meta.Command{By: by, At: at, Do: meta.Recovery{Node: self.Name}}}
 	return raft.RecoverCluster(rc, fsm, logStore{db}, stableStore{db: db}, newSnapshots(db), nil, configurationOf(self))
 }
 
-// recovering is a state machine that applies one more command before its snapshot.
-type recovering struct {
+// recoveryFSM is a state machine that applies one final command before it takes a snapshot.
+type recoveryFSM struct {
 	*stateMachine
 	last meta.Command
 }
 
-func (r recovering) Snapshot() (raft.FSMSnapshot, error) {
+func (r recoveryFSM) Snapshot() (raft.FSMSnapshot, error) {
 	s, _, err := r.state.Apply(r.last)
 	return snapshot{s}, errors.Join(r.err, err)
 }

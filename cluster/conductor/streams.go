@@ -17,8 +17,8 @@ import (
 // ServiceName is the name of the gRPC service that carries Raft traffic.
 const ServiceName = "ramaworkshop.Raft"
 
-// Service carries Raft traffic over the gRPC port of a node. It exists for as long as the node runs, while the node may
-// close and reopen its Conductor.
+// Service carries Raft traffic over a node's gRPC port. It lives as long as the node, even if the node closes and
+// reopens its Conductor.
 type Service struct {
 	// DB is the store that holds the Raft state.
 	DB *storage.DB

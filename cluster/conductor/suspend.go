@@ -8,15 +8,14 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Raft sends and answers heartbeats outside its main loop. A leader whose main loop waits for the disk therefore keeps
-// its followers, and cannot handle a request to transfer the leadership. The only way to replace such a leader is to
-// disconnect it.
+// Suspension is the only way to replace a leader whose disk has stalled. Raft handles heartbeats outside its main loop,
+// so the followers start no election while that loop waits for the disk. The blocked loop cannot handle a leadership
+// transfer either. The leader must therefore be disconnected.
 
 var errSuspended = errors.New("this conductor is suspended because its node is impaired")
 
-// Suspend disconnects the conductor from the others, or reconnects it. To Raft, that is a network partition: if the
-// conductor leads, the others elect a new leader. While it is suspended, the conductor accepts no commands and knows no
-// leader.
+// Suspend disconnects the conductor from the other conductors, or reconnects it. Raft sees a suspension as a network
+// partition, so a suspended leader is replaced. A suspended conductor accepts no commands and reports no leader.
 func (c *Conductor) Suspend(on bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -48,7 +47,7 @@ func isClosed(c <-chan struct{}) bool {
 	}
 }
 
-// streamLayer gives Raft connections that fail while the conductor is suspended.
+// streamLayer implements raft.StreamLayer. Its connections fail while the conductor is suspended.
 type streamLayer struct {
 	Streams
 	c *Conductor
@@ -66,15 +65,15 @@ func (l streamLayer) guard(conn net.Conn, err error) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return guarded{conn, l.c}, nil
+	return suspendableConn{conn, l.c}, nil
 }
 
-type guarded struct {
+type suspendableConn struct {
 	net.Conn
 	c *Conductor
 }
 
-func (g guarded) Read(p []byte) (int, error) {
+func (g suspendableConn) Read(p []byte) (int, error) {
 	n, err := g.Conn.Read(p)
 	if g.c.isSuspended() {
 		return 0, errSuspended
@@ -82,7 +81,7 @@ func (g guarded) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func (g guarded) Write(p []byte) (int, error) {
+func (g suspendableConn) Write(p []byte) (int, error) {
 	if g.c.isSuspended() {
 		return 0, errSuspended
 	}

@@ -66,8 +66,8 @@ func (c *Cluster) backUp(ctx context.Context, module, dir string, shared bool) (
 		}
 	}
 	if err == nil {
-		// Fetch the metadata before the data is snapshotted. A migration that the metadata marks as finished is then
-		// also finished in the data.
+		// Fetch the metadata before the data is snapshotted. This order guarantees that the snapshot includes every
+		// migration that the metadata marks as finished.
 		manifest.Metadata, err = c.ModuleMetadata(ctx, module)
 	}
 	if err == nil {
@@ -114,7 +114,7 @@ func (c *Cluster) Restore(
 		Module: b.Module, Source: b.Source, Needs: b.Needs, Tasks: b.Tasks, Threads: threads,
 		Workers: cmp.Or(l.Workers, min(b.Workers, threads)), Replication: cmp.Or(l.Replication, b.Replication),
 	}}
-	m := &checked{}
+	m := &checkedModule{}
 	err := c.checkRestore(ctx, b)
 	if err == nil {
 		action.Settings, err = changes.apply(b.Settings)
@@ -139,7 +139,7 @@ func (c *Cluster) Restore(
 	if err != nil {
 		return nil, fmt.Errorf("restore %s: %w", b.Module, err)
 	}
-	return c.feed(ctx, d, b, launched)
+	return c.sendBackup(ctx, d, b, launched)
 }
 
 // checkRestore returns an error if a backup does not fit the cluster.
@@ -160,8 +160,8 @@ func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
 	return nil
 }
 
-// checkOffsets checks that each mirrored depot reaches the offsets up to which the module had read it at the time of
-// the backup.
+// checkOffsets returns an error if a mirrored depot ends before an offset that the module had already reached when the
+// backup was taken.
 func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err error) {
 	partitions := map[[2]string][]engine.Partition{}
 	for _, read := range b.Mirrors {
@@ -192,7 +192,7 @@ func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err err
 // that the module accepts its settings. It also stores the binary of a compiled module on the nodes.
 func (c *Cluster) checkCode(
 	ctx context.Context, d *backup.Dir, b *backup.Manifest, settings map[string]string,
-) (*checked, error) {
+) (*checkedModule, error) {
 	var args meta.Args
 	err := json.Unmarshal(b.Args, &args)
 	if err != nil {
@@ -215,9 +215,9 @@ func (c *Cluster) checkCode(
 // wait allows the user to repeat the command immediately.
 const failureLimit = 10 * time.Second
 
-// feed waits until all workers of a launch are prepared, sends them the backup, and waits for the outcome of the
+// sendBackup waits until all workers of a launch are prepared, sends them the backup, and waits for the outcome of the
 // launch.
-func (c *Cluster) feed(
+func (c *Cluster) sendBackup(
 	ctx context.Context, d *backup.Dir, b *backup.Manifest, launched meta.Answer,
 ) (*meta.Module, error) {
 	ctx, cancel := context.WithCancel(ctx)

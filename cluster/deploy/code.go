@@ -62,8 +62,8 @@ func suggest(key string, known []string, list string) string {
 	return ""
 }
 
-// A checked value describes a module that has passed its checks and is ready to be submitted.
-type checked struct {
+// checkedModule is a module that has passed its checks and is ready to be submitted.
+type checkedModule struct {
 	*inspect.Result
 	name   string
 	source []byte
@@ -77,7 +77,7 @@ type checked struct {
 type planner func(module string) (*inspect.Check, error)
 
 // check loads and checks a module. It also stores a compiled module on the nodes.
-func (c *Cluster) check(ctx context.Context, code *Code, plan planner) (m *checked, err error) {
+func (c *Cluster) check(ctx context.Context, code *Code, plan planner) (m *checkedModule, err error) {
 	var check *inspect.Check
 	once := func(module string) (_ *inspect.Check, err error) {
 		check, err = plan(module)
@@ -100,7 +100,7 @@ func (c *Cluster) check(ctx context.Context, code *Code, plan planner) (m *check
 	return m, nil
 }
 
-func (c *Cluster) checkSource(s *bundle.Source, variable string, plan planner) (*checked, error) {
+func (c *Cluster) checkSource(s *bundle.Source, variable string, plan planner) (*checkedModule, error) {
 	var check *inspect.Check
 	configured := *s
 	configured.Configure = func(module string) (d ramabridge.Deployment, err error) {
@@ -114,11 +114,11 @@ func (c *Cluster) checkSource(s *bundle.Source, variable string, plan planner) (
 		return nil, err
 	}
 	result, err := check.Run(c.Router, m)
-	return &checked{Result: result, name: m.Name, source: needed.Pack()}, err
+	return &checkedModule{Result: result, name: m.Name, source: needed.Pack()}, err
 }
 
 // nodes returns the nodes on which the module may be placed.
-func (m *checked) nodes(ctx context.Context, c *Cluster) ([]string, error) {
+func (m *checkedModule) nodes(ctx context.Context, c *Cluster) ([]string, error) {
 	nodes, err := c.Node().Supervisors(ctx)
 	if m.binary != nil {
 		nodes = slices.DeleteFunc(nodes, func(n string) bool { return !slices.Contains(m.holders, n) })

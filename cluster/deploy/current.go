@@ -27,7 +27,7 @@ func (c *Cluster) CurrentCode(ctx context.Context, module, temp string) (*Code, 
 	switch {
 	case i == nil:
 		return nil, fmt.Errorf("update %s: the module is not running: %s", module, m.Reason)
-	case m.Next() != nil: // this update could undo the one that is in progress
+	case m.Next() != nil: // refuse, because this update could undo the operation in progress
 		return nil, fmt.Errorf(`cannot update module %s in the state %q: retry when "ramaworkshop status %[1]s" shows `+
 			"that it is running", module, m.State)
 	}

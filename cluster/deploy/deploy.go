@@ -157,7 +157,8 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 		return nil, err
 	}
 	scale := &meta.Scale{Module: module, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication}
-	if now := m.Now(); now != nil && m.State == meta.Running && now.Serves() { // otherwise Scale is rejected
+	// Fetch the metadata only if the module is serving. In any other state, the conductors reject the command.
+	if now := m.Now(); now != nil && m.State == meta.Running && now.Serves() {
 		var args meta.Args
 		if err := json.Unmarshal(now.Args, &args); err != nil {
 			return nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", module, err)

@@ -30,7 +30,8 @@ func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, mov
 	if err := c.Mark(ctx, n.Name, direct, true); err != nil {
 		return err
 	}
-	if seen, err = c.Node().State(ctx, api.StateQuery{Fresh: true}); err != nil { // include recent launches
+	// Read the state again, to include modules that were launched before the node was marked.
+	if seen, err = c.Node().State(ctx, api.StateQuery{Fresh: true}); err != nil {
 		return err
 	}
 	var errs []error

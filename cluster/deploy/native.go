@@ -66,16 +66,16 @@ func Platform(ctx context.Context, node *api.Client, goos, goarch string) (strin
 		"with the environment variables GOOS and GOARCH", strings.Join(chosen, ", "))
 }
 
-// A staged value describes a binary that has been uploaded to a first node.
-type staged struct {
+// stagedBinary is a binary that has been uploaded to one node, from which it is copied to the others.
+type stagedBinary struct {
 	binary meta.Binary
 	first  *api.Client
 	nodes  []api.Node // the nodes that can run the binary, starting with the one that has it
 	output io.Writer
 }
 
-// stage uploads a binary to one of the nodes that can run it. The caller closes staged.first.
-func (c *Cluster) stage(ctx context.Context, file string, b meta.Binary) (*staged, error) {
+// stage uploads a binary to one of the nodes that can run it. The caller closes stagedBinary.first.
+func (c *Cluster) stage(ctx context.Context, file string, b meta.Binary) (*stagedBinary, error) {
 	if err := binaries.Check(b); err != nil {
 		return nil, err
 	}
@@ -83,7 +83,7 @@ func (c *Cluster) stage(ctx context.Context, file string, b meta.Binary) (*stage
 	if err != nil {
 		return nil, err
 	}
-	s := &staged{binary: b, output: c.output()}
+	s := &stagedBinary{binary: b, output: c.output()}
 	s.nodes = slices.DeleteFunc(slices.Clone(all), func(n api.Node) bool { return n.Platform != b.Platform })
 	if len(s.nodes) == 0 {
 		return nil, fmt.Errorf("the binary was built for %s, but the nodes that accept compiled modules run on %s",
@@ -116,7 +116,7 @@ func upload(ctx context.Context, to *api.Client, file string, b meta.Binary) err
 }
 
 // ask runs the binary with a request on the first node. It records the binary's protocol version in s.binary.
-func (s *staged) ask(ctx context.Context, q inspect.Request) (*inspect.Response, error) {
+func (s *stagedBinary) ask(ctx context.Context, q inspect.Request) (*inspect.Response, error) {
 	request, err := json.Marshal(q)
 	if err != nil {
 		return nil, err
@@ -142,8 +142,8 @@ func (s *staged) ask(ctx context.Context, q inspect.Request) (*inspect.Response,
 	if why := node.Unfit(meta.Deployment{Binary: &s.binary}); why != "" {
 		return nil, fmt.Errorf("node %s %s", node.Name, why)
 	}
-	// A successful run without a Check has only the output of the init functions. Skip that output, because the run
-	// with the Check prints it again.
+	// Print the output only after a Check or an error. Any other run prints only the output of the init functions,
+	// which the later run with a Check repeats.
 	if q.Check != nil || r.Error != "" {
 		fmt.Fprint(s.output, ran.Output)
 	}
@@ -161,7 +161,7 @@ func (s *staged) ask(ctx context.Context, q inspect.Request) (*inspect.Response,
 // spread copies the binary from the first node to the others, and returns the nodes that have it. It fails unless a
 // majority of the nodes have the binary, so that the binary survives the loss of a node. The remaining nodes fetch the
 // binary when they need it.
-func (s *staged) spread(ctx context.Context) (holders []string, err error) {
+func (s *stagedBinary) spread(ctx context.Context) (holders []string, err error) {
 	errs := make([]error, len(s.nodes))
 	var copying sync.WaitGroup
 	for at, n := range s.nodes[1:] {
@@ -189,7 +189,7 @@ func (s *staged) spread(ctx context.Context) (holders []string, err error) {
 	return holders, nil
 }
 
-func (c *Cluster) checkExecutable(ctx context.Context, code *Code, plan planner) (*checked, error) {
+func (c *Cluster) checkExecutable(ctx context.Context, code *Code, plan planner) (*checkedModule, error) {
 	b, err := binaries.Identify(code.Executable)
 	if err != nil {
 		return nil, err
@@ -216,7 +216,9 @@ func (c *Cluster) checkExecutable(ctx context.Context, code *Code, plan planner)
 		Files: []bundle.File{{Name: "types.go", Text: described.Declarations.Text}}, Renamed: described.Declarations.Renamed,
 	}
 	holders, err := s.spread(ctx)
-	return &checked{Result: r.Result, name: r.Module, source: source.Pack(), binary: &s.binary, holders: holders}, err
+	return &checkedModule{
+		Result: r.Result, name: r.Module, source: source.Pack(), binary: &s.binary, holders: holders,
+	}, err
 }
 
 // download stores a module's binary, from the first node that has an intact copy.

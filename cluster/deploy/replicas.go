@@ -27,7 +27,7 @@ func (c *Cluster) MoveReplicas(ctx context.Context, module, node string) (*meta.
 }
 
 // AwaitLosses waits until the conductors have marked the module's replicas on all missing nodes as lost, and returns
-// the module. A new lead conductor first gives the nodes some time to return.
+// the module. This can take a while, because a newly elected lead conductor gives missing nodes time to return.
 func (c *Cluster) AwaitLosses(ctx context.Context, module string) (*meta.Module, error) {
 	for waited := false; ; waited = true {
 		nodes, err := c.Node().Nodes(ctx)
@@ -84,7 +84,7 @@ func (c *Cluster) Rebuild(ctx context.Context, module string) (*meta.Module, err
 	})
 }
 
-// changeReplicas submits an action and waits until the module's instance is finished.
+// changeReplicas submits an action and waits until the finished callback returns true for the module's instance.
 func (c *Cluster) changeReplicas(
 	ctx context.Context, module string, a meta.Action, finished func(*meta.Instance) bool,
 ) (*meta.Module, error) {

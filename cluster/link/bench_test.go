@@ -38,9 +38,9 @@ func cpu() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// BenchmarkRoundTrips sends 100-byte messages from many goroutines, each of which waits for its reply, over gRPC and
-// over plain TCP. Both sides are in this process. Frames hold more messages if the writer yields twice before it sends
-// than if it does not yield (see the variable yields).
+// BenchmarkRoundTrips compares round trips of 100-byte messages over gRPC and over plain TCP. Many goroutines each send
+// a message and wait for its reply. Both sides run in this process. The benchmark also varies how often the writer
+// yields before it sends, because yielding puts more messages into each frame.
 func BenchmarkRoundTrips(b *testing.B) {
 	for _, flying := range []int{64, 1024} {
 		for _, by := range []struct {

@@ -37,7 +37,7 @@ func (l *Link) connect() bool {
 		defer c.Close()
 		if err = l.greet(c); err == nil {
 			stop := l.host.o.After(longestPause, func() {})
-			return l.carry(c) || !stop()
+			return l.runConn(c) || !stop()
 		}
 	}
 	if no := new(closeError); errors.As(err, &no) {
@@ -59,7 +59,7 @@ func (l *Link) greet(c Conn) error {
 
 	l.mu.Lock()
 	l.attempt++
-	hi := &hello{from: l.host.o.Self, number: l.number, attempt: l.attempt, want: l.want, met: l.met,
+	hi := &hello{from: l.host.o.Self, number: l.number, attempt: l.attempt, want: l.wantID, peerKnown: l.peerKnown,
 		knownIncarnation: l.peer.Incarnation, taken: l.in.progress, greeting: l.greeting}
 	l.mu.Unlock()
 	err := c.Send([][]byte{hi.encode()})
@@ -84,7 +84,7 @@ func (l *Link) greet(c Conn) error {
 		return w.refusal
 	case hi.want != "" && w.from.ID != hi.want:
 		return &closeError{ErrWrongPeer, fmt.Sprintf("the process at %s is %s, not %s", l.addr, w.from, hi.want)}
-	case hi.met && w.from != l.Peer():
+	case hi.peerKnown && w.from != l.Peer():
 		return &closeError{ErrRestarted, fmt.Sprintf("%s has restarted as process %s (incarnation %d)", l.name(), w.from,
 			w.from.Incarnation)}
 	}
@@ -94,7 +94,7 @@ func (l *Link) greet(c Conn) error {
 	return nil
 }
 
-// leave notifies a peer that has just accepted the link that the link has ended, and waits for the peer to close c.
+// leave handles a link that ended during its handshake. It notifies the peer, and waits for the peer to close c.
 func (l *Link) leave(c Conn, no *closeError) error {
 	err := c.Send([][]byte{encodeEnd(no)})
 	for err == nil {
@@ -123,8 +123,8 @@ func (l *Link) attach(c Conn, attempt uint64, taken progress, peer Peer) (progre
 		return progress{}, errStaleGreeting
 	}
 	l.attempt = attempt
-	if !l.met {
-		l.met, l.peer = true, peer
+	if !l.peerKnown {
+		l.peerKnown, l.peer = true, peer
 		close(l.up)
 	}
 	if err := l.out.resume(taken); err != nil {

@@ -1,8 +1,8 @@
 package link
 
-// Passing a message to another goroutine wakes a thread, which costs about as much as a loopback network hop. Under
-// load that cost is shared by a whole frame. A single request or response would pay the full cost, so a link sends and
-// delivers it without changing goroutines.
+// This file implements a fast path that sends and delivers a single request or response without switching goroutines.
+// Handing a message to another goroutine wakes a thread, which costs about as much as a loopback network hop. Under
+// load, all messages in a frame share that cost, but a single message would pay it in full.
 
 // An Immediate is a Handler that can be called by the goroutine that reads the connection.
 type Immediate interface {
@@ -15,8 +15,8 @@ type Immediate interface {
 // fits in the connection's buffer, so Send does not block.
 const directBytes = 4 << 10
 
-// An alternation detects that a link sends and receives single messages in turn. In that case there is nothing to
-// batch.
+// An alternation detects a request-response pattern, in which a link sends and receives single messages in turn.
+// Batching cannot help such a link.
 type alternation struct {
 	// A run is a sequence of messages in one direction. These fields are the lengths of the current and the previous
 	// run: positive for sent messages, negative for received ones.
@@ -41,7 +41,8 @@ func (l *Link) sendDirectly() bool {
 	if c == nil || l.sending == c || l.out.bytes > directBytes {
 		return false
 	}
-	if l.sendFrame(c) != nil { // the frame is sent again over the next connection
+	// On failure, close the connection. The frame is sent again over the next connection.
+	if l.sendFrame(c) != nil {
 		l.mu.Unlock()
 		c.Close()
 		l.mu.Lock()
@@ -64,7 +65,7 @@ func (l *Link) deliverDirectly() bool {
 		return false
 	}
 	l.in.frames[0], l.in.frames = arrival{}, l.in.frames[:0]
-	l.handled(f.size)
+	l.markHandled(f.size)
 	l.in.busy = l.err != nil
 	return !l.in.busy
 }

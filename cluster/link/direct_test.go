@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// immediate is a taker that accepts every other call of TryReceive.
+// immediate is a recorder that accepts every second call of TryReceive.
 type immediate struct {
-	taker
+	recorder
 	tries atomic.Int64
 }
 
@@ -29,7 +29,8 @@ func (k *immediate) TryReceive(l *Link, message []byte) bool {
 // echoing returns a link to a worker that sends each message back. If batched is set, the worker sends nothing back.
 func echoing(t *testing.T, net *Memory, batched bool) (l *Link, there, back *immediate) {
 	there, back = &immediate{}, &immediate{}
-	if !batched { // a reply would carry the acknowledgment
+	// Do not echo in batched mode, because the acknowledgment would be piggybacked on the reply.
+	if !batched {
 		there.each = func(l *Link, m []byte) { _ = l.Send(m) }
 	}
 	net.Listen("w:1", host(t, Options{Self: Peer{"worker", 1}, Batched: batched,
@@ -81,7 +82,7 @@ func TestLongRequestDoesNotBlock(t *testing.T) {
 	l := host(t, Options{Self: Peer{"other", 1}, Dial: func(ctx context.Context, addr string) (Conn, error) {
 		c, err := net.Dial(ctx, addr)
 		return stuckConn{c, &gate}, err
-	}}).Dial("w:1", "worker", nil, &taker{each: func(*Link, []byte) { answers <- struct{}{} }})
+	}}).Dial("w:1", "worker", nil, &recorder{each: func(*Link, []byte) { answers <- struct{}{} }})
 	must(t, l.Send([]byte("first")))
 	<-answers
 	gate.Lock()
@@ -90,7 +91,8 @@ func TestLongRequestDoesNotBlock(t *testing.T) {
 	<-answers
 }
 
-// Single requests alternate with bursts, while connections break.
+// TestDirectMessagesSurviveBreaks checks that a mix of single requests and bursts arrives in order and exactly once
+// while connections break.
 func TestDirectMessagesSurviveBreaks(t *testing.T) {
 	for seed := range uint64(20) {
 		synctest.Test(t, func(t *testing.T) {
@@ -111,8 +113,9 @@ func TestDirectMessagesSurviveBreaks(t *testing.T) {
 				time.Sleep(time.Duration(rng.IntN(20)) * time.Millisecond)
 			}
 			time.Sleep(time.Minute)
-			if all := strings.Join(want, " "); there.told() != all || back.told() != all || l.Waiting() > 0 {
-				t.Errorf("seed %d: %d bytes unconfirmed; received %s\nand back %s", seed, l.Waiting(), there.told(), back.told())
+			if all := strings.Join(want, " "); there.received() != all || back.received() != all || l.Waiting() > 0 {
+				t.Errorf("seed %d: %d bytes unconfirmed; received %s\nand back %s",
+					seed, l.Waiting(), there.received(), back.received())
 			}
 		})
 	}

@@ -20,6 +20,6 @@
 //	confirmed  3 ack
 //	end        4 code reason
 //
-// Numbers are varints. The fields up to self and the fields of a refusal are the same in every version, so that a
-// process can report a version mismatch.
+// Numbers are varints. Every version keeps the fields up to "self", and the fields of a refusal, unchanged. This lets a
+// process report a version mismatch.
 package link

@@ -10,7 +10,8 @@ type nobody struct{}
 func (nobody) Receive(*Link, [][]byte) {}
 func (nobody) Gone(*Link, error)       {}
 
-// Any input is either accepted or rejected with an error, and the delivered messages match the input's frames.
+// FuzzFrames checks that any input is either accepted or rejected with an error, and the delivered messages match the
+// input's frames.
 func FuzzFrames(f *testing.F) {
 	frames := func(fs ...[]byte) (b []byte) {
 		for _, f := range fs {
@@ -32,7 +33,7 @@ func FuzzFrames(f *testing.F) {
 		h := New(Options{Self: Peer{"worker", 1}})
 		defer h.Close()
 		l := newLink(h, nobody{})
-		close(l.decided)
+		close(l.acceptDone)
 		c, _ := newPipe()
 		if _, no := l.attach(c, 1, progress{}, Peer{"odd", 1}); no != nil {
 			t.Fatal(no)

@@ -57,7 +57,7 @@ func host(t testing.TB, o Options) *Host {
 var plain = grpc.WithTransportCredentials(insecure.NewCredentials())
 
 func TestGRPC(t *testing.T) {
-	var there, back taker
+	var there, back recorder
 	long := bytes.Repeat([]byte("0123456789"), 1<<20)
 	there.each = func(l *Link, m []byte) { must(t, l.Send(m)) }
 	addr := listen(t, host(t, Options{Self: Peer{"worker", 1}, Accept: there.accept}))
@@ -67,11 +67,11 @@ func TestGRPC(t *testing.T) {
 	}
 	must(t, l.Room(soon(t), 0))
 	must(t, there.link(t).Room(soon(t), 0))
-	if want := "first " + string(long) + "  last"; there.told() != want || back.told() != want {
-		t.Errorf("there came %d bytes, back %d, of %d", len(there.told()), len(back.told()), len(want))
+	if want := "first " + string(long) + "  last"; there.received() != want || back.received() != want {
+		t.Errorf("there came %d bytes, back %d, of %d", len(there.received()), len(back.received()), len(want))
 	}
 
-	// The port has other services, too.
+	// Check that other gRPC services work on the same port.
 	client, err := grpc.NewClient(addr, plain)
 	must(t, err)
 	defer client.Close()
@@ -82,10 +82,11 @@ func TestGRPC(t *testing.T) {
 	for there.goneBy() == nil && soon(t).Err() == nil {
 		time.Sleep(time.Millisecond)
 	}
-	is(t, there.why(t), ErrClosed, "client has closed the link")
+	checkError(t, there.goneErr(t), ErrClosed, "client has closed the link")
 }
 
-// No message is lost, duplicated or reordered when connections break with traffic in both directions.
+// TestGRPCBreaks checks that no message is lost, duplicated or reordered when connections break with traffic in both
+// directions.
 func TestGRPCBreaks(t *testing.T) {
 	var mu sync.Mutex
 	var conns []net.Conn
@@ -96,7 +97,7 @@ func TestGRPCBreaks(t *testing.T) {
 		conns = append(conns, c)
 		return c, err
 	})
-	var there, back taker
+	var there, back recorder
 	there.each = func(l *Link, m []byte) { must(t, l.Send(m)) }
 	addr := listen(t, host(t, Options{Self: Peer{"worker", 1}, Accept: there.accept}))
 	l := host(t, Options{Self: Peer{"client", 1}, Dial: GRPC(plain, dialer)}).Dial(addr, "worker", nil, &back)
@@ -119,7 +120,7 @@ func TestGRPCBreaks(t *testing.T) {
 	}
 	must(t, l.Room(soon(t), 0))
 	must(t, there.link(t).Room(soon(t), 0))
-	if all := strings.Join(want, " "); there.told() != all || back.told() != all {
+	if all := strings.Join(want, " "); there.received() != all || back.received() != all {
 		t.Error("what came is not what was sent")
 	}
 }
@@ -128,7 +129,7 @@ func TestNobodyThere(t *testing.T) {
 	at, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	at.Close()
-	var k taker
+	var k recorder
 	l := host(t, Options{Self: Peer{"client", 1}, Dial: GRPC(plain)}).Dial(at.Addr().String(), "worker", nil, &k)
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
@@ -139,7 +140,7 @@ func TestNobodyThere(t *testing.T) {
 
 	none := listen(t, nil)
 	l = host(t, Options{Self: Peer{"client", 1}, Dial: GRPC(plain)}).Dial(none, "worker", nil, &k)
-	is(t, l.Ready(soon(t)), ErrRefused, none+" does not accept links: unknown service ramaworkshop.Link")
+	checkError(t, l.Ready(soon(t)), ErrRefused, none+" does not accept links: unknown service ramaworkshop.Link")
 }
 
 // certificate creates a certificate for 127.0.0.1 with the given issuer, or a self-signed one if the issuer is nil.
@@ -166,7 +167,7 @@ func TestMutualTLS(t *testing.T) {
 	ca := certificate(t, nil)
 	pool := x509.NewCertPool()
 	pool.AddCert(ca.Leaf)
-	var there, back taker
+	var there, back recorder
 	there.each = func(l *Link, m []byte) { must(t, l.Send(m)) }
 	addr := listen(t, host(t, Options{Self: Peer{"worker", 1}, Accept: there.accept}), grpc.Creds(credentials.NewTLS(
 		&tls.Config{Certificates: []tls.Certificate{*certificate(t, ca)}, ClientCAs: pool,
@@ -178,12 +179,13 @@ func TestMutualTLS(t *testing.T) {
 	must(t, l.Send([]byte("secret")))
 	must(t, l.Room(soon(t), 0))
 	must(t, there.link(t).Room(soon(t), 0))
-	if back.told() != "secret" {
-		t.Errorf("%q came back", back.told())
+	if back.received() != "secret" {
+		t.Errorf("%q came back", back.received())
 	}
 
-	// A client without a certificate cannot connect. The link keeps retrying, because the error may be temporary.
-	var none taker
+	// Check that a client without a certificate cannot connect. Its link keeps retrying, because the error may be
+	// temporary.
+	var none recorder
 	l = host(t, Options{Self: Peer{"other", 1}, Dial: GRPC(with())}).Dial(addr, "", nil, &none)
 	ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
 	defer cancel()

@@ -18,9 +18,9 @@ type Caller struct {
 	Certificate *x509.Certificate
 }
 
-// A Guard refuses connections before a host sees them. Options.Accept runs too late for authorization. A connection
-// that claims the ID of a known process resumes that process's link without a call of Accept. If the connection claims
-// a higher incarnation, it ends that process's links.
+// A Guard authorizes connections before a Host sees them. Options.Accept runs too late for this purpose: by claiming
+// the ID of a known process, a connection can resume that process's link without a call of Accept. By claiming a higher
+// incarnation, it can close that process's links.
 type Guard struct {
 	Server Server
 	// Check authorizes each connection. If Check returns an error that matches ErrWrongPeer, the caller's link ends
@@ -61,7 +61,7 @@ func (g *Guard) Serve(c Conn) {
 
 func afterFunc(d time.Duration, f func()) (stop func() bool) { return time.AfterFunc(d, f).Stop }
 
-// authenticated is the part of a Conn that knows the result of the TLS handshake.
+// authenticated is embedded in Conn implementations to hold the result of the TLS handshake.
 type authenticated struct{ auth credentials.AuthInfo }
 
 func (a *authenticated) certificate() *x509.Certificate {

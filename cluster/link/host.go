@@ -38,9 +38,9 @@ type Options struct {
 	// Lost is how long an established link survives without a connection. The default is 30 seconds. Detecting an
 	// unresponsive machine takes up to 15 seconds more.
 	Lost time.Duration
-	// Batched should be set for a protocol that has its own batching and acknowledgements. A link then sends each
-	// message without waiting for more, and acknowledges only once a second, so the sender's calls of Link.Room take
-	// longer.
+	// Batched should be set for a protocol that does its own batching and acknowledgment. Links then send each message
+	// immediately, and acknowledge received frames only once a second. As a result, Link.Room blocks longer on the
+	// sending side.
 	Batched bool
 	// After calls f in a new goroutine after d, unless stop is called first. The default uses time.AfterFunc.
 	After func(d time.Duration, f func()) (stop func() bool)
@@ -63,7 +63,7 @@ type Host struct {
 
 	mu      sync.Mutex
 	closed  bool
-	running sync.WaitGroup // the host's goroutines and the calls to Serve
+	running sync.WaitGroup // counts the host's goroutines and the running calls of Serve
 	number  uint64         // the number of the last dialed link
 	dialed  map[*Link]bool
 	callers map[string]*caller
@@ -102,11 +102,11 @@ func New(o Options) *Host {
 // on one link do not delay another.
 func (h *Host) Dial(addr, want string, greeting []byte, handler Handler) *Link {
 	l := newLink(h, handler)
-	l.addr, l.want, l.greeting = addr, want, greeting
+	l.addr, l.wantID, l.greeting = addr, want, greeting
 	h.mu.Lock()
 	h.number++
 	l.number = h.number
-	close(l.decided)
+	close(l.acceptDone)
 	closed := h.closed
 	if !closed {
 		h.dialed[l] = true
@@ -217,7 +217,7 @@ func (h *Host) Serve(c Conn) {
 		l.detach(c, err)
 		return
 	}
-	l.carry(c)
+	l.runConn(c)
 }
 
 func (h *Host) refuse(c Conn, no *closeError) {
@@ -246,7 +246,7 @@ func (h *Host) admit(c Conn, hi *hello) (*Link, *closeError) {
 	if hi.want != "" && hi.want != self.ID {
 		return nil, &closeError{ErrWrongPeer, fmt.Sprintf("%s expected to reach %s but reached %s", hi.from, hi.want, self)}
 	}
-	if hi.met && hi.knownIncarnation != self.Incarnation {
+	if hi.peerKnown && hi.knownIncarnation != self.Incarnation {
 		return nil, &closeError{ErrRestarted, fmt.Sprintf("%s has restarted: it is now incarnation %d (previously %d)",
 			self, self.Incarnation, hi.knownIncarnation)}
 	}
@@ -270,7 +270,7 @@ func (h *Host) admit(c Conn, hi *hello) (*Link, *closeError) {
 		h.callers[hi.from.ID] = from
 	}
 	l, made := from.links[hi.number], false
-	if l == nil && !hi.met {
+	if l == nil && !hi.peerKnown {
 		l, made = newLink(h, nil), true
 		l.peer, l.addr, l.number = hi.from, c.Remote(), hi.number
 		from.links[hi.number] = l
@@ -296,9 +296,9 @@ func (h *Host) admit(c Conn, hi *hello) (*Link, *closeError) {
 			l.end(no, no, false)
 		}
 		l.handler = handler
-		close(l.decided)
+		close(l.acceptDone)
 	default:
-		<-l.decided
+		<-l.acceptDone
 	}
 	return l, nil
 }

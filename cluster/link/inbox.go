@@ -15,7 +15,7 @@ const (
 // An arrival is a frame that waits for the handler.
 type arrival struct {
 	size int
-	// The messages stay encoded, because a slice for each message can take many times more memory.
+	// messages holds the messages in encoded form, because a slice for each message can take many times more memory.
 	messages []byte
 	long     []byte // the reassembled message, if this frame was its last part
 }
@@ -68,7 +68,7 @@ func (i *inbox) takeAck() uint64 {
 
 // deliver passes frames to the handler until the inbox is empty. It calls Gone if the link has ended.
 func (l *Link) deliver() {
-	<-l.decided
+	<-l.acceptDone
 	var messages [][]byte
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -89,7 +89,7 @@ func (l *Link) deliver() {
 				clear(messages)
 			}
 			l.mu.Lock()
-			l.handled(f.size)
+			l.markHandled(f.size)
 		}
 		clear(frames)
 		l.in.spare = frames[:0]
@@ -107,8 +107,8 @@ func (l *Link) deliver() {
 	}
 }
 
-// handled records that the handler has finished a frame, and schedules the acknowledgment.
-func (l *Link) handled(size int) {
+// markHandled records that the handler has finished a frame, and schedules the acknowledgment.
+func (l *Link) markHandled(size int) {
 	l.in.handled++
 	l.in.bytes -= size
 	l.in.unackedBytes += size

@@ -17,13 +17,13 @@ type Link struct {
 	number   uint64
 	attempt  uint64 // the number of the latest connection attempt
 	addr     string
-	want     string // ID of the process that was dialed
+	wantID   string // ID of the process that was dialed
 	greeting []byte
 
-	alive   context.Context // canceled when the link ends
-	finish  context.CancelFunc
-	up      chan struct{} // closed when the link first connects
-	decided chan struct{} // for an incoming link, closed when Accept has returned
+	alive      context.Context // canceled when the link ends
+	finish     context.CancelFunc
+	up         chan struct{} // closed when the link first connects
+	acceptDone chan struct{} // for an incoming link, closed when Accept has returned
 
 	// reading is held while a frame is processed, so that no new connection is attached in the meantime.
 	reading sync.Mutex
@@ -32,7 +32,7 @@ type Link struct {
 	mu            sync.Mutex
 	work          sync.Cond // wakes the writer when there is data or the connection changes
 	peer          Peer
-	met           bool  // peer is known
+	peerKnown     bool  // set once the peer field is valid
 	conn          Conn  // the current connection, or nil
 	connErr       error // the error of the last connection or connection attempt
 	breaks        int
@@ -58,7 +58,7 @@ type roomWaiter struct {
 }
 
 func newLink(h *Host, handler Handler) *Link {
-	l := &Link{host: h, handler: handler, up: make(chan struct{}), decided: make(chan struct{})}
+	l := &Link{host: h, handler: handler, up: make(chan struct{}), acceptDone: make(chan struct{})}
 	l.alive, l.finish = context.WithCancel(context.Background())
 	l.work.L = &l.mu
 	l.out.first = 1
@@ -184,7 +184,7 @@ func (l *Link) Ready(ctx context.Context) error {
 	case <-ctx.Done():
 	}
 	l.mu.Lock()
-	met, broken, err := l.met, l.connErr, l.err
+	met, broken, err := l.peerKnown, l.connErr, l.err
 	l.mu.Unlock()
 	if met || err != nil {
 		return err
@@ -208,36 +208,36 @@ func (l *Link) name() string {
 	switch {
 	case p.ID != "":
 		return fmt.Sprintf("%s (%s)", p, l.addr)
-	case l.want != "":
-		return fmt.Sprintf("%s (%s)", l.want, l.addr)
+	case l.wantID != "":
+		return fmt.Sprintf("%s (%s)", l.wantID, l.addr)
 	}
 	return l.addr
 }
 
-// end ends the link, unless it has already ended. The argument "why" becomes the link's error. The argument "say", if
-// not nil, is sent to the peer as the reason. If "tell" is set, the handler's Gone method is called.
-func (l *Link) end(why, say *closeError, tell bool) {
+// end ends the link with the error cause, unless it has already ended. If peerReason is not nil, it is sent to the
+// peer. If notifyHandler is set, the handler's Gone method is called.
+func (l *Link) end(cause, peerReason *closeError, notifyHandler bool) {
 	l.mu.Lock()
 	if l.err != nil {
 		l.mu.Unlock()
 		return
 	}
-	l.err = why
+	l.err = cause
 	l.out = outbox{first: 1}
-	l.mute = !tell
+	l.mute = !notifyHandler
 	c := l.conn
-	l.peerReason = say
+	l.peerReason = peerReason
 	if l.stopLostTimer != nil {
 		l.stopLostTimer()
 	}
-	run := tell && l.in.begin()
+	run := notifyHandler && l.in.begin()
 	l.mu.Unlock()
 	l.finish()
 	l.work.Broadcast()
 	if run {
 		l.host.start(l.deliver)
 	}
-	if c != nil && say != nil {
+	if c != nil && peerReason != nil {
 		l.host.o.After(closeTimeout, c.Close)
 	} else if c != nil {
 		c.Close()

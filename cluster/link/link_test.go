@@ -15,9 +15,9 @@ import (
 
 func TestMain(m *testing.M) { suite.MainWithoutLeaks(m) }
 
-// A taker is a handler that records its calls.
-type taker struct {
-	each func(l *Link, message []byte) // optional
+// A recorder is a handler that records its calls.
+type recorder struct {
+	each func(l *Link, message []byte) // if not nil, called for each message
 
 	mu    sync.Mutex
 	got   []string
@@ -25,7 +25,7 @@ type taker struct {
 	links []*Link
 }
 
-func (k *taker) Receive(l *Link, messages [][]byte) {
+func (k *recorder) Receive(l *Link, messages [][]byte) {
 	for _, m := range messages {
 		if k.each != nil {
 			k.each(l, m)
@@ -36,20 +36,20 @@ func (k *taker) Receive(l *Link, messages [][]byte) {
 	}
 }
 
-func (k *taker) Gone(_ *Link, err error) {
+func (k *recorder) Gone(_ *Link, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.gone = append(k.gone, err)
 }
 
-func (k *taker) told() string {
+func (k *recorder) received() string {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return strings.Join(k.got, " ")
 }
 
-// why returns the error passed to Gone, which must have been called exactly once.
-func (k *taker) why(t *testing.T) error {
+// goneErr returns the error passed to Gone, which must have been called exactly once.
+func (k *recorder) goneErr(t *testing.T) error {
 	t.Helper()
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -59,13 +59,13 @@ func (k *taker) why(t *testing.T) error {
 	return k.gone[0]
 }
 
-func (k *taker) goneBy() error {
+func (k *recorder) goneBy() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return errors.Join(k.gone...)
 }
 
-func (k *taker) goesOn(t *testing.T) {
+func (k *recorder) goesOn(t *testing.T) {
 	t.Helper()
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -74,7 +74,7 @@ func (k *taker) goesOn(t *testing.T) {
 	}
 }
 
-func (k *taker) accept(l *Link, greeting []byte) (Handler, error) {
+func (k *recorder) accept(l *Link, greeting []byte) (Handler, error) {
 	if string(greeting) == "bad" {
 		return nil, errors.New("no module bad runs here")
 	}
@@ -84,7 +84,7 @@ func (k *taker) accept(l *Link, greeting []byte) (Handler, error) {
 	return k, nil
 }
 
-func (k *taker) link(t *testing.T) *Link {
+func (k *recorder) link(t *testing.T) *Link {
 	t.Helper()
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -94,16 +94,16 @@ func (k *taker) link(t *testing.T) *Link {
 	return k.links[0]
 }
 
-// The fixture "two" has a client and a worker that listens at w:1, in a synctest bubble.
-type two struct {
+// hostPair is a fixture in a synctest bubble: a client, and a worker that listens at the address "w:1".
+type hostPair struct {
 	net            *Memory
 	client, worker *Host
-	atClient, at   taker
-	log            taker // what the worker reports
+	atClient, at   recorder
+	log            recorder // what the worker reports
 }
 
-func newTwo() *two {
-	w := &two{net: &Memory{}}
+func newTwo() *hostPair {
+	w := &hostPair{net: &Memory{}}
 	w.client = New(Options{Self: Peer{"client", 1}, Dial: w.net.Dial})
 	w.worker = New(Options{Self: Peer{"worker", 1}, Dial: w.net.Dial, Accept: w.at.accept,
 		Report: func(err error) { w.log.Receive(nil, [][]byte{[]byte(err.Error())}) }})
@@ -111,7 +111,7 @@ func newTwo() *two {
 	return w
 }
 
-func (w *two) close() {
+func (w *hostPair) close() {
 	w.client.Close()
 	w.worker.Close()
 }
@@ -123,15 +123,15 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// The "is" helper checks the kind and the text of an error.
-func is(t *testing.T, err, kind error, text string) {
+// checkError checks the kind and the text of an error.
+func checkError(t *testing.T, err, kind error, text string) {
 	t.Helper()
 	if !errors.Is(err, kind) || err.Error() != text {
 		t.Errorf("the error is\n%v\nnot\n%s (%v)", err, text, kind)
 	}
 }
 
-func bubble(t *testing.T, f func(t *testing.T, w *two)) {
+func bubble(t *testing.T, f func(t *testing.T, w *hostPair)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		w := newTwo()
@@ -141,7 +141,7 @@ func bubble(t *testing.T, f func(t *testing.T, w *two)) {
 }
 
 func TestBothWays(t *testing.T) {
-	bubble(t, func(t *testing.T, w *two) {
+	bubble(t, func(t *testing.T, w *hostPair) {
 		w.at.each = func(l *Link, m []byte) { must(t, l.Send([]byte("re:"+string(m)))) }
 		l := w.client.Dial("w:1", "worker", []byte("hi"), &w.atClient)
 		for i := range 5 {
@@ -150,8 +150,8 @@ func TestBothWays(t *testing.T) {
 		must(t, l.Ready(t.Context()))
 		must(t, l.Room(t.Context(), 0))
 		synctest.Wait()
-		if w.at.told() != "0 1 2 3 4" || w.atClient.told() != "re:0 re:1 re:2 re:3 re:4" {
-			t.Errorf("there: %s, back: %s", w.at.told(), w.atClient.told())
+		if w.at.received() != "0 1 2 3 4" || w.atClient.received() != "re:0 re:1 re:2 re:3 re:4" {
+			t.Errorf("there: %s, back: %s", w.at.received(), w.atClient.received())
 		}
 		if l.Peer() != (Peer{"worker", 1}) || w.at.link(t).Peer() != (Peer{"client", 1}) {
 			t.Errorf("%v talks to %v", w.at.link(t).Peer(), l.Peer())
@@ -160,84 +160,85 @@ func TestBothWays(t *testing.T) {
 }
 
 func TestCloseEndsBothSides(t *testing.T) {
-	bubble(t, func(t *testing.T, w *two) {
+	bubble(t, func(t *testing.T, w *hostPair) {
 		l := w.client.Dial("w:1", "", nil, &w.atClient)
 		must(t, l.Ready(t.Context()))
 		l.Close()
 		synctest.Wait()
-		is(t, w.at.why(t), ErrClosed, "client has closed the link")
-		is(t, l.Send(nil), ErrClosed, "this process has closed the link to worker (w:1)")
+		checkError(t, w.at.goneErr(t), ErrClosed, "client has closed the link")
+		checkError(t, l.Send(nil), ErrClosed, "this process has closed the link to worker (w:1)")
 		w.atClient.goesOn(t) // the side that closes gets no Gone call
 
 		l = w.client.Dial("w:1", "", nil, &w.atClient)
 		must(t, l.Ready(t.Context()))
 		w.at.links[1].Close()
 		synctest.Wait()
-		is(t, w.atClient.why(t), ErrClosed, "worker has closed the link")
+		checkError(t, w.atClient.goneErr(t), ErrClosed, "worker has closed the link")
 	})
 }
 
 func TestNotReachableYet(t *testing.T) {
-	bubble(t, func(t *testing.T, w *two) {
+	bubble(t, func(t *testing.T, w *hostPair) {
 		w.net.Listen("w:1", nil)
 		l := w.client.Dial("w:1", "worker", nil, &w.atClient)
 		must(t, l.Send([]byte("early")))
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
-		is(t, l.Ready(ctx), context.DeadlineExceeded,
+		checkError(t, l.Ready(ctx), context.DeadlineExceeded,
 			"worker (w:1) is not reachable yet (context deadline exceeded): nothing is listening at w:1")
 		w.net.Listen("w:1", w.worker)
 		must(t, l.Ready(t.Context()))
 		must(t, l.Room(t.Context(), 0))
-		if w.at.told() != "early" {
-			t.Error(w.at.told())
+		if w.at.received() != "early" {
+			t.Error(w.at.received())
 		}
 		w.atClient.goesOn(t)
 	})
 }
 
 func TestRefused(t *testing.T) {
-	bubble(t, func(t *testing.T, w *two) {
+	bubble(t, func(t *testing.T, w *hostPair) {
 		l := w.client.Dial("w:1", "worker", []byte("bad"), &w.atClient)
 		const text = "worker refused the link: no module bad runs here"
-		is(t, l.Ready(t.Context()), ErrRefused, text)
+		checkError(t, l.Ready(t.Context()), ErrRefused, text)
 		synctest.Wait()
-		is(t, w.atClient.why(t), ErrRefused, text)
+		checkError(t, w.atClient.goneErr(t), ErrRefused, text)
 
-		var other taker
-		is(t, w.client.Dial("w:1", "worker-2", nil, &other).Ready(t.Context()), ErrRefused,
+		var other recorder
+		checkError(t, w.client.Dial("w:1", "worker-2", nil, &other).Ready(t.Context()), ErrRefused,
 			"client expected to reach worker-2 but reached worker")
 	})
 }
 
 func TestRestarts(t *testing.T) {
-	bubble(t, func(t *testing.T, w *two) {
+	bubble(t, func(t *testing.T, w *hostPair) {
 		l := w.client.Dial("w:1", "worker", nil, &w.atClient)
 		must(t, l.Ready(t.Context()))
-		var next taker
+		var next recorder
 		anew := New(Options{Self: Peer{"worker", 2}, Accept: next.accept})
 		defer anew.Close()
 		w.net.Listen("w:1", anew)
 		w.net.Break("w:1")
 		synctest.Wait()
 		time.Sleep(time.Second)
-		is(t, w.atClient.why(t), ErrRestarted, "worker has restarted: it is now incarnation 2 (previously 1)")
+		checkError(t, w.atClient.goneErr(t), ErrRestarted,
+			"worker has restarted: it is now incarnation 2 (previously 1)")
 		if len(next.links) != 0 {
 			t.Error("the new process has got the link of the old one")
 		}
 
 		// The client restarts, and the worker learns of it when the new process connects.
-		must(t, w.client.Dial("w:1", "worker", nil, &taker{}).Ready(t.Context()))
+		must(t, w.client.Dial("w:1", "worker", nil, &recorder{}).Ready(t.Context()))
 		other := New(Options{Self: Peer{"client", 7}, Dial: w.net.Dial})
 		defer other.Close()
-		must(t, other.Dial("w:1", "worker", nil, &taker{}).Ready(t.Context()))
+		must(t, other.Dial("w:1", "worker", nil, &recorder{}).Ready(t.Context()))
 		synctest.Wait()
-		is(t, next.why(t), ErrRestarted, "client has restarted: it is now incarnation 7 (previously 1)")
+		checkError(t, next.goneErr(t), ErrRestarted, "client has restarted: it is now incarnation 7 (previously 1)")
 	})
 }
 
 func TestLost(t *testing.T) {
-	bubble(t, func(t *testing.T, w *two) {
+	bubble(t, func(t *testing.T, w *hostPair) {
 		l := w.client.Dial("w:1", "worker", nil, &w.atClient)
 		must(t, l.Ready(t.Context()))
 		w.net.Listen("w:1", nil)
@@ -246,15 +247,17 @@ func TestLost(t *testing.T) {
 		w.at.goesOn(t)
 		w.atClient.goesOn(t)
 		time.Sleep(2 * time.Second)
-		is(t, w.at.why(t), ErrLost, "the link to client (a client of w:1) timed out after 30s without a connection: the connection was broken")
-		is(t, w.atClient.why(t), ErrLost, "the link to worker (w:1) timed out after 30s without a connection: the connection was broken")
+		checkError(t, w.at.goneErr(t), ErrLost,
+			"the link to client (a client of w:1) timed out after 30s without a connection: the connection was broken")
+		checkError(t, w.atClient.goneErr(t), ErrLost,
+			"the link to worker (w:1) timed out after 30s without a connection: the connection was broken")
 	})
 }
 
-// A slow handler applies backpressure. Buffering is bounded on both sides, and delivery resumes when the handler
-// returns.
+// TestSlowReceiver checks that a slow handler applies backpressure. Buffering is bounded on both sides, and delivery
+// resumes when the handler returns.
 func TestSlowReceiver(t *testing.T) {
-	bubble(t, func(t *testing.T, w *two) {
+	bubble(t, func(t *testing.T, w *hostPair) {
 		busy := make(chan struct{})
 		w.at.each = func(*Link, []byte) { <-busy }
 		l := w.client.Dial("w:1", "", nil, &w.atClient)
@@ -272,7 +275,7 @@ func TestSlowReceiver(t *testing.T) {
 			t.Errorf("%d bytes have come, with a window of %d", n, window)
 		}
 		there.mu.Unlock()
-		// The opposite direction still works, even for a handler that calls Room.
+		// Check that the opposite direction still works, even for a handler that calls Room.
 		must(t, there.Send([]byte("hello")))
 		must(t, there.Room(t.Context(), 0))
 
@@ -293,9 +296,9 @@ func TestSlowReceiver(t *testing.T) {
 	})
 }
 
-// Closing a link while the peer's Accept is running still notifies the peer.
+// TestCloseInGreeting checks that closing a link while the peer's Accept is running still notifies the peer.
 func TestCloseInGreeting(t *testing.T) {
-	bubble(t, func(t *testing.T, w *two) {
+	bubble(t, func(t *testing.T, w *hostPair) {
 		decided := make(chan struct{})
 		w.worker.o.Accept = func(l *Link, greeting []byte) (Handler, error) {
 			<-decided
@@ -307,13 +310,13 @@ func TestCloseInGreeting(t *testing.T) {
 		synctest.Wait()
 		close(decided)
 		synctest.Wait()
-		is(t, w.at.why(t), ErrClosed, "client has closed the link")
+		checkError(t, w.at.goneErr(t), ErrClosed, "client has closed the link")
 	})
 }
 
-// Accept is not called twice if the connection breaks while it is running.
+// TestDecidesOnce checks that Accept is not called twice if the connection breaks while it is running.
 func TestDecidesOnce(t *testing.T) {
-	bubble(t, func(t *testing.T, w *two) {
+	bubble(t, func(t *testing.T, w *hostPair) {
 		w.worker.o.Accept = func(l *Link, greeting []byte) (Handler, error) {
 			must(t, l.Send([]byte("welcome")))
 			time.Sleep(time.Second)
@@ -326,22 +329,22 @@ func TestDecidesOnce(t *testing.T) {
 		}
 		must(t, l.Ready(t.Context()))
 		must(t, w.at.link(t).Room(t.Context(), 0))
-		if w.atClient.told() != "welcome" {
-			t.Errorf("the client got %q", w.atClient.told())
+		if w.atClient.received() != "welcome" {
+			t.Errorf("the client got %q", w.atClient.received())
 		}
 	})
 }
 
-// Room returns when the caller's threshold is reached, and can be canceled.
+// TestRoom checks that Room returns when the caller's threshold is reached, and can be canceled.
 func TestRoom(t *testing.T) {
-	bubble(t, func(t *testing.T, w *two) {
+	bubble(t, func(t *testing.T, w *hostPair) {
 		next := make(chan struct{})
 		w.at.each = func(*Link, []byte) { <-next }
 		l := w.client.Dial("w:1", "worker", nil, &w.atClient)
-		var free taker
+		var free recorder
 		for i := range 4 {
 			must(t, l.Send(make([]byte, 998))) // 1,000 bytes with the length prefix
-			time.Sleep(time.Second)            // so that each message gets its own frame
+			time.Sleep(time.Second)            // wait, so that each message gets its own frame
 			go func() {
 				if l.Room(t.Context(), i*1000) == nil {
 					free.Receive(nil, [][]byte{fmt.Append(nil, i)})
@@ -350,20 +353,21 @@ func TestRoom(t *testing.T) {
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		is(t, l.Room(ctx, 2500), context.DeadlineExceeded, "4000 bytes are still queued for worker (w:1): context deadline exceeded")
+		checkError(t, l.Room(ctx, 2500), context.DeadlineExceeded,
+			"4000 bytes are still queued for worker (w:1): context deadline exceeded")
 		next <- struct{}{}
 		time.Sleep(time.Second)
-		if got := free.told(); got != "3" {
+		if got := free.received(); got != "3" {
 			t.Errorf("with 3000 bytes waiting %q have room", got)
 		}
-		for range 3 { // these arrived while the first was being handled
+		for range 3 { // release the three messages that arrived while the first was being handled
 			next <- struct{}{}
 		}
 		time.Sleep(time.Second)
-		if got := free.told(); len(got) != len("3 2 1 0") {
+		if got := free.received(); len(got) != len("3 2 1 0") {
 			t.Errorf("with nothing waiting %q have room", got)
 		}
 		l.Close()
-		is(t, l.Room(t.Context(), 0), ErrClosed, "this process has closed the link to worker (w:1)")
+		checkError(t, l.Room(t.Context(), 0), ErrClosed, "this process has closed the link to worker (w:1)")
 	})
 }

@@ -47,7 +47,7 @@ func (m *Memory) Dial(_ context.Context, addr string) (Conn, error) {
 		return nil, fmt.Errorf("nothing is listening at %s", addr)
 	}
 	p := &pipe{of: m, addr: addr}
-	p.moved.L = &p.mu
+	p.changed.L = &p.mu
 	m.pipes[p] = true
 	go h.Serve(pipeEnd{p, 1})
 	return pipeEnd{p, 0}, nil
@@ -72,22 +72,22 @@ const pipeCapacity = 16
 var errBroke = errors.New("the connection was broken")
 
 type pipe struct {
-	of    *Memory
-	addr  string
-	mu    sync.Mutex
-	moved sync.Cond
-	sent  int
-	ended bool
-	ways  [2][][]byte // frames to the dialer, and frames to the listener
+	of      *Memory
+	addr    string
+	mu      sync.Mutex
+	changed sync.Cond
+	sent    int
+	ended   bool
+	queues  [2][][]byte // frames to the dialer, and frames to the listener
 }
 
 // end closes the pipe. Buffered frames can still be received unless lost is set.
 func (p *pipe) end(lost bool) {
 	p.ended = true
 	if lost {
-		p.ways = [2][][]byte{}
+		p.queues = [2][][]byte{}
 	}
-	p.moved.Broadcast()
+	p.changed.Broadcast()
 }
 
 type pipeEnd struct {
@@ -98,9 +98,9 @@ type pipeEnd struct {
 func (e pipeEnd) Send(frame [][]byte) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	to := &e.ways[1-e.side]
+	to := &e.queues[1-e.side]
 	for !e.ended && len(*to) >= pipeCapacity {
-		e.moved.Wait()
+		e.changed.Wait()
 	}
 	if e.ended {
 		return errBroke
@@ -114,23 +114,23 @@ func (e pipeEnd) Send(frame [][]byte) error {
 	if fate != Arrives {
 		e.end(fate == Lost)
 	}
-	e.moved.Broadcast()
+	e.changed.Broadcast()
 	return nil
 }
 
 func (e pipeEnd) Receive() ([]byte, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	from := &e.ways[e.side]
+	from := &e.queues[e.side]
 	for !e.ended && len(*from) == 0 {
-		e.moved.Wait()
+		e.changed.Wait()
 	}
 	if len(*from) == 0 {
 		return nil, errBroke
 	}
 	frame := (*from)[0]
 	*from = (*from)[1:]
-	e.moved.Broadcast()
+	e.changed.Broadcast()
 	return frame, nil
 }
 

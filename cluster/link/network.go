@@ -18,9 +18,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
-// preface is what each side of a tcpConn sends first. It has the length of HTTP/2's preface, so a server that knows
-// only gRPC rejects it at once. One frame follows the preface. The dialer's frame names its node (see
-// netfault.Side.Agent). The listener's frame has the reason if it refuses the connection.
+// preface is the first data that each side of a tcpConn sends. It is as long as HTTP/2's preface, so that a gRPC-only
+// server rejects it at once instead of waiting for more bytes.
+//
+// One frame follows the preface. The dialer's frame names its node (see netfault.Side.Agent). If the listener refuses
+// the connection, its frame holds the reason.
 const preface = "ramalink frames 1\r\n\r\n\r\n\n"
 
 func credentialsOf(security *tls.Config) credentials.TransportCredentials {
@@ -101,8 +103,8 @@ func readPreface(r io.Reader) (read []byte, ours bool, err error) {
 	return read, string(read) == preface, err
 }
 
-// Listen passes the connections of a listener to a server, whether they use Network's own framing or gRPC. It reports
-// an error that ends the listener. The function that it returns closes the listener and all connections.
+// Listen passes the connections of l to server. It accepts both Network's framing and gRPC. If the listener fails,
+// Listen passes the error to the report callback. The returned function closes the listener and all connections.
 func Listen(l net.Listener, security *tls.Config, server Server, report func(error)) (stop func()) {
 	alive, end := context.WithCancel(context.Background())
 	s := grpc.NewServer(append(ServerOptions(), grpc.Creds(&dispatcher{credentialsOf(security), alive, server}))...)
@@ -141,7 +143,7 @@ func (d *dispatcher) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthIn
 		go d.serve(c)
 		return nil, nil, credentials.ErrConnDispatched
 	}
-	return &replayed{stream, io.MultiReader(bytes.NewReader(read), stream)}, info, err
+	return &replayConn{stream, io.MultiReader(bytes.NewReader(read), stream)}, info, err
 }
 
 func (d *dispatcher) serve(c *tcpConn) {
@@ -165,10 +167,10 @@ func (d *dispatcher) serve(c *tcpConn) {
 	}
 }
 
-// A replayed value wraps a connection whose first bytes have been read already.
-type replayed struct {
+// replayConn is a connection that first returns the bytes that were already read from it.
+type replayConn struct {
 	net.Conn
 	from io.Reader
 }
 
-func (r *replayed) Read(p []byte) (int, error) { return r.from.Read(p) }
+func (r *replayConn) Read(p []byte) (int, error) { return r.from.Read(p) }

@@ -36,7 +36,8 @@ func mutualTLS(t *testing.T) (server, client *tls.Config) {
 	return server, &tls.Config{Certificates: []tls.Certificate{*certificate(t, ca)}, RootCAs: pool}
 }
 
-// Earlier releases know only gRPC. Every pair of releases must connect, and two current ones must not use gRPC.
+// TestReleasesConnect checks that current and earlier releases connect in every combination. Earlier releases support
+// only gRPC, but two current processes must not use it.
 func TestReleasesConnect(t *testing.T) {
 	if len(preface) != len("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n") {
 		t.Errorf("the preface has %d bytes, unlike that of HTTP/2", len(preface))
@@ -54,7 +55,7 @@ func TestReleasesConnect(t *testing.T) {
 		"TLS old listener": {false, true, secureServer, secureClient},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var there, back taker
+			var there, back recorder
 			there.each = func(l *Link, m []byte) { must(t, l.Send(m)) }
 			worker := host(t, Options{Self: Peer{"worker", 1}, Accept: there.accept})
 			addr, dial := listenBoth(t, worker, c.server), Network(c.client)
@@ -70,8 +71,8 @@ func TestReleasesConnect(t *testing.T) {
 			}
 			must(t, l.Room(soon(t), 0))
 			must(t, there.link(t).Room(soon(t), 0))
-			if want := "first " + string(long) + "  last"; back.told() != want {
-				t.Errorf("received %d bytes, want %d", len(back.told()), len(want))
+			if want := "first " + string(long) + "  last"; back.received() != want {
+				t.Errorf("received %d bytes, want %d", len(back.received()), len(want))
 			}
 			l.mu.Lock()
 			defer l.mu.Unlock()
@@ -105,7 +106,7 @@ func TestStopClosesConnections(t *testing.T) {
 	at, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	stop := Listen(at, nil, serverFunc(func(c Conn) { _, _ = c.Receive() }), func(err error) { t.Error(err) })
-	mute, err := net.Dial("tcp", at.Addr().String()) // it never sends a preface
+	mute, err := net.Dial("tcp", at.Addr().String()) // this client never sends a preface
 	must(t, err)
 	defer mute.Close()
 	c, err := Network(nil)(soon(t), at.Addr().String())
@@ -117,7 +118,8 @@ func TestStopClosesConnections(t *testing.T) {
 	}
 }
 
-// The kernel of a frozen process still accepts connections.
+// TestDialFrozenProcess checks that a dial can be canceled if the peer accepts the connection but never responds, as
+// happens with a frozen process.
 func TestDialFrozenProcess(t *testing.T) {
 	at, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)

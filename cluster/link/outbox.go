@@ -10,8 +10,8 @@ const (
 	frameSize = 512 << 10
 	// window is the flow control window: the maximum of sent but unhandled bytes. It bounds the peer's memory use.
 	window = 8 << 20
-	// maxCopiedSize is the length up to which a message is copied into its frame, which is cheaper than a slice of
-	// its own.
+	// maxCopiedSize is the size of the longest message that is copied into a frame's buffer. For short messages,
+	// copying is cheaper than keeping a separate slice.
 	maxCopiedSize = 4 << 10
 	// The initial and maximum sizes of the buffers that short messages are copied into.
 	firstPiece, largestPiece = 512, 64 << 10
@@ -23,14 +23,14 @@ type frame struct {
 	total, offset int
 	size          int
 	body          [][]byte
-	ours          bool   // the last slice of body is a copy buffer, which may have spare capacity
-	left          []byte // the spare capacity of the last copy buffer, if ours is false
+	ownsTail      bool   // the last slice of body is a copy buffer, which may have spare capacity
+	spare         []byte // the spare capacity of the last copy buffer, if ownsTail is false
 	few           [3][]byte
 }
 
 // An outbox buffers outgoing frames until they are acknowledged.
 type outbox struct {
-	frames   []*frame // in order, without a gap
+	frames   []*frame // ordered by sequence number, without gaps
 	first    uint64   // the sequence number of frames[0]
 	next     int      // index of the next frame to send
 	sentOnce int      // frames before this index were sent at least once and must not change
@@ -58,7 +58,7 @@ func (o *outbox) add(m []byte) {
 	} else {
 		room := o.buffer(f, len(length))
 		*room = append(*room, length...)
-		f.left, f.ours = (*room)[len(*room):], false
+		f.spare, f.ownsTail = (*room)[len(*room):], false
 		f.body = append(f.body, m)
 	}
 	f.size += len(length) + len(m)
@@ -85,17 +85,17 @@ func (o *outbox) open(n int) *frame {
 
 // buffer returns the copy buffer at the end of f, with capacity for n more bytes.
 func (o *outbox) buffer(f *frame, n int) *[]byte {
-	if last := len(f.body) - 1; f.ours && cap(f.body[last])-len(f.body[last]) >= n {
+	if last := len(f.body) - 1; f.ownsTail && cap(f.body[last])-len(f.body[last]) >= n {
 		return &f.body[last]
-	} else if f.ours {
+	} else if f.ownsTail {
 		o.piece = min(2*o.piece, largestPiece)
 	}
-	if f.ours || cap(f.left) < n {
+	if f.ownsTail || cap(f.spare) < n {
 		o.piece = max(o.piece, firstPiece)
-		f.left = make([]byte, 0, max(n, o.piece))
+		f.spare = make([]byte, 0, max(n, o.piece))
 	}
-	f.body = append(f.body, f.left)
-	f.ours = true
+	f.body = append(f.body, f.spare)
+	f.ownsTail = true
 	return &f.body[len(f.body)-1]
 }
 

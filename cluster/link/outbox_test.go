@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// The outbox uses about as much memory as its messages, and does not copy long ones.
+// TestOutboxMemory checks that the outbox uses about as much memory as its messages, and does not copy long ones.
 func TestOutboxMemory(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, c := range []struct {
@@ -41,7 +41,7 @@ func TestOutboxMemory(t *testing.T) {
 	}
 }
 
-// Messages of all lengths survive framing unchanged.
+// TestOutboxFrames checks that messages of all lengths survive framing unchanged.
 func TestOutboxFrames(t *testing.T) {
 	random := rand.New(rand.NewPCG(2, 2))
 	o := outbox{first: 1}

@@ -12,7 +12,7 @@ import (
 // newPipe returns the dialer's and the listener's end of a connection without hosts.
 func newPipe() (pipeEnd, pipeEnd) {
 	p := &pipe{of: &Memory{}, addr: "w:1"}
-	p.moved.L = &p.mu
+	p.changed.L = &p.mu
 	return pipeEnd{p, 0}, pipeEnd{p, 1}
 }
 
@@ -30,7 +30,8 @@ func numbers(kind byte, ns ...uint64) []byte {
 	return b
 }
 
-// An invalid greeting is refused with a reason, which is also logged. Other links are not affected.
+// TestGreetingsThatDoNotFit checks that an invalid greeting is refused with a reason, which is also logged. Other links
+// are not affected.
 func TestGreetingsThatDoNotFit(t *testing.T) {
 	hi := (&hello{from: Peer{"client", 3}, number: 1}).encode()
 	newer := append([]byte(magic), 2)
@@ -50,10 +51,10 @@ func TestGreetingsThatDoNotFit(t *testing.T) {
 			"violation: invalid progress report (frame 5 received, frame 4 processed): the last frame acknowledged was 0, and the last frame sent was 0"},
 		{(&hello{from: Peer{"client", 0}}).encode(), "worker has already seen a newer incarnation of process client " +
 			"(known: 1, received: 0): a process must use a higher incarnation number each time it starts"},
-		{(&hello{from: Peer{"client", 1}, number: 9, met: true, knownIncarnation: 1}).encode(),
+		{(&hello{from: Peer{"client", 1}, number: 9, peerKnown: true, knownIncarnation: 1}).encode(),
 			"worker abandoned the link to client after being disconnected for 30s"},
 	} {
-		bubble(t, func(t *testing.T, w *two) {
+		bubble(t, func(t *testing.T, w *hostPair) {
 			l := w.client.Dial("w:1", "worker", nil, &w.atClient)
 			must(t, l.Ready(t.Context()))
 
@@ -69,7 +70,7 @@ func TestGreetingsThatDoNotFit(t *testing.T) {
 			}
 			conn.Close()
 			synctest.Wait()
-			if got := w.log.told(); got != c.answer {
+			if got := w.log.received(); got != c.answer {
 				t.Errorf("the log says\n%s\nnot\n%s", got, c.answer)
 			}
 
@@ -81,7 +82,7 @@ func TestGreetingsThatDoNotFit(t *testing.T) {
 }
 
 func TestNoGreeting(t *testing.T) {
-	bubble(t, func(t *testing.T, w *two) {
+	bubble(t, func(t *testing.T, w *hostPair) {
 		_, err := w.net.Dial(t.Context(), "w:1")
 		must(t, err)
 		conn, err := w.net.Dial(t.Context(), "w:1")
@@ -90,13 +91,13 @@ func TestNoGreeting(t *testing.T) {
 		time.Sleep(time.Minute)
 		const want = "a client of w:1 connected but sent no handshake: the connection was broken " +
 			"a client of w:1 connected but sent no handshake: timed out after 10s"
-		if got := w.log.told(); got != want {
+		if got := w.log.received(); got != want {
 			t.Errorf("the log says\n%s\nnot\n%s", got, want)
 		}
 	})
 }
 
-// An invalid frame ends its own link on both sides, and no other link.
+// TestFramesThatDoNotFit checks that an invalid frame ends its own link on both sides, and no other link.
 func TestFramesThatDoNotFit(t *testing.T) {
 	messages := append(numbers(kindMessages, 0, 1), 1, 'a', 1, 'b')
 	part := func(number, total, offset uint64, n int) []byte {
@@ -130,10 +131,10 @@ func TestFramesThatDoNotFit(t *testing.T) {
 		{[][]byte{part(1, 10, 0, 5), append(numbers(kindMessages, 0, 2), 0)},
 			"frame 2 contains whole messages, but the previous message is incomplete after 5 bytes"},
 	} {
-		bubble(t, func(t *testing.T, w *two) {
-			l := w.client.Dial("w:1", "worker", nil, &taker{})
+		bubble(t, func(t *testing.T, w *hostPair) {
+			l := w.client.Dial("w:1", "worker", nil, &recorder{})
 			must(t, l.Ready(t.Context()))
-			var at taker
+			var at recorder
 			w.worker.o.Accept = at.accept
 
 			conn, err := w.net.Dial(t.Context(), "w:1")
@@ -145,12 +146,12 @@ func TestFramesThatDoNotFit(t *testing.T) {
 				send(t, conn, f)
 			}
 			synctest.Wait()
-			is(t, at.why(t), ErrProtocol, "odd (a client of w:1) violated the link protocol: "+c.wrong)
+			checkError(t, at.goneErr(t), ErrProtocol, "odd (a client of w:1) violated the link protocol: "+c.wrong)
 			b, err := conn.Receive()
 			must(t, err)
 			_, _, end, err := decodeFrame(b)
 			must(t, err)
-			is(t, end, ErrProtocol, "worker closed the link because of a protocol violation: "+c.wrong)
+			checkError(t, end, ErrProtocol, "worker closed the link because of a protocol violation: "+c.wrong)
 			conn.Close()
 
 			must(t, l.Send(nil))
@@ -160,9 +161,9 @@ func TestFramesThatDoNotFit(t *testing.T) {
 	}
 }
 
-// A worker rejects frames that exceed the flow control window.
+// TestTooMuchAtOnce checks that a worker rejects frames that exceed the flow control window.
 func TestTooMuchAtOnce(t *testing.T) {
-	bubble(t, func(t *testing.T, w *two) {
+	bubble(t, func(t *testing.T, w *hostPair) {
 		busy := make(chan struct{})
 		w.at.each = func(*Link, []byte) { <-busy }
 		conn, err := w.net.Dial(t.Context(), "w:1")
@@ -174,7 +175,7 @@ func TestTooMuchAtOnce(t *testing.T) {
 		}
 		close(busy)
 		synctest.Wait()
-		is(t, w.at.why(t), ErrProtocol, "odd (a client of w:1) violated the link protocol: "+
+		checkError(t, w.at.goneErr(t), ErrProtocol, "odd (a client of w:1) violated the link protocol: "+
 			"received frame 18 while 8912947 bytes were still unprocessed, but the flow control window is only 8388608 bytes")
 		if len(w.at.got) != 17 {
 			t.Errorf("%d messages were taken", len(w.at.got))
@@ -183,7 +184,7 @@ func TestTooMuchAtOnce(t *testing.T) {
 	})
 }
 
-// The dialer handles invalid responses to its greeting.
+// TestAnswersThatDoNotFit checks that the dialer handles invalid responses to its greeting.
 func TestAnswersThatDoNotFit(t *testing.T) {
 	for _, c := range []struct {
 		answer []byte
@@ -202,7 +203,7 @@ func TestAnswersThatDoNotFit(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			near, far := newPipe()
-			var at taker
+			var at recorder
 			h := New(Options{Self: Peer{"client", 1}, Dial: func(context.Context, string) (Conn, error) { return near, nil }})
 			defer h.Close()
 			l := h.Dial("w:1", "worker", nil, &at)
@@ -212,13 +213,13 @@ func TestAnswersThatDoNotFit(t *testing.T) {
 			synctest.Wait()
 			far.Close()
 			synctest.Wait()
-			is(t, at.why(t), c.kind, c.text)
-			is(t, l.Ready(t.Context()), c.kind, c.text)
+			checkError(t, at.goneErr(t), c.kind, c.text)
+			checkError(t, l.Ready(t.Context()), c.kind, c.text)
 		})
 	}
 }
 
-// The dialer retries if the connection closes or stays silent during the handshake.
+// TestNoAnswer checks that the dialer retries if the connection closes or stays silent during the handshake.
 func TestNoAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tries := 0
@@ -231,7 +232,7 @@ func TestNoAnswer(t *testing.T) {
 		}
 		h := New(Options{Self: Peer{"client", 1}, Dial: dial, Random: func() float64 { return 0 }})
 		defer h.Close()
-		var at taker
+		var at recorder
 		l := h.Dial("w:1", "worker", nil, &at)
 		for _, text := range []string{
 			"worker (w:1) is not reachable yet (context deadline exceeded): no handshake response within 10s",
@@ -239,7 +240,7 @@ func TestNoAnswer(t *testing.T) {
 				"handshake: the connection was broken",
 		} {
 			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second+2*time.Millisecond)
-			is(t, l.Ready(ctx), context.DeadlineExceeded, text)
+			checkError(t, l.Ready(ctx), context.DeadlineExceeded, text)
 			cancel()
 		}
 		time.Sleep(time.Hour)
@@ -252,7 +253,7 @@ func TestNoAnswer(t *testing.T) {
 }
 
 func TestTooLong(t *testing.T) {
-	bubble(t, func(t *testing.T, w *two) {
+	bubble(t, func(t *testing.T, w *hostPair) {
 		l := w.client.Dial("w:1", "worker", nil, &w.atClient)
 		err := l.Send(make([]byte, Longest+1))
 		const want = "a message of 268435457 bytes exceeds the link's limit of 268435456 bytes: split it into several messages"
@@ -264,9 +265,9 @@ func TestTooLong(t *testing.T) {
 	})
 }
 
-// A stale greeting, read after a newer one for the same link, does not disturb the link.
+// TestLateGreeting checks that a stale greeting, read after a newer one for the same link, does not disturb the link.
 func TestLateGreeting(t *testing.T) {
-	bubble(t, func(t *testing.T, w *two) {
+	bubble(t, func(t *testing.T, w *hostPair) {
 		connect := func(hi hello) Conn {
 			conn, err := w.net.Dial(t.Context(), "w:1")
 			must(t, err)
@@ -291,8 +292,8 @@ func TestLateGreeting(t *testing.T) {
 		send(t, third, append(numbers(kindMessages, 1, 1), 1, 'b'))
 		synctest.Wait()
 		w.at.goesOn(t)
-		if w.at.told() != "b" {
-			t.Errorf("%q came", w.at.told())
+		if w.at.received() != "b" {
+			t.Errorf("%q came", w.at.received())
 		}
 		third.Close()
 	})

@@ -11,8 +11,8 @@ import (
 // frame.
 var yields = 2
 
-// carry runs the link over c until c fails. It reports whether any frame was received.
-func (l *Link) carry(c Conn) bool {
+// runConn runs the link over c until c fails. It reports whether any frame was received.
+func (l *Link) runConn(c Conn) bool {
 	var writer sync.WaitGroup
 	writer.Go(func() {
 		if l.write(c) != nil {
@@ -142,7 +142,7 @@ func (l *Link) handleFrame(c Conn, b []byte) error {
 	return nil
 }
 
-// reassemble reassembles a multi-part message. It returns the message when the last part arrives.
+// reassemble adds a part to a multi-part message. It returns the message when the last part arrives.
 func (l *Link) reassemble(h frameHeader, part []byte) ([]byte, error) {
 	at := uint64(len(l.partial))
 	if h.kind == kindMessages {

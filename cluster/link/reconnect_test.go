@@ -18,15 +18,15 @@ var (
 	seed  = flag.Uint64("seed", 0, "the only one that it plays")
 )
 
-// A story records the numbered messages sent and received on one link of a random run.
-type story struct {
+// A linkLog records the numbered messages sent and received on one link of a random run.
+type linkLog struct {
 	mu    sync.Mutex
-	ends  [2]*storyEnd // client, worker
+	ends  [2]*linkLogEnd // the client's end and the worker's end
 	wrong error
 }
 
-type storyEnd struct {
-	of        *story
+type linkLogEnd struct {
+	of        *linkLog
 	link      *Link
 	sent, got int
 	gone      error
@@ -39,8 +39,8 @@ var noise = func() []byte {
 	return b
 }()
 
-// write returns message n, whose length and content are derived from n.
-func write(n int) []byte {
+// testMessage returns message n, whose length and content are derived from n.
+func testMessage(n int) []byte {
 	size := n * 7 % 300
 	if n%97 == 96 {
 		size = frameSize*(n%5)/2 + n%3
@@ -48,9 +48,9 @@ func write(n int) []byte {
 	return append(binary.BigEndian.AppendUint32(make([]byte, 0, size+4), uint32(n)), noise[n%990:][:size]...)
 }
 
-func (e *storyEnd) send(count int) {
+func (e *linkLogEnd) send(count int) {
 	for range count {
-		if e.link.Send(write(e.sent)) != nil {
+		if e.link.Send(testMessage(e.sent)) != nil {
 			return
 		}
 		e.of.mu.Lock()
@@ -59,20 +59,20 @@ func (e *storyEnd) send(count int) {
 	}
 }
 
-func (e *storyEnd) fail(format string, args ...any) {
+func (e *linkLogEnd) fail(format string, args ...any) {
 	if e.of.wrong == nil {
 		e.of.wrong = fmt.Errorf(format, args...)
 	}
 }
 
-func (e *storyEnd) Receive(l *Link, messages [][]byte) {
+func (e *linkLogEnd) Receive(l *Link, messages [][]byte) {
 	if len(messages)%3 == 0 { // be slow, so that connections break during the call
 		time.Sleep(time.Duration(len(messages)) * time.Millisecond)
 	}
 	e.of.mu.Lock()
 	defer e.of.mu.Unlock()
 	for _, m := range messages {
-		if string(m) != string(write(e.got)) {
+		if string(m) != string(testMessage(e.got)) {
 			e.fail("%s got %d bytes that begin with %x, where message %d was next", l.host.o.Self, len(m), m[:4], e.got)
 		}
 		e.got++
@@ -82,7 +82,7 @@ func (e *storyEnd) Receive(l *Link, messages [][]byte) {
 	}
 }
 
-func (e *storyEnd) Gone(l *Link, err error) {
+func (e *linkLogEnd) Gone(l *Link, err error) {
 	e.of.mu.Lock()
 	defer e.of.mu.Unlock()
 	if e.gone != nil {
@@ -91,11 +91,11 @@ func (e *storyEnd) Gone(l *Link, err error) {
 	e.gone = err
 }
 
-// A history is a random run with a client and a worker that restart occasionally, and the network between them.
-type history struct {
+// A randomRun is a random run with a client and a worker that restart occasionally, and the network between them.
+type randomRun struct {
 	net     Memory
 	random  *rand.Rand
-	now     *story
+	now     *linkLog
 	hosts   [2]*Host
 	dead    []*Host
 	process [2]uint64
@@ -106,7 +106,7 @@ type history struct {
 	dials  uint64
 }
 
-func (h *history) fate(string, int) Fate {
+func (h *randomRun) fate(string, int) Fate {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.breaks > 0 && h.fates.IntN(h.breaks) == 0 {
@@ -115,8 +115,8 @@ func (h *history) fate(string, int) Fate {
 	return Arrives
 }
 
-// often sets how often connections break, and returns the previous setting.
-func (h *history) often(breaks int) int {
+// setBreakRate sets how often connections break, and returns the previous setting.
+func (h *randomRun) setBreakRate(breaks int) int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	was := h.breaks
@@ -125,7 +125,7 @@ func (h *history) often(breaks int) int {
 }
 
 // start starts a new client or worker. The previous one becomes unreachable.
-func (h *history) start(side int) {
+func (h *randomRun) start(side int) {
 	h.mu.Lock()
 	h.process[side]++
 	process := h.process[side]
@@ -159,16 +159,16 @@ func (h *history) start(side int) {
 	h.net.Break("w:1")
 }
 
-func (h *history) dial() error {
-	s := &story{}
-	s.ends = [2]*storyEnd{{of: s}, {of: s}}
+func (h *randomRun) dial() error {
+	s := &linkLog{}
+	s.ends = [2]*linkLogEnd{{of: s}, {of: s}}
 	h.now = s
 	l := h.hosts[0].Dial("w:1", "worker", nil, s.ends[0])
 	s.ends[0].link = l
 	return l.Ready(context.Background())
 }
 
-func (h *history) run() error {
+func (h *randomRun) run() error {
 	h.net.Fate = h.fate
 	h.start(1)
 	h.start(0)
@@ -208,7 +208,7 @@ func (h *history) run() error {
 
 // restart restarts one side. The other side must be notified exactly once, and must have received a prefix of the
 // messages sent.
-func (h *history) restart(side int) error {
+func (h *randomRun) restart(side int) error {
 	before := h.now
 	h.start(side)
 	var err error
@@ -216,9 +216,9 @@ func (h *history) restart(side int) error {
 		err = h.dial()
 	}
 	time.Sleep(3 * time.Second)
-	often := h.often(0) // stop breaking connections, so that one attempt succeeds
+	often := h.setBreakRate(0) // stop breaking connections, so that one attempt succeeds
 	time.Sleep(3 * time.Second)
-	h.often(often)
+	h.setBreakRate(often)
 	before.mu.Lock()
 	survivor := before.ends[1-side]
 	if err == nil && before.wrong != nil {
@@ -239,7 +239,7 @@ func TestWhateverBreaks(t *testing.T) {
 	play := func(seed uint64) {
 		var err error
 		synctest.Test(t, func(t *testing.T) {
-			h := &history{random: rand.New(rand.NewPCG(seed, 1)), fates: rand.New(rand.NewPCG(seed, 2)),
+			h := &randomRun{random: rand.New(rand.NewPCG(seed, 1)), fates: rand.New(rand.NewPCG(seed, 2)),
 				breaks: []int{0, 4, 20, 100}[seed%4]}
 			err = h.run()
 			for _, host := range append(h.dead, h.hosts[:]...) {

@@ -42,24 +42,24 @@ func (s *Switch) Serve(c Conn) {
 }
 
 // peek reads the first frame of a connection. If none arrives in time, it closes the connection and returns nil.
-func peek(c Conn) *peeked {
+func peek(c Conn) *peekedConn {
 	late := time.AfterFunc(handshakeTimeout, c.Close)
 	first, err := c.Receive()
 	if !late.Stop() || err != nil {
 		c.Close()
 		return nil
 	}
-	return &peeked{Conn: c, first: first}
+	return &peekedConn{Conn: c, first: first}
 }
 
-// A peeked value wraps a connection whose first frame has been read already.
-type peeked struct {
+// peekedConn is a connection whose first frame has already been read.
+type peekedConn struct {
 	Conn
 	first []byte
 	read  bool
 }
 
-func (p *peeked) Receive() ([]byte, error) {
+func (p *peekedConn) Receive() ([]byte, error) {
 	if p.read {
 		return p.Conn.Receive()
 	}

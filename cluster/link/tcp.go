@@ -33,8 +33,8 @@ type tcpConn struct {
 	sending sync.Mutex
 	out     *bufio.Writer
 
-	sent   atomic.Bool  // data was sent since the last beat
-	silent atomic.Int32 // beats since Read was called; negative outside Read
+	sent   atomic.Bool  // data was sent in the current keepalive interval
+	silent atomic.Int32 // keepalive intervals since Read was called; negative outside Read
 	closed atomic.Bool
 }
 
@@ -45,7 +45,7 @@ func newTCPConn(raw, stream net.Conn) *tcpConn {
 	return c
 }
 
-// Read reads from the stream for c.in.
+// Read implements io.Reader for the buffered reader c.in. It resets the count of silent intervals.
 func (c *tcpConn) Read(p []byte) (int, error) {
 	c.silent.Store(0)
 	n, err := c.stream.Read(p)

@@ -28,7 +28,7 @@ type hello struct {
 	number           uint64 // identifies the link among those that the process has dialed
 	attempt          uint64 // increases with each connection attempt of the link
 	want             string // the expected peer ID, or ""
-	met              bool   // the link has connected before, so knownIncarnation is valid
+	peerKnown        bool   // the link has connected before, so knownIncarnation is valid
 	knownIncarnation uint64
 	taken            progress
 	greeting         []byte
@@ -53,7 +53,7 @@ func (h *hello) encode() []byte {
 	b = binary.AppendUvarint(binary.AppendUvarint(b, h.number), h.attempt)
 	b = appendBytes(b, []byte(h.want))
 	met := byte(0)
-	if h.met {
+	if h.peerKnown {
 		met = 1
 	}
 	b = binary.AppendUvarint(append(b, met), h.knownIncarnation)
@@ -61,7 +61,7 @@ func (h *hello) encode() []byte {
 	return appendBytes(b, h.greeting)
 }
 
-var errCut = errors.New("the data is truncated")
+var errTruncated = errors.New("the data is truncated")
 
 // preamble consumes the magic string and the version at the start of a handshake message.
 func preamble(b []byte) (*reader, uint64, error) {
@@ -80,11 +80,11 @@ func decodeHello(b []byte) (*hello, error) {
 		return nil, err
 	}
 	h := &hello{from: r.peer()}
-	if v != version && !r.cut {
+	if v != version && !r.truncated {
 		return nil, &versionMismatch{h.from, v}
 	}
 	h.number, h.attempt, h.want = r.number(), r.number(), string(r.bytes())
-	h.met, h.knownIncarnation = r.byte() != 0, r.number()
+	h.peerKnown, h.knownIncarnation = r.byte() != 0, r.number()
 	h.taken, h.greeting = r.progress(), r.bytes()
 	return h, r.end()
 }
@@ -95,7 +95,7 @@ type versionMismatch struct {
 	theirs uint64
 }
 
-// describe describes the version mismatch. self is the local process.
+// describe returns the error message. self is the local process.
 func (o *versionMismatch) describe(self Peer) string {
 	return fmt.Sprintf("%s uses version %d of the link protocol, but %s uses version %d: run the same release of "+
 		"ramaworkshop on both sides", o.who, o.theirs, self, version)
@@ -122,7 +122,7 @@ func decodeWelcome(b []byte) (*welcome, error) {
 		return &welcome{refusal: &closeError{kindOf(code), string(r.b)}}, r.err()
 	}
 	w := &welcome{from: r.peer()}
-	if v != version && !r.cut {
+	if v != version && !r.truncated {
 		return nil, &versionMismatch{w.from, v}
 	}
 	w.taken = r.progress()
@@ -175,7 +175,7 @@ func decodeFrame(b []byte) (h frameHeader, rest []byte, end *closeError, err err
 		code := r.number()
 		return h, nil, &closeError{kindOf(code), string(r.b)}, r.err()
 	}
-	if r.cut {
+	if r.truncated {
 		return h, nil, nil, errors.New("empty frame")
 	}
 	return h, nil, nil, fmt.Errorf("unknown frame kind %d", h.kind)
@@ -213,16 +213,16 @@ func appendProgress(b []byte, p progress) []byte {
 	return binary.AppendUvarint(binary.AppendUvarint(b, p.accepted), p.handled)
 }
 
-// A reader decodes fields from the front of b. It sets its cut field if the input is truncated.
+// A reader decodes fields from the front of b, and records whether the input was truncated.
 type reader struct {
-	b   []byte
-	cut bool
+	b         []byte
+	truncated bool
 }
 
 func (r *reader) number() uint64 {
 	v, n := binary.Uvarint(r.b)
 	if n <= 0 {
-		r.b, r.cut = nil, true
+		r.b, r.truncated = nil, true
 		return 0
 	}
 	r.b = r.b[n:]
@@ -231,7 +231,7 @@ func (r *reader) number() uint64 {
 
 func (r *reader) byte() byte {
 	if len(r.b) == 0 {
-		r.cut = true
+		r.truncated = true
 		return 0
 	}
 	c := r.b[0]
@@ -242,7 +242,7 @@ func (r *reader) byte() byte {
 func (r *reader) bytes() []byte {
 	n := r.number()
 	if n > uint64(len(r.b)) {
-		r.b, r.cut = nil, true
+		r.b, r.truncated = nil, true
 		return nil
 	}
 	s := r.b[:n:n]
@@ -255,15 +255,15 @@ func (r *reader) peer() Peer { return Peer{ID: string(r.bytes()), Incarnation: r
 func (r *reader) progress() progress { return progress{accepted: r.number(), handled: r.number()} }
 
 func (r *reader) err() error {
-	if r.cut {
-		return errCut
+	if r.truncated {
+		return errTruncated
 	}
 	return nil
 }
 
 // end is like err, but also reports trailing bytes.
 func (r *reader) end() error {
-	if !r.cut && len(r.b) > 0 {
+	if !r.truncated && len(r.b) > 0 {
 		return fmt.Errorf("%d unexpected trailing bytes", len(r.b))
 	}
 	return r.err()

@@ -41,7 +41,7 @@ type Node struct {
 type Cluster struct {
 	// Command is the command that starts a node, such as "ramaworkshop serve". Flags are appended to it.
 	Command []string
-	// PortOffset is added to the usual ports, so that a temporary cluster leaves those free.
+	// PortOffset is added to the default ports, so that a temporary cluster does not occupy them.
 	PortOffset int
 	// Network, if set, replaces the loopback interface.
 	Network Network
@@ -62,8 +62,8 @@ type Network interface {
 	Enter(node string) []string
 }
 
-// The kept type is the content of cluster.json.
-type kept struct {
+// clusterFile is the content of cluster.json.
+type clusterFile struct {
 	// Dir is the directory in which the cluster was created. It appears in the nodes' command lines.
 	Dir   string  `json:"dir"`
 	Nodes []*Node `json:"nodes"`
@@ -75,7 +75,8 @@ func At(folder string) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	if real, err := filepath.EvalSymlinks(abs); err == nil { // processes are identified by the canonical path
+	// Resolve symbolic links, because node processes are identified by the canonical path.
+	if real, err := filepath.EvalSymlinks(abs); err == nil {
 		abs = real
 	}
 	return &Cluster{folder: abs, dir: filepath.Join(abs, ".cluster")}, nil
@@ -89,12 +90,12 @@ func (c *Cluster) path(name string) string { return filepath.Join(c.dir, name) }
 func (c *Cluster) log(node string) string { return c.path(node + ".log") }
 
 // read loads cluster.json. It returns nil if there is no cluster.
-func (c *Cluster) read() (*kept, error) {
+func (c *Cluster) read() (*clusterFile, error) {
 	b, err := os.ReadFile(c.path("cluster.json"))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
-	k := &kept{}
+	k := &clusterFile{}
 	if err == nil {
 		err = json.Unmarshal(b, k)
 	}
@@ -112,7 +113,7 @@ func (c *Cluster) read() (*kept, error) {
 }
 
 // write replaces cluster.json atomically.
-func (c *Cluster) write(k *kept) error {
+func (c *Cluster) write(k *clusterFile) error {
 	b, err := json.MarshalIndent(k, "", "  ")
 	if err != nil {
 		return err
@@ -124,7 +125,8 @@ func (c *Cluster) write(k *kept) error {
 // state directory, because the cluster's own directory can be deleted.
 func (c *Cluster) locked(ctx context.Context, do func() error) error {
 	beside := filepath.Join(c.folder, ".ramaworkshop")
-	if _, err := os.Stat(beside); err != nil { // not a workshop folder, or a partly deleted one
+	// Run without the lock if the folder is not a workshop folder or has been partly deleted.
+	if _, err := os.Stat(beside); err != nil {
 		return do()
 	}
 	got, over := make(chan error, 1), make(chan struct{})
@@ -154,11 +156,11 @@ func (c *Cluster) Nodes() ([]*Node, error) {
 	if k == nil || err != nil {
 		return nil, err
 	}
-	return k.Nodes, c.see(k.Nodes)
+	return k.Nodes, c.refreshStatus(k.Nodes)
 }
 
-// see updates the PID, Paused and Cut fields of the nodes.
-func (c *Cluster) see(nodes []*Node) error {
+// refreshStatus updates the PID, Paused and Cut fields of the nodes.
+func (c *Cluster) refreshStatus(nodes []*Node) error {
 	all, err := processes()
 	if err != nil {
 		return err
@@ -198,7 +200,7 @@ func (c *Cluster) Address() (string, error) {
 }
 
 // node returns the named node in its current state.
-func (c *Cluster) node(name string) (*kept, *Node, error) {
+func (c *Cluster) node(name string) (*clusterFile, *Node, error) {
 	k, err := c.read()
 	if err != nil {
 		return nil, nil, err
@@ -209,7 +211,7 @@ func (c *Cluster) node(name string) (*kept, *Node, error) {
 	var names []string
 	for _, n := range k.Nodes {
 		if n.Name == name {
-			return k, n, c.see(k.Nodes)
+			return k, n, c.refreshStatus(k.Nodes)
 		}
 		names = append(names, n.Name)
 	}

@@ -8,7 +8,7 @@ import (
 // Create defines a new cluster of the named nodes without starting them, so that the caller can prepare their data
 // directories. Up then starts the nodes.
 func (c *Cluster) Create(ctx context.Context, names []string) error {
-	if err := possible(); err != nil {
+	if err := checkPlatform(); err != nil {
 		return err
 	}
 	return c.locked(ctx, func() error {
@@ -17,7 +17,7 @@ func (c *Cluster) Create(ctx context.Context, names []string) error {
 		} else if k != nil {
 			return fmt.Errorf("%s already has a cluster", c.folder)
 		}
-		k, err := c.found(ctx)
+		k, err := c.createDir(ctx)
 		if err != nil {
 			return err
 		}

@@ -13,13 +13,13 @@ import (
 	"time"
 )
 
-// The leaves constant is how long Down waits for a node to exit before killing it. It is short because the data is
-// deleted anyway.
-const leaves = 3 * time.Second
+// downTimeout is how long Down waits for a node to exit before killing it. It is short because the data is deleted
+// anyway.
+const downTimeout = 3 * time.Second
 
 // Down stops the nodes in reverse order and deletes their data. It returns false if there was no cluster.
 func (c *Cluster) Down(ctx context.Context) (was bool, err error) {
-	if err := possible(); err != nil {
+	if err := checkPlatform(); err != nil {
 		return false, err
 	}
 	err = c.locked(ctx, func() error {
@@ -29,18 +29,18 @@ func (c *Cluster) Down(ctx context.Context) (was bool, err error) {
 		}
 		_, none := os.Stat(c.dir)
 		was = none == nil || len(all.nodes(c.dir)) > 0
-		return c.end(ctx, leave)
+		return c.destroy(ctx, leave)
 	})
 	return was, err
 }
 
-// The finishes constant is the time limit for a graceful shutdown, in which the workers finish their in-flight work.
-const finishes = 30 * time.Second
+// shutdownTimeout is the time limit for a graceful shutdown, in which the workers finish their in-flight work.
+const shutdownTimeout = 30 * time.Second
 
 // Stop shuts down the nodes and keeps their data, so that Up can restart them. All nodes are signaled at the same
 // time, so that none continues without the others. It returns the names of the nodes that were running.
 func (c *Cluster) Stop(ctx context.Context) (ran []string, err error) {
-	if err := possible(); err != nil {
+	if err := checkPlatform(); err != nil {
 		return nil, err
 	}
 	err = c.locked(ctx, func() error {
@@ -51,7 +51,7 @@ func (c *Cluster) Stop(ctx context.Context) (ran []string, err error) {
 		if k == nil {
 			return fmt.Errorf("%s has no cluster: \"ramaworkshop cluster up\" starts one", c.folder)
 		}
-		if err := c.see(k.Nodes); err != nil {
+		if err := c.refreshStatus(k.Nodes); err != nil {
 			return err
 		}
 		all, err := processes()
@@ -68,11 +68,11 @@ func (c *Cluster) Stop(ctx context.Context) (ran []string, err error) {
 		if err := errors.Join(signal(families, resume), signal(nodes, leave)); err != nil {
 			return err
 		}
-		if gone, err := ended(ctx, families, finishes); gone || err != nil {
+		if gone, err := awaitExit(ctx, families, shutdownTimeout); gone || err != nil {
 			return err
 		}
 		for _, n := range nodes { // kill the remaining nodes, as in a power failure
-			if err := endOne(ctx, n, kill); err != nil {
+			if err := stopNode(ctx, n, kill); err != nil {
 				return err
 			}
 		}
@@ -81,10 +81,10 @@ func (c *Cluster) Stop(ctx context.Context) (ran []string, err error) {
 	return ran, err
 }
 
-// end stops the processes with a signal and deletes the cluster's directory.
-func (c *Cluster) end(ctx context.Context, by syscall.Signal) error {
-	for _, dir := range c.places() {
-		if err := endAll(ctx, dir, by); err != nil {
+// destroy stops the processes with a signal and deletes the cluster's directory.
+func (c *Cluster) destroy(ctx context.Context, by syscall.Signal) error {
+	for _, dir := range c.dataDirs() {
+		if err := stopAll(ctx, dir, by); err != nil {
 			return err
 		}
 	}
@@ -110,11 +110,11 @@ func (c *Cluster) end(ctx context.Context, by syscall.Signal) error {
 	return os.RemoveAll(c.dir)
 }
 
-// places returns the directories that may appear in the nodes' command lines: the current one, and the original one
+// dataDirs returns the directories that may appear in the nodes' command lines: the current one, and the original one
 // if the cluster was moved.
-func (c *Cluster) places() []string {
+func (c *Cluster) dataDirs() []string {
 	out := []string{c.dir}
-	var k kept
+	var k clusterFile
 	b, err := os.ReadFile(c.path("cluster.json"))
 	if err != nil || json.Unmarshal(b, &k) != nil || k.Dir == "" || k.Dir == c.dir {
 		return out
@@ -125,22 +125,22 @@ func (c *Cluster) places() []string {
 	return out
 }
 
-// endAll stops the nodes whose data is in dir, in reverse order.
-func endAll(ctx context.Context, dir string, by syscall.Signal) error {
+// stopAll stops the nodes whose data is in dir, in reverse order.
+func stopAll(ctx context.Context, dir string, by syscall.Signal) error {
 	all, err := processes()
 	if err != nil {
 		return err
 	}
 	for _, p := range slices.Backward(all.nodes(dir)) {
-		if err := endOne(ctx, p.pid, by); err != nil {
+		if err := stopNode(ctx, p.pid, by); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// endOne stops a node and its workers, and waits for them to exit.
-func endOne(ctx context.Context, node int, by syscall.Signal) error {
+// stopNode stops a node and its workers, and waits for them to exit.
+func stopNode(ctx context.Context, node int, by syscall.Signal) error {
 	all, err := processes()
 	if err != nil {
 		return err
@@ -151,7 +151,7 @@ func endOne(ctx context.Context, node int, by syscall.Signal) error {
 		if err := errors.Join(signal(family, resume), signal(family[:1], by), signal(family[1:], kill)); err != nil {
 			return err
 		}
-		if gone, err := ended(ctx, family, leaves); gone || err != nil {
+		if gone, err := awaitExit(ctx, family, downTimeout); gone || err != nil {
 			return err
 		}
 		if all, err = processes(); err != nil {
@@ -162,15 +162,15 @@ func endOne(ctx context.Context, node int, by syscall.Signal) error {
 	if err := signal(family, kill); err != nil {
 		return err
 	}
-	if gone, err := ended(ctx, family, leaves); !gone && err == nil {
+	if gone, err := awaitExit(ctx, family, downTimeout); !gone && err == nil {
 		return fmt.Errorf("process %d was killed but has not exited: it may be waiting for an unresponsive disk", node)
 	} else {
 		return err
 	}
 }
 
-// ended waits for the given processes to exit. It returns false on timeout.
-func ended(ctx context.Context, pids []int, patience time.Duration) (bool, error) {
+// awaitExit waits for the given processes to exit. It returns false on timeout.
+func awaitExit(ctx context.Context, pids []int, patience time.Duration) (bool, error) {
 	for late := time.Now().Add(patience); ; {
 		all, err := processes()
 		if err != nil {

@@ -13,9 +13,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
-// change calls the given function with the current state of a node, while holding the cluster's lock.
-func (c *Cluster) change(ctx context.Context, name string, do func(k *kept, n *Node) error) error {
-	if err := possible(); err != nil {
+// withNode calls the given function with the current state of a node, while holding the cluster's lock.
+func (c *Cluster) withNode(ctx context.Context, name string, do func(k *clusterFile, n *Node) error) error {
+	if err := checkPlatform(); err != nil {
 		return err
 	}
 	return c.locked(ctx, func() error {
@@ -29,17 +29,17 @@ func (c *Cluster) change(ctx context.Context, name string, do func(k *kept, n *N
 
 // Kill kills a node and its workers at once, as if the machine had lost power. Its data is kept.
 func (c *Cluster) Kill(ctx context.Context, name string) error {
-	return c.change(ctx, name, func(_ *kept, n *Node) error {
+	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		if n.PID == 0 {
 			return errEnded(n)
 		}
-		return endOne(ctx, n.PID, kill)
+		return stopNode(ctx, n.PID, kill)
 	})
 }
 
 // KillWorker kills one worker process of a node, which the node then restarts. It refuses any other process.
 func (c *Cluster) KillWorker(ctx context.Context, name string, pid int) error {
-	return c.change(ctx, name, func(_ *kept, n *Node) error {
+	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		if n.PID == 0 {
 			return errEnded(n)
 		}
@@ -56,7 +56,7 @@ func (c *Cluster) KillWorker(ctx context.Context, name string, pid int) error {
 
 // Terminate shuts a node down gracefully, and waits until its processes have exited. Its data is kept.
 func (c *Cluster) Terminate(ctx context.Context, name string) error {
-	return c.change(ctx, name, func(_ *kept, n *Node) error {
+	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		if n.PID == 0 {
 			return errEnded(n)
 		}
@@ -68,16 +68,16 @@ func (c *Cluster) Terminate(ctx context.Context, name string) error {
 		if err := signal(family[:1], leave); err != nil {
 			return err
 		}
-		if gone, err := ended(ctx, family, finishes); gone || err != nil {
+		if gone, err := awaitExit(ctx, family, shutdownTimeout); gone || err != nil {
 			return err
 		}
-		return fmt.Errorf("%s is still running %v after SIGTERM", name, finishes)
+		return fmt.Errorf("%s is still running %v after SIGTERM", name, shutdownTimeout)
 	})
 }
 
 // Wipe deletes the data of a node that is not running, as if its disk had been replaced. Its logs are kept.
 func (c *Cluster) Wipe(ctx context.Context, name string) error {
-	return c.change(ctx, name, func(_ *kept, n *Node) error {
+	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		if n.PID != 0 {
 			return fmt.Errorf("cannot delete the data of %s because it is running", name)
 		}
@@ -93,48 +93,48 @@ func (c *Cluster) Wipe(ctx context.Context, name string) error {
 
 // Start restarts a stopped node with its existing data.
 func (c *Cluster) Start(ctx context.Context, name string) error {
-	return c.change(ctx, name, func(k *kept, n *Node) error {
+	return c.withNode(ctx, name, func(k *clusterFile, n *Node) error {
 		switch {
 		case n.Paused:
 			return fmt.Errorf(`%s is paused: resume it with "ramaworkshop cluster resume %s"`, name, name)
 		case n.PID != 0:
 			return fmt.Errorf("%s is already running", name)
 		}
-		_, err := c.bring(ctx, k, []*Node{n})
+		_, err := c.startNodes(ctx, k, []*Node{n})
 		return err
 	})
 }
 
 // Pause suspends a node's processes. The node stops responding, but its connections stay open.
 func (c *Cluster) Pause(ctx context.Context, name string) error {
-	return c.change(ctx, name, func(_ *kept, n *Node) error {
+	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		switch {
 		case n.PID == 0:
 			return errEnded(n)
 		case n.Paused:
 			return fmt.Errorf(`%s is already paused: resume it with "ramaworkshop cluster resume %s"`, name, name)
 		}
-		return tell(n, pause)
+		return signalNode(n, pause)
 	})
 }
 
 // Resume resumes a paused node.
 func (c *Cluster) Resume(ctx context.Context, name string) error {
-	return c.change(ctx, name, func(_ *kept, n *Node) error {
+	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		switch {
 		case n.PID == 0:
 			return errEnded(n)
 		case !n.Paused:
 			return fmt.Errorf("%s is not paused", name)
 		}
-		return tell(n, resume)
+		return signalNode(n, resume)
 	})
 }
 
 // Partition isolates a node and its workers from the other nodes. Both sides keep running, and clients such as the
 // CLI can reach both.
 func (c *Cluster) Partition(ctx context.Context, name string) error {
-	return c.change(ctx, name, func(_ *kept, n *Node) error {
+	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		switch {
 		case n.PID == 0:
 			return errEnded(n)
@@ -151,7 +151,7 @@ func (c *Cluster) Partition(ctx context.Context, name string) error {
 
 // Heal reconnects a partitioned node.
 func (c *Cluster) Heal(ctx context.Context, name string) error {
-	return c.change(ctx, name, func(_ *kept, n *Node) error {
+	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		if !n.Cut {
 			return fmt.Errorf("%s is not partitioned", name)
 		}
@@ -180,9 +180,9 @@ func errEnded(n *Node) error {
 		"data", n.Name, n.Name)
 }
 
-// tell sends a signal to the processes of a node. The node process is signaled before its workers, so that it starts no
-// new workers.
-func tell(n *Node, s syscall.Signal) error {
+// signalNode sends a signal to the processes of a node. The node process is signaled before its workers, so that it
+// starts no new workers.
+func signalNode(n *Node, s syscall.Signal) error {
 	err := signal([]int{n.PID}, s)
 	all, bad := processes()
 	return errors.Join(err, bad, signal(all.family(n.PID)[1:], s))

@@ -25,10 +25,10 @@ type Fault struct {
 	Kind string    `json:"kind"`
 	Node string    `json:"node"`
 	At   time.Time `json:"at"`
-	// Restarted is when the node next rejoined the cluster after a start. It is zero until then.
+	// Restarted is when the node first restarted and rejoined the cluster after the fault, or zero if it has not.
 	Restarted time.Time `json:"restarted,omitzero"`
-	// Served lists the modules of which the node ran a worker, or the leader of a replicated worker. It is empty if the
-	// cluster did not respond.
+	// Served lists the modules that the node was serving, either with an unreplicated worker or with a leader replica.
+	// It is empty if the cluster did not respond.
 	Served []string `json:"served,omitempty"`
 }
 
@@ -48,7 +48,7 @@ func Recorded(kind string, inject func(*Cluster, context.Context, string) error)
 		}
 		f := Fault{Kind: kind, Node: name, At: time.Now(), Served: served}
 		return c.locked(ctx, func() error {
-			faults, _ := c.Faults() // a damaged history is replaced
+			faults, _ := c.Faults() // ignore the error, so that a damaged history is overwritten
 			return c.writeFaults(append(faults, f))
 		})
 	}

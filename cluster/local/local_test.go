@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// Occupied ports are skipped. If none is free, the error names the range.
+// TestPorts checks that occupied ports are skipped. If none is free, the error names the range.
 func TestPorts(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -29,7 +29,7 @@ func TestPorts(t *testing.T) {
 	}
 }
 
-// A process is identified by the cluster's directory in its command line, not by its PID.
+// TestWhoseProcess checks that a process is identified by the cluster's directory in its command line, not by its PID.
 func TestWhoseProcess(t *testing.T) {
 	all := table{
 		{pid: 1, args: "init"},
@@ -53,7 +53,7 @@ func TestWhoseProcess(t *testing.T) {
 	}
 }
 
-// Following logs shows their last lines and then new lines, each under its file name.
+// TestFollow checks that following logs shows their last lines and then new lines, each under its file name.
 func TestFollow(t *testing.T) {
 	dir := t.TempDir()
 	a, b := filepath.Join(dir, "a"), filepath.Join(dir, "b")
@@ -68,7 +68,7 @@ func TestFollow(t *testing.T) {
 		}
 	}
 	var out strings.Builder
-	f := &following{w: &out, read: map[string]int64{}}
+	f := &logFollower{w: &out, read: map[string]int64{}}
 	sees := func(want string) {
 		t.Helper()
 		for _, file := range []string{a, b} {
@@ -81,8 +81,8 @@ func TestFollow(t *testing.T) {
 		}
 		out.Reset()
 	}
-	put(a, strings.Repeat("a long past\n", most), os.O_APPEND)
-	last := strings.Repeat("a long past\n", most/len("a long past\n"))
+	put(a, strings.Repeat("a long past\n", initialTailBytes), os.O_APPEND)
+	last := strings.Repeat("a long past\n", initialTailBytes/len("a long past\n"))
 	sees("== /a\n" + last)
 	sees("")
 	put(b, "one\n", os.O_APPEND)

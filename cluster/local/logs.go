@@ -13,17 +13,17 @@ import (
 	"time"
 )
 
-// The shown constant is the number of log lines included in an error.
-const shown = 10
+// errorLogLines is the number of log lines included in an error.
+const errorLogLines = 10
 
-// lastWords returns the last lines of a node's log after the given offset.
-func (c *Cluster) lastWords(node string, from int64) string {
+// logTail returns the last lines of a node's log after the given offset.
+func (c *Cluster) logTail(node string, from int64) string {
 	b, _, err := tail(c.log(node), from, true)
 	if err != nil {
 		return err.Error()
 	}
 	lines := strings.Split(strings.TrimSpace(string(b)), "\n")
-	return "  " + strings.Join(lines[max(0, len(lines)-shown):], "\n  ")
+	return "  " + strings.Join(lines[max(0, len(lines)-errorLogLines):], "\n  ")
 }
 
 // Logs writes the last lines of the logs of a node and its workers, each under its file name. With follow, it keeps
@@ -32,7 +32,7 @@ func (c *Cluster) Logs(ctx context.Context, name string, w io.Writer, follow boo
 	if _, _, err := c.node(name); err != nil {
 		return err
 	}
-	f := &following{w: w, read: map[string]int64{}}
+	f := &logFollower{w: w, read: map[string]int64{}}
 	for {
 		files, err := c.LogFiles(name)
 		if err != nil {
@@ -68,15 +68,15 @@ func escape(path string) string {
 	return strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`).Replace(path)
 }
 
-// The type "following" tails several log files.
-type following struct {
+// logFollower tails several log files.
+type logFollower struct {
 	w    io.Writer
 	last string           // the file that was printed last
 	read map[string]int64 // the bytes read from each file
 }
 
 // next writes the new content of a file.
-func (f *following) next(file string) error {
+func (f *logFollower) next(file string) error {
 	from, before := f.read[file]
 	b, size, err := tail(file, from, before)
 	if err != nil {
@@ -97,8 +97,8 @@ func (f *following) next(file string) error {
 	return err
 }
 
-// The constant "most" is how many bytes of a log are shown initially.
-const most = 64 << 10
+// initialTailBytes is how many bytes of a log are shown initially.
+const initialTailBytes = 64 << 10
 
 // tail returns the end of a file, and the file's size. If the known argument is true, the result starts at the given
 // offset. Otherwise the result is the file's last lines. A file that has shrunk was rotated, and is read from the
@@ -120,9 +120,9 @@ func tail(file string, from int64, known bool) ([]byte, int64, error) {
 	if size < from {
 		from = 0
 	}
-	cut := !known && size > most
+	cut := !known && size > initialTailBytes
 	if cut {
-		from = size - most
+		from = size - initialTailBytes
 	}
 	b := make([]byte, size-from)
 	if _, err := r.ReadAt(b, from); err != nil && err != io.EOF {

@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// The default ports. Each node takes the first free port from these upward.
+// The default ports. If a port is in use, a node takes the next free port.
 const (
 	gossipPort = 7946
 	rpcPort    = 1973
@@ -14,8 +14,8 @@ const (
 	portsEach  = 100
 )
 
-// place replaces a node's missing or occupied addresses with free ones.
-func (c *Cluster) place(n *Node, others []*Node) error {
+// assignPorts replaces a node's missing or occupied addresses with free ones.
+func (c *Cluster) assignPorts(n *Node, others []*Node) error {
 	taken := map[string]bool{}
 	for _, o := range others {
 		if o != n {

@@ -10,7 +10,7 @@ import (
 type process struct {
 	pid, parent int
 	stopped     bool
-	args        string // separated by spaces
+	args        string // the command line, with the arguments separated by spaces
 }
 
 type table []process

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// /proc and ps agree about a process, even if it is stopped.
+// TestProcesses checks that /proc and ps agree about a process, even if it is stopped.
 func TestProcesses(t *testing.T) {
 	cmd := exec.Command("sleep", "60")
 	if err := cmd.Start(); err != nil {
@@ -27,7 +27,8 @@ func TestProcesses(t *testing.T) {
 		}
 		for name, all := range map[string]func() (table, error){"the kernel": processes, "ps": ps} {
 			var got process
-			for end := time.Now().Add(10 * time.Second); got != want && time.Now().Before(end); { // a start takes a moment
+			// Poll, because the process takes a moment to start.
+			for end := time.Now().Add(10 * time.Second); got != want && time.Now().Before(end); {
 				seen, err := all()
 				if err != nil {
 					t.Fatal(err)

@@ -10,9 +10,9 @@ import (
 
 var secretVariable = regexp.MustCompile(`^(` + redact.Prefix + `[A-Z0-9_]+)=[\s\S]`)
 
-// NoteSecrets is called after this process has started nodes. It records the name of each secret environment variable
-// that the nodes have inherited, as an empty file. It returns the variables that were set for an earlier start but are
-// missing now.
+// NoteSecrets records which secret environment variables the nodes have inherited, by creating an empty file named
+// after each variable. Call it after starting nodes. It returns the variables that were set for an earlier start but
+// are missing now.
 func (c *Cluster) NoteSecrets() (missing []string, err error) {
 	dir := c.path("secrets")
 	for _, v := range os.Environ() {
@@ -25,7 +25,7 @@ func (c *Cluster) NoteSecrets() (missing []string, err error) {
 			}
 		}
 	}
-	entries, _ := os.ReadDir(dir) // missing if there have been no secrets
+	entries, _ := os.ReadDir(dir) // the directory exists only if a secret was ever set
 	for _, e := range entries {
 		if secretVariable.MatchString(e.Name()+"=x") && os.Getenv(e.Name()) == "" {
 			missing = append(missing, e.Name())

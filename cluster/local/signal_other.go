@@ -16,14 +16,14 @@ const (
 	resume = syscall.Signal(-2)
 )
 
-// possible returns an error because this platform does not support local clusters.
-func possible() error {
+// checkPlatform returns an error because this platform does not support local clusters.
+func checkPlatform() error {
 	return errors.New(`"ramaworkshop cluster" is not supported on ` + runtime.GOOS + ", which cannot pause and resume " +
 		`processes. Use WSL, or start each node with "ramaworkshop serve" in its own terminal`)
 }
 
-func processes() (table, error) { return nil, possible() }
+func processes() (table, error) { return nil, checkPlatform() }
 
-func signal([]int, syscall.Signal) error { return possible() }
+func signal([]int, syscall.Signal) error { return checkPlatform() }
 
 func detach(*exec.Cmd) {}

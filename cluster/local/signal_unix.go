@@ -29,5 +29,5 @@ func signal(pids []int, s syscall.Signal) error {
 // detach starts the process in a new session, so that it outlives the terminal.
 func detach(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} }
 
-// possible returns nil because this platform supports local clusters.
-func possible() error { return nil }
+// checkPlatform returns nil because this platform supports local clusters.
+func checkPlatform() error { return nil }

@@ -21,12 +21,12 @@ const (
 	Most = 9
 	// founders is the maximum number of nodes that bootstrap the cluster as conductors.
 	founders = 5
-	// comesUp is the time limit for the nodes to form a cluster.
-	comesUp = 60 * time.Second
+	// startupTimeout is the time limit for the nodes to form a cluster.
+	startupTimeout = 60 * time.Second
 )
 
-// A started value describes a node that this process has started.
-type started struct {
+// startedNode is a node that this process has started.
+type startedNode struct {
 	*Node
 	ended chan struct{}
 	from  int64 // the log offset at which this run's output begins
@@ -36,7 +36,7 @@ type started struct {
 // size, or means 3 for a new cluster. Up returns all nodes and the names of those that it started. A new cluster that
 // fails to start is removed.
 func (c *Cluster) Up(ctx context.Context, count int) (nodes []*Node, began []string, err error) {
-	if err := possible(); err != nil {
+	if err := checkPlatform(); err != nil {
 		return nil, nil, err
 	}
 	if count < 0 || count > Most {
@@ -49,7 +49,7 @@ func (c *Cluster) Up(ctx context.Context, count int) (nodes []*Node, began []str
 		}
 		fresh := k == nil
 		if fresh {
-			if k, err = c.found(ctx); err != nil {
+			if k, err = c.createDir(ctx); err != nil {
 				return err
 			}
 			if count == 0 {
@@ -64,19 +64,19 @@ func (c *Cluster) Up(ctx context.Context, count int) (nodes []*Node, began []str
 			k.Nodes = append(k.Nodes, n)
 		}
 		nodes = k.Nodes
-		began, err = c.bring(ctx, k, nodes)
+		began, err = c.startNodes(ctx, k, nodes)
 		if err != nil && fresh {
-			err = errors.Join(err, c.end(context.WithoutCancel(ctx), kill))
+			err = errors.Join(err, c.destroy(context.WithoutCancel(ctx), kill))
 		}
 		return err
 	})
 	return nodes, began, err
 }
 
-// found creates the directory of a new cluster. It first kills any nodes that are still running from a deleted
+// createDir creates the directory of a new cluster. It first kills any nodes that are still running from a deleted
 // directory.
-func (c *Cluster) found(ctx context.Context) (*kept, error) {
-	if err := endAll(ctx, c.dir, kill); err != nil {
+func (c *Cluster) createDir(ctx context.Context) (*clusterFile, error) {
+	if err := stopAll(ctx, c.dir, kill); err != nil {
 		return nil, err
 	}
 	entries, err := os.ReadDir(c.dir)
@@ -91,13 +91,13 @@ func (c *Cluster) found(ctx context.Context) (*kept, error) {
 	if err := os.MkdirAll(c.dir, 0o755); err != nil {
 		return nil, err
 	}
-	k := &kept{Dir: c.dir}
+	k := &clusterFile{Dir: c.dir}
 	return k, c.write(k)
 }
 
-// bring starts the given nodes unless they are running, and waits until they have joined the cluster.
-func (c *Cluster) bring(ctx context.Context, k *kept, some []*Node) (began []string, err error) {
-	if err := c.see(k.Nodes); err != nil {
+// startNodes starts the given nodes unless they are running, and waits until they have joined the cluster.
+func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, some []*Node) (began []string, err error) {
+	if err := c.refreshStatus(k.Nodes); err != nil {
 		return nil, err
 	}
 	if err := os.MkdirAll(c.path("cut"), 0o755); err != nil {
@@ -110,12 +110,12 @@ func (c *Cluster) bring(ctx context.Context, k *kept, some []*Node) (began []str
 			began = append(began, n.Name)
 		}
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, comesUp, fmt.Errorf("timed out after %v", comesUp))
+	ctx, cancel := context.WithTimeoutCause(ctx, startupTimeout, fmt.Errorf("timed out after %v", startupTimeout))
 	defer cancel()
-	var all []*started
+	var all []*startedNode
 	for again := missing; len(again) > 0; {
 		for _, n := range again {
-			if err := c.place(n, k.Nodes); err != nil {
+			if err := c.assignPorts(n, k.Nodes); err != nil {
 				return nil, err
 			}
 		}
@@ -131,20 +131,20 @@ func (c *Cluster) bring(ctx context.Context, k *kept, some []*Node) (began []str
 			all = append(all, s)
 		}
 		again = nil
-		if err := c.together(ctx, k.Nodes, all); err != nil {
+		if err := c.awaitJoined(ctx, k.Nodes, all); err != nil {
 			var gone *endedError
-			if !errors.As(err, &gone) || !strings.Contains(gone.said, "is already in use, possibly by another node") {
+			if !errors.As(err, &gone) || !strings.Contains(gone.output, "is already in use, possibly by another node") {
 				return nil, err
 			}
-			again = []*Node{gone.node} // another program took its port
-			all = slices.DeleteFunc(all, func(s *started) bool { return s.Node == gone.node })
+			again = []*Node{gone.node} // retry this node, because another program took its port
+			all = slices.DeleteFunc(all, func(s *startedNode) bool { return s.Node == gone.node })
 		}
 	}
 	return began, c.noteRestarts(began)
 }
 
 // start starts a node's process, which outlives this one.
-func (c *Cluster) start(n *Node, nodes []*Node) (*started, error) {
+func (c *Cluster) start(n *Node, nodes []*Node) (*startedNode, error) {
 	log, err := os.OpenFile(c.log(n.Name), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return nil, err
@@ -173,7 +173,7 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*started, error) {
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir = c.folder
 	cmd.Stdout, cmd.Stderr = log, log
-	// RAMAWORKSHOP_ variables are not meant for these nodes, except for secrets.
+	// Remove the RAMAWORKSHOP_ variables, which are not meant for these nodes, but keep the secrets.
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool {
 		return strings.HasPrefix(v, "RAMAWORKSHOP_") && !strings.HasPrefix(v, redact.Prefix)
 	})
@@ -183,7 +183,7 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*started, error) {
 		return nil, fmt.Errorf("cannot start %s: %w", n.Name, err)
 	}
 	n.PID = cmd.Process.Pid
-	s := &started{Node: n, ended: make(chan struct{}), from: st.Size()}
+	s := &startedNode{Node: n, ended: make(chan struct{}), from: st.Size()}
 	go func() {
 		_ = cmd.Wait() // the log has the exit reason
 		close(s.ended)
@@ -193,17 +193,17 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*started, error) {
 
 // endedError reports that a node exited during startup.
 type endedError struct {
-	node *Node
-	said string
+	node   *Node
+	output string
 }
 
 func (e *endedError) Error() string {
-	return fmt.Sprintf("%s exited during startup. Its output was:\n%s", e.node.Name, e.said)
+	return fmt.Sprintf("%s exited during startup. Its output was:\n%s", e.node.Name, e.output)
 }
 
-// The together method waits until the running nodes know each other and, if they form a quorum, have a leader. A
+// awaitJoined waits until the running nodes know each other. If they form a quorum, it also waits for a leader. A
 // partitioned node only has to respond.
-func (c *Cluster) together(ctx context.Context, nodes []*Node, new []*started) error {
+func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, new []*startedNode) error {
 	var run, joined []*Node
 	for _, n := range nodes {
 		if n.PID != 0 && !n.Paused {
@@ -227,15 +227,15 @@ func (c *Cluster) together(ctx context.Context, nodes []*Node, new []*started) e
 			for _, s := range new {
 				select {
 				case <-s.ended:
-					return &endedError{s.Node, c.lastWords(s.Name, s.from)}
+					return &endedError{s.Node, c.logTail(s.Name, s.from)}
 				default:
 				}
 			}
-			why = c.misses(ctx, client, others, 2*len(others) > len(nodes))
+			why = c.notJoinedReason(ctx, client, others, 2*len(others) > len(nodes))
 			select {
 			case <-ctx.Done():
 				return fmt.Errorf("%s did not become ready: %s (%w). Its log ends with:\n%s", n.Name, why, context.Cause(ctx),
-					c.lastWords(n.Name, 0))
+					c.logTail(n.Name, 0))
 			case <-time.After(20 * time.Millisecond):
 			}
 		}
@@ -243,8 +243,8 @@ func (c *Cluster) together(ctx context.Context, nodes []*Node, new []*started) e
 	return nil
 }
 
-// misses returns the reason why a node has not fully joined the others yet, or "".
-func (c *Cluster) misses(ctx context.Context, client *api.Client, others []*Node, leads bool) string {
+// notJoinedReason returns the reason why a node has not fully joined the others yet, or "".
+func (c *Cluster) notJoinedReason(ctx context.Context, client *api.Client, others []*Node, leads bool) string {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	seen, err := client.Nodes(ctx)

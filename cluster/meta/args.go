@@ -10,7 +10,8 @@ type Args struct {
 	// After and Delete are passed to engine.Launch, for an update.
 	After  []byte   `json:"after,omitempty"`
 	Delete []string `json:"delete,omitempty"`
-	// Restore is the number of the instance that gets its data from a backup. The action Restore sets it.
+	// Restore is the number of the instance that gets its data from a backup. It is set when a Restore action is
+	// applied.
 	Restore uint64 `json:"restore,omitempty"`
 }
 

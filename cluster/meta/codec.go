@@ -31,7 +31,7 @@ type storedCommand struct {
 	With   json.RawMessage `json:"with"`
 }
 
-// Encode writes the command for DecodeCommand.
+// Encode serializes the command. DecodeCommand is its inverse.
 func (c Command) Encode() ([]byte, error) {
 	s := storedCommand{Format: Format, ID: c.ID, By: c.By, At: c.At.UTC()}
 	if d := DeploymentOf(c.Do); d.Binary != nil || d.Settings != nil {
@@ -49,7 +49,7 @@ func (c Command) Encode() ([]byte, error) {
 	return json.Marshal(s)
 }
 
-// DecodeCommand reads what Encode wrote.
+// DecodeCommand decodes the result of Command.Encode.
 func DecodeCommand(b []byte) (Command, error) {
 	var s storedCommand
 	if err := json.Unmarshal(b, &s); err != nil {
@@ -104,7 +104,7 @@ func (s *State) Encode() ([]byte, error) {
 	return json.Marshal(storedState{format, s, s.sources})
 }
 
-// DecodeState reads what State.Encode wrote.
+// DecodeState decodes the result of State.Encode.
 func DecodeState(b []byte) (*State, error) {
 	var s storedState
 	if err := json.Unmarshal(b, &s); err != nil {

@@ -19,7 +19,7 @@ type Command struct {
 	Do Action
 }
 
-// Action is what a Command does. The map actions lists all kinds.
+// Action is the state change that a Command requests. The actions map lists all implementations.
 type Action interface {
 	// apply modifies d and returns the number of the instance that it created, if any. On error, the draft is
 	// discarded.

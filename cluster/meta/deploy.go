@@ -92,8 +92,8 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 	return nil
 }
 
-// number gives i the next instance number and distributes its threads over its workers. The epochs continue from
-// those of the previous instance.
+// number assigns the next instance number to i and distributes its threads over its workers. Each thread gets an epoch
+// that is higher than all epochs of the previous instance.
 func (d *draft) number(i *Instance) {
 	d.Last++
 	i.Number = d.Last
@@ -107,7 +107,7 @@ func (d *draft) number(i *Instance) {
 	}
 }
 
-func because(reason string) string {
+func reasonSuffix(reason string) string {
 	if reason == "" {
 		return ""
 	}
@@ -162,15 +162,15 @@ type Update struct {
 	Deployment
 }
 
-func (u *Update) apply(d *draft) (uint64, error) { return u.after(d, false) }
+func (u *Update) apply(d *draft) (uint64, error) { return u.applyUpdate(d, false) }
 
-// Mend is an Update that can also replace a stuck instance (see Module.Stuck). Earlier releases do not support that,
-// and stop applying the log at a Mend.
+// Mend is an Update that can also replace a stuck instance (see Module.Stuck). Earlier releases do not know this
+// action, and stop applying the Raft log when they reach it.
 type Mend struct{ Update }
 
-func (x *Mend) apply(d *draft) (uint64, error) { return x.after(d, true) }
+func (x *Mend) apply(d *draft) (uint64, error) { return x.applyUpdate(d, true) }
 
-func (u *Update) after(d *draft, mends bool) (uint64, error) {
+func (u *Update) applyUpdate(d *draft, mends bool) (uint64, error) {
 	m, next, err := d.successor(u.Module, mends)
 	if err != nil {
 		return 0, err
@@ -184,7 +184,7 @@ func (u *Update) after(d *draft, mends bool) (uint64, error) {
 	if err := next.checkDataAvailable(u.Module); err != nil {
 		return 0, err
 	}
-	next.restart() // the data stays where it is
+	next.restart() // keep the workers on their nodes, because an update does not move data
 	if m.Before = nil; u.Back != nil && m.State == Running {
 		m.Before = m.Now().clone()
 		m.Before.Args = u.Back
@@ -237,7 +237,7 @@ func (s *Scale) apply(d *draft) (uint64, error) {
 		if w.State != Serving {
 			return 0, refuse(ErrBusy, "worker %d of module %s on node %s holds part of the module's data but is not "+
 				`running%s: retry when "ramaworkshop status %s" shows that the worker is `+
-				"running", n, s.Module, w.Node, because(w.Reason), s.Module)
+				"running", n, s.Module, w.Node, reasonSuffix(w.Reason), s.Module)
 		}
 	}
 	if err := d.place(s.Module, next, workers, s.Nodes); err != nil {

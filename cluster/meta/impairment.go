@@ -11,8 +11,8 @@ type Disk string
 
 // The conditions of a disk.
 const (
-	DiskSlow    Disk = "slow"    // it has been taking unusually long to sync small writes
-	DiskStalled Disk = "stalled" // it has not completed a write for several seconds
+	DiskSlow    Disk = "slow"    // small writes have been taking unusually long to sync
+	DiskStalled Disk = "stalled" // no write has completed for several seconds
 )
 
 // Impairment describes the disk and network faults of a running node. The nodes measure it and exchange it directly. It
@@ -32,9 +32,11 @@ type Impairments map[string]Impairment
 // Cut reports whether the link between two nodes is cut.
 func (all Impairments) Cut(a, b string) bool { return slices.Contains(all[a].CutFrom, b) }
 
-// Relieves reports whether leadership should move from the second node to the first. Leaders move away from both ends
-// of a cut link, so that they end up on nodes that reach each other and all followers. Leadership never moves to a node
-// with a slow disk, so no leader moves when a disk that all nodes share stalls.
+// Relieves reports whether leadership should move from node "from" to node "to".
+//
+// Leaders move away from a stalled disk. They also move away from both ends of a cut link, so that they can reach each
+// other and all followers. They never move to a node whose disk is slow or stalled, so nothing moves if all nodes share
+// one stalled disk.
 func (all Impairments) Relieves(to, from string) bool {
 	return all[to].Disk == "" && !all.Cut(from, to) &&
 		(all[from].Disk == DiskStalled || len(all[to].CutFrom) < len(all[from].CutFrom))
@@ -72,7 +74,7 @@ func (s *State) WithImpairments(all Impairments) *State {
 	next.Modules = maps.Clone(s.Modules)
 	d := &draft{State: &next}
 	for name := range s.Modules {
-		m, _ := d.edit(name) // the module exists
+		m, _ := d.edit(name) // cannot fail, because the module exists
 		for _, i := range m.Instances {
 			nodes := i.Nodes()
 			i.Impaired = maps.Clone(all)
@@ -82,8 +84,8 @@ func (s *State) WithImpairments(all Impairments) *State {
 	return &next
 }
 
-// An impaired node may be unable to report on its workers, so the lead conductor reports in its place. It uses ordinary
-// Reports, which conductors of all releases apply in the same way.
+// An impaired node may be unable to report on its workers, so the lead conductor submits reports for it. These are
+// ordinary Reports, so conductors of all releases apply them in the same way.
 
 // reportFor returns a report that changes only the state of a process.
 func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState, why string) *Report {
@@ -93,9 +95,9 @@ func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState
 	}
 }
 
-// Stragglers returns reports that mark the remaining replicas of a leaving instance as Lost, once a quorum of each
-// group has ended. Without a quorum the remaining replicas cannot commit anything, so the next instance need not wait
-// for them. Stragglers also returns the nodes of those replicas.
+// Stragglers returns reports that mark stragglers as Lost, and the nodes of those stragglers. A straggler is a replica
+// of a leaving instance that still runs after a quorum of each group has exited. Stragglers cannot commit anything, so
+// the next instance need not wait for them.
 func (m *Module) Stragglers() (reports []*Report, nodes []string) {
 	i := m.Now()
 	if i == nil || !i.Leaving {

@@ -52,21 +52,21 @@ func TestImpairmentsAreNotCommitted(t *testing.T) {
 }
 
 func TestUpdateContinuesWithoutStraggler(t *testing.T) {
-	for _, ended := range [][]uint64{{1, 2}, {2, 3}} { // the straggler follows, or leads
+	for _, ended := range [][]uint64{{1, 2}, {2, 3}} { // the straggler is first a follower, then the leader
 		c := running(t)
 		c.do(&Update{Module: "m", Source: []byte("y")})
-		c.say(2, Prepared, ended...)
-		c.say(1, Ended, ended[0])
+		c.reportState(2, Prepared, ended...)
+		c.reportState(1, Ended, ended[0])
 		if reports, _ := c.module().Stragglers(); reports != nil {
 			t.Fatalf("%d replicas are stragglers while a quorum runs", len(reports))
 		}
-		c.say(1, Ended, ended[1])
+		c.reportState(1, Ended, ended[1])
 		reports, nodes := c.module().Stragglers()
 		if len(reports) != 1 || slices.Contains(ended, reports[0].Replica) || nodes[0] != fiveNodes[reports[0].Replica-1] {
 			t.Fatalf("the stragglers are %v on %v", reports, nodes)
 		}
 		c.do(reports[0])
-		c.say(2, Serving, ended...)
+		c.reportState(2, Serving, ended...)
 		c.lead(2, 2, 3, Serving)
 		c.expect(Running, Serving)
 	}

@@ -90,8 +90,9 @@ func (s *State) Binaries() map[string]bool {
 	return hashes
 }
 
-// Placement returns the module whose processes an action assigns to nodes, and the action's list of those nodes. The
-// list is nil for an update, which keeps the module's nodes. Both are zero for other actions.
+// Placement returns the name of the module that an action places on nodes, and a pointer to the action's list of
+// candidate nodes. The pointer is nil for an update, which keeps the module's nodes. Both results are zero for an
+// action that places nothing.
 func Placement(a Action) (module string, nodes *[]string) {
 	if p, ok := a.(interface{ placement() (string, *[]string) }); ok {
 		return p.placement()

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// Earlier releases refuse commands above format 1 and states above format 3, and would otherwise ignore a Deployment.
+// TestDeploymentFormats checks that commands and states with a Deployment use a format that earlier releases refuse,
+// because those releases would ignore the Deployment. They accept commands up to format 1 and states up to format 3.
 func TestDeploymentFormats(t *testing.T) {
 	binary := &Binary{Hash: Hash(nil), Size: 1}
 	for _, c := range []struct {

@@ -14,13 +14,14 @@ func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 	d := &draft{State: &next}
 	var used []Report
 	for _, name := range slices.Sorted(maps.Keys(s.Modules)) {
-		m, _ := d.edit(name) // the module exists
+		m, _ := d.edit(name) // cannot fail, because the module exists
 		for _, i := range m.Instances {
 			for _, node := range lost {
-				i.lose(m, node)
+				i.markLost(m, node)
 			}
 		}
-		if m.State != Running { // during an operation, only the leader decides which workers serve
+		// Ignore the reports during an operation, because only the lead conductor may then decide which workers serve.
+		if m.State != Running {
 			continue
 		}
 		for _, r := range reports {
@@ -55,7 +56,7 @@ func (i *Instance) observe(r *Report) bool {
 		return false
 	}
 	before := *x
-	x.take(r)
+	x.applyReport(r)
 	i.derive(r.Worker)
 	return *x != before
 }

@@ -2,11 +2,12 @@ package meta
 
 import "testing"
 
-// A report from before an election must not replace what the new leader has committed since.
+// TestObservedIgnoresOlderReports checks that a report from before an election does not override a state that the new
+// leader has committed.
 func TestObservedIgnoresOlderReports(t *testing.T) {
 	for _, c := range []struct {
 		committed, reported WorkerState
-		incarnation         uint64 // the report's; the committed incarnation is 2
+		incarnation         uint64 // the reported incarnation; the committed incarnation is 2
 		want                WorkerState
 	}{
 		{Serving, Prepared, 2, Serving},

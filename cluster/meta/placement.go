@@ -29,10 +29,10 @@ func (d *draft) loadOf(nodes []string, without string) load {
 	return l
 }
 
-// take chooses the node for a new process, and increments that node's load. It prefers the node with the lowest value
-// in the caller's rank map, and breaks ties by load and then by name. It skips the nodes that already have a replica in
-// group, and returns "" if no node is left.
-func (l load) take(rank map[string]int, group []Replica) (best string) {
+// pickNode chooses the node for a new process, and increments that node's load. It prefers the node with the lowest
+// value in the caller's rank map, and breaks ties by load and then by name. It skips the nodes that already have a
+// replica in group, and returns "" if no node is left.
+func (l load) pickNode(rank map[string]int, group []Replica) (best string) {
 	for n := range l {
 		if slices.ContainsFunc(group, func(r Replica) bool { return r.Node == n }) {
 			continue
@@ -53,22 +53,25 @@ func (l load) assign(i *Instance, workers int) {
 	i.Workers, i.Replicas = nil, nil
 	leaders := map[string]int{}
 	for range workers {
-		w := Worker{Node: l.take(leaders, nil), State: Starting}
+		w := Worker{Node: l.pickNode(leaders, nil), State: Starting}
 		if i.Workers = append(i.Workers, w); i.Replication == 1 {
 			continue
 		}
 		leaders[w.Node]++
 		group := []Replica{{ID: FirstReplica, Worker: w}}
 		for len(group) < i.Replication {
-			group = append(group, Replica{ID: Generation(group) + 1, Worker: Worker{Node: l.take(nil, group), State: Starting}})
+			group = append(group, Replica{
+				ID: Generation(group) + 1, Worker: Worker{Node: l.pickNode(nil, group), State: Starting},
+			})
 		}
 		i.Replicas = append(i.Replicas, group)
 	}
 }
 
-// Replication has actions of its own. A conductor of an earlier release refuses a Launch or Scale with a replication
-// factor above 1 when it applies the log entry. If newer conductors accepted the same entry, their states would
-// diverge. At an unknown action, the earlier release stops applying the log instead.
+// Replicated launches and scalings are separate actions, for compatibility. A conductor of an earlier release rejects a
+// Launch or Scale with a replication factor above 1 when it applies the log entry. If newer conductors accepted that
+// entry, the states would diverge. An unknown action is safe, because it makes the earlier release stop applying the
+// log.
 
 // LaunchReplicated is a Launch that accepts a replication factor above 1.
 type LaunchReplicated struct{ Launch }
@@ -107,7 +110,7 @@ func (x *Replace) apply(d *draft) (uint64, error) {
 		if at < 0 {
 			continue
 		}
-		to := l.take(nil, group)
+		to := l.pickNode(nil, group)
 		if to == "" {
 			return 0, refuse(ErrNodes, "no node can take the replica of worker %d from node %s, because the %s of a worker "+
 				`need distinct nodes: add a node with "ramaworkshop serve --join", and then repeat the command`, n, x.Node,
@@ -132,8 +135,8 @@ func (d *draft) replace(i *Instance, worker, at int, node string) {
 	})
 }
 
-// replaceDamaged replaces each damaged replica with a new replica on the same node. The old replica keeps its directory
-// until the group has removed it, which needs a quorum.
+// replaceDamaged replaces each damaged replica with a new replica on the same node. The old replica's directory is kept
+// until a quorum has removed that replica from the group.
 func (d *draft) replaceDamaged(m *Module) {
 	if m.State != Running {
 		return

@@ -54,7 +54,7 @@ func (x *Rebuild) apply(d *draft) (uint64, error) {
 		d.Last = max(d.Last, Generation(i.Replicas[n]))
 		group := []Replica{*survivor}
 		for len(group) < i.Replication {
-			node := l.take(nil, group)
+			node := l.pickNode(nil, group)
 			if node == "" {
 				return 0, refuse(ErrNodes, "module %s needs %d nodes for its replicas: add nodes with "+
 					`"ramaworkshop serve --join", and then repeat the command`, x.Module, i.Replication)

@@ -17,7 +17,7 @@ type Replica struct {
 	// leader or as a follower.
 	Worker
 	Leads Leadership `json:"leads,omitzero"`
-	// Opened is the last incarnation that has reported opening the directory, or 0.
+	// Opened is the incarnation of the last process that reported opening the replica's directory, or 0.
 	Opened uint64 `json:"opened,omitempty"`
 	// Damaged is set if the last process found the directory missing, corrupt or outdated. A damaged replica may still
 	// be Serving.
@@ -45,16 +45,16 @@ type Health struct {
 	Reason  string `json:"reason,omitempty"`
 }
 
-// DataDamaged is the prefix of the Reason of an unreplicated worker that has found damage, whether or not it still
-// runs.
+// DataDamaged is the prefix of Worker.Reason for an unreplicated worker that has found damaged data. The worker may
+// still be running.
 const DataDamaged = "its data is damaged"
 
-// NoUndamagedCopy is the remedy for a running worker whose only copy is damaged, or all of whose replicas are.
+// NoUndamagedCopy is the advice shown when every copy of a running worker's data is damaged.
 const NoUndamagedCopy = "Try to take a backup. If that fails, export what can still be read, and restore an earlier " +
 	"backup."
 
-// DivergedFile exists in the directory of a replica that has diverged from its group. Such a directory may have the
-// only copy of acknowledged writes, and is never deleted.
+// DivergedFile is the name of the marker file in the directory of a replica that has diverged from its group. Such a
+// directory is never deleted, because it may hold the only copy of acknowledged writes.
 const DivergedFile = "DIVERGED"
 
 // FirstReplica is the ID of the replica that bootstraps its group.
@@ -163,7 +163,7 @@ func (i *Instance) derive(worker int) {
 		w.State = Prepared
 	case up < i.Quorum() && !i.Leaving:
 		w.State, w.Reason = Down, fmt.Sprintf("no quorum: it needs %d of its %d replicas, but has %d%s", i.Quorum(),
-			i.Replication, up, because(w.Reason))
+			i.Replication, up, reasonSuffix(w.Reason))
 	}
 }
 
@@ -205,8 +205,8 @@ func (i *Instance) replica(r *Report) *Replica {
 	return nil
 }
 
-// take updates a replica from its report.
-func (x *Replica) take(r *Report) {
+// applyReport updates a replica from its report.
+func (x *Replica) applyReport(r *Report) {
 	x.Worker = Worker{x.Node, r.State, r.Address, r.Incarnation, r.Reason}
 	x.Leads, x.Damaged = r.Leads, r.Damaged
 }
@@ -222,7 +222,7 @@ func (r *Report) applyToReplica(d *draft, m *Module, i *Instance) error {
 	}
 	before, led, node := i.Workers[r.Worker], i.Leader(r.Worker) == x, x.Node
 	crashed := r.State == Down || r.State == Ended && r.Reason != "" || x.Incarnation > 0 && r.Incarnation > x.Incarnation
-	if x.take(r); r.State == Serving {
+	if x.applyReport(r); r.State == Serving {
 		x.Opened = r.Incarnation
 	}
 	if group := i.Replicas[r.Worker]; i.Leader(r.Worker) == x && r.Leads.Settled == Generation(group) {
@@ -239,7 +239,7 @@ func (r *Report) applyToReplica(d *draft, m *Module, i *Instance) error {
 	w := i.Workers[r.Worker]
 	i.noteServing(r.Worker, before)
 
-	switch why := blamed(r.Worker, node) + ": " + r.Reason; {
+	switch why := describeWorker(r.Worker, node) + ": " + r.Reason; {
 	case m.copying() && crashed && (i == m.Next() || led):
 		d.failInstance(m, m.Next(), r.stoppedWhileCopying(node))
 	case m.copying() && i == m.Now() && w.Incarnation != before.Incarnation:

@@ -16,11 +16,12 @@ type replicated struct {
 
 var fiveNodes = []string{"a", "b", "c", "d", "e"}
 
-// running returns a module with one worker, whose replicas 1, 2 and 3 are on a, b and c. The first leads in term 2.
+// running returns a cluster whose module has one worker. The replicas 1, 2 and 3 are on the nodes a, b and c. Replica 1
+// leads in term 2.
 func running(t *testing.T) *replicated {
 	c := &replicated{t, &State{}}
 	c.do(&LaunchReplicated{Launch{Module: "m", Source: []byte("x"), Tasks: 4, Replication: 3, Nodes: fiveNodes}})
-	c.say(1, Serving, 1, 2, 3)
+	c.reportState(1, Serving, 1, 2, 3)
 	c.expect(Launching, Starting)
 	c.lead(1, 1, 2, Serving)
 	c.expect(Running, Serving)
@@ -58,8 +59,8 @@ func report(instance, id uint64, state WorkerState) *Report {
 	return &Report{Module: "m", Instance: instance, Replica: id, Incarnation: 1, State: state, Address: fmt.Sprint(id)}
 }
 
-// say reports the state of replicas of worker 0.
-func (c *replicated) say(instance uint64, state WorkerState, ids ...uint64) {
+// reportState reports the state of replicas of worker 0.
+func (c *replicated) reportState(instance uint64, state WorkerState, ids ...uint64) {
 	c.Helper()
 	for _, id := range ids {
 		c.do(report(instance, id, state))
@@ -128,7 +129,7 @@ func TestReplicaPlacement(t *testing.T) {
 func TestWorkerFollowsLatestLeader(t *testing.T) {
 	c := running(t)
 	c.lead(1, 2, 3, Serving)
-	c.lead(1, 1, 2, Serving) // a deposed leader that does not know it yet
+	c.lead(1, 1, 2, Serving) // a report from a leader that does not yet know that it was deposed
 	if w := c.module().Now().Workers[0]; w.Node != "b" || w.Address != "2" || w.Incarnation != LeaderIncarnation(1, 3) {
 		t.Errorf("the worker is %+v", w)
 	}
@@ -137,25 +138,25 @@ func TestWorkerFollowsLatestLeader(t *testing.T) {
 	c.do(&Gone{Node: "c"})
 	c.expect(Running, Down)
 	c.refuses(&Update{Module: "m", Source: []byte("y")}, "a majority of the replicas of worker 0")
-	c.refuses(&Report{Module: "m", Instance: 1, State: Serving}, "has no replica 0") // from an earlier release
+	c.refuses(&Report{Module: "m", Instance: 1, State: Serving}, "has no replica 0") // a report from an earlier release
 }
 
 func TestUpdateNeedsQuorum(t *testing.T) {
 	c := running(t)
 	c.do(&Gone{Node: "c"})
 	c.do(&Update{Module: "m", Source: []byte("y"), Back: []byte("1")})
-	c.say(2, Prepared, 1)
+	c.reportState(2, Prepared, 1)
 	if c.module().Now().Leaving {
 		t.Fatal("the old instance leaves before a quorum is prepared")
 	}
-	c.say(2, Prepared, 2)
-	c.say(1, Ended, 1)
+	c.reportState(2, Prepared, 2)
+	c.reportState(1, Ended, 1)
 	if c.module().Next() == nil {
 		t.Fatal("the new instance starts while an old replica has its directory")
 	}
-	c.say(1, Ended, 2)
-	c.say(2, Serving, 1, 2)
-	c.say(2, Down, 3) // a follower's problem is no reason for a rollback
+	c.reportState(1, Ended, 2)
+	c.reportState(2, Serving, 1, 2)
+	c.reportState(2, Down, 3) // a follower's failure must not cause a rollback
 	c.expect(Updating, Starting)
 	c.lead(2, 2, 3, Serving)
 	c.expect(Running, Serving)
@@ -169,15 +170,15 @@ func TestScalingAndFailures(t *testing.T) {
 		fail  func(c *replicated)
 		fatal bool
 	}{
-		"an old follower crashes": {func(c *replicated) { c.say(1, Down, 2) }, false},
-		"the old leader crashes":  {func(c *replicated) { c.say(1, Down, 1) }, true},
+		"an old follower crashes": {func(c *replicated) { c.reportState(1, Down, 2) }, false},
+		"the old leader crashes":  {func(c *replicated) { c.reportState(1, Down, 1) }, true},
 		"the old leader changes":  {func(c *replicated) { c.lead(1, 2, 3, Starting) }, true},
-		"a new follower crashes":  {func(c *replicated) { c.say(2, Down, 2) }, true},
+		"a new follower crashes":  {func(c *replicated) { c.reportState(2, Down, 2) }, true},
 		"a node is lost":          {func(c *replicated) { c.do(&Gone{Node: "c"}) }, true},
 	} {
 		c := running(t)
 		c.do(&ScaleReplicated{Scale{Module: "m", Threads: 2, Nodes: fiveNodes}})
-		c.say(2, Serving, 1, 2, 3)
+		c.reportState(2, Serving, 1, 2, 3)
 		c.lead(2, 1, 2, Prepared)
 		if f.fail(c); (c.module().State == Running) != f.fatal || c.module().Now().Leaving == f.fatal {
 			t.Errorf("%s: the module is %s: %s", name, c.module().State, c.module().Reason)
@@ -247,7 +248,8 @@ func TestObservedReplicas(t *testing.T) {
 	}
 }
 
-// An earlier release must refuse a state with replicas, because it would drop them.
+// TestStateWithReplicasHasItsOwnFormat checks that a state with replicas uses a format that earlier releases refuse,
+// because they would drop the replicas.
 func TestStateWithReplicasHasItsOwnFormat(t *testing.T) {
 	b, err := running(t).s.Encode()
 	if err != nil || !bytes.HasPrefix(b, []byte(`{"format":3,`)) {

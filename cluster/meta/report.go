@@ -65,9 +65,9 @@ func (r *Report) applyToWorker(d *draft, m *Module, i *Instance) error {
 	case m.copying() && (r.State == Down || r.State == Ended && r.Reason != "" || again):
 		d.failInstance(m, m.Next(), r.stoppedWhileCopying(w.Node))
 	case r.refusesUpdate(m, i):
-		d.rollBack(m, i, blamed(r.Worker, w.Node)+": "+r.Reason)
+		d.rollBack(m, i, describeWorker(r.Worker, w.Node)+": "+r.Reason)
 	case r.State == Down:
-		d.failInstance(m, i, blamed(r.Worker, w.Node)+": "+r.Reason)
+		d.failInstance(m, i, describeWorker(r.Worker, w.Node)+": "+r.Reason)
 	}
 	return nil
 }
@@ -78,11 +78,12 @@ func (r *Report) outdated() error {
 }
 
 func (r *Report) stoppedWhileCopying(node string) string {
-	if strings.Contains(r.Reason, DataDamaged) { // another attempt would fail in the same way
-		return blamed(r.Worker, node) + ": " + r.Reason
+	// Do not suggest a retry for damaged data, because it would fail in the same way.
+	if strings.Contains(r.Reason, DataDamaged) {
+		return describeWorker(r.Worker, node) + ": " + r.Reason
 	}
-	return fmt.Sprintf("%s: stopped while data was being copied (%s); retry the operation", blamed(r.Worker, node),
-		cmp.Or(r.Reason, "the worker restarted"))
+	return fmt.Sprintf("%s: stopped while data was being copied (%s); retry the operation",
+		describeWorker(r.Worker, node), cmp.Or(r.Reason, "the worker restarted"))
 }
 
 // refusesUpdate reports whether a worker cannot run the new code of an update that can be rolled back.
@@ -102,8 +103,10 @@ func (i *Instance) noteServing(worker int, before Worker) {
 	}
 }
 
-// blamed formats the name of the worker that caused a failure. Blamed parses it back out of the failure's reason.
-func blamed(worker int, node string) string { return fmt.Sprintf("worker %d on %s", worker, node) }
+// describeWorker names the worker that caused a failure, in the format that Blamed parses.
+func describeWorker(worker int, node string) string {
+	return fmt.Sprintf("worker %d on %s", worker, node)
+}
 
 var blame = regexp.MustCompile(`\bworker (\d+) on ([-.\w]+)(:| ended)`)
 
@@ -118,8 +121,8 @@ func Blamed(why string) (worker int, node string, ok bool) {
 	return worker, m[2], err == nil
 }
 
-// copying reports whether a scaling is still copying data, and so depends on the worker processes that it started
-// with. Until the new workers serve, the old ones can resume with their own data.
+// copying reports whether a scaling is still copying data. In this phase, the scaling fails if it loses one of its
+// worker processes. The old workers can resume with their own data until the new workers serve.
 func (m *Module) copying() bool {
 	return m.State == Scaling && m.Next() != nil && !(m.Now().all(Ended, Lost) && m.Next().all(Copied))
 }
@@ -153,7 +156,7 @@ func (d *draft) failInstance(m *Module, i *Instance, why string) {
 	d.end(m.Name, why)
 }
 
-// advance advances the module's current operation according to the states of its workers.
+// advance moves the module's current operation to its next step, if the states of the workers allow it.
 func (d *draft) advance(m *Module) {
 	defer d.replaceDamaged(m)
 	if next := m.Next(); next != nil && next.all(Prepared, Copied, Serving) {
@@ -183,7 +186,7 @@ type Gone struct {
 
 func (g *Gone) apply(d *draft) (uint64, error) {
 	for _, name := range slices.Sorted(maps.Keys(d.Modules)) {
-		if !slices.ContainsFunc(d.Modules[name].Instances, func(i *Instance) bool { return i.on(g.Node) }) {
+		if !slices.ContainsFunc(d.Modules[name].Instances, func(i *Instance) bool { return i.hasProcessOn(g.Node) }) {
 			continue
 		}
 		m, err := d.edit(name)
@@ -191,10 +194,10 @@ func (g *Gone) apply(d *draft) (uint64, error) {
 			return 0, err
 		}
 		for _, i := range slices.Clone(m.Instances) {
-			if !i.on(g.Node) {
+			if !i.hasProcessOn(g.Node) {
 				continue
 			}
-			if !i.lose(m, g.Node) {
+			if !i.markLost(m, g.Node) {
 				continue
 			}
 			if m.copying() {
@@ -207,8 +210,8 @@ func (g *Gone) apply(d *draft) (uint64, error) {
 	return 0, nil
 }
 
-// lose marks the processes on a node as Lost. It reports whether an operation that needs the instance has to fail.
-func (i *Instance) lose(m *Module, node string) (fatal bool) {
+// markLost marks the processes on a node as Lost. It reports whether an operation that needs the instance has to fail.
+func (i *Instance) markLost(m *Module, node string) (fatal bool) {
 	if i.Replicated() {
 		return i.loseReplicas(m, node)
 	}
@@ -220,8 +223,8 @@ func (i *Instance) lose(m *Module, node string) (fatal bool) {
 	return true
 }
 
-// The "on" method reports whether the node has a process of the instance that is not lost yet.
-func (i *Instance) on(node string) bool {
+// hasProcessOn reports whether the instance has a process on the node, not counting processes marked Lost.
+func (i *Instance) hasProcessOn(node string) bool {
 	for r := range i.processes {
 		if r.Node == node && r.State != Lost {
 			return true

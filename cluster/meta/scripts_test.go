@@ -153,7 +153,8 @@ func describe(out *strings.Builder, s *State) {
 	}
 }
 
-// States written by earlier releases must stay readable. A new format adds a file, and existing files never change.
+// TestStoredStates checks that states written by earlier releases stay readable. Add a file for each new format, and
+// never change the existing files.
 func TestStoredStates(t *testing.T) {
 	files, err := filepath.Glob("testdata/stored/*.json")
 	if err != nil || len(files) == 0 {

@@ -16,8 +16,8 @@ type State struct {
 	Cluster string `json:"cluster"`
 	// Version increases with every change.
 	Version uint64 `json:"version"`
-	// Last is the number of the newest instance. Numbers are never reused. An instance with a higher number was
-	// therefore created after this state. An instance with a lower number that is not in this state has been removed
+	// Last is the number of the newest instance. Numbers are never reused, so they explain why an instance is missing
+	// from this state: if its number is above Last, it was created later, and otherwise it has been removed
 	// permanently.
 	Last    uint64             `json:"last_instance"`
 	Modules map[string]*Module `json:"modules"`
@@ -121,7 +121,8 @@ type Assignment struct {
 	Epoch uint64 `json:"epoch"`
 }
 
-// Option is a dynamic option that was set while a module ran. Target is a depot or topology, "" for the module.
+// Option is a dynamic option that was set while a module was running. Target names a depot or topology, or is "" for
+// the whole module.
 type Option struct {
 	Target string          `json:"target,omitempty"`
 	Name   string          `json:"name"`
@@ -150,8 +151,9 @@ type Operation struct {
 	Completed bool `json:"completed,omitempty"`
 }
 
-// Requested reports whether the operation has asked for new replicas that have not joined yet. Such an operation is
-// recorded as ended immediately, although the replicas may take long to copy their data, or may never finish.
+// Requested reports whether the operation is still waiting for new replicas to join. The Ended field does not show
+// this, because it is set as soon as the replicas are requested. They may take long to copy their data, or may never
+// finish.
 func (o Operation) Requested() bool {
 	verbs := []string{"replace the ", "move replicas ", "rebuild "}
 	return !o.Completed && slices.ContainsFunc(verbs, func(verb string) bool { return strings.HasPrefix(o.What, verb) })

@@ -70,7 +70,8 @@ func TestWriteStored(t *testing.T) {
 	}
 }
 
-// Earlier releases reject a state with tokens, which they would drop, but can read a state without tokens.
+// TestTokensAreNotLost checks that a state uses the newer format only if it has tokens. Earlier releases must reject
+// such a state, because they would drop the tokens.
 func TestTokensAreNotLost(t *testing.T) {
 	s := &State{}
 	f := func(want string, a Action) {
@@ -108,8 +109,9 @@ func TestNewerFormats(t *testing.T) {
 	}
 }
 
-// For random commands, a replica that decodes them and is sometimes restored from a snapshot reaches the same state.
-// Earlier states are never modified, and the invariants hold in every state.
+// TestRandomCommands applies random commands to a state and to a replica of it. The replica decodes each command, and
+// is sometimes restored from a snapshot. The test checks that both stay equal, that earlier states are never modified,
+// and that the invariants hold.
 func TestRandomCommands(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		nodes := []string{"a", "b", "c"}

@@ -2,9 +2,9 @@
 // keep running, but cannot exchange messages with the processes of other nodes. The machine's network configuration
 // does not change.
 //
-// The environment variable [Variable] tells each process its node and the directory that lists the isolated nodes. A
-// process names its node in every gRPC call and link. The server refuses one that crosses a partition, and closes the
-// open ones when a partition begins.
+// The environment variable [Variable] gives each process the name of its node and the directory that lists the isolated
+// nodes. A process sends its node's name with every gRPC call and link. The server refuses calls and links that cross a
+// partition, and closes existing ones when a partition begins.
 //
 // A single link between two nodes can be cut in the same way. Gossip still crosses such a link.
 //

@@ -39,9 +39,9 @@ func (s *Side) cluster() string { return strconv.FormatUint(xxhash.Sum64String(s
 type Side struct {
 	node, folder string
 
-	mu   sync.Mutex
-	off  []string
-	open map[*stream]bool
+	mu       sync.Mutex
+	isolated []string
+	open     map[*stream]bool
 }
 
 // stream is an open call from another node.
@@ -64,7 +64,8 @@ var Self = sync.OnceValue(func() *Side {
 	s.reload()
 	go func() {
 		for {
-			if err != nil { // the system's limit on watches may have been reached
+			// Poll if the directory cannot be watched, for example because the system's limit on watches was reached.
+			if err != nil {
 				time.Sleep(MaxDelay / 2)
 			} else if _, more := <-changes.Events; !more {
 				return
@@ -93,10 +94,10 @@ func (s *Side) reload() {
 	off := IsolatedNodes(s.folder)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if slices.Equal(off, s.off) {
+	if slices.Equal(off, s.isolated) {
 		return
 	}
-	s.off = off
+	s.isolated = off
 	for o := range s.open {
 		if s.partitionedFrom(o.from) {
 			o.end()
@@ -106,8 +107,8 @@ func (s *Side) reload() {
 
 // partitionedFrom reports whether this node is partitioned from other. s.mu is held.
 func (s *Side) partitionedFrom(other string) bool {
-	return other != s.node && (slices.Contains(s.off, s.node) || slices.Contains(s.off, other) ||
-		slices.Contains(s.off, LinkName(s.node, other)))
+	return other != s.node && (slices.Contains(s.isolated, s.node) || slices.Contains(s.isolated, other) ||
+		slices.Contains(s.isolated, LinkName(s.node, other)))
 }
 
 // Isolated reports whether this process's node is partitioned from the other nodes.
@@ -117,7 +118,7 @@ func (s *Side) Isolated() bool {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.Contains(s.off, s.node)
+	return slices.Contains(s.isolated, s.node)
 }
 
 // DialOptions returns the gRPC options that identify this node in outgoing calls.

@@ -100,7 +100,7 @@ func (s Store) Put(b meta.Binary, content io.Reader) error {
 	if err != nil {
 		return err
 	}
-	defer os.Remove(f.Name()) // it no longer exists after the rename
+	defer os.Remove(f.Name()) // does nothing after a successful rename
 	err = fill(f, b, content)
 	if closeErr := f.Close(); err == nil {
 		err = closeErr
@@ -108,8 +108,8 @@ func (s Store) Put(b meta.Binary, content io.Reader) error {
 	if err != nil {
 		return err
 	}
-	// A child that is being forked may have inherited the open file, and Linux does not execute a file that is open for
-	// writing. The lock waits until such a child has closed it.
+	// Wait for any fork in progress by acquiring ForkLock. The child may have inherited the open file, and Linux
+	// refuses to execute a file that is still open for writing.
 	syscall.ForkLock.RLock()
 	err = os.Rename(f.Name(), s.Path(b))
 	syscall.ForkLock.RUnlock()
@@ -135,8 +135,8 @@ func fill(f *os.File, b meta.Binary, content io.Reader) error {
 	return f.Sync()
 }
 
-// Collect deletes the files that were last stored or renewed before a time, except the binaries in keep. That includes
-// the temporary files that a crash has left.
+// Collect deletes the files that were last stored or renewed before the given time, including temporary files left by a
+// crash. It never deletes a binary whose hash is in keep.
 func (s Store) Collect(keep map[string]bool, before time.Time) error {
 	entries, err := os.ReadDir(s.Dir)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -62,7 +62,7 @@ func (p Problems) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// Load interprets the source in this process, and returns the module that a package variable holds. name may be
+// Load interprets the source in this process, and returns the module in the named package variable. The name may be
 // qualified with the package name, and may be "" if there is only one module. The program's output goes to stdout.
 func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 	type loaded struct {
@@ -85,7 +85,7 @@ func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 		m, err := s.load(name, stdout, configure, func(why error) {
 			select {
 			case crashed <- why:
-				select {} // the caller of Load exits the process
+				select {} // block forever; the caller of Load exits the process
 			case <-over:
 				fmt.Fprintln(stdout, why)
 				os.Exit(2)

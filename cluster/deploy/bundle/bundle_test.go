@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// A module can use the signature packages, and slog writes to the output that the worker provides.
+// TestSourceSignsAndLogs checks that a module can use the signature packages, and slog writes to the output that the
+// worker provides.
 func TestSourceSignsAndLogs(t *testing.T) {
 	s := &Source{Files: []File{{Name: "signer.go", Text: `package signer
 
@@ -38,7 +39,8 @@ func TestReadFolder(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := os.Symlink("me@here.123", filepath.Join(dir, ".#a.go")); err != nil { // as Emacs locks a file
+	// Create a dangling symbolic link like the lock files of Emacs.
+	if err := os.Symlink("me@here.123", filepath.Join(dir, ".#a.go")); err != nil {
 		t.Skip(err)
 	}
 	s, err := Read(dir)

@@ -65,10 +65,10 @@ func (s *Source) checkCgo() error {
 		strings.Join(names, ", "))
 }
 
-// selection is the files of a package main that a module needs.
+// selection is the subset of the files in package main that a module needs.
 type selection struct {
 	source *Source
-	files  []*declared
+	files  []*fileSummary
 	taken  []bool
 	// reasons has an explanation for each file that was selected only because of its initializers.
 	reasons []string
@@ -83,9 +83,9 @@ func newSelection(s *Source, variable string) *selection {
 		if err != nil || parsed.Name.Name != "main" {
 			return nil
 		}
-		c.files = append(c.files, declaredIn(parsed, variable))
+		c.files = append(c.files, summarizeFile(parsed, variable))
 	}
-	if !slices.ContainsFunc(c.files, func(f *declared) bool { return f.module }) {
+	if !slices.ContainsFunc(c.files, func(f *fileSummary) bool { return f.module }) {
 		return nil
 	}
 	for i, f := range c.files {
@@ -105,14 +105,14 @@ func (c *selection) take(i int) {
 	}
 	c.taken[i] = true
 	for j, other := range c.files {
-		if intersects(c.files[i].uses, other.names) || intersects(c.files[i].names, other.on) {
+		if intersects(c.files[i].uses, other.names) || intersects(c.files[i].names, other.receiverTypes) {
 			c.take(j)
 		}
 	}
 }
 
-// takeEffects selects the files with an initializer that exists only for its side effects, or that may change a
-// variable of the selected files.
+// takeEffects selects the files whose initializers may affect the module. Such an initializer either exists only for
+// its side effects, or may change a variable in the selected files.
 func (c *selection) takeEffects() {
 	for i, f := range c.files {
 		for _, in := range f.initializers {
@@ -136,7 +136,7 @@ func (c *selection) takeEffects() {
 
 // usesEffects reports whether an initializer names a function of the package that has side effects.
 func (c *selection) usesEffects(in initializer) bool {
-	return slices.ContainsFunc(c.files, func(f *declared) bool {
+	return slices.ContainsFunc(c.files, func(f *fileSummary) bool {
 		return slices.ContainsFunc(in.refers, func(name string) bool { return f.effects[name] })
 	})
 }

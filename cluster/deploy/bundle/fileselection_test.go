@@ -17,8 +17,9 @@ var Counts = Module("Counts", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// A module may share a package with a command that uses unsupported imports. The command's files are omitted, unless
-// the module refers to them, they declare methods of its types, or they run code at initialization.
+// TestCommandsAreLeftOut checks that a module may share a package with a command that uses unsupported imports. The
+// command's files are omitted, unless the module refers to them, they declare methods of its types, or they run code at
+// initialization.
 func TestCommandsAreLeftOut(t *testing.T) {
 	const main = "package main\n\nimport \"os\"\n\nfunc main() { os.Exit(size(\"\")) }\n"
 	const size = "package main\n\nfunc size(s string) int { return len(s) }\n"
@@ -52,7 +53,8 @@ func TestCommandsAreLeftOut(t *testing.T) {
 	}
 }
 
-// An error in the module is reported instead of the errors in the command's files.
+// TestMistakesBesideCommands checks that an error in the module is reported instead of the errors in the command's
+// files.
 func TestMistakesBesideCommands(t *testing.T) {
 	s := &Source{Files: []File{
 		{"counts.go", counts}, {"main.go", "package main\n\nimport \"os\"\n\nfunc main() { os.Exit(0) }\n"},

@@ -25,10 +25,12 @@ var ErrExcluded = errors.New("build constraints exclude all Go files")
 // Read is ReadFor with the platform of this machine.
 func Read(path string) (*Source, error) { return ReadFor(path, runtime.GOOS+"/"+runtime.GOARCH) }
 
-// ReadFor reads a Go file, or those files of a directory that "go build" selects for a GOOS/GOARCH, without cgo and
-// with the tags in GOFLAGS. As with the go command, build constraints are ignored if path names a single file.
+// ReadFor reads a Go file or a package directory. In a directory, it reads the files that "go build" would select for
+// platform (GOOS/GOARCH), with cgo disabled and with the tags in GOFLAGS. Like the go command, it ignores build
+// constraints if path names a single file.
 //
-// A file that imports "C" is kept for LoadNeeded to report, unless CGO_ENABLED is 0 or a !cgo file replaces it.
+// Files that import "C" are included, so that LoadNeeded can report them. They are omitted if CGO_ENABLED is 0 or the
+// package has a fallback file with a !cgo constraint.
 func ReadFor(path, platform string) (*Source, error) {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -58,7 +60,7 @@ func ReadFor(path, platform string) (*Source, error) {
 	s := &Source{}
 	for _, e := range entries {
 		name := e.Name()
-		if !ofPackage(name) {
+		if !isSourceFile(name) {
 			continue
 		}
 		if info, err := os.Stat(filepath.Join(path, name)); err == nil && info.IsDir() {
@@ -70,7 +72,7 @@ func ReadFor(path, platform string) (*Source, error) {
 		case selected:
 			s.Files = append(s.Files, File{name, string(text)})
 			if always, err := withCgo.MatchFile(path, name); err == nil && !always {
-				omitsCgo = true // the file replaces those that need cgo
+				omitsCgo = true // this file is a fallback for builds without cgo
 			}
 		default:
 			s.Excluded = append(s.Excluded, name)
@@ -105,9 +107,9 @@ func (s *Source) cgoFiles() (names []string) {
 	return names
 }
 
-// ofPackage reports whether a file name belongs to a Go file that is neither a test nor hidden. Hidden files include
+// isSourceFile reports whether a file name belongs to a Go file that is neither a test nor hidden. Hidden files include
 // the lock files of editors.
-func ofPackage(name string) bool {
+func isSourceFile(name string) bool {
 	return strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && name[0] != '.' && name[0] != '_'
 }
 
@@ -123,12 +125,12 @@ func buildTags() (tags []string) {
 		file = filepath.Join(dir, "go", "env")
 	}
 	if flags == "" && file != "off" {
-		saved, _ := os.ReadFile(file) // it need not exist
+		saved, _ := os.ReadFile(file) // the file need not exist
 		if m := savedFlags.FindSubmatch(saved); m != nil {
 			flags = string(m[1])
 		}
 	}
-	for _, m := range tagsFlag.FindAllStringSubmatch(flags, -1) { // the last one counts
+	for _, m := range tagsFlag.FindAllStringSubmatch(flags, -1) { // the last -tags flag wins
 		tags = strings.Fields(strings.ReplaceAll(m[1]+m[2], ",", " "))
 	}
 	return tags

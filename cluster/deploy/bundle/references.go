@@ -6,14 +6,14 @@ import (
 	"slices"
 )
 
-// The declared type records what one file of a package declares and uses. It is derived from the syntax alone, because
-// the file may import packages whose types are not available.
-type declared struct {
+// fileSummary records the names that one file declares and uses. It is derived from the syntax alone, because the file
+// may import packages whose types are not available.
+type fileSummary struct {
 	names, uses set
 	// effects are the file's functions that make a call only for its side effects.
 	effects set
-	// The "on" set holds the receiver types of the file's methods.
-	on set
+	// receiverTypes holds the receiver types of the file's methods.
+	receiverTypes set
 	// hasInit is set if the file has an init function, and module is set if it may define the module.
 	hasInit, module bool
 	// refers maps each function, method and variable of the file to the references in it.
@@ -38,9 +38,9 @@ const (
 	method   = "."
 )
 
-// declaredIn examines a file. own is the name of the module's variable, or "" if that is not known.
-func declaredIn(f *ast.File, own string) *declared {
-	d := &declared{names: set{}, uses: set{}, effects: set{}, on: set{}, state: set{},
+// summarizeFile examines a file. own is the name of the module's variable, or "" if that is not known.
+func summarizeFile(f *ast.File, own string) *fileSummary {
+	d := &fileSummary{names: set{}, uses: set{}, effects: set{}, receiverTypes: set{}, state: set{},
 		refers: map[string][]string{}}
 	for _, use := range f.Unresolved {
 		d.uses[use.Name] = true
@@ -51,7 +51,7 @@ func declaredIn(f *ast.File, own string) *declared {
 			name := decl.Name.Name
 			switch {
 			case decl.Recv != nil && len(decl.Recv.List) > 0:
-				d.on[receiver(decl.Recv.List[0].Type)], name = true, method+name
+				d.receiverTypes[receiver(decl.Recv.List[0].Type)], name = true, method+name
 			case name == "init":
 				d.hasInit = true
 			default:
@@ -79,7 +79,7 @@ func declaredIn(f *ast.File, own string) *declared {
 	return d
 }
 
-func (d *declared) addVariables(f *ast.File, spec *ast.ValueSpec, own string) {
+func (d *fileSummary) addVariables(f *ast.File, spec *ast.ValueSpec, own string) {
 	isModule := slices.ContainsFunc(spec.Values, makesModule)
 	d.module = d.module || own == "" && isModule
 	var refers []string
@@ -106,7 +106,8 @@ func (d *declared) addVariables(f *ast.File, spec *ast.ValueSpec, own string) {
 		}
 	}
 	if !isModule && slices.ContainsFunc(spec.Values, calls) {
-		// A blank variable with a type, as in "var _ fmt.Stringer = Size(0)", is an assertion and does not count.
+		// Do not count a typed blank variable as discarded. A declaration such as "var _ fmt.Stringer = Size(0)" is
+		// only a compile-time assertion.
 		discarded := variable == "_" && spec.Type == nil
 		d.initializers = append(d.initializers, initializer{variable, refers, discarded})
 	}
@@ -115,7 +116,7 @@ func (d *declared) addVariables(f *ast.File, spec *ast.ValueSpec, own string) {
 // references returns the references in a part of a file.
 func references(f *ast.File, code ast.Node) (refers []string) {
 	add := func(prefix string, e ast.Expr) {
-		// The parser has resolved the names that the file declares.
+		// Skip local names. A package-level name is either unresolved or found in the file's scope.
 		if id, ok := ast.Unparen(e).(*ast.Ident); ok && (id.Obj == nil || id.Obj == f.Scope.Lookup(id.Name)) {
 			refers = append(refers, prefix+id.Name)
 		}

@@ -22,8 +22,8 @@ type Declarations struct {
 	Renamed map[string]string `json:"renamed,omitempty"`
 }
 
-// Declare returns declarations for the given types, the types that they refer to, and the constants, which are keyed
-// by qualified name. Names from package pkg are kept unless they are reserved.
+// Declare returns declarations for the given types and constants, and for all types that they refer to. The constants
+// are keyed by qualified name. Names from package pkg stay unchanged unless they are reserved.
 func Declare(pkg string, types []reflect.Type, constants map[string]any, reserved []string) *Declarations {
 	d := &declarer{pkg: pkg, names: map[reflect.Type]string{}, taken: map[string]bool{}, renamed: map[string]string{}}
 	for _, name := range append([]string{"rama", "ops", "any"}, reserved...) {
@@ -41,7 +41,8 @@ func Declare(pkg string, types []reflect.Type, constants map[string]any, reserve
 			continue
 		}
 		typ := ""
-		if v.Type() != reflect.TypeFor[string]() { // the constant may have been untyped
+		// Omit the type of a plain string constant, because the original may have been untyped.
+		if v.Type() != reflect.TypeFor[string]() {
 			typ = d.refer(v.Type()) + " "
 		}
 		fmt.Fprintf(&d.text, "const %s %s= %s\n", d.identifier(name), typ, literal)
@@ -125,7 +126,7 @@ func opaque(t reflect.Type) bool {
 	return false
 }
 
-// define returns the underlying type of t, with only the fields that a record has.
+// define returns the underlying type of t as Go source. It omits struct fields that are not part of the Rama record.
 func (d *declarer) define(t reflect.Type) string {
 	switch t.Kind() {
 	case reflect.Pointer:

@@ -17,7 +17,7 @@ import (
 
 type (
 	level int
-	// Key is also a name of the DSL.
+	// Key deliberately collides with a name in the DSL.
 	Key        struct{ Name string }
 	Box[T any] struct{ In T }
 	Event      struct {
@@ -35,7 +35,7 @@ type (
 	}
 )
 
-// A record that is typed in a shell equals the one that the compiled code makes.
+// TestDeclarations checks that a record entered in a shell equals the same record built by compiled code.
 func TestDeclarations(t *testing.T) {
 	constants := map[string]any{"inspect_test.High": level(3), "model.Name": "a\n"}
 	d := inspect.Declare("inspect_test", []reflect.Type{reflect.TypeFor[Event]()}, constants, interp.DSLNames())

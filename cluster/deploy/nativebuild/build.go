@@ -57,7 +57,7 @@ func Build(ctx context.Context, source, platform, temp string, notes io.Writer) 
 			"--native to have the module interpreted", ErrToolchain)
 	}
 	goos, goarch, _ := strings.Cut(platform, "/")
-	// Without cgo, the binary does not depend on the C library of the nodes.
+	// Disable cgo by default, so that the binary does not depend on the nodes' C library.
 	b.env = append(b.env, "GOOS="+goos, "GOARCH="+goarch, "CGO_ENABLED="+cmp.Or(os.Getenv("CGO_ENABLED"), "0"))
 	settings, err := b.settings(ctx)
 	if err != nil {

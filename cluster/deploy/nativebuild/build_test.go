@@ -30,7 +30,8 @@ func files(t *testing.T, dir string) map[string]string {
 	return all
 }
 
-// A stand-in for the library keeps the builds small. Its Main prints what the generated code has passed.
+// layout holds the files of the test project. It uses a fake library to keep the builds small. The fake's Main prints
+// the arguments that it receives from the generated code.
 var layout = map[string]string{
 	"lib/go.mod":       "module " + library + "\ngo 1.26\n",
 	"lib/rama/rama.go": "package rama\ntype ModuleDef struct{}\n",

@@ -10,7 +10,7 @@ import (
 
 const enableCgo = "set the environment variable CGO_ENABLED=1; the nodes then need the same C libraries"
 
-// cgoUse lists the files that a build without cgo leaves out of the user's packages and their dependencies.
+// cgoUse lists the files that are omitted when cgo is disabled. It covers the user's packages and their dependencies.
 type cgoUse struct {
 	// files lists all files that import "C".
 	files []string
@@ -18,7 +18,8 @@ type cgoUse struct {
 	unreplaced []string
 }
 
-// findCgo returns the files that only a build with cgo has. It ignores the library, which does not need cgo.
+// findCgo returns the files that are compiled only with cgo. It ignores the ramaworkshop library, which does not need
+// cgo.
 func (b *builder) findCgo(ctx context.Context) (use cgoUse) {
 	if !slices.Contains(b.env, "CGO_ENABLED=0") {
 		return use
@@ -48,7 +49,7 @@ func (b *builder) findCgo(ctx context.Context) (use cgoUse) {
 }
 
 // hasFallback reports whether p, which was listed with cgo enabled, has files that are built only without cgo.
-func (b *builder) hasFallback(ctx context.Context, p listed) bool {
+func (b *builder) hasFallback(ctx context.Context, p listedPackage) bool {
 	without, _ := b.list(ctx, "-e", p.ImportPath) // the build reports any errors
 	return len(without) > 0 && slices.ContainsFunc(without[len(without)-1].GoFiles, func(name string) bool {
 		return !slices.Contains(p.GoFiles, name)
@@ -64,7 +65,8 @@ func (u cgoUse) String() string {
 		enableCgo)
 }
 
-// check returns an error if a build without cgo would omit the user's own code, unless the user has turned cgo off.
+// check returns an error if disabling cgo would omit some of the user's own code. It returns nil if the user has set
+// CGO_ENABLED explicitly.
 func (u cgoUse) check() error {
 	if len(u.unreplaced) == 0 || os.Getenv("CGO_ENABLED") != "" {
 		return nil

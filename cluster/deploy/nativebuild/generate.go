@@ -22,7 +22,7 @@ const (
 
 // generate adds the generated code to the overlay, and returns the main package. One generated file is added to the
 // user's package, so that it can refer to unexported names.
-func (b *builder) generate(packages []listed) (target string, err error) {
+func (b *builder) generate(packages []listedPackage) (target string, err error) {
 	root := packages[len(packages)-1]
 	var imports, variables, named, constants strings.Builder
 	seen := map[string]bool{}
@@ -51,7 +51,8 @@ func (b *builder) generate(packages []listed) (target string, err error) {
 			fmt.Fprintf(&named, "(*%s%s)(nil),\n", qualifier, name)
 		}
 		for _, name := range d.constants {
-			if key := p.Name + "." + name; !seen[key] { // two packages may have the same name
+			// Skip duplicate keys, which occur if two packages have the same name.
+			if key := p.Name + "." + name; !seen[key] {
 				seen[key] = true
 				fmt.Fprintf(&constants, "%q: %s%s,\n", key, qualifier, name)
 			}
@@ -71,22 +72,22 @@ func %[5]s() {
 %[8]s}})
 }
 `, root.Name, importPrefix, mainPackage, &imports, function, &variables, &named, &constants)
-	if err := b.lay(filepath.Join(root.Dir, generatedFile), []byte(text)); err != nil || root.Name == "main" {
+	if err := b.addOverlay(filepath.Join(root.Dir, generatedFile), []byte(text)); err != nil || root.Name == "main" {
 		return ".", err
 	}
 	text = fmt.Sprintf("package main\nimport module %q\nfunc main() { module.%s() }\n", root.ImportPath, generatedFunc)
-	return "./" + generatedDir, b.lay(filepath.Join(root.Dir, generatedDir, "main.go"), []byte(text))
+	return "./" + generatedDir, b.addOverlay(filepath.Join(root.Dir, generatedDir, "main.go"), []byte(text))
 }
 
-// lay adds a file with the given content to the overlay.
-func (b *builder) lay(file string, content []byte) (err error) {
+// addOverlay adds a file with the given content to the overlay.
+func (b *builder) addOverlay(file string, content []byte) (err error) {
 	b.overlay[file], err = b.write(fmt.Sprintf("%d_%s", len(b.overlay), filepath.Base(file)), content)
 	return err
 }
 
 // partOf reports whether package p belongs to the same application as the root package, and the root package may import
 // p.
-func partOf(p, root listed) bool {
+func partOf(p, root listedPackage) bool {
 	below := func(path, parent string) bool { return strings.HasPrefix(path+"/", parent+"/") }
 	if p.Module == nil || !p.Module.Main || p.Module.Path == library && !below(p.ImportPath, root.ImportPath) {
 		return false
@@ -95,11 +96,11 @@ func partOf(p, root listed) bool {
 	return at < 0 || below(root.ImportPath, p.ImportPath[:at])
 }
 
-// The declared type lists the package-level names that the generated code refers to.
-type declared struct{ variables, types, constants []string }
+// packageDecls lists the package-level names that the generated code refers to.
+type packageDecls struct{ variables, types, constants []string }
 
 // scan returns the declarations of a package. It also removes a main function from the build, by renaming it.
-func (b *builder) scan(p listed) (d declared, err error) {
+func (b *builder) scan(p listedPackage) (d packageDecls, err error) {
 	specs := map[string]*ast.TypeSpec{}
 	for _, name := range slices.Concat(p.GoFiles, p.CgoFiles) {
 		file := filepath.Join(p.Dir, name)
@@ -110,14 +111,15 @@ func (b *builder) scan(p listed) (d declared, err error) {
 		fset := token.NewFileSet()
 		f, err := parser.ParseFile(fset, name, text, parser.SkipObjectResolution)
 		if err != nil {
-			continue // the compiler reports it
+			continue // the compiler reports the error
 		}
 		for _, decl := range f.Decls {
 			switch decl := decl.(type) {
 			case *ast.FuncDecl:
 				if p.Name == "main" && decl.Recv == nil && decl.Name.Name == "main" {
-					copy(text[fset.File(decl.Pos()).Offset(decl.Name.Pos()):], "_   ") // all positions stay the same
-					if err := b.lay(file, text); err != nil {
+					// Rename main to _, padded with spaces so that source positions do not change.
+					copy(text[fset.File(decl.Pos()).Offset(decl.Name.Pos()):], "_   ")
+					if err := b.addOverlay(file, text); err != nil {
 						return d, err
 					}
 				}
@@ -130,8 +132,8 @@ func (b *builder) scan(p listed) (d declared, err error) {
 	return d, nil
 }
 
-func (d *declared) add(decl *ast.GenDecl, specs map[string]*ast.TypeSpec) {
-	typed := false // a constant without a value repeats the type of the one before it
+func (d *packageDecls) add(decl *ast.GenDecl, specs map[string]*ast.TypeSpec) {
+	typed := false // tracked across specs, because a constant without a value inherits the previous type
 	for _, spec := range decl.Specs {
 		switch spec := spec.(type) {
 		case *ast.TypeSpec:

@@ -37,8 +37,8 @@ func (b *builder) settings(ctx context.Context) (s settings, err error) {
 	return s, nil
 }
 
-// The listed type holds a package as "go list" describes it.
-type listed struct {
+// listedPackage is a package in the output of "go list".
+type listedPackage struct {
 	Dir, ImportPath, Name string
 	GoFiles, CgoFiles     []string
 	Imports               []string
@@ -49,14 +49,14 @@ type listed struct {
 }
 
 // list returns the packages that args name, each after all packages that it depends on.
-func (b *builder) list(ctx context.Context, args ...string) (packages []listed, err error) {
+func (b *builder) list(ctx context.Context, args ...string) (packages []listedPackage, err error) {
 	args = append([]string{"-deps", "-json=Dir,ImportPath,Name,GoFiles,CgoFiles,Imports,Module"}, args...)
 	out, err := b.run(ctx, "list", args...)
 	if err != nil {
 		return nil, fmt.Errorf("cannot load the package in %s:\n%w", b.dir, err)
 	}
 	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
-		var p listed
+		var p listedPackage
 		if err := d.Decode(&p); err != nil {
 			return nil, fmt.Errorf("cannot decode the output of go list: %w", err)
 		}
@@ -65,9 +65,9 @@ func (b *builder) list(ctx context.Context, args ...string) (packages []listed, 
 	return packages, nil
 }
 
-// resolve lists the packages of the source, and sets the flags with which the go command also finds mainPackage and its
-// dependencies. A tidy go.mod lacks those, because the application does not import them.
-func (b *builder) resolve(ctx context.Context, s settings) ([]listed, error) {
+// resolve lists the packages of the source. It also configures the go command to find mainPackage and its dependencies.
+// A tidy go.mod lacks those dependencies, because the application does not import them.
+func (b *builder) resolve(ctx context.Context, s settings) ([]listedPackage, error) {
 	text, err := os.ReadFile(s.GOMOD)
 	if err != nil {
 		return nil, err
@@ -86,7 +86,7 @@ func (b *builder) resolve(ctx context.Context, s settings) ([]listed, error) {
 	if err != nil {
 		return nil, err
 	}
-	at := slices.IndexFunc(packages, func(p listed) bool { return p.ImportPath == library+"/rama" })
+	at := slices.IndexFunc(packages, func(p listedPackage) bool { return p.ImportPath == library+"/rama" })
 	if at < 0 {
 		return nil, fmt.Errorf("the package in %s does not define a module: it does not import %s/rama", b.dir, library)
 	}
@@ -113,7 +113,7 @@ func (b *builder) resolve(ctx context.Context, s settings) ([]listed, error) {
 // checkVersions returns an error if building the target would select different dependency versions than building the
 // user's own packages. It must be called after generate, because the go command considers the requirements of
 // mainPackage only if the main module imports that package.
-func (b *builder) checkVersions(ctx context.Context, own []listed, target string) error {
+func (b *builder) checkVersions(ctx context.Context, own []listedPackage, target string) error {
 	all, err := b.list(ctx, "-e", target) // the build reports errors in packages
 	if err != nil {
 		return err
@@ -161,9 +161,9 @@ func (b *builder) replaceStubs(mod *modfile.File) error {
 	return b.copyModule(mod, root)
 }
 
-// copyModule makes the go command use a copy of go.mod that also has the requirements of the library in the directory
-// root. The go command could find those by itself, but would download other modules to rule out ambiguous imports. The
-// copy of go.sum has the library's checksums, so that no checksum database is needed.
+// copyModule makes the go command use a copy of go.mod, extended with the requirements of the library. root is the
+// library's directory. The go command could resolve the requirements itself, but would download other modules to rule
+// out ambiguous imports. go.sum is copied and extended too, so that no checksum database is needed.
 func (b *builder) copyModule(mod *modfile.File, root string) error {
 	text, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	if err != nil {
@@ -184,7 +184,8 @@ func (b *builder) copyModule(mod *modfile.File, root string) error {
 	return errors.Join(err, b.concatenate("go.sum", sums))
 }
 
-// copyWorkspace makes the go command use a copy of go.work, because it would add checksums to go.work.sum.
+// copyWorkspace makes the go command use a copy of go.work, so that the command does not add checksums to the user's
+// go.work.sum.
 func (b *builder) copyWorkspace(file string, sums []string) error {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -204,11 +205,12 @@ func (b *builder) copyWorkspace(file string, sums []string) error {
 	for _, u := range work.Use {
 		uses = append(uses, &modfile.Use{Path: absolute(u.Path)})
 	}
-	work.SetUse(nil) // otherwise a path that does not change is listed twice
+	// Clear the list first, because SetUse would otherwise list an unchanged path twice.
+	work.SetUse(nil)
 	work.Cleanup()
 	work.SetUse(uses)
 	for _, r := range slices.Clone(work.Replace) {
-		if r.New.Version == "" { // a directory
+		if r.New.Version == "" { // a replacement without a version is a directory
 			err = errors.Join(err, work.AddReplace(r.Old.Path, r.Old.Version, absolute(r.New.Path), ""))
 		}
 	}
