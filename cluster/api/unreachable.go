@@ -43,8 +43,8 @@ func (u *unreachableError) Is(target error) bool {
 }
 
 // startClusterAdvice is the advice shown when nothing listens at an address that the user specified.
-const startClusterAdvice = `Start a node with "ramaworkshop serve" or a local cluster with "ramaworkshop cluster up", ` +
-	"or use --cluster to specify another address"
+const startClusterAdvice = `Start a node with "ramaworkshop serve" or a local cluster with ` +
+	`"ramaworkshop cluster up", or use --cluster to specify another address`
 
 // IfRefused returns a Dial option that replaces the advice in "connection refused" errors. Use it for an address that
 // the cluster itself has reported, because the default advice is to start a cluster.
