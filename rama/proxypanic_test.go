@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -81,6 +82,13 @@ func TestCloseSaysThatItWaits(t *testing.T) {
 		out.mu.Lock()
 		said = strings.Contains(out.b.String(), "Cluster.Close has not finished")
 		out.mu.Unlock()
+	}
+	if suite.Long() { // the watchdog takes 10 seconds
+		suite.Eventually(t, "the warning that names the blocked task", func() bool {
+			out.mu.Lock()
+			defer out.mu.Unlock()
+			return strings.Contains(out.b.String(), "is blocking its task thread (task 0, topology t")
+		})
 	}
 	goOn <- true
 	if err := <-closed; err != nil {

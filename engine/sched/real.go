@@ -157,7 +157,6 @@ func (g *realPool) end(last func(left []task.Message, th *task.Thread)) error {
 
 // halt tells the workers to stop.
 func (g *realPool) halt() {
-	g.watch.Stop()
 	g.cancel()
 	for _, w := range g.here {
 		w.stop()
@@ -166,6 +165,7 @@ func (g *realPool) halt() {
 
 // last does what is left to do for the workers that have stopped, and their messages.
 func (g *realPool) last(last func(left []task.Message, th *task.Thread)) error {
+	g.watch.Stop()
 	var first error
 	for _, w := range g.here {
 		if w.fate.Load() == forsaken {
@@ -208,9 +208,8 @@ type threadLoop struct {
 	held    bool // for clients
 	stopped bool
 	emptied bool // after stopped: nobody looks at in any more
-	turns   int  // that have begun; seen are those that watch has seen, and told up to which it has told somebody
-	seen    int
-	told    int
+	turns   int  // the number of turns that have begun
+	told    int  // the latest turn that the watchdog has warned about
 
 	stats lastStats
 

@@ -9,27 +9,30 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// stuck is the turn duration after which the watchdog prints a warning. Only a Go function in
-// dataflow takes that long, usually because it calls the cluster and deadlocks with its own thread.
+// stuck is how long a turn may run dataflow before the watchdog prints a warning.
 const stuck = 10 * time.Second
 
 // ErrEndless is returned by Leave if a Go function in dataflow does not return. Only exiting the
 // process can stop such a function.
 var ErrEndless = errors.New("a Go function in dataflow has not returned")
 
-// lookForStuck warns about threads that are still in the same turn as at the previous check. It
-// warns once per turn.
+// lookForStuck prints one warning for each turn that has exceeded the limit. It schedules the next check for the
+// earliest time at which another turn can exceed it. The checks continue while a stopping module waits for its threads.
 func (g *realPool) lookForStuck() {
-	alive := false
+	alive, next := false, stuck
 	for _, w := range g.here {
 		w.mu.Lock()
-		alive = alive || !w.stopped
-		tell := !w.waiting && !w.stopped && !w.isCommitting() && w.seen == w.turns && w.told < w.turns
-		if w.seen = w.turns; tell {
+		elapsed := w.th.TurnDuration()
+		alive = alive || !w.stopped || elapsed > 0 && !w.emptied
+		warn := elapsed >= stuck && !w.isCommitting() && w.told < w.turns
+		if warn {
 			w.told = w.turns
 		}
 		w.mu.Unlock()
-		if tell && g.env.Print != nil {
+		if elapsed < stuck {
+			next = min(next, stuck-elapsed)
+		}
+		if warn && g.env.Print != nil {
 			busy := w.th.Busy()
 			do := "Run slow functions with Async. If the function calls the cluster, read with Select instead"
 			if busy.Migrating != "" {
@@ -40,7 +43,7 @@ func (g *realPool) lookForStuck() {
 		}
 	}
 	if alive {
-		g.watch.Reset(stuck)
+		g.watch.Reset(next)
 	}
 }
 
