@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -22,8 +23,8 @@ func (l *lines) Write(b []byte) (int, error) {
 	return l.b.Write(b)
 }
 
-// A panic in a proxy's callback is printed, and the proxy keeps working. Here the first call panics
-// on its nil value.
+// TestPanicInProxy checks that a panic in a proxy's callback is printed, and that the proxy keeps working. The callback
+// panics on the proxy's initial value, which is nil.
 func TestPanicInProxy(t *testing.T) {
 	out := &lines{}
 	old := runenv.Set(runenv.Settings{Stdout: out})
@@ -58,7 +59,7 @@ func TestPanicInProxy(t *testing.T) {
 	}
 }
 
-// Close prints that it is waiting if a user function does not return.
+// TestCloseSaysThatItWaits checks that Close prints a notice while it waits for a blocked user function.
 func TestCloseSaysThatItWaits(t *testing.T) {
 	out := &lines{}
 	old := runenv.Set(runenv.Settings{Stdout: out})
@@ -81,6 +82,13 @@ func TestCloseSaysThatItWaits(t *testing.T) {
 		out.mu.Lock()
 		said = strings.Contains(out.b.String(), "Cluster.Close has not finished")
 		out.mu.Unlock()
+	}
+	if suite.Long() { // the watchdog takes 10 seconds
+		suite.Eventually(t, "the warning that names the blocked task", func() bool {
+			out.mu.Lock()
+			defer out.mu.Unlock()
+			return strings.Contains(out.b.String(), "is blocking its task thread (task 0, topology t")
+		})
 	}
 	goOn <- true
 	if err := <-closed; err != nil {

@@ -1,0 +1,120 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// ModuleMetadata fetches from a worker the metadata that an update must be compatible with (engine.Launch.After). It
+// retries if the worker crashes during the call.
+func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, unavailableTimeout)
+	defer cancel()
+	for n := 0; ; n++ {
+		kept, err := c.fetchMetadata(ctx, module)
+		if err == nil || isPermanent(err) || ctx.Err() != nil || !errors.Is(err, errGone) {
+			return kept, err
+		}
+		backOff(ctx, n)
+	}
+}
+
+// errGone means that a worker exited before it responded.
+var errGone = errors.New("the worker is unavailable")
+
+func (c *Cluster) fetchMetadata(ctx context.Context, module string) ([]byte, error) {
+	place, err := c.locator.Place(ctx, module, 0)
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(place.Workers, func(w Worker) bool { return w.Address != "" })
+	b, err := c.requestOnce(ctx, place, i, Greeting{Module: module, Metadata: true})
+	if err != nil {
+		return nil, fmt.Errorf("fetch the metadata of module %s: %w", module, err)
+	}
+	v, why, err := task.DecodeAnswer(b)
+	if why != nil || err != nil {
+		return nil, fmt.Errorf("fetch the metadata of module %s: %w", module, cmp.Or(why, err))
+	}
+	kept, _ := v.(task.Answered).V.([]byte)
+	return kept, nil
+}
+
+// requestOnce sends one request to a worker on a new link and returns the response.
+func (c *Cluster) requestOnce(ctx context.Context, place *Place, worker int, hi Greeting) ([]byte, error) {
+	got := make(singleResponse, 1)
+	l := c.DialWorker(place, worker, hi, got)
+	defer l.Close()
+	select {
+	case a := <-got:
+		if a.err != nil {
+			return nil, fmt.Errorf("%w: %w", errGone, a.err)
+		}
+		return a.b, nil
+	case <-time.After(responseTimeout + hi.Lasts):
+		return nil, fmt.Errorf("%w: no response within %v", errGone, responseTimeout+hi.Lasts)
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+// responseTimeout is how long to wait for a worker's response before trying another worker.
+const responseTimeout = 5 * time.Second
+
+// LongTurn is how long one turn of a task thread may run before the thread is reported as blocked.
+const LongTurn = 500 * time.Millisecond
+
+// Busy returns the module's blocked task threads: those whose current turn has exceeded LongTurn.
+func (c *Cluster) Busy(ctx context.Context, module string) ([]task.Busy, error) {
+	place, err := c.locator.Place(ctx, module, 0)
+	if err != nil {
+		return nil, err
+	}
+	all := make([][]task.Busy, len(place.Workers))
+	errs := make([]error, len(place.Workers))
+	var asking sync.WaitGroup
+	for i, w := range place.Workers {
+		if w.Address == "" {
+			continue
+		}
+		asking.Go(func() {
+			var b []byte
+			if b, errs[i] = c.requestOnce(ctx, place, i, Greeting{Module: module, Busy: true}); errs[i] == nil {
+				errs[i] = json.Unmarshal(b, &all[i])
+			}
+		})
+	}
+	asking.Wait()
+	return slices.Concat(all...), errors.Join(errs...)
+}
+
+// singleResponse is a link handler that receives a single response.
+type singleResponse chan struct {
+	b   []byte
+	err error
+}
+
+// Receive implements link.Handler.
+func (a singleResponse) Receive(_ *link.Link, messages [][]byte) { a.put(messages[0], nil) }
+
+// Gone implements link.Handler.
+func (a singleResponse) Gone(_ *link.Link, why error) { a.put(nil, why) }
+
+func (a singleResponse) put(b []byte, err error) {
+	select {
+	case a <- struct {
+		b   []byte
+		err error
+	}{b, err}:
+	default:
+	}
+}

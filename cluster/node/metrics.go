@@ -1,0 +1,232 @@
+package node
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/monitoring"
+)
+
+// lazyClient is the node's lazily opened client connection to its own cluster.
+type lazyClient struct {
+	mu     sync.Mutex
+	c      *client.Opened
+	closed bool
+}
+
+// cluster returns the node's client connection to its own cluster, opening it if necessary.
+func (n *Node) cluster(ctx context.Context) (*client.Opened, error) {
+	n.ownClient.mu.Lock()
+	defer n.ownClient.mu.Unlock()
+	if n.ownClient.closed {
+		return nil, errEnded
+	}
+	if n.ownClient.c != nil {
+		return n.ownClient.c, nil
+	}
+	c, err := client.Open(ctx, n.local, n.secure)
+	if err != nil {
+		return nil, err
+	}
+	n.ownClient.c = c
+	return c, nil
+}
+
+func (a *lazyClient) close() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.closed = true; a.c != nil {
+		a.c.Close()
+	}
+}
+
+// metricsTimeout is the timeout for collecting metrics from workers.
+const metricsTimeout = 3 * time.Second
+
+// measure collects the metrics of this node's workers. It needs no leader.
+func (n *Node) measure(ctx context.Context) []telemetry.Worker {
+	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
+	defer cancel()
+	s := n.known.Load()
+	if s == nil || len(s.Modules) == 0 {
+		return nil
+	}
+	c, err := n.cluster(ctx)
+	if err != nil {
+		return nil
+	}
+	return c.Telemetry(ctx, s, func(_ *meta.Module, w meta.Worker) bool { return w.Node == n.cfg.Name })
+}
+
+// describe returns the node's own metrics. It needs no leader.
+func (n *Node) describe(ctx context.Context) telemetry.Node {
+	c := n.conductor()
+	v, _ := n.views.get()
+	out := telemetry.Node{
+		IsLeader: c != nil && c.Leads(), DiskSlow: v.health.Disk != "", DiskStalled: v.health.Disk == meta.DiskStalled,
+		CutLinks: len(v.impaired[n.cfg.Name].CutFrom),
+	}
+	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
+	defer cancel()
+	seen, err := n.State(ctx, &api.StateQuery{})
+	out.HasLeader = out.IsLeader || err == nil && seen.Leader != ""
+	for _, m := range n.members.all() {
+		if m.State == "alive" {
+			out.LiveNodes++
+		}
+	}
+	s := n.known.Load()
+	if s == nil {
+		return out
+	}
+	if err == nil {
+		// Prefer this state, because it includes uncommitted worker failures and stays current while the disk is
+		// stalled.
+		s = seen.State
+	}
+	running := n.workers.Status()
+	for _, m := range s.Modules {
+		if m.Now() == nil {
+			continue
+		}
+		out.Modules = append(out.Modules, telemetry.Module{
+			Name: m.Name, Impaired: status.RowOf(m).Impaired, Damaged: status.DamagedCopies(m),
+		})
+		if m.Now().Replicated() {
+			out.Replication = append(out.Replication, replicationOf(m, n.cfg.Name, running))
+		}
+		for i := range m.Now().Workers {
+			count, here := 0, false
+			for _, p := range m.Now().Processes(i) {
+				if p.Node == n.cfg.Name {
+					count, here = count+running[keyOf(m.Now(), i, p)].Restarts, true
+				}
+			}
+			if here {
+				out.Restarts = append(out.Restarts, telemetry.Restarts{Module: m.Name, Worker: i, Count: count})
+			}
+		}
+	}
+	return out
+}
+
+// replicationOf describes a replicated module and its replicas on a node. The running map has the status of that node's
+// processes.
+func replicationOf(m *meta.Module, node string, running map[supervisor.Key]supervisor.Status) telemetry.Replication {
+	i := m.Now()
+	out := telemetry.Replication{Module: m.Name, Factor: i.Replication}
+	for _, g := range status.RowOf(m).Groups {
+		if g.Condition == status.UnderReplicated {
+			out.UnderReplicated = append(out.UnderReplicated, g.Worker)
+		}
+	}
+	for w, group := range i.Replicas {
+		if i.Leader(w) == nil {
+			out.Leaderless++
+		}
+		for _, r := range group {
+			if r.Node == node {
+				p := running[keyOf(i, w, r)]
+				up := p.State == meta.Serving
+				out.Local = append(out.Local, telemetry.Replica{Worker: w, ID: r.ID, Up: up, Leads: up && p.Leads.Term > 0})
+			}
+		}
+	}
+	return out
+}
+
+// withServingCounts sets the Workers field of each result to the number of serving workers, so that a module's totals
+// are not extrapolated to workers that are down.
+func withServingCounts(s *meta.State, ws []telemetry.Worker) []telemetry.Worker {
+	for i := range ws {
+		if m := s.Modules[ws[i].Module]; m != nil && m.Now() != nil {
+			ws[i].Workers = 0
+			for _, w := range m.Now().Workers {
+				if w.State == meta.Serving {
+					ws[i].Workers++
+				}
+			}
+		}
+	}
+	return ws
+}
+
+// followerUsage asks the followers on this node for their memory and disk usage, and omits those that do not respond.
+func (n *Node) followerUsage(ctx context.Context, s *meta.State) (out []monitoring.Follower) {
+	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
+	defer cancel()
+	var here []client.Follower
+	running := map[string]int{}
+	for _, m := range s.Modules {
+		for _, f := range client.Followers(m) {
+			if !status.Available(f.Replica.Worker) {
+				continue
+			}
+			if running[m.Name]++; f.Node == n.cfg.Name {
+				here = append(here, f)
+			}
+		}
+	}
+	c, err := n.cluster(ctx)
+	if err != nil {
+		return nil
+	}
+	for _, u := range c.Usage(ctx, here) {
+		if u.Memory > 0 {
+			out = append(out, monitoring.Follower{Usage: u, InModule: running[u.Module]})
+		}
+	}
+	return out
+}
+
+// monitor periodically sends the metrics of this node's workers to the monitoring module, if that module is running.
+func (n *Node) monitor(ctx context.Context) {
+	begin := monitoring.Feed{Node: n.cfg.Name, Every: n.cfg.Report}
+	feed := begin
+	failed := ""
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(feed.Wait(time.Now())):
+		case <-n.stateChanged:
+			if feed.Begun() {
+				continue
+			}
+		}
+		s := n.known.Load()
+		if s == nil {
+			continue
+		}
+		m := s.Modules[monitoring.Module]
+		if m == nil || m.Now() == nil || !m.Now().Serves() && !feed.Begun() || m.State == meta.Destroying {
+			feed = begin
+			continue
+		}
+		began := time.Now()
+		followers := make(chan []monitoring.Follower, 1)
+		go func() { followers <- n.followerUsage(ctx, s) }()
+		workers := withServingCounts(s, n.measure(ctx))
+		reports := feed.Report(began, workers, <-followers...)
+		c, err := n.cluster(ctx)
+		if err == nil {
+			soon, cancel := context.WithTimeout(ctx, n.cfg.Report)
+			err = monitoring.Send(soon, c, reports)
+			cancel()
+		}
+		switch {
+		case err == nil:
+			failed = ""
+		case err.Error() != failed && ctx.Err() == nil:
+			failed = err.Error()
+			n.log.Warn("could not send metrics to the monitoring module; the time series will have a gap", "reason", err)
+		}
+	}
+}

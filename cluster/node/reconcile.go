@@ -1,0 +1,320 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
+)
+
+// reconcile runs the workers that the cluster state assigns to this node. Whenever a worker's actual status differs
+// from the recorded one, it reports the status to the leader.
+func (n *Node) reconcile(ctx context.Context) {
+	f := &reconciler{Node: n, reported: map[supervisor.Key]report{}, started: map[supervisor.Key]startedWorker{}}
+	var again <-chan time.Time
+	for due := false; ; {
+		v, changed := n.view()
+		// Act only on a state that a leader has confirmed, or after resuming from the saved state. Any other state may
+		// be older than the workers' data.
+		if v.ready() && (v.confirmed || v.resumed) && v.state.Cluster != "" {
+			n.known.Store(v.routingState)
+			if v.state != f.state {
+				// Save the state before acting on it, so that a restart never reverts to an older one.
+				if err := n.data.saveState(v.state); err != nil {
+					n.fail(err)
+					return
+				}
+				f.state, due = v.state, true
+				select {
+				case n.stateChanged <- struct{}{}:
+				default:
+				}
+			}
+		}
+		if led := v.leader.ID != ""; f.state != nil && (due || led != f.hasLeader || v.unreachable != f.unreachable) {
+			f.hasLeader, f.unreachable, again = led, v.unreachable, nil
+			f.updateSupervisor()
+			f.clean()
+			if !f.report(ctx) {
+				again = time.After(200 * time.Millisecond)
+			} else if len(f.cannotStart) > 0 { // retry the workers that could not start
+				again = time.After(time.Second)
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-changed:
+			due = false
+		case <-n.workers.Changed():
+			due = true
+		case <-again:
+			due = true
+		}
+	}
+}
+
+type reconciler struct {
+	*Node
+	state       *meta.State
+	hasLeader   bool
+	reported    map[supervisor.Key]report        // the last report sent for each worker
+	cannotStart map[supervisor.Key]string        // why a worker cannot start here
+	started     map[supervisor.Key]startedWorker // the workers that were passed to the supervisor
+	// assigned is the set of workers that the state assigns to this node. stores and sources are the data stores and
+	// source hashes that those workers use, which cleanup must keep.
+	assigned map[supervisor.Key]bool
+	stores   map[uint64]bool
+	sources  map[string]bool
+	cleaned  *meta.State // the state for which unused data was last removed
+
+	unreachable bool // a copy of view.unreachable
+}
+
+// startedWorker records the data directory and the store ID that a worker was started with.
+type startedWorker struct{ dir, storeID string }
+
+type report struct {
+	meta.Report
+	version uint64 // the state version that includes the report
+}
+
+// each calls the given function for every worker process that is assigned to this node.
+func (f *reconciler) each(do func(m *meta.Module, i *meta.Instance, number int, w meta.Replica)) {
+	for _, m := range f.state.Modules {
+		for _, i := range m.Instances {
+			for number := range i.Workers {
+				for _, w := range i.Processes(number) {
+					if w.Node == f.cfg.Name {
+						do(m, i, number, w)
+					}
+				}
+			}
+		}
+	}
+}
+
+func keyOf(i *meta.Instance, worker int, r meta.Replica) supervisor.Key {
+	return supervisor.Key{Instance: i.Number, Worker: worker, Replica: r.ID}
+}
+
+// updateSupervisor passes the desired set of workers to the supervisor.
+func (f *reconciler) updateSupervisor() {
+	var wants []supervisor.Want
+	f.cannotStart, f.assigned = map[supervisor.Key]string{}, map[supervisor.Key]bool{}
+	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
+	f.each(func(_ *meta.Module, i *meta.Instance, number int, w meta.Replica) {
+		k := keyOf(i, number, w)
+		// Compare the store IDs too. After two separate recoveries, different launches can have the same instance
+		// number.
+		was := f.started[k].storeID
+		f.assigned[k] = was == "" || i.StoreID == "" || was == i.StoreID
+		f.stores[i.Store], f.sources[i.Source] = true, true
+		f.data.advanceCounter(w.Incarnation)
+	})
+	running := f.workers.Status()
+	busy := map[string]bool{} // directories of workers that are about to be killed
+	for k, was := range f.started {
+		if _, has := running[k]; !has {
+			delete(f.started, k)
+		} else if !f.assigned[k] {
+			busy[was.dir] = true
+		}
+	}
+	f.each(func(m *meta.Module, i *meta.Instance, number int, w meta.Replica) {
+		k := keyOf(i, number, w)
+		dir := f.data.workerDir(i.Store, number, w.ID)
+		moves := m.State == meta.Scaling && i == m.Next()
+		st, runs := running[k]
+		runs = runs && (st.State != meta.Ended || i.Leaving) // an ended worker may have to be started again
+		if _, replaced := f.started[k]; replaced && !f.assigned[k] || !runs && busy[dir] {
+			return
+		}
+		want := supervisor.Want{
+			Spec: supervisor.Spec{
+				Module: m.Name, Instance: i.Number, Worker: number, Hash: i.Source, Args: i.Args, Tasks: i.Tasks,
+				Threads: i.Threads, Workers: len(i.Workers), Dir: dir, Successor: i == m.Next(),
+				Listen: net.JoinHostPort(f.workerHost, "0"), Ports: f.cfg.ports, Node: f.local, Memory: f.cfg.WorkerMemory,
+				TLSDir: f.cfg.TLSDir, Cluster: f.state.Cluster, Replica: w.ID, NodeName: f.cfg.Name, Settings: i.Settings,
+			},
+			Log: f.logOf(m.Name, number), Run: i == m.Now(), Leave: i.Leaving,
+			End: m.State == meta.Destroying, Command: f.nativeCommand(i.Deployment),
+		}
+		if moves {
+			now := m.Now()
+			want.Spec.Before = &supervisor.Before{Instance: now.Number, Threads: now.Threads, Workers: len(now.Workers)}
+		}
+		if !runs {
+			// Allow a replica (w.ID != 0) to start without data. It checks its own directory, and is replaced if its
+			// data is missing.
+			err := f.prepareStore(m, i, dir, w.ID != 0 || moves || w.Incarnation == 0 && i.Store == i.Number)
+			if err == nil {
+				want.Spec.Source, err = f.source(i.Source)
+			}
+			if err != nil {
+				f.cannotStart[k] = err.Error()
+				return
+			}
+			if _, again := f.started[k]; !again && w.ID == 0 && w.Incarnation&counterMask > f.data.counterAtOpen {
+				f.log.Warn("starting a worker from an old copy of its data: records that were appended after the copy was made "+
+					"are missing. If the module has several workers, the module's microbatch topologies may stall or process "+
+					"records twice", "module", m.Name,
+					"worker", number, "hint", "restore all nodes from the same backup, or destroy the module and launch it again")
+			}
+		}
+		wants, f.started[k] = append(wants, want), startedWorker{dir, i.StoreID}
+	})
+	f.workers.Set(wants)
+}
+
+// prepareStore returns an error if a worker cannot use its directory. isNew means that the worker has no data yet.
+func (f *reconciler) prepareStore(m *meta.Module, i *meta.Instance, dir string, isNew bool) error {
+	if !f.cfg.has(RoleSupervisor) {
+		return fmt.Errorf("node %s is running without the supervisor role, so it cannot run the workers assigned to it: "+
+			`restart the node with that role. If you want to remove the role, first move the workers with "ramaworkshop node `+
+			`drain %[1]s"`, f.cfg.Name)
+	}
+	entries, err := os.ReadDir(dir)
+	// Treat an empty directory as missing data, except during a launch. For example, an operator may have only just
+	// begun to copy the data back.
+	empty := err == nil && len(entries) == 0 && m.State != meta.Launching
+	if !isNew && (empty || errors.Is(err, os.ErrNotExist)) {
+		return fmt.Errorf("the worker's data is missing from %s: restore the directory, or destroy the module", dir)
+	}
+	o := owner{Cluster: f.state.Cluster, Module: m.Name, StoreID: i.StoreID}
+	err = f.data.claim(i.Store, o, isNew && i.StoreID != "")
+	switch {
+	case !errors.Is(err, errForeignStore):
+		return err
+	case !isNew:
+		return fmt.Errorf("%w: restore this module's directory, or destroy the module", err)
+	}
+	if err := f.orphan(i.Store); err != nil {
+		return err
+	}
+	return f.data.claim(i.Store, o, true)
+}
+
+func (f *reconciler) orphan(store uint64) error {
+	to, err := f.data.orphan(store)
+	if err == nil {
+		f.log.Warn("moved unrecognized module data to a separate directory; delete that directory if you do not need the "+
+			"data", "to", to)
+	}
+	return err
+}
+
+// source returns the source of a module, and caches it so that workers can start without a leader.
+func (f *reconciler) source(hash string) ([]byte, error) {
+	if b, ok, err := f.data.db.Get(nil, sourceKey(hash)); ok || err != nil {
+		return b, err
+	}
+	b, err := f.Source(f.ctx, &api.SourceQuery{Hash: hash})
+	if err != nil {
+		return nil, fmt.Errorf("cannot fetch the module's source: %w", err)
+	}
+	return b, f.data.put(sourceKey(hash), b)
+}
+
+// clean deletes the data that no longer belongs to any module, once the workers that used it have exited.
+func (f *reconciler) clean() {
+	if !f.hasLeader || f.cleaned == f.state {
+		return
+	}
+	for k := range f.workers.Status() {
+		if !f.assigned[k] {
+			return
+		}
+	}
+	stores, err := f.data.stores()
+	unconfirmed := f.data.identity().Unconfirmed
+	for _, store := range stores {
+		switch {
+		case f.stores[store]:
+		case slices.Contains(unconfirmed, store):
+			err = errors.Join(err, f.orphan(store))
+		case store <= f.state.Last:
+			err = errors.Join(err, os.RemoveAll(f.data.store(store)))
+		}
+	}
+	err = errors.Join(err, f.cleanReplicas())
+	if err == nil && len(unconfirmed) > 0 {
+		err = f.data.updateIdentity(func(i *identity) { i.Unconfirmed = nil })
+	}
+	if err = errors.Join(err, f.data.keepSources(f.sources), f.data.keepLogs(maxLogFiles)); err != nil {
+		f.log.Warn("could not delete the remaining data of destroyed modules", "reason", err)
+	}
+	f.cleaned = f.state
+}
+
+// report submits a report for each worker whose status differs from the cluster state. It returns false if a submission
+// failed and the caller should retry.
+func (f *reconciler) report(ctx context.Context) (done bool) {
+	var all, due []meta.Report
+	status := f.workers.Status()
+	f.each(func(m *meta.Module, i *meta.Instance, number int, w meta.Replica) {
+		k := keyOf(i, number, w)
+		st, runs := status[k]
+		if why := f.cannotStart[k]; why != "" {
+			st = supervisor.Status{State: meta.Down, Reason: why, Incarnation: w.Incarnation}
+			if i.Leaving { // a worker that cannot start has nothing to finish
+				st.State = meta.Ended
+			}
+		} else if !runs {
+			return
+		}
+		r := meta.Report{
+			Module: m.Name, Instance: i.Number, Worker: number, Incarnation: max(st.Incarnation, w.Incarnation),
+			State: st.State, Address: f.cfg.advertised(st.Address), Reason: st.Reason, Refuses: st.Refuses,
+			Replica: w.ID, Leads: st.Leads, Led: st.Led, Damaged: st.Damaged,
+		}
+		all = append(all, r)
+		if f.unreachable && w.State == meta.Lost {
+			// Do not report the worker. The leader cannot reach this node, and would mark the worker as lost again.
+			return
+		}
+		starts := st.State == meta.Starting
+		same := st.State == w.State && r.Address == w.Address && (starts || st.Incarnation == w.Incarnation) &&
+			(st.State != meta.Serving && f.cannotStart[k] == "" || st.Reason == w.Reason) && st.Leads == w.Leads &&
+			st.Damaged == w.Damaged
+		// Do not replace Down with Starting during a restart, because the Down state carries the reason for the crash.
+		if !same && (!starts || w.State != meta.Down) {
+			due = append(due, r)
+		}
+	})
+	f.observed.Store(&all)
+	if !f.hasLeader { // report is called again when there is a leader
+		return true
+	}
+	done = true
+	for _, r := range due {
+		k := supervisor.Key{Instance: r.Instance, Worker: r.Worker, Replica: r.Replica}
+		if last := f.reported[k]; last.Report == r && last.version > f.state.Version {
+			continue
+		}
+		a, err := f.do(ctx, &r)
+		var refused *meta.Refusal
+		switch {
+		case err == nil:
+			f.reported[k] = report{r, a.Version}
+		case errors.As(err, &refused): // the report is outdated, so wait for the next state
+			f.reported[k] = report{r, f.state.Version + 1}
+		default:
+			done = false
+		}
+	}
+	return done
+}
+
+func (n *Node) logOf(module string, worker int) string {
+	return filepath.Join(n.data.dir, "logs", fmt.Sprintf("%s-%d.log", url.PathEscape(module), worker))
+}

@@ -1,0 +1,316 @@
+package webui
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// Limits on how much of a depot or PState one page reads.
+const (
+	maxPartitions      = 64
+	maxRecords         = 10  // records per depot partition
+	maxElements        = 50  // elements per PState partition; fewer if there are many partitions
+	maxElementBytes    = 500 // printed size of an element, in bytes
+	maxConcurrentReads = 256 // concurrent requests
+
+	maxPageElements = 1000   // elements on a page
+	maxPageBytes    = 80_000 // total bytes of values on a page
+)
+
+// partition is a partition of a depot or a PState.
+type partition struct {
+	Task    int
+	Silent  bool // true if the partition's worker has not responded yet
+	Offsets task.Offsets
+	Records []record
+	pstate.Preview
+}
+
+// Len returns the number of records in the partition.
+func (p partition) Len() int64 { return p.Offsets.End - p.Offsets.Start }
+
+type record struct {
+	Offset int64
+	Value  any    // possibly truncated
+	Text   string // the reason why Value is missing
+}
+
+type objectBody struct {
+	Module, Name string
+	Is           string // a depot's partitioner, or a PState's schema
+	Single       bool   // true if each partition of the PState holds a single value
+	Private      bool
+	// Keyed is set if the PState supports lookup by key. Key is the key that the user has entered. If that key is
+	// invalid, Misfit explains why.
+	Keyed       bool
+	Key, Misfit string
+	// Task is the only partition to show, or -1 to show the non-empty partitions.
+	Task       int
+	Partitions []partition
+	Total      int64 // number of records
+	Partial    bool  // true if Total is incomplete because some partitions did not respond
+	All        int   // number of partitions
+	// Holding is the number of non-empty depot partitions. Looked is the number of PState partitions that were read.
+	Holding, Looked int
+	// Room is the maximum printed size of each value, in bytes.
+	Room int
+	Bars bars
+	// Uneven and Spread are hot partition warnings. Uneven is based on the new records that each task receives. Spread
+	// is used for an idle depot, and is based on the records that each task stores.
+	Uneven, Spread string
+	Charts         charts
+	Lags           []lag
+}
+
+// readPartitions calls the given function for n partitions with limited concurrency. Partitions that have not responded
+// when ctx ends are marked Silent.
+func readPartitions(ctx context.Context, n int, ask func(i int) (partition, error)) ([]partition, error) {
+	out := make([]partition, n)
+	for i := range out {
+		out[i] = partition{Task: i, Silent: true}
+	}
+	// The mutex is needed because this function may return while requests are still running.
+	var mu sync.Mutex
+	var failed error
+	given := false
+	turn := make(chan struct{}, maxConcurrentReads)
+	var asking sync.WaitGroup
+	for i := range n {
+		select {
+		case turn <- struct{}{}:
+		case <-ctx.Done():
+		}
+		if ctx.Err() != nil {
+			break
+		}
+		asking.Go(func() {
+			defer func() { <-turn }()
+			p, err := ask(i)
+			mu.Lock()
+			defer mu.Unlock()
+			if given || ctx.Err() != nil {
+				return
+			}
+			if err != nil {
+				failed = err
+				return
+			}
+			p.Task = i
+			out[i] = p
+		})
+	}
+	all := make(chan struct{})
+	go func() {
+		asking.Wait()
+		close(all)
+	}()
+	select {
+	case <-all:
+	case <-ctx.Done():
+	}
+	mu.Lock()
+	defer mu.Unlock()
+	given = true
+	return out, failed
+}
+
+func (a *pageRequest) depot() (string, any, error) {
+	c, p, err := a.program()
+	if err != nil {
+		return "", nil, err
+	}
+	name := a.r.PathValue("name")
+	i := slices.IndexFunc(p.Depots, func(d task.Depot) bool { return d.Name == name && d.Mirror == nil })
+	if i < 0 {
+		return "", nil, status.NoObject(p, "depot", name)
+	}
+	d := p.Depots[i]
+	b := objectBody{Module: p.Name, Name: name, Is: d.By, Task: a.task(), All: p.Partitions(d.Global)}
+	if d.Every > 0 {
+		b.Is = "tick depot (stores no records)"
+		return name, b, nil
+	}
+	// Send the requests concurrently, so that a slow worker does not delay the other requests.
+	var asking sync.WaitGroup
+	asking.Go(func() { b.Charts = a.appended(c, p.Name, name) })
+	asking.Go(func() {
+		_, lags := status.Backlog(a.ctx, c, a.seen.State.Modules[p.Name])
+		b.Lags = lagsOf(p.Name, status.DepotLags(lags, name))
+	})
+	all, whole, err := a.partitions(c, p.Name, name)
+	if err != nil {
+		return "", nil, err
+	}
+	b.Partial = !whole
+	var parts, drawn []float64
+	for _, q := range all {
+		parts, drawn = append(parts, float64(q.Len())), append(drawn, float64(q.Len()))
+		if q.Silent {
+			drawn[q.Task] = math.NaN()
+		}
+		b.Total += q.Len()
+	}
+	b.Bars = barsOf(drawn, "Records per task", "Task", inRecords)
+	var now []float64
+	// Measure growth only if all partitions have responded. A partition that is missing now would later appear to have
+	// grown suddenly.
+	if whole {
+		now = a.watched.grown(fmt.Sprint(p.Name, "/", name), parts)
+	}
+	if now != nil {
+		b.Uneven = skewWarning(now, "the recent records")
+	} else if at, share := telemetry.Uneven(parts); at >= 0 && b.Total > 4*int64(b.All) {
+		b.Spread = fmt.Sprintf("Task %d has %s of all stored records.", at, percent(share))
+	}
+	from := int64(-1)
+	_, _ = fmt.Sscan(a.r.FormValue("from"), &from) // a missing or invalid offset selects the latest records
+	chosen := b.chosen(all)
+	b.Partitions, err = readPartitions(a.ctx, len(chosen), func(i int) (partition, error) {
+		return a.records(c, p.Name, name, chosen[i], from)
+	})
+	for i := range b.Partitions {
+		b.Partitions[i].Task = chosen[i].Task
+	}
+	asking.Wait()
+	b.fit()
+	return name, b, err
+}
+
+// partitions returns the offsets of a depot's partitions. The boolean result is false if some partitions did not
+// respond. The call uses at most half of the remaining time, and leaves the rest for reading records.
+func (a *pageRequest) partitions(c *client.Opened, module, depot string) (all []partition, whole bool, err error) {
+	ctx, cancel := context.WithCancel(a.ctx)
+	defer cancel()
+	if end, ok := a.ctx.Deadline(); ok {
+		defer time.AfterFunc(time.Until(end)/2, cancel).Stop()
+	}
+	ps, err := status.Within(a.ctx, func() ([]engine.Partition, error) { return c.Partitions(ctx, module, depot) })
+	whole = true
+	for i, p := range ps {
+		all = append(all, partition{Task: i, Silent: p.Err != nil, Offsets: p.Offsets})
+		whole = whole && p.Err == nil
+	}
+	return all, whole, err
+}
+
+// task returns the task that the request selects, or -1.
+func (a *pageRequest) task() int {
+	n := -1
+	_, _ = fmt.Sscan(a.r.FormValue("task"), &n) // a missing or invalid number selects all tasks
+	return n
+}
+
+// chosen returns the partitions to show in detail. If the request does not select a partition, the result has the first
+// non-empty partitions, and always includes the largest partition.
+func (b *objectBody) chosen(all []partition) []partition {
+	if b.Task >= 0 && b.Task < len(all) {
+		return all[b.Task : b.Task+1]
+	}
+	b.Task = -1
+	var out []partition
+	for _, q := range all {
+		if q.Silent || q.Len() > 0 {
+			out = append(out, q)
+		}
+	}
+	if b.Holding = len(out); b.Holding <= maxPartitions {
+		return out
+	}
+	full := slices.MaxFunc(out, func(p, q partition) int { return cmp.Compare(p.Len(), q.Len()) })
+	out = out[:maxPartitions]
+	if full.Task > out[len(out)-1].Task {
+		out = append([]partition{full}, out[:len(out)-1]...)
+	}
+	return out
+}
+
+func (a *pageRequest) pstate() (string, any, error) {
+	c, p, err := a.program()
+	if err != nil {
+		return "", nil, err
+	}
+	name := a.r.PathValue("name")
+	i := slices.IndexFunc(p.PStates, func(s task.PState) bool { return s.Name == name && s.Mirror == nil })
+	if i < 0 {
+		return "", nil, status.NoObject(p, "PState", name)
+	}
+	s := p.PStates[i]
+	b := objectBody{Module: p.Name, Name: name, Task: a.task(), All: p.Partitions(s.Global), Private: s.Private}
+	if s.Schema != nil { // workers of an earlier release do not report the schema
+		b.Is, b.Single = s.Schema.String(), s.Schema.Kind == pstate.ClassSchema
+	}
+	if s.Private {
+		return name, b, nil
+	}
+	if b.Keyed = keyed(s.Schema); b.Keyed {
+		b.Key = strings.TrimSpace(a.r.FormValue("key"))
+	}
+	if b.Key != "" {
+		if err := a.find(c, p, &s, &b); err != nil {
+			b.Misfit = err.Error()
+		}
+		b.Task, b.Looked = -1, b.All
+		b.fit()
+		return name, b, nil
+	}
+	look := func(from, n int) (all []partition, err error) {
+		all, err = readPartitions(a.ctx, n, func(i int) (q partition, err error) {
+			q.Preview, err = c.Preview(a.ctx, p.Name, name, from+i, maxElements, maxElementBytes)
+			return q, err
+		})
+		for i := range all {
+			all[i].Task = from + i
+		}
+		return all, err
+	}
+	if b.Task >= 0 && b.Task < b.All {
+		b.Partitions, err = look(b.Task, 1)
+		b.fit()
+		return name, b, err
+	}
+	b.Task = -1
+	// A few keys may be spread over thousands of tasks, so double the batch size until enough non-empty partitions
+	// are found.
+	for n := maxPartitions; b.Looked < b.All && len(b.Partitions) < maxPartitions; n *= 2 {
+		all, err := look(b.Looked, min(n, b.All-b.Looked))
+		if err != nil {
+			return "", nil, err
+		}
+		for _, q := range all {
+			if len(b.Partitions) == maxPartitions {
+				break
+			}
+			if b.Looked++; len(q.Elems) > 0 || q.Silent {
+				b.Partitions = append(b.Partitions, q)
+			}
+		}
+	}
+	b.fit()
+	return name, b, nil
+}
+
+// fit truncates the data to fit the page's size limits, which all partitions share.
+func (b *objectBody) fit() {
+	texts := 1
+	for i := range b.Partitions {
+		p := &b.Partitions[i]
+		if most := max(1, maxPageElements/len(b.Partitions)); len(p.Elems) > most {
+			p.Elems, p.More = p.Elems[:most], true
+		}
+		texts += len(p.Records) + 2*len(p.Elems)
+	}
+	b.Room = min(longestShown, maxPageBytes/texts)
+}

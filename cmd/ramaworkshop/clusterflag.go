@@ -1,0 +1,130 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+)
+
+// targetFlags are the flags that select the cluster of a command.
+type targetFlags struct {
+	cluster, tlsDir string
+	cmd             *cobra.Command
+	// local is set if the selected cluster is that of a workshop folder.
+	local *local.Cluster
+}
+
+func (r *targetFlags) add(cmd *cobra.Command) {
+	r.cmd, cmd.PreRun = cmd, escapeOutput
+	cmd.Flags().StringVar(&r.cluster, "cluster", "",
+		"RPC address of any node (default: RAMAWORKSHOP_CLUSTER, the workshop folder's cluster, or localhost:1973)")
+	cmd.Flags().StringVar(&r.tlsDir, "tls-dir", "",
+		"directory with the client certificate, if the nodes use TLS (default: RAMAWORKSHOP_TLS_DIR)")
+}
+
+// selects the cluster that a command connects to. It returns the first address that is available from these sources:
+//
+//  1. flag, the value of --cluster;
+//  2. the workshop folder's cluster, if --dir names the folder;
+//  3. RAMAWORKSHOP_CLUSTER;
+//  4. the workshop folder's cluster.
+//
+// The inFolder callback returns the address of the workshop folder's cluster, or "" if there is none. isLocal is true
+// if that cluster was chosen. If address is empty, the command uses its own default.
+func (f *flags) chooseCluster(flag string, inFolder func() (string, error)) (address string, isLocal bool, err error) {
+	env := os.Getenv("RAMAWORKSHOP_CLUSTER")
+	if flag != "" || f.dir == "" && env != "" {
+		return cmp.Or(flag, env), false, nil
+	}
+	if address, err = inFolder(); address != "" || err != nil {
+		return address, true, err
+	}
+	return env, false, nil
+}
+
+// programCluster selects the cluster for a program or a prompt. Without --dir, the workshop folder is the one that
+// contains path.
+func (f *flags) programCluster(flag, path string) (address string, isLocal bool) {
+	address, isLocal, _ = f.chooseCluster(flag, func() (string, error) {
+		return clusterAround(cmp.Or(f.dir, path)), nil
+	})
+	return address, isLocal
+}
+
+// clusterAround returns the address of the cluster in the workshop folder that contains path, or "" if there is none.
+func clusterAround(path string) string {
+	dir := workshop.Around(path)
+	if dir == "" {
+		return ""
+	}
+	c, err := local.At(dir)
+	if err != nil {
+		return ""
+	}
+	address, err := c.Address()
+	if nodes, _ := c.Nodes(); err != nil && len(nodes) > 0 {
+		// Return the first node's address anyway, so that the program reports a connection error.
+		return nodes[0].RPC
+	}
+	return address
+}
+
+// resolve returns the address of the command's cluster and the TLS configuration, which is nil without certificates.
+func (r *targetFlags) resolve() (address string, security *tls.Config, err error) {
+	f := &flags{dir: r.cmd.Flag("dir").Value.String()}
+	var c *local.Cluster
+	address, isLocal, err := f.chooseCluster(r.cluster, func() (_ string, err error) {
+		if c, err = f.local(); err != nil {
+			return "", err
+		}
+		return c.Address()
+	})
+	switch {
+	case err != nil:
+		return "", nil, err
+	case isLocal: // ignore RAMAWORKSHOP_TLS_DIR, because a local cluster has no certificates
+		r.local = c
+		return address, nil, nil
+	case address == "" && f.dir != "":
+		return "", nil, fmt.Errorf("%s has no cluster; "+
+			"start one with \"ramaworkshop cluster up\", or specify another cluster with --cluster", c.Folder())
+	}
+	if dir := cmp.Or(r.tlsDir, os.Getenv("RAMAWORKSHOP_TLS_DIR")); dir != "" {
+		// Resolve the path in case it came from the environment. A path from --tls-dir is already resolved.
+		if dir, err = inputPath(dir, ""); err != nil {
+			return "", nil, fmt.Errorf("RAMAWORKSHOP_TLS_DIR: %w", err)
+		}
+		if security, err = certs.Client(dir); err != nil {
+			return "", nil, err
+		}
+	}
+	return cmp.Or(address, "localhost:1973"), security, nil
+}
+
+// dial returns a client of a node, which the caller closes.
+func (r *targetFlags) dial() (*api.Client, error) {
+	address, security, err := r.resolve()
+	if err != nil {
+		return nil, err
+	}
+	return api.Dial(address, security)
+}
+
+// open returns a client for the cluster's modules. The caller closes it.
+func (r *targetFlags) open(ctx context.Context) (*client.Opened, error) {
+	address, security, err := r.resolve()
+	if err != nil {
+		return nil, err
+	}
+	return client.Open(ctx, address, security)
+}

@@ -1,0 +1,121 @@
+package main
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// nameCompleter is a function that returns shell completions for the name of a module's object, such as a depot. args
+// holds the preceding arguments.
+type nameCompleter func(p *task.Program, args []string) []string
+
+func depots(p *task.Program, _ []string) (out []string) {
+	for _, d := range p.Depots {
+		if d.Mirror == nil {
+			out = append(out, d.Name)
+		}
+	}
+	return out
+}
+
+func pstates(p *task.Program, _ []string) (out []string) {
+	for _, s := range p.PStates {
+		if s.Mirror == nil && !s.Private {
+			out = append(out, s.Name)
+		}
+	}
+	return out
+}
+
+// schemas offers no completions for a path argument, but makes the shell show the PState's schema.
+func schemas(p *task.Program, args []string) (out []string) {
+	for _, s := range p.PStates {
+		if s.Name == args[1] && s.Schema != nil {
+			out = cobra.AppendActiveHelp(out, "Schema of "+s.Name+": "+s.Schema.String())
+		}
+	}
+	return out
+}
+
+func streams(p *task.Program, _ []string) (out []string) {
+	for _, s := range p.Streams {
+		out = append(out, s.Name)
+	}
+	return out
+}
+
+func microbatches(p *task.Program, _ []string) (out []string) {
+	for _, m := range p.Microbatches {
+		out = append(out, m.Name)
+	}
+	return out
+}
+
+func queries(p *task.Program, _ []string) (out []string) {
+	for _, q := range p.Queries {
+		out = append(out, q.Name)
+	}
+	return out
+}
+
+// configurable returns the names of the topologies and depots, which can have options, followed by the names of the
+// module-wide options.
+func configurable(p *task.Program, _ []string) []string {
+	return slices.Concat(streams(p, nil), microbatches(p, nil), queries(p, nil), depots(p, nil), p.OptionNames(""))
+}
+
+// optionsOf returns the options of the object named by the previous argument.
+func optionsOf(p *task.Program, args []string) []string { return p.OptionNames(args[1]) }
+
+// completionTimeout is the timeout for tab completion.
+const completionTimeout = 500 * time.Millisecond
+
+// completeModuleArgs returns a shell completion function for a module name followed by names of the module's objects.
+// There are no completions if the cluster is unreachable.
+//
+// The function leaves filtering and quoting to the shell, because the shell may have removed a leading * or $$ from the
+// typed prefix.
+func completeModuleArgs(r *targetFlags, of ...nameCompleter) cobra.CompletionFunc {
+	return func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+		ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)
+		defer cancel()
+		found := make(chan []string, 1)
+		go func() { found <- r.names(ctx, args, of) }()
+		select {
+		case names := <-found:
+			return names, cobra.ShellCompDirectiveNoFileComp
+		case <-ctx.Done():
+			return nil, cobra.ShellCompDirectiveNoFileComp
+		}
+	}
+}
+
+func (r *targetFlags) names(ctx context.Context, args []string, of []nameCompleter) []string {
+	if len(args) > len(of) {
+		return nil
+	}
+	c, err := r.open(ctx)
+	if err != nil {
+		return nil
+	}
+	defer c.Close()
+	if len(args) == 0 {
+		seen, err := c.Node().State(ctx, api.StateQuery{})
+		if err != nil {
+			return nil
+		}
+		return slices.Sorted(maps.Keys(seen.State.Modules))
+	}
+	p, err := c.Program(args[0])
+	if err != nil {
+		return nil
+	}
+	return of[len(args)-1](p, args)
+}

@@ -1,0 +1,223 @@
+//go:build unix
+
+package main
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// exactOnceSource is the source of the module Visits with an additional microbatch topology, which counts each visit
+// exactly once.
+var exactOnceSource = strings.Replace(visits, "})\n", `	m := topologies.Microbatch("exact")
+	m.DeclarePState("$$all", MapSchema(String, Long))
+	m.Source("*visits", "%visits",
+		Invoke("%visits").Out("*page"),
+		HashPartition("*page"),
+		LocalTransform("$$all", Key("*page"), NilToVal(0), Term(ops.Inc)),
+	)
+})
+`, 1)
+
+// trial is a three-node cluster with one module. Clients keep appending to the module while the test injects faults.
+type trial struct {
+	*learner
+	node   *api.Client
+	client *rama.Cluster
+	source string
+	done   int64 // number of acknowledged appends
+}
+
+func newTrial(t *testing.T) *trial {
+	suite.OnlyLong(t)
+	x := &trial{learner: newLearner(t), source: filepath.Join(t.TempDir(), "visits.go")}
+	if err := os.WriteFile(x.source, []byte(exactOnceSource), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	x.up(3)
+	var err error
+	address := x.nodes()[2].Address
+	if x.node, err = api.Dial(address, nil); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { x.node.Close() })
+	if x.client, err = rama.OpenCluster(t.Context(), address); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { x.client.Close() })
+	return x
+}
+
+func (x *trial) launch() {
+	x.Helper()
+	x.sees("Module Visits is running", "deploy", "--action", "launch", "--source", x.source, "--tasks", "8", "--threads", "4",
+		"--workers", "3")
+}
+
+// awaitModule waits for the module to satisfy a condition. It returns false if the operation in progress ends first.
+func (x *trial) awaitModule(what string, is func(m *meta.Module) bool, over <-chan error) bool {
+	x.Helper()
+	var after uint64
+	for end := time.Now().Add(time.Minute); ; {
+		select {
+		case <-over:
+			return false
+		default:
+		}
+		seen, err := x.node.Newer(x.Context(), api.StateQuery{After: after})
+		if err == nil {
+			if m := seen.State.Modules["Visits"]; m != nil && is(m) {
+				return true
+			}
+			after = seen.State.Version
+		}
+		if time.Now().After(end) {
+			out, _ := x.run("status", "Visits", "--dir", x.dir)
+			x.Fatalf("not in a minute: %s\n%s", what, out)
+		}
+	}
+}
+
+func served3(m *meta.Module) bool {
+	if m.State != meta.Running {
+		return false
+	}
+	for _, w := range m.Now().Workers {
+		if w.State != meta.Serving {
+			return false
+		}
+	}
+	return true
+}
+
+// underLoad calls a function while clients append. It then compares the acknowledged appends with the module's counts.
+func (x *trial) underLoad(what string, happens func()) {
+	x.Helper()
+	l := &load{c: x.client, end: make(chan struct{})}
+	l.run(x.T, func(error) bool { return true })
+	l.advance(x.T)
+	happens()
+	x.awaitModule("the module runs again after "+what, served3, nil)
+	x.Logf("%s: the module runs again", what)
+	l.advance(x.T)
+	l.stop(x.T)
+	x.done += l.done.Load()
+	if n := counted(x.T, x.client); n < x.done {
+		x.Errorf("%s: %d visits were acknowledged, and %d are counted", what, x.done, n)
+	}
+	x.counts(what)
+	x.Logf("%s: %d appends, %d failed, the slowest took %d ms", what, l.done.Load(), l.failed.Load(), l.slowest.Load())
+}
+
+// counts checks that the microbatch topology's counts match the records in the depot.
+func (x *trial) counts(what string) {
+	x.Helper()
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(50 * time.Millisecond) {
+		records, all := int64(0), int64(0)
+		d := x.client.Depot("Visits", "*visits")
+		for p := range 8 {
+			i, err := d.PartitionInfo(x.Context(), p)
+			if err != nil {
+				x.Fatal(what, err)
+			}
+			records += i.End - i.Start
+		}
+		for i := range 20 {
+			v, err := x.client.PState("Visits", "$$all").SelectOne(x.Context(), rama.Key(fmt.Sprint("page", i)), rama.NilToVal(0))
+			if err != nil {
+				x.Fatal(what, err)
+			}
+			all += v.(int64)
+		}
+		if records == all && records >= x.done {
+			return
+		}
+		if all > records || time.Now().After(end) {
+			x.Fatalf("%s: %d records are there, %d were acknowledged, and the microbatches count %d", what, records, x.done, all)
+		}
+	}
+}
+
+// kill kills a node's process, which also stops its workers. If workersOnly is true, it kills only the workers.
+func (x *trial) kill(node int, workersOnly bool) {
+	pid := x.pids()[node]
+	if workersOnly {
+		_ = exec.Command("pkill", "-KILL", "-P", fmt.Sprint(pid)).Run() // the node may have no workers
+		return
+	}
+	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
+		x.Fatal(err)
+	}
+}
+
+// TestKilledAtEachStage checks that updating and scaling lose no data, whichever process is killed at whichever stage.
+// The module is running after each operation.
+func TestKilledAtEachStage(t *testing.T) {
+	x := newTrial(t)
+	x.launch()
+	stages := []struct {
+		name string
+		is   func(m *meta.Module) bool
+	}{
+		{"new workers begin", func(m *meta.Module) bool { return m.Next() != nil && !m.Now().Leaving }},
+		{"old workers leave", func(m *meta.Module) bool { return m.Next() != nil && m.Now().Leaving }},
+		{"new workers take over", func(m *meta.Module) bool {
+			return m.Next() == nil && (m.State == meta.Updating || m.State == meta.Scaling)
+		}},
+	}
+	workers := 3
+	for _, stage := range stages {
+		for _, act := range []string{"update", "scale"} {
+			for node, alone := range map[int]bool{0: true, 1: false} {
+				args := []string{"deploy", "--action", "update", "--source", x.source, "--dir", x.dir}
+				if act == "scale" {
+					workers = 5 - workers
+					args = []string{"scale", "--module", "Visits", "--workers", fmt.Sprint(workers), "--dir", x.dir}
+				}
+				what := fmt.Sprintf("%s, %s, node%d is killed", act, stage.name, node+1)
+				if alone {
+					what = fmt.Sprintf("%s, %s, the workers of node%d are killed", act, stage.name, node+1)
+				}
+				x.underLoad(what, func() {
+					over := make(chan error, 1)
+					go func() {
+						out, err := x.run(args...)
+						if err != nil {
+							t.Logf("%s: %s", what, out)
+						}
+						over <- err
+					}()
+					if x.awaitModule(what, stage.is, over) {
+						x.kill(node, alone)
+						if !alone {
+							x.restart(node)
+						}
+						<-over
+					} else {
+						t.Logf("%s: it was over before", what)
+					}
+				})
+			}
+		}
+	}
+}
+
+// restart starts a killed node. The command fails until the old process has released the data directory.
+func (x *trial) restart(node int) {
+	x.Helper()
+	suite.Eventually(x.T, "the killed node can be started", func() bool {
+		out, err := x.run("cluster", "start", fmt.Sprint("node", node+1), "--dir", x.dir)
+		return err == nil && strings.Contains(out, "Started node")
+	})
+}

@@ -1,0 +1,80 @@
+package main
+
+import (
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+)
+
+// where returns the path of the workshop folder that a command uses. In order of precedence, that is --dir, the
+// workshop folder that contains one of args, the workshop folder that contains the working directory, or the default
+// folder.
+func (f *flags) where(args ...string) (string, error) {
+	if f.dir != "" {
+		return f.dir, nil
+	}
+	for _, path := range append(args, ".") {
+		if dir := workshop.Around(path); dir != "" {
+			return dir, nil
+		}
+	}
+	return workshop.DefaultDir()
+}
+
+// open opens the workshop folder for a command, and creates it if necessary. It prints any notices about the folder,
+// such as its creation, on standard error.
+func (f *flags) open(cmd *cobra.Command, args ...string) (*workshop.Folder, error) {
+	dir, err := f.where(args...)
+	if err != nil {
+		return nil, err
+	}
+	folder, err := workshop.Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	f.opened = folder
+	w := cmd.ErrOrStderr()
+	if folder.Created {
+		fmt.Fprintf(w, "Created the workshop folder %s.\n", folder.Dir)
+	}
+	folder.Tell(func(note string) { fmt.Fprintln(w, note) })
+	return folder, nil
+}
+
+// course returns the course of the workshop folder, or the built-in course if there is no folder.
+func (f *flags) course() (*workshop.Course, error) {
+	dir, err := f.where()
+	if err != nil || workshop.Around(dir) == "" { // a read-only command does not create a folder
+		return &workshop.Course{Catalog: exercises.All(), Chapters: lessons.All()}, nil
+	}
+	folder, err := workshop.Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	// Print the notes now, because a later command would not repeat most of them.
+	folder.Tell(func(note string) { fmt.Fprintln(os.Stderr, note) })
+	return &workshop.Course{Catalog: folder.Catalog, Chapters: folder.Chapters, Route: folder.Route()}, nil
+}
+
+// sayWhere prints the path of the workshop folder, because paths in the output are relative to it. It prints nothing if
+// --dir was given, if the folder was just created, or if the working directory is inside the folder.
+func (f *flags) sayWhere(cmd *cobra.Command, folder *workshop.Folder) {
+	if f.dir == "" && !folder.Created && !inside(folder) {
+		fmt.Fprintf(cmd.ErrOrStderr(), "In %s:\n", folder.Dir)
+	}
+}
+
+// inside reports whether the working directory is inside the workshop folder.
+func inside(folder *workshop.Folder) bool {
+	here, err := os.Stat(workshop.Around("."))
+	if err != nil {
+		return false
+	}
+	there, err := os.Stat(folder.Dir)
+	return err == nil && os.SameFile(here, there)
+}

@@ -1,0 +1,45 @@
+package main
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/spf13/cobra"
+)
+
+// failure is an error with its own exit code and JSON form, for scripts.
+type failure struct {
+	error
+	code int
+	json any
+}
+
+func (f *failure) Unwrap() error { return f.error }
+
+// tellJSON prints a command's error as JSON on standard output if --json was given, so that a
+// script always receives JSON.
+func tellJSON(cmd *cobra.Command, args []string, why error) {
+	if !wantsJSON(cmd, args) {
+		return
+	}
+	var told any = struct {
+		Error string `json:"error"`
+	}{why.Error()}
+	if f := (*failure)(nil); errors.As(why, &f) {
+		told = f.json
+	}
+	_ = printJSON(cmd.OutOrStdout(), told) // if printing fails, the exit code still reports the failure
+}
+
+// wantsJSON reports whether a command was given --json. It works even if flag parsing stopped earlier, at an unknown
+// flag.
+func wantsJSON(cmd *cobra.Command, args []string) bool {
+	f := cmd.Flags().Lookup("json")
+	if f == nil {
+		return false
+	}
+	if end := slices.Index(args, "--"); end >= 0 {
+		args = args[:end]
+	}
+	return f.Value.String() == "true" || slices.Contains(args, "--json")
+}

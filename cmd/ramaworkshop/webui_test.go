@@ -1,0 +1,468 @@
+//go:build unix
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"html"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf8"
+
+	"github.com/chromedp/cdproto/runtime"
+	"github.com/chromedp/chromedp"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+const visited = `package visits
+
+import . "github.com/ramaworkshop/ramaworkshop/rama"
+import "github.com/ramaworkshop/ramaworkshop/rama/aggs"
+import "github.com/ramaworkshop/ramaworkshop/rama/ops"
+
+var Visits = Module("Visits <b>", func(setup *Setup, topologies *Topologies) {
+	setup.DeclareDepot("*visits", HashBy(ops.Identity))
+	s := topologies.Stream("count")
+	s.DeclarePState("$$counts", MapSchema(String, Long))
+	s.Source("*visits", "*page",
+		HashPartition("*page"),
+		LocalTransform("$$counts", Key("*page"), NilToVal(0), Term(ops.Inc)),
+	)
+	m := topologies.Microbatch("total")
+	m.DeclarePState("$$total", MapSchema(Long, Long))
+	m.Source("*visits", "%batch",
+		Invoke("%batch").Out("*page"),
+		ops.Count("*page").Out("*length"),
+		HashPartition("*length"),
+		Compound("$$total", M{"*length": aggs.Count()}),
+	)
+})
+`
+
+const textOfUsers = `<script>document.title="no text"</script> שלום`
+
+// withPages starts a cluster with a module whose names and records look like HTML.
+func withPages(t *testing.T) (l *learner, site string) {
+	return withPagesOn(t, "1")
+}
+
+// withPagesOn is like withPages for a given number of nodes, with one worker each.
+func withPagesOn(t *testing.T, nodes string) (l *learner, site string) {
+	l = newLearner(t)
+	count, err := strconv.Atoi(nodes)
+	if err != nil {
+		t.Fatal(err)
+	}
+	l.up(count)
+	source := filepath.Join(t.TempDir(), "visits.go")
+	if err := os.WriteFile(source, []byte(visited), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	l.sees("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "4", "--threads", nodes,
+		"--workers", nodes)
+	l.sees("stored and processed", "append", "Visits <b>", "*visits", fmt.Sprintf("%q", textOfUsers))
+	return l, l.http()
+}
+
+// TestPages checks that every linked page exists and escapes user data.
+func TestPages(t *testing.T) {
+	t.Parallel()
+	l, site := withPages(t)
+	l.sees("Monitoring is running", "deploy", "--action", "launch", "--system-module", "monitoring", "--tasks", "1")
+	get := func(path string) (int, string) {
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, site+path, nil)
+		if err != nil {
+			t.Fatal(path, err)
+		}
+		// Mark the request as a refresh, so that the server waits longer for the workers.
+		r.Header.Set("X-Again", "1")
+		answer, err := http.DefaultClient.Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer answer.Body.Close()
+		b, err := io.ReadAll(answer.Body)
+		if err != nil {
+			t.Fatal(path, err)
+		}
+		return answer.StatusCode, string(b)
+	}
+	links := regexp.MustCompile(`(?:href|src)="([^"#]+)`)
+	seen, shown := map[string]bool{"/": true}, 0
+	for next := []string{"/"}; len(next) > 0; next = next[1:] {
+		code, body := get(next[0])
+		if code != http.StatusOK || len(body) > 150_000 {
+			t.Errorf("%s answers %d with %d bytes", next[0], code, len(body))
+		}
+		if strings.Contains(body, "<script>document") || strings.Contains(body, "Visits <b>") {
+			t.Errorf("%s has what users wrote as HTML", next[0])
+		}
+		if strings.Contains(next[0], "/profile/") != strings.HasPrefix(body, "\x1f\x8b") {
+			t.Errorf("%s is %.100q", next[0], body)
+		}
+		if strings.Contains(body, html.EscapeString("<script>document.title=")) {
+			shown++
+		}
+		for _, m := range links.FindAllStringSubmatch(body, -1) {
+			to := html.UnescapeString(m[1])
+			if strings.HasPrefix(to, "?") {
+				to, _, _ = strings.Cut(next[0], "?")
+				to += html.UnescapeString(m[1])
+			}
+			if strings.HasSuffix(to, "/profile/cpu") {
+				to += "?seconds=1"
+			}
+			if !seen[to] {
+				seen[to] = true
+				next = append(next, to)
+			}
+		}
+	}
+	if shown < 2 || len(seen) < 10 {
+		t.Errorf("the record is on %d pages of %d", shown, len(seen))
+	}
+	log := "/modules/" + url.PathEscape("Visits <b>") + "/workers/0?find="
+	if _, body := get(log + "READY"); !strings.Contains(body, "ready 127.0.0.1") || strings.Contains(body, "incarnation") {
+		t.Errorf("the lines with READY are %s", body)
+	}
+	if _, body := get(log + "nothing"); !strings.Contains(body, "No lines contain “nothing”") {
+		t.Errorf("the lines with nothing are %s", body)
+	}
+	for _, f := range []struct{ pstate, key, want string }{
+		{"$$counts", textOfUsers, "<dd><code>1</code></dd>"}, {"$$counts", "none", "Key <code>none</code> was not found on any task"},
+		{"$$total", fmt.Sprint(utf8.RuneCountInString(textOfUsers)), "<dd><code>1</code></dd>"},
+		{"$$total", "none", "the key must be a Long, but got none"},
+	} {
+		at := "/modules/" + url.PathEscape("Visits <b>") + "/pstates/" + f.pstate + "?" + url.Values{"key": {f.key}}.Encode()
+		if _, body := get(at); !strings.Contains(body, f.want) {
+			t.Errorf("%s at %s is %s", f.pstate, f.key, body)
+		}
+	}
+	for path, code := range map[string]int{
+		"/modules/" + url.PathEscape("Visits <b>") + "/workers/1": 404, "/nodes/node1/profile/all": 400,
+		"/nodes/node1/profile/cpu?seconds=999": 400, "/nodes/none/profile/heap": 404,
+		"/modules/None": 404, "/modules/" + url.PathEscape("Visits <b>") + "/depots/*none": 404, "/none": 404,
+	} {
+		if got, body := get(path); got != code || !strings.Contains(body, "All modules") {
+			t.Errorf("%s answers %d", path, got)
+		}
+	}
+	// Append a number, which makes the topology fail. The overview page must link to the failing record.
+	l.sees("!the record is being retried", "append", "Visits <b>", "*visits", "5")
+	leads := `topologies/count">Topology count of Visits &lt;b&gt;</a>: 1 record is failing`
+	for late := time.Now().Add(waitLimit); ; time.Sleep(200 * time.Millisecond) {
+		_, body := get("/")
+		if strings.Contains(body, leads) {
+			break
+		}
+		if time.Now().After(late) {
+			t.Fatalf("the first page does not lead to what fails: %s", body)
+		}
+	}
+	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, site+"/modules/x/options", http.NoBody)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Header.Set("Sec-Fetch-Site", "cross-site")
+	if answer, err := http.DefaultClient.Do(r); err != nil || answer.StatusCode != http.StatusForbidden {
+		t.Errorf("a form of another site gets %v, %v", answer, err)
+	} else {
+		answer.Body.Close()
+	}
+}
+
+// earlyExitSource is a module whose workers exit during startup.
+const earlyExitSource = `package early
+
+import . "github.com/ramaworkshop/ramaworkshop/rama"
+
+var Early = Module("Early", func(setup *Setup, topologies *Topologies) {
+	setup.DeclareTaskGlobal("*cache", func(task int) any { panic("out of luck") })
+})
+`
+
+// TestLogOfFailedLaunch checks that the entry for a failed launch links to the failed worker's log, even after the
+// module is destroyed. That log is all that remains of the launch.
+func TestLogOfFailedLaunch(t *testing.T) {
+	t.Parallel()
+	l := newLearner(t)
+	l.up(2)
+	source := filepath.Join(t.TempDir(), "early.go")
+	if err := os.WriteFile(source, []byte(earlyExitSource), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	l.sees("!out of luck", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "2", "--workers", "2")
+	link := regexp.MustCompile(`<a href="([^"]+)">View log</a>`)
+	follow := func(page string) {
+		t.Helper()
+		m := link.FindStringSubmatch(l.get(page))
+		if m == nil {
+			t.Fatalf("%s leads to no log: %s", page, l.get(page))
+		}
+		to := html.UnescapeString(m[1])
+		log := l.get(to, "X-Again", "1")
+		if !strings.Contains(log, "panic: out of luck") || !strings.Contains(log, "-- ") {
+			t.Errorf("%s leads to %s: %s", page, to, log)
+		}
+		if found := l.get(to+"&find=luck", "X-Again", "1"); strings.Contains(found, "-- ") || !strings.Contains(found, "out of luck") {
+			t.Errorf("the lines with luck are %s", found)
+		}
+	}
+	follow("/operations")
+	follow("/modules/Early")
+	l.sees("deleted its data", "destroy", "Early")
+	follow("/")
+	for _, wrong := range []string{"0/log", "0/log?node=node9", "x/log?node=node1"} {
+		if answer := l.get("/modules/Early/workers/" + wrong); !strings.HasPrefix(answer, "404 ") {
+			t.Errorf("%s: %s", wrong, answer)
+		}
+	}
+}
+
+// newBrowser starts a headless Chromium with the given window width. Any console message fails the
+// test.
+func newBrowser(t *testing.T, width int) *tab {
+	suite.OnlyLong(t)
+	path, err := exec.LookPath("chromium")
+	if err != nil && os.Getenv("RAMAWORKSHOP_BROWSER") == "" {
+		t.Skip("there is no chromium")
+	}
+	opts := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(cmp.Or(path, "chromium")),
+		chromedp.WindowSize(width, 800),
+		// Chromium does not trust the test's certificate authority.
+		chromedp.Flag("ignore-certificate-errors", true))
+	ctx, cancel := chromedp.NewExecAllocator(t.Context(), opts...)
+	t.Cleanup(cancel)
+	ctx, cancel = chromedp.NewContext(ctx)
+	t.Cleanup(cancel)
+	ctx, cancel = context.WithTimeout(ctx, 5*waitLimit)
+	t.Cleanup(cancel)
+	if err := chromedp.Listen(ctx, func(event any) {
+		if e, ok := event.(*runtime.EventExceptionThrown); ok {
+			t.Errorf("the page fails: %v", e.ExceptionDetails)
+		}
+	}); err != nil {
+		t.Fatal(err)
+	}
+	return &tab{t, ctx}
+}
+
+// tab is a browser tab.
+type tab struct {
+	*testing.T
+	ctx context.Context
+}
+
+func (b *tab) do(step chromedp.Action[chromedp.Void]) {
+	b.Helper()
+	err := chromedp.Do(b.ctx, step)
+	// Retry, because a page refresh can replace an element just before it is used.
+	for range 5 {
+		if err == nil || !strings.Contains(err.Error(), "Could not find node") {
+			break
+		}
+		err = chromedp.Do(b.ctx, step)
+	}
+	if err != nil {
+		body, _ := chromedp.Run(b.ctx, chromedp.Text(chromedp.CSS("body")))
+		b.Fatalf("%v\n%s", err, body)
+	}
+}
+
+// tooWide is a script that reports whether the page needs horizontal scrolling. At phone widths, it also checks each
+// table.
+const tooWide = `document.documentElement.scrollWidth > innerWidth ||
+	innerWidth < 640 && [...document.querySelectorAll(".wide")].some(t => t.scrollWidth > t.clientWidth)`
+
+// sees waits until the page contains text, and checks that the page fits the window's width.
+func (b *tab) sees(text string) {
+	b.Helper()
+	there, err := false, error(nil)
+	for end := time.Now().Add(waitLimit); !there && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+		// Retry on errors too, because evaluation fails while the browser is navigating.
+		there, err = chromedp.Run(b.ctx, chromedp.Evaluate[bool](fmt.Sprintf("document.body.innerText.includes(%q)", text)))
+	}
+	if !there {
+		body, _ := chromedp.Run(b.ctx, chromedp.Text(chromedp.CSS("body")))
+		b.Fatalf("%q is not to be seen, %v:\n%s", text, err, body)
+	}
+	wide, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool](tooWide))
+	if wide || err != nil {
+		b.Errorf("the page with %q is wider than the window: %v, %v", text, wide, err)
+	}
+}
+
+// awaitGone waits until the page no longer contains text.
+func (b *tab) awaitGone(text string) {
+	b.Helper()
+	there, err := true, error(nil)
+	for end := time.Now().Add(waitLimit); there && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+		there, err = chromedp.Run(b.ctx, chromedp.Evaluate[bool](fmt.Sprintf("document.body.innerText.includes(%q)", text)))
+		there = there || err != nil
+	}
+	if there {
+		b.Errorf("%q is to be seen, %v", text, err)
+	}
+}
+
+// click clicks the link or button with the given text. A refresh can move the element after its position has been read,
+// so a click that misses is cancelled and repeated.
+func (b *tab) click(text string) {
+	b.Helper()
+	for range 10 {
+		b.number(fmt.Sprintf(`window.wanted = %q; window.guard ??= e => {
+			if (window.wanted && !e.target.closest("a, button")?.textContent.includes(wanted)) e.preventDefault()
+			else window.wanted = ""
+		}; addEventListener("click", guard, true); 0`, text))
+		b.do(chromedp.Click(chromedp.Search(fmt.Sprintf("//*[self::a or self::button][contains(., '%s')]", text))))
+		// Treat an error as a successful click, because the script fails while the browser is navigating.
+		if missed, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool]("!!window.wanted")); err != nil || !missed {
+			return
+		}
+	}
+	b.Fatalf("ten clicks have missed %q", text)
+}
+
+// followLinks follows a series of links and checks each page.
+func (b *tab) followLinks(steps ...struct{ click, sees string }) {
+	b.Helper()
+	for _, step := range steps {
+		b.click(step.click)
+		b.sees(step.sees)
+	}
+}
+
+// number evaluates a script that returns a number.
+func (b *tab) number(script string) float64 {
+	b.Helper()
+	n, err := chromedp.Run(b.ctx, chromedp.Evaluate[float64](script, chromedp.EvalAwaitPromise))
+	if err != nil {
+		b.Fatal(err)
+	}
+	return n
+}
+
+type to = struct{ click, sees string }
+
+// TestBrowser checks that a user can navigate, see new records without reloading, and pause a topology. It runs at
+// desktop and phone widths.
+func TestBrowser(t *testing.T) {
+	for _, width := range []int{1280, 390} {
+		t.Run(fmt.Sprint(width), func(t *testing.T) {
+			b := newBrowser(t, width)
+			l, site := withPages(t)
+			b.do(chromedp.Navigate(site))
+			b.sees("Visits <b>")
+			b.followLinks(to{"Visits", "microbatch"}, to{"total", "reads *visits"}, to{"Pause", "It is paused"},
+				to{"*visits", "</script> שלום"})
+			l.sees("stored", "append", "Visits <b>", "*visits", `"comes later"`)
+			b.sees("comes later")                  // the page refreshes itself
+			for _, n := range []string{"5", "7"} { // numbers make the topology fail
+				l.sees("!the record is being retried", "append", "Visits <b>", "*visits", n)
+			}
+			b.followLinks(to{"Visits", "2 records failing"}, to{"count", "Failing records"})
+			skip := func() {
+				b.do(chromedp.Click(chromedp.CSS(".failing summary")))
+				b.sees("cannot be undone")
+				b.click("Skip this record")
+			}
+			skip()
+			b.sees("1 record failing") // the other record is still listed
+			skip()
+			b.awaitGone("Failing records")
+			b.followLinks(to{"Visits", "Topologies"})
+			b.do(chromedp.Click(chromedp.CSS("#set-option summary")))
+			b.sees("Whole module")
+			b.followLinks(to{"$$counts", `"comes later"`}, to{"Workers", "running"},
+				to{"Visits", "Restarts"}, to{"Nodes", "Address"}, to{"node1", "node process"},
+				to{"Conductors", "up to date"}, to{"Operations", "launch"})
+		})
+	}
+}
+
+// TestTabForAWeek checks that the page reports an unreachable node and recovers when the node returns. It also checks
+// that repeated polling leaks no memory in the tab or the node.
+func TestTabForAWeek(t *testing.T) {
+	b := newBrowser(t, 1280)
+	l, site := withPagesOn(t, "2")
+	b.do(chromedp.Navigate(site + "/nodes/node2"))
+	b.sees("node process")
+	b.followLinks(to{"Visits", "ready 127.0.0.1"}) // the worker's page shows its log
+	asks := func(times int) (elements, goroutines float64) {
+		elements = b.number(fmt.Sprintf(`(async () => {
+			for (let i = 0; i < %d; i++) await look()
+			return document.querySelectorAll("*").length
+		})()`, times))
+		return elements, b.number(`fetch("/metrics").then(a => a.text()).then(t => +/^go_goroutines (\d+)/m.exec(t)[1])`)
+	}
+	elements, goroutines := asks(10)
+	if e, g := asks(300); e > elements || g > goroutines+20 {
+		t.Errorf("the page had %v elements, and has %v; the node had %v goroutines, and has %v", elements, e, goroutines, g)
+	}
+	l.sees("Killed node2", "cluster", "kill", "node2")
+	b.sees("Cannot fetch the log from node2")
+	l.sees("Started node2", "cluster", "start", "node2")
+	b.sees("Restarts")
+	l.sees("Killed node1", "cluster", "kill", "node1")
+	b.sees("Node node1 has not responded since")
+	l.sees("Started node1", "cluster", "start", "node1")
+	for end := time.Now().Add(waitLimit); b.number(`+document.getElementById("lost").hidden`) == 0; {
+		if time.Now().After(end) {
+			t.Fatal("the page does not go on")
+		}
+		time.Sleep(50 * time.Millisecond)
+	}
+	b.sees("Restarts")
+	l.sees("deleted its data", "destroy", "Visits <b>")
+	b.sees(`module "Visits <b>" not found`)
+}
+
+// TestBrowserWithToken checks that the web UI asks for a token if the nodes have certificates. Changes require an admin
+// token.
+func TestBrowserWithToken(t *testing.T) {
+	b := newBrowser(t, 390)
+	site, run := guardedNode(t, "--http", "https://127.0.0.1:0")
+	token := func(role string) string {
+		text, _ := run("token", "create", "--role", role, "--name", role)
+		return strings.TrimSpace(text)
+	}
+	signIn := func(text string) {
+		t.Helper()
+		b.do(chromedp.SendKeys(chromedp.CSS("input[name=token]"), text))
+		b.click("Sign in")
+	}
+	reads := token("read") // creating a token also waits until the cluster is ready
+	b.do(chromedp.Navigate(site + "/nodes/node1"))
+	b.sees("Anyone with a certificate")
+	signIn("rama_wrong")
+	b.sees("the token is not valid")
+	signIn(reads)
+	b.sees("This node has no workers") // the page that was originally requested
+	b.awaitGone("Profiles")            // a read token cannot access profiles
+	b.do(chromedp.Navigate(site + "/nodes/node1/profile/heap"))
+	b.sees("your token has the read role")
+	b.followLinks(to{"Sign in with another token", "Anyone with a certificate"})
+	signIn(token("admin"))
+	b.sees("Recent operations")
+	b.do(chromedp.Navigate(site + "/nodes/node1"))
+	b.sees("Profiles")
+	b.followLinks(to{"Operations", "create token admin"})
+	if out, _ := run("token", "revoke", "admin"); out == "" {
+		t.Fatal("the token is not revoked")
+	}
+	b.sees("Anyone with a certificate") // the page refreshes itself
+	signIn(token("append"))
+	b.followLinks(to{"Sign out", "Anyone with a certificate"})
+}

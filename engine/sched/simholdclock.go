@@ -1,0 +1,123 @@
+package sched
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// A program can hold (freeze) the clock of a simulation and move it with Advance. Ticks, stream retries and timeouts
+// then wait for Advance. Microbatch topologies must keep running, however, as they do on a real cluster. When no thread
+// has work, the simulation therefore skips the waits of the microbatch runners.
+
+// HoldAt sets the time of a simulation that has not started. From then on, only Advance moves the time.
+func (s *Sim) HoldAt(millis int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.hold, s.wall, s.ahead = true, nil, 0
+	s.pass(millis)
+}
+
+// Release undoes HoldAt. Timers again fire whenever the simulation is idle, and the time of day is read from wall.
+func (s *Sim) Release(wall func() int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.hold, s.wall = false, wall
+	s.readWall()
+}
+
+// readWall sets the time of day from the clock that was passed to Release, if any.
+func (s *Sim) readWall() {
+	if s.wall != nil {
+		s.ahead = s.wall() - s.now
+		s.pass(s.now)
+	}
+}
+
+// stallLimit limits how often waits are skipped while no microbatch commits, so that a topology that always fails
+// cannot block a call forever.
+type stallLimit struct {
+	max, used int
+	committed int64 // the total number of committed microbatches at the last skip
+}
+
+const (
+	// waitStalls is the stallLimit of a call that waits for its answer.
+	waitStalls = 200
+	// catchUpStalls is the stallLimit of one call of catchUp. It can be low, because the next call continues the work.
+	catchUpStalls = 5
+)
+
+// catchUp lets the microbatch topologies process their backlog, so that a program that polls a PState or a proxy sees
+// the result. It has an effect only after HoldAt or Release. The recovering flag is passed to skipWaits. catchUp
+// returns false if work remains after lastTurns turns.
+func (s *Sim) catchUp(ctx context.Context, recovering bool) bool {
+	// Do not catch up in a call that an Async function makes to the cluster (inCall > 0). The outer call, which started
+	// that function, catches up later.
+	if !s.hold && s.wall == nil || s.inCall > 0 || !s.hasMicrobatches() {
+		return true
+	}
+	stalls := stallLimit{max: catchUpStalls}
+	for range lastTurns {
+		if s.ended || ctx.Err() != nil || !s.turn() && !s.skipWaits(&stalls, recovering) {
+			return true
+		}
+	}
+	return false
+}
+
+// skipWaits ends the waits of the microbatch topologies without moving the clock, and reports whether there were any.
+// It is called when no thread has work. If the recovering flag is set, it also ends the waits that follow a failure:
+// the delay of a message, an election, the backoff before a retry, and the timeout of an attempt that lost a message.
+func (s *Sim) skipWaits(stalls *stallLimit, recovering bool) bool {
+	if recovering && s.skipReplicaWaits() {
+		return true
+	}
+	if recovering && len(s.late.h) > 0 {
+		s.arrive(s.late.h[0].at)
+		return true
+	}
+	var committed int64
+	for th := range s.threads {
+		committed += th.CommittedMicrobatches()
+	}
+	if committed != stalls.committed {
+		stalls.committed, stalls.used = committed, 0
+	}
+	if stalls.used == stalls.max {
+		return false
+	}
+	stalls.used++
+	timeOut, skipped := recovering && s.mayHaveLostMessage(), false
+	for th := range s.threads {
+		if th.SkipMicrobatchWaits(recovering, timeOut) {
+			skipped = true
+		}
+	}
+	return skipped
+}
+
+// mayHaveLostMessage is called when no thread has work. It reports whether an unfinished microbatch attempt may be
+// waiting for a message that a fault has destroyed.
+func (s *Sim) mayHaveLostMessage() bool {
+	if s.inCall > 0 || s.handing > 0 || len(s.strays) > 0 {
+		return false
+	}
+	return s.had != Had{} || s.InjectedFault()
+}
+
+func (s *Sim) hasMicrobatches() bool {
+	return slices.ContainsFunc(s.groups, func(g *simPool) bool { return len(g.env.Program.Microbatches) > 0 })
+}
+
+// threads yields the threads of all modules, except those that are waiting for a quorum.
+func (s *Sim) threads(yield func(*task.Thread) bool) {
+	for _, g := range s.groups {
+		for _, t := range g.threads {
+			if !t.waits && !yield(t.th) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,79 @@
+package sched
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// goesOn reports whether simulated time advances automatically. In an ordered simulation it does so
+// only after the first fault, so that the run matches the fault-free run up to that point.
+func (s *Sim) goesOn() bool {
+	return s.Plan != nil && (!s.Ordered || s.InjectedFault())
+}
+
+// lastTurns limits the turns that Stop spends on in-flight messages, so that an endless chain of
+// events cannot block it.
+const lastTurns = 100_000
+
+// lastMillis is the simulated time allowed for retries at the end of an ordered run with faults, as
+// if the cluster outlived the program.
+const lastMillis = 180_000
+
+// hasUnprocessed reports whether a stream topology still has records to process.
+func (g *simPool) hasUnprocessed() bool {
+	for _, t := range g.threads {
+		if t.th.HasUnprocessed() {
+			return true
+		}
+	}
+	return false
+}
+
+// Stop implements Pool. It first processes the in-flight messages.
+func (g *simPool) Stop(why error) error {
+	g.sim.mu.Lock()
+	defer g.sim.mu.Unlock()
+	return g.end(why, func(m task.Message) { task.Refuse(m, why) }, func(th *task.Thread) { th.Abort(why) })
+}
+
+// end shuts the pool down after processing the in-flight messages. It calls onUnhandled for each message that remains,
+// and beforeClose for each thread. The caller must hold the simulation's lock.
+func (g *simPool) end(why error, onUnhandled func(m task.Message), beforeClose func(th *task.Thread)) error {
+	s, until := g.sim, g.sim.now+lastMillis
+	if g.repl != nil {
+		g.repl.suspendFaults = true
+	}
+	for n := 0; n < lastTurns && !s.ended; n++ {
+		if s.turn() || g.recovering() && s.now < until && s.awaitReplicas() {
+			continue
+		}
+		if !s.Ordered || !s.goesOn() || s.hold || s.gaveUp || s.now >= until || !g.hasUnprocessed() || !s.advance() {
+			break
+		}
+	}
+	g.settleReplicas()
+	if g.over, g.stopped = true, why; g.repl != nil {
+		defer g.stopReplicas()
+		g.repl.client.handOver(onUnhandled)
+	}
+	g.sim.asyncs = slices.DeleteFunc(g.sim.asyncs, func(a simAsync) bool { return a.g == g })
+	g.sim.groups = slices.DeleteFunc(g.sim.groups, func(o *simPool) bool { return o == g })
+	for _, t := range g.threads {
+		for _, l := range t.lanes {
+			for _, m := range t.queues[l] {
+				onUnhandled(m.m)
+			}
+		}
+	}
+	g.sim.late.drop(func(k lateKey) bool { return k.g == g }, onUnhandled)
+	var first error
+	for _, t := range g.threads {
+		beforeClose(t.th)
+		if err := closeThread(t.env(), t.th); err != nil && first == nil {
+			first = err
+		}
+	}
+	return cmp.Or(first, g.env.DB.Err())
+}

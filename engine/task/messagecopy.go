@@ -1,0 +1,49 @@
+package task
+
+import (
+	"fmt"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+)
+
+// MayBeLost reports whether a simulated network may lose a message from the given sender. Each thread counts as a
+// separate process. The sender is a task ID, or a value <= FromClient for a sender outside the module.
+func MayBeLost(p *Program, sender int, m Message) bool {
+	outside := sender <= FromClient
+	if f, ok := m.(fragile); ok {
+		return f.breaks(outside, !outside && p.ThreadOf(sender) != p.ThreadOf(m.Dest()))
+	}
+	return outside && ReplyOf(m) != nil
+}
+
+// CopyMessage returns a copy of a message, made by encoding and decoding it. The copy's answer goes to reply.
+func CopyMessage(p *Program, m Message, reply Reply) (Message, error) {
+	if kept := withReferences(m); kept != nil {
+		return kept, nil
+	}
+	var local []*path.Func // functions that cannot be encoded are passed by index
+	b, err := EncodeMessage(nil, p, m, func(f *path.Func) (string, error) {
+		if unitFunc(f.Name) != nil {
+			return f.Name, nil
+		}
+		local = append(local, f)
+		return fmt.Sprintf("local %d", len(local)-1), nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	out, err := DecodeMessage(b, p, reply, func(name string) (*path.Func, error) {
+		if f := unitFunc(name); f != nil {
+			return f, nil
+		}
+		i := 0
+		if _, err := fmt.Sscanf(name, "local %d", &i); err != nil || i >= len(local) {
+			return nil, fmt.Errorf("unknown function %s", name)
+		}
+		return local[i], nil
+	})
+	if a, ok := m.(*Append); ok && err == nil {
+		out.(*Append).after = a.after
+	}
+	return out, err
+}

@@ -1,0 +1,256 @@
+package task
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+const (
+	// resultPart is the size of the parts into which an encoded result is divided. A result that is smaller than one
+	// part does not count against the memory limit, and never waits for memory.
+	resultPart = 256 << 10
+	// resultWaitMillis is how long a select pauses when there is no memory for its next page.
+	resultWaitMillis = 10
+)
+
+// Results limits the memory that a process uses to answer remote selects and depot reads. One result at a time may grow
+// to the size Largest. All other results share the budget Others, and their selects pause while it is exceeded. Both
+// limits are in bytes.
+type Results struct {
+	Largest, Others int
+	// Raise is advice on how to raise the limit. It is added to the error for a result that exceeds Largest, and may be
+	// empty.
+	Raise string
+
+	mu    sync.Mutex
+	large *result // the result that may grow to Largest
+	held  int     // total size of all other results
+}
+
+// SendParts sends an encoded answer in parts, whose concatenation equals the output of EncodeAnswer. It must call
+// sent() exactly once, when it no longer holds the parts in memory.
+type SendParts func(parts [][]byte, sent func())
+
+// Limit applies the memory limits to m if its answer can be large, and otherwise does nothing. A large answer bypasses
+// m's Reply r, and is sent with the function that sender(r) returns.
+func (p *Results) Limit(m Message, sender func(Reply) SendParts) {
+	switch m := m.(type) {
+	case *Route:
+		p.Limit(m.Message, sender)
+	case *Select:
+		if m.Reply != nil && m.Path.Scans() {
+			m.Reply = &result{pool: p, to: m.Reply, sender: sender, prototype: []any(nil),
+				paging: "select one page at a time, for example with SortedMapRangeFrom(KEY, RangeOptions{Max: 1000})"}
+		}
+	case *Read:
+		if m.Reply != nil {
+			m.Reply = &result{pool: p, to: m.Reply, sender: sender, prototype: []depot.Record(nil),
+				paging: "read a shorter range of offsets"}
+		}
+	}
+}
+
+// result is a Reply that encodes the elements of its answer as they are read, so that only one copy is in memory.
+type result struct {
+	pool   *Results
+	to     Reply
+	sender func(Reply) SendParts
+	// prototype is an empty value of the answer's type.
+	prototype any
+	paging    string
+
+	count    int
+	w        wire // the encoder, which holds the bytes that do not yet fill a part
+	parts    [][]byte
+	gathered int // the encoded size of the rows that the path has buffered but not yet returned
+	counted  int // the size charged to the pool
+}
+
+func (r *result) size() int { return max(r.gathered, len(r.parts)*resultPart+len(r.w.b)) }
+
+// watch makes a select report its values to r.
+func (r *result) watch(read *pstate.Paged, p []path.Nav) {
+	// Discard any partial result, because a module update restarts an unfinished select.
+	r.release()
+	r.count, r.gathered, r.parts, r.w.b = 0, 0, nil, nil
+	gathers, keys, values := gathering(p)
+	if !gathers {
+		read.Selected = func(v any) error {
+			r.count++
+			r.w.value(&v)
+			return r.updateSize()
+		}
+		return
+	}
+	read.Scanned = func(k, v any) error {
+		if keys {
+			r.w.value(&k)
+		}
+		if values && value.KindOf(v) != value.KindNone {
+			r.w.value(&v)
+		}
+		r.gathered, r.w.b = r.gathered+len(r.w.b), r.w.b[:0]
+		return r.updateSize()
+	}
+}
+
+// gathering reports whether a path buffers its rows in memory and then returns them all, as Subselect and the range
+// navigators do. The second and third results report whether the rows' keys and values, respectively, are certain to be
+// part of the path's result.
+func gathering(p []path.Nav) (gathers, keys, values bool) {
+	for len(p) > 0 && p[0].Name == "Key" {
+		p = p[1:]
+	}
+	switch {
+	case len(p) == 0:
+		return false, false, false
+	case p[0].Name == "Subselect" && (len(p) == 1 || len(p) == 2 && p[1].Name == "All"):
+		inner := p[0].Paths[0]
+		if n := len(inner); n > 0 && !slices.ContainsFunc(inner[:n-1], func(n path.Nav) bool { return n.Name != "Key" }) &&
+			(inner[n-1].Name == "All" || inner[n-1].Name == "MapVals") {
+			return true, false, true
+		}
+		return gathering(inner)
+	case !strings.HasPrefix(p[0].Name, "SortedMapRange") && !strings.HasPrefix(p[0].Name, "SortedSetRange"):
+		return false, false, false
+	case len(p) == 1, len(p) == 2 && p[1].Name == "All":
+		return true, true, strings.HasPrefix(p[0].Name, "SortedMap")
+	}
+	return len(p) == 2 && p[1].Name == "MapVals", false, true
+}
+
+// read adds the depot records in [from, to) to the result.
+func (r *result) read(d *depot.Partition, from, to int64) error {
+	if from < d.Start() || to > d.End() || from >= to {
+		// The range is empty or invalid. Call Read only for its error, which explains an invalid range.
+		_, err := d.Read(from, to)
+		return err
+	}
+	for from < to {
+		next, err := d.Upto(from, to, resultPart)
+		if err != nil || next <= from { // on a failure, read the whole range, so that Read returns the error
+			next = to
+		}
+		records, err := d.Read(from, next)
+		if err != nil {
+			return err
+		}
+		for i := range records {
+			r.w.record(&records[i])
+		}
+		if r.count, from = r.count+len(records), next; r.updateSize() != nil {
+			return r.tooLarge()
+		}
+	}
+	return nil
+}
+
+// updateSize is called when the result has grown. It moves complete parts out of the encoder, and charges the new size
+// to r.pool.
+func (r *result) updateSize() error {
+	if len(r.w.b) >= resultPart {
+		b := r.w.b
+		for ; len(b) >= resultPart; b = b[resultPart:] {
+			r.parts = append(r.parts, slices.Clone(b[:resultPart]))
+		}
+		r.w.b = append(r.w.b[:0], b...)
+	}
+	size := r.size()
+	if size > r.pool.Largest {
+		return r.tooLarge()
+	}
+	if size-r.counted >= resultPart {
+		r.pool.count(r, size)
+	}
+	return nil
+}
+
+func (r *result) tooLarge() error {
+	return fmt.Errorf("the result exceeds the worker's limit of %d MB for one response: %s%s", r.pool.Largest>>20,
+		r.paging, r.pool.Raise)
+}
+
+// drain encodes the values in vs, and clears each slot so that the value can be garbage-collected. Collections in the
+// top depth levels are encoded and freed element by element.
+func (r *result) drain(vs []any, depth int) error {
+	for i := range vs {
+		var rest []any
+		if depth > 0 {
+			r.w.b, rest = value.AppendHead(r.w.b, vs[i])
+		} else {
+			r.w.value(&vs[i])
+		}
+		vs[i] = nil
+		if err := r.updateSize(); err != nil {
+			return err
+		}
+		if err := r.drain(rest, depth-1); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Answer implements Reply. v holds the elements that have not been added yet, and r takes ownership of v.
+func (r *result) Answer(v any, err error) {
+	if err == nil && r.count == 0 && r.counted == 0 {
+		r.to.Answer(v, nil)
+		return
+	}
+	if rest, _ := v.([]any); err == nil {
+		r.count += len(rest)
+		// Split two levels deep, because a Subselect of a range returns a List that contains a large Map.
+		err = r.drain(rest, 2)
+	}
+	parts, last := r.parts, r.w.b
+	r.parts, r.w.b = nil, nil
+	if err != nil {
+		r.release()
+		r.to.Answer(nil, err)
+		return
+	}
+	var head wire
+	kind := slices.IndexFunc(answerKinds[:], func(k answerKind) bool { return k.is(r.prototype) })
+	integer(&head, &kind)
+	head.count(r.count)
+	r.sender(r.to)(slices.Concat([][]byte{head.b}, parts, [][]byte{last}), r.release)
+}
+
+func (r *result) release() {
+	if r.counted > 0 {
+		r.pool.count(r, 0)
+	}
+}
+
+// count sets the size of a result; 0 releases it.
+func (p *Results) count(r *result, size int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.large != r {
+		p.held += size - r.counted
+	} else if size == 0 {
+		p.large = nil
+	}
+	r.counted = size
+}
+
+// mayGrow reports whether a select may read its next page.
+func (r *result) mayGrow() bool {
+	if r.counted == 0 {
+		return true
+	}
+	p := r.pool
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.held > p.Others && p.large == nil {
+		p.large, p.held = r, p.held-r.counted
+	}
+	return p.held <= p.Others || p.large == r
+}

@@ -1,0 +1,97 @@
+package task
+
+import "slices"
+
+// Idle reports whether all work that has started is finished. Failed records that are waiting for a retry do not count.
+func (th *Thread) Idle() bool {
+	if len(th.reads.clients) > 0 || len(th.reads.events) > 0 {
+		return false
+	}
+	for _, t := range th.tasks {
+		if t == nil {
+			continue
+		}
+		for _, s := range t.streams {
+			if s.books.Pending() > 0 {
+				return false
+			}
+		}
+		for _, p := range t.parts {
+			if q, ok := p.(*query); ok && len(q.asked) > 0 {
+				return false
+			}
+		}
+		for _, m := range t.batches {
+			if m.step == applying || m.runner != nil && m.runner.step >= deciding {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// Resume restarts the work that a thread postponed while it was draining.
+type Resume struct{ Task int }
+
+// Dest implements Message.
+func (m *Resume) Dest() int { return m.Task }
+
+func (m *Resume) run(t *Task) {
+	for _, t := range t.th.tasks {
+		if t == nil {
+			continue
+		}
+		for _, s := range t.streams {
+			s.freed()
+		}
+		for _, m := range t.batches {
+			if m.runner != nil {
+				m.runner.schedule(0)
+			}
+		}
+	}
+}
+
+// Inspect handles a read-only message between two turns, and delivers its answers immediately.
+func (th *Thread) Inspect(m Message) {
+	m.run(th.tasks[m.Dest()])
+	// The queue is empty between turns, so every answer in it belongs to m.
+	for _, o := range th.answers {
+		o.to.Answer(CopyAnswer(o.v, o.err))
+	}
+	clear(th.answers)
+	th.answers = th.answers[:0]
+}
+
+// SetDraining turns draining on or off. A draining thread finishes its work in progress, but starts no new work. After
+// turning draining off, send the thread a Resume message.
+func (th *Thread) SetDraining(on bool) { th.retiring = on }
+
+// HasUnprocessed reports whether a stream topology has records that it will still process.
+func (th *Thread) HasUnprocessed() bool {
+	return slices.ContainsFunc(th.tasks, func(t *Task) bool {
+		return t != nil && slices.ContainsFunc(t.streams, (*stream).owes)
+	})
+}
+
+// HasDeadline reports whether a timer is set that a caller may be waiting for. Background timers do not count.
+func (th *Thread) HasDeadline() bool { return len(th.timers.h) > 0 }
+
+// Crash discards the thread's memory, as a crash of its process would. Every waiting caller receives ErrCrashed.
+func (th *Thread) Crash() {
+	// Fail the answers of a turn that crashed between storing its batch and calling Finish.
+	for _, a := range th.answers {
+		a.to.Answer(nil, ErrCrashed)
+	}
+	for _, m := range th.sends {
+		Refuse(m, ErrCrashed)
+	}
+	th.Abort(ErrCrashed)
+	th.batch.Close()
+}
+
+// Discard releases a thread that has not run a turn. It stores nothing.
+func (th *Thread) Discard() {
+	th.closeGlobals()
+	th.batch.Close()
+}

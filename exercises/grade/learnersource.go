@@ -1,0 +1,87 @@
+package grade
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// SourceOf finds the file in the learner's folder that defines a module. If several files match, it picks the most
+// recently modified. source is the argument for "deploy --source": the file's directory if the file is main.go, and
+// otherwise the file itself. source is "" if no file matches.
+func (t *T) SourceOf(module string) (source, text string) {
+	if t.folder == "" {
+		return "", ""
+	}
+	defines := regexp.MustCompile(`\bModule\(\s*"` + regexp.QuoteMeta(module) + `"`)
+	var latest time.Time
+	// Search three levels, because the learner may keep a program outside the chapter directories.
+	for _, depth := range []string{"*.go", "*/*.go", "*/*/*.go"} {
+		files, _ := fs.Glob(os.DirFS(t.folder), depth) // use DirFS, so that the folder's name is not read as a pattern
+		for _, file := range files {
+			file = filepath.Join(t.folder, file)
+			info, err := os.Stat(file)
+			if err != nil || !info.Mode().IsRegular() || !info.ModTime().After(latest) {
+				continue
+			}
+			b, err := os.ReadFile(file)
+			if err != nil || !defines.Match(b) {
+				continue
+			}
+			name, err := filepath.Rel(t.folder, file)
+			if err != nil {
+				continue
+			}
+			if name = filepath.ToSlash(name); path.Base(name) == ownFile && path.Dir(name) != "." {
+				name = path.Dir(name)
+			}
+			latest, source, text = info.ModTime(), name, string(b)
+		}
+	}
+	return source, text
+}
+
+var (
+	keyNames  = regexp.MustCompile(`"\*(\w+)"`)
+	firstType = regexp.MustCompile(`^"\*\w+",\s*SubSource\([^,]*,\s*On\((\w+)\{`)
+	oneValue  = regexp.MustCompile(`^"\*\w+"`)
+)
+
+// RecordFor infers from a module's source text which fields a depot's records need. It returns a template for
+// "ramaworkshop append", such as {"user": ..., "friend": ...}, or "" if it cannot infer the fields.
+func RecordFor(text, depot string) string {
+	name := regexp.QuoteMeta(`"` + depot + `"`)
+	found := regexp.MustCompile(`\bSource(?:With\(SourceOptions\{Depot: ` + name + `[^}\n]*\}|\(` + name + `),\s*`)
+	at := found.FindStringIndex(text)
+	if at == nil {
+		return ""
+	}
+	takes := text[at[1]:]
+	// In a microbatch topology, Invoke(...).Out(...) binds the record, so skip ahead to that Out.
+	if strings.HasPrefix(takes, `"%`) {
+		_, rest, ok := strings.Cut(takes, ").Out(")
+		if !ok {
+			return ""
+		}
+		takes = rest
+	}
+	if keys, ok := strings.CutPrefix(takes, "Keys("); ok {
+		keys, _, _ = strings.Cut(keys, ")")
+		var fields []string
+		for _, k := range keyNames.FindAllStringSubmatch(keys, -1) {
+			fields = append(fields, `"`+k[1]+`": ...`)
+		}
+		return "{" + strings.Join(fields, ", ") + "}"
+	}
+	if m := firstType.FindStringSubmatch(takes); m != nil {
+		return m[1] + "{...}"
+	}
+	if oneValue.MatchString(takes) {
+		return "..."
+	}
+	return ""
+}

@@ -1,0 +1,194 @@
+package grade
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// History configures one simulated run of a program that creates its own clusters, such as the
+// learner's Main.
+type History struct {
+	Seed uint64
+	// Faults lists the faults to inject, in the syntax of rama.Faults. It may be empty.
+	Faults string
+	// Forgets makes all PStates discard their writes. Use it to detect a program that never checks its results, because
+	// such a program still succeeds.
+	Forgets bool
+}
+
+// forgetTimeout limits a run with History.Forgets, because the program may wait forever for a discarded write.
+const forgetTimeout = 2 * time.Second
+
+// seedsTimeLimit is the time after which Histories starts no more runs.
+const seedsTimeLimit = 5 * time.Second
+
+// minimizeTimeout is the time limit for minimizing the faults of a failing run.
+const minimizeTimeout = 3 * time.Second
+
+// Options returns the flags with which "ramaworkshop run" reproduces the run.
+func (h History) Options() string {
+	text := fmt.Sprint("--seed ", h.Seed)
+	if h.Faults != "" {
+		text += fmt.Sprintf(" --faults '%s'", h.Faults)
+	}
+	return text
+}
+
+// In runs a program in the simulation that h configures, and returns the program's error. The run's journal and output
+// replace those recorded so far. If h.Forgets is set, the run is not recorded, because the stepper would show only
+// empty PStates.
+func (t *T) In(h History, program func(ctx context.Context) error) error {
+	var faults []sched.Fault
+	if h.Faults != "" {
+		var err error
+		if faults, err = sched.ParseFaults(h.Faults); err != nil {
+			return err
+		}
+	}
+	if !h.Forgets {
+		t.resetJournal()
+	}
+	_, err := t.runHistory(h, faults, !h.Forgets, program)
+	return err
+}
+
+// resetJournal discards the journal and starts a new one.
+func (t *T) resetJournal() {
+	steps := t.journal.TellsSteps()
+	t.journal, t.fold = journal.NewRecorder(0, nil), nil
+	t.journal.Steps = steps
+	env := runenv.Get()
+	env.Journal = t.journal
+	runenv.Set(env)
+}
+
+// Histories runs a program with n different seeds, or as many as time allows. It returns the first failing run, the
+// total number of faults injected, and the failing run's error. The returned History keeps only the faults that are
+// needed to reproduce the failure.
+func (t *T) Histories(
+	n int, faults string, program func(ctx context.Context) error,
+) (failed History, happened int, err error) {
+	wrong, err := sched.ParseFaults(faults)
+	if err != nil {
+		return History{}, 0, err
+	}
+	end := time.Now().Add(seedsTimeLimit)
+	for i := range uint64(n) {
+		if time.Now().After(end) {
+			break
+		}
+		h := History{Seed: (t.seed-1)*uint64(n) + i + 1}
+		fs, err := t.runHistory(h, wrong, false, program)
+		if happened += len(fs); err == nil {
+			continue
+		}
+		if t.ctx.Err() != nil {
+			return h, happened, t.ctx.Err()
+		}
+		end := time.Now().Add(minimizeTimeout)
+		fs = sched.Shorten(fs, func(with []sched.Fault) bool {
+			if time.Now().After(end) {
+				return false
+			}
+			_, err := t.runHistory(h, with, false, program)
+			return err != nil && t.ctx.Err() == nil
+		})
+		h.Faults = sched.FaultWords(sched.ReproducingFaults(fs, wrong))
+		return h, happened, t.In(h, program)
+	}
+	return History{}, happened, nil
+}
+
+// runHistory runs a program in a seeded simulation, as "ramaworkshop run --seed" does.
+func (t *T) runHistory(
+	h History, faults []sched.Fault, recorded bool, program func(ctx context.Context) error,
+) (happened []sched.Fault, err error) {
+	ctx, cancel := context.WithCancel(t.ctx)
+	if h.Forgets {
+		ctx, cancel = context.WithTimeout(t.ctx, forgetTimeout)
+	}
+	defer cancel()
+	env := runenv.Get()
+	env.Seed, env.Fail = max(h.Seed, 1), nil
+	if !recorded {
+		env.Journal, env.Stdout = nil, io.Discard
+	}
+	if h.Forgets {
+		env.Forget = func(string) bool { return true }
+	}
+	plan := sched.NewPlan(env.Seed, faults)
+	env.Scheduler = func(seed uint64) sched.Scheduler {
+		s := sched.NewSim(seed)
+		s.Plan = plan
+		return s
+	}
+	old := runenv.Set(env)
+	defer func() {
+		runenv.Set(old)
+		happened = plan.Happened()
+		if r := recover(); r != nil {
+			text := fmt.Sprint(r)
+			if t.explain != nil {
+				var at string
+				if text, at, _ = t.explain(r); at != "" {
+					text = at + ": " + text
+				}
+			}
+			err = fmt.Errorf("panic: %s", text)
+		}
+	}()
+	return nil, program(ctx)
+}
+
+// Written returns the names of the PStates that topologies have written to so far, in order.
+func (t *T) Written() []string {
+	var out []string
+	t.entries(journal.Write, func(e *journal.Entry) {
+		if !slices.Contains(out, e.Object) {
+			out = append(out, e.Object)
+		}
+	})
+	slices.Sort(out)
+	return out
+}
+
+// Deliver appends a record exactly once, even if a fault crashes the receiving thread. Unlike a real client, it can see
+// whether the record was stored, and resends the record only if it was not. If a topology fails, Deliver returns the
+// error, and the topology retries the record when simulated time advances.
+func (t *T) Deliver(d *rama.Depot, record any) (rama.Acks, error) {
+	for {
+		before := t.appendCount()
+		acks, err := d.Append(t.ctx, record)
+		if !errors.Is(err, rama.ErrUnanswered) || t.appendCount() > before {
+			return acks, err
+		}
+	}
+}
+
+func (t *T) appendCount() (n int) {
+	// Use the fault plan's count, because a run of Explore may have no journal.
+	if t.trial != nil {
+		return t.trial.plan.Appends()
+	}
+	t.entries(journal.Append, func(*journal.Entry) { n++ })
+	return n
+}
+
+// Ask retries f while it returns rama.ErrUnanswered. Use it for reads when faults can crash
+// threads.
+func (t *T) Ask(f func() error) error {
+	for {
+		if err := f(); !errors.Is(err, rama.ErrUnanswered) || t.ctx.Err() != nil {
+			return err
+		}
+	}
+}

@@ -1,0 +1,90 @@
+package exercises
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"slices"
+)
+
+// Helpers returns the chapter's shared grader files that this grader needs. The result is computed
+// lazily, because it requires parsing all of them.
+func (e *Exercise) Helpers() []File {
+	if e.helpers == nil {
+		return nil
+	}
+	return e.helpers()
+}
+
+// needed returns the shared files that a grader uses, directly or indirectly. Unused files must be left out,
+// because they may refer to types that only other exercises declare.
+func needed(grader []byte, helpers []File) []File {
+	uses, _ := namesIn(grader)
+	in := make([]bool, len(helpers))
+	for more := true; more; {
+		more = false
+		for i, h := range helpers {
+			used, declares := namesIn(h.Text)
+			if in[i] || len(declares) > 0 && !slices.ContainsFunc(declares, func(name string) bool { return uses[name] }) {
+				continue
+			}
+			in[i], more = true, true
+			for name := range used {
+				uses[name] = true
+			}
+		}
+	}
+	var out []File
+	for i, h := range helpers {
+		if in[i] {
+			out = append(out, h)
+		}
+	}
+	return out
+}
+
+// namesIn returns all identifiers in a file, and its package-level names. A method counts as a
+// declaration of its receiver type.
+func namesIn(text []byte) (uses map[string]bool, declares []string) {
+	uses = map[string]bool{}
+	// Ignore syntax errors, because they are reported elsewhere.
+	f, _ := parser.ParseFile(token.NewFileSet(), "", text, parser.SkipObjectResolution)
+	if f == nil {
+		return uses, nil
+	}
+	ast.Inspect(f, func(n ast.Node) bool {
+		if id, ok := n.(*ast.Ident); ok {
+			uses[id.Name] = true
+		}
+		return true
+	})
+	for _, d := range f.Decls {
+		switch d := d.(type) {
+		case *ast.FuncDecl:
+			if d.Recv == nil {
+				declares = append(declares, d.Name.Name)
+				continue
+			}
+			// Count a method as a declaration of its receiver type, so that a grader that uses the type also gets this
+			// file.
+			ast.Inspect(d.Recv.List[0].Type, func(n ast.Node) bool {
+				if id, ok := n.(*ast.Ident); ok {
+					declares = append(declares, id.Name)
+				}
+				return true
+			})
+		case *ast.GenDecl:
+			for _, s := range d.Specs {
+				switch s := s.(type) {
+				case *ast.TypeSpec:
+					declares = append(declares, s.Name.Name)
+				case *ast.ValueSpec:
+					for _, id := range s.Names {
+						declares = append(declares, id.Name)
+					}
+				}
+			}
+		}
+	}
+	return uses, declares
+}

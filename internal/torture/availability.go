@@ -1,0 +1,95 @@
+package torture
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+)
+
+const (
+	// PromisedOutage is how long a module may be unavailable because one node or link is impaired.
+	PromisedOutage = 15 * time.Second
+	// outageLimit is the duration above which an outage counts as a violation. It exceeds PromisedOutage to allow for a
+	// busy machine.
+	outageLimit = 4 * PromisedOutage
+)
+
+// awaitService waits until every workload has completed an append and a read on every worker. The IDs of the appends
+// are chosen so that the "set" workload sends an event between every pair of workers.
+func (r *run) awaitService(ctx context.Context, limit time.Duration) error {
+	workers := layout.Workers
+	errs := make([]error, len(r.loads)*workers*workers)
+	var probes sync.WaitGroup
+	for n := range errs {
+		l, from, to := r.loads[n/workers/workers], n/workers%workers, n%workers
+		probes.Go(func() {
+			probe, written := session{l, probeClient, r.clients[from%len(r.clients)].Router}, op{}
+			what := fmt.Sprintf("workload %s on worker %d of %s", l.name, to, l.module)
+			errs[n] = awaitWithin(ctx, limit, what, func(ctx context.Context) error {
+				if written.Outcome != acknowledged {
+					if written = l.write(ctx, probe, to, l.idOn(from)); written.Error != "" {
+						return errors.New(written.Error)
+					}
+				}
+				return probe.readBack(ctx, written)
+			})
+		})
+	}
+	probes.Wait()
+	return cmp.Or(errs...)
+}
+
+// readBack reads the key of an acknowledged append, and returns an error if the read fails. For a bank transfer, it
+// also returns an error if the microbatch topology has not processed the transfer yet.
+func (s session) readBack(ctx context.Context, written op) error {
+	read := s.read(ctx, written.Key)
+	if read.Error != "" {
+		return errors.New(read.Error)
+	}
+	if _, ok := s.workload.(bank); ok {
+		sent, _ := totals(written.Key, s.history.opsOn(written.Key), func(t op) bool {
+			return !t.isRead() && t.doneBy() <= written.Return
+		})
+		if read.Result[0] < sent {
+			return errors.New("the microbatch topology has not processed an acknowledged transfer")
+		}
+	}
+	return nil
+}
+
+// requireService checks that the modules resume service after an impairment that started at the given time. They must
+// then keep serving for as long as the given function returns true. The longest outage is added to the report.
+func (r *run) requireService(ctx context.Context, fault string, began time.Time, more func() bool) error {
+	var longest time.Duration
+	for {
+		err := r.awaitService(ctx, max(outageLimit-time.Since(began), PromisedOutage))
+		outage := time.Since(began)
+		if v := (*Violation)(nil); errors.As(err, &v) {
+			return violation("unavailable", "no service for %.0fs during the fault %s: %s", outage.Seconds(), fault, v.Message)
+		} else if err != nil {
+			return err
+		}
+		if longest = max(longest, outage); !more() {
+			break
+		}
+		if err := sleep(ctx, 500*time.Millisecond); err != nil {
+			return err
+		}
+		began = time.Now()
+	}
+	r.logf("  longest outage: %.2fs", longest.Seconds())
+	r.outages[fault] = append(r.outages[fault], longest)
+	if longest > outageLimit {
+		return violation("unavailable", "no service for %.0fs during the fault %s", longest.Seconds(), fault)
+	}
+	return nil
+}
+
+// trueFor returns a function that returns true until d has elapsed.
+func trueFor(d time.Duration) func() bool {
+	end := time.Now().Add(d)
+	return func() bool { return time.Now().Before(end) }
+}

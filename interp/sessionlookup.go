@@ -1,0 +1,120 @@
+package interp
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"sync/atomic"
+)
+
+// marked returns the total number of marks (see markTable) in the session's programs so far.
+func (s *Session) marked() int64 {
+	if len(s.marks) == 0 {
+		return 0
+	}
+	last := s.marks[len(s.marks)-1]
+	return last.before + int64(len(last.at))
+}
+
+// mark records the statement positions of a program.
+func (s *Session) mark(c *Checked) {
+	p := markTable{before: s.marked()}
+	for _, pos := range c.unit.Marks {
+		p.at = append(p.at, c.fset.Position(pos))
+	}
+	s.marks = append(s.marks, p)
+}
+
+// position returns the source position for a mark in any of the session's programs.
+func (s *Session) position(mark int64) token.Position {
+	for _, p := range slices.Backward(s.marks) {
+		if n := mark - p.before; n > 0 && n <= int64(len(p.at)) {
+			return p.at[n-1]
+		}
+	}
+	return token.Position{}
+}
+
+// Where returns the position of the running statement as file:line:col, or "" if it is unknown.
+func (s *Session) Where() string {
+	if at := s.position(atomic.LoadInt64(s.load.Mark)); at.IsValid() {
+		return at.String()
+	}
+	return ""
+}
+
+// Variable returns a variable of the session as a settable value.
+func (s *Session) Variable(name string) (reflect.Value, bool) {
+	if d := s.defs.by[name]; d != nil {
+		return s.kept.Variable(d.id + "." + name)
+	}
+	return reflect.Value{}, false
+}
+
+// id implements link.Kept.ID.
+func (s *Session) id(o types.Object) string {
+	switch {
+	case o.Pkg() == nil:
+		return o.Name()
+	case o.Pkg() != s.pkg:
+		return o.Pkg().Path() + "." + o.Name()
+	}
+	name := strings.TrimPrefix(o.Name(), generatedPrefix)
+	if f, ok := o.(*types.Func); ok && f.Signature().Recv() != nil {
+		name = types.TypeString(f.Signature().Recv().Type(), nil) + "." + name
+	}
+	if d := s.defAt(o.Pos()); d != nil {
+		name = d.id + "." + name
+	}
+	return name
+}
+
+// needs implements link.Kept.Needs: it identifies the transitive dependencies of a method.
+func (s *Session) needs(m *types.Func) string {
+	found := map[types.Object]bool{}
+	var visit func(f *types.Func)
+	visit = func(f *types.Func) {
+		d := s.funcs[f.Origin()]
+		if d == nil {
+			return
+		}
+		ast.Inspect(d, func(n ast.Node) bool {
+			id, ok := n.(*ast.Ident)
+			if !ok {
+				return true
+			}
+			o := s.info.Uses[id]
+			if o == nil || o.Pkg() != s.pkg || found[o] {
+				return true
+			}
+			f, isFunc := o.(*types.Func)
+			if !isFunc && o.Parent() != s.pkg.Scope() {
+				return true
+			}
+			found[o] = true
+			if isFunc {
+				visit(f)
+			}
+			return true
+		})
+	}
+	visit(m)
+	var ids []string
+	for o := range maps.Keys(found) {
+		ids = append(ids, s.id(o))
+	}
+	slices.Sort(ids)
+	return strings.Join(ids, "+")
+}
+
+// DSL returns a DSL name as it must be written at the prompt, qualified if necessary.
+func (s *Session) DSL(name string) string {
+	if s.qualifyDSL {
+		return "rama." + name
+	}
+	return name
+}

@@ -1,0 +1,135 @@
+package interp
+
+import (
+	"go/token"
+	"maps"
+	"slices"
+)
+
+// Reopened describes the changes after a session's files were reloaded.
+type Reopened struct {
+	// Changed lists the new and redefined names, and Removed the deleted ones.
+	Changed, Removed []string
+	// Gone has a message for each prompt declaration that was removed because it no longer
+	// compiles.
+	Gone []string
+}
+
+// Reopen reloads the files that the session was opened with. Unchanged variables keep their values,
+// and those that depend on a changed declaration are initialized again. If Reopen returns problems
+// or an error, the session is unchanged.
+func (s *Session) Reopen(files []File) (r Reopened, problems []Problem, err error) {
+	if _, problems := Check(files, CheckOptions{}); len(problems) > 0 {
+		return r, problems, nil
+	}
+	opened := declarationsOf(files)
+	if shadowsDSL(opened) && !s.qualifyDSL {
+		return r, []Problem{{File: files[0].Name, Line: 1, Col: 1, Kind: Type, Message: "the file now declares a name that " +
+			"the DSL also declares; restart the Go prompt so that it can load the file"}}, nil
+	}
+	news, changed := s.changedDefs(opened, &r)
+	before, was := s.defs, s.opened
+	s.defs = newDefs(slices.DeleteFunc(s.defsWithNewPositions(opened), func(d *def) bool {
+		return d.opened &&
+			slices.ContainsFunc(d.names, func(n declaredName) bool { return slices.Contains(r.Removed, n.name) })
+	}))
+	if len(news) == 0 {
+		news = []*def{{piece: piece{text: "const _ = 0", line: 1, col: 1, first: token.CONST}, opened: true}}
+	}
+	t, problems, err := s.declare(news, true)
+	if len(problems) > 0 || err != nil {
+		s.defs, s.opened = before, was
+		return Reopened{}, problems, err
+	}
+	s.opened = opened
+	r.Changed, r.Gone = slices.Sorted(maps.Keys(changed)), t.Gone
+	return r, nil, nil
+}
+
+// changedDefs returns the declarations to run again: those that changed, and the variables that
+// depend on them. It records removed names in r.
+func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed map[string]bool) {
+	changed = map[string]bool{}
+	is := map[string]bool{}
+	old, fresh := map[string]*def{}, map[*def]bool{}
+	for _, d := range s.opened {
+		old[d.shown+"\n"+d.text] = d
+	}
+	for _, d := range opened {
+		same := old[d.shown+"\n"+d.text]
+		fresh[d] = same == nil || !maps.Equal(same.usedImports(same.text, nil), d.usedImports(d.text, nil))
+		for _, n := range d.names {
+			if is[n.name] = true; fresh[d] {
+				changed[n.name] = true
+			}
+		}
+	}
+	for _, d := range s.opened {
+		for _, n := range d.names {
+			if !is[n.name] {
+				r.Removed = append(r.Removed, n.name)
+			}
+		}
+	}
+	slices.Sort(r.Removed)
+	// Propagate the changes to dependent declarations. A function that uses a changed name is not reported as changed,
+	// because its names are resolved again. But a variable whose initializer calls such a function must be initialized
+	// again.
+	through := maps.Clone(changed)
+	for again := true; again; {
+		again = false
+		for _, d := range opened {
+			if fresh[d] || !d.mentions(through) {
+				continue
+			}
+			fresh[d], again = true, true
+			for _, n := range d.names {
+				if through[n.name] = true; d.first == token.VAR {
+					changed[n.name] = true
+				}
+			}
+		}
+	}
+	for _, d := range opened {
+		if fresh[d] || s.hasMoved(d) {
+			news = append(news, d)
+		}
+	}
+	return news, changed
+}
+
+// mentions reports whether the declaration refers to any of the names.
+func (d *def) mentions(names map[string]bool) bool {
+	ws, _ := tokenize(d.text)
+	return slices.ContainsFunc(ws, func(w lexeme) bool { return w.tok == token.IDENT && names[w.lit] })
+}
+
+// hasMoved reports whether a module or other dataflow definition has moved within its file. It must
+// then be rebuilt, because its statements record their positions.
+func (s *Session) hasMoved(d *def) bool {
+	for _, was := range s.defs.list {
+		if was.opened && was.types != nil && was.shown == d.shown && was.text == d.text && was.restorable() {
+			return was.line != d.line
+		}
+	}
+	return false
+}
+
+// defsWithNewPositions returns a copy of the session's declarations. Declarations that have only moved within their
+// file get their new positions.
+func (s *Session) defsWithNewPositions(opened []*def) []*def {
+	out := slices.Clone(s.defs.list)
+	for i, was := range out {
+		if !was.opened {
+			continue
+		}
+		for _, d := range opened {
+			if d.shown == was.shown && d.text == was.text && d.line != was.line {
+				other := *was
+				other.line, other.col = d.line, d.col
+				out[i] = &other
+			}
+		}
+	}
+	return out
+}

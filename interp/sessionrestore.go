@@ -1,0 +1,153 @@
+package interp
+
+import (
+	"go/token"
+	"maps"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
+)
+
+// Definition is a declaration made in a session. Unless Value is set, it can be restored in another
+// session.
+type Definition struct {
+	N           int // sequence number
+	Shown, Text string
+	Line, Col   int
+	Names       []string
+	Imports     map[string]string
+	Made        bool // whether it was declared with :=
+	Value       bool // whether it is a variable whose value is lost when the session ends
+	Opened      bool // whether it comes from the files passed to Session.Open
+}
+
+// Open adds the declarations of a package's files to the session. It must be called before any
+// input is run.
+func (s *Session) Open(files []File) ([]Problem, error) {
+	if len(files) == 0 {
+		return nil, nil
+	}
+	if _, problems := Check(files, CheckOptions{}); len(problems) > 0 {
+		return problems, nil
+	}
+	news := declarationsOf(files)
+	s.opened = news
+	s.qualifyDSL = s.qualifyDSL || shadowsDSL(news)
+	if len(news) == 0 {
+		return nil, nil
+	}
+	_, problems, err := s.declare(news, true)
+	return problems, err
+}
+
+// declarationsOf returns the declarations in files that have passed Check.
+func declarationsOf(files []File) (out []*def) {
+	for _, f := range files {
+		imports := map[string]string{}
+		for _, p := range pieces(string(textfile.FromUTF16(f.Text))) {
+			d := &def{shown: f.Name, piece: p, imports: imports, opened: true}
+			if p.first == token.IMPORT {
+				d.recordImports()
+			}
+			if !p.isDeclaration() {
+				continue
+			}
+			d.names = p.declarations()
+			out = append(out, d)
+		}
+	}
+	return out
+}
+
+// shadowsDSL reports whether any of the declarations has the same name as something in the DSL.
+func shadowsDSL(defs []*def) bool {
+	return slices.ContainsFunc(defs, func(d *def) bool {
+		return slices.ContainsFunc(d.names, func(n declaredName) bool { return exports(DSL, n.name) })
+	})
+}
+
+// Changes returns the definitions that were added or changed since the last call, and the sequence numbers of the
+// removed ones. If the last result is true, the returned definitions replace all earlier ones.
+func (s *Session) Changes() (news []Definition, gone []int, all bool) {
+	for _, n := range slices.Sorted(maps.Keys(s.defs.changed)) {
+		d := s.defs.changed[n]
+		if d == nil {
+			gone = append(gone, n)
+			continue
+		}
+		def := Definition{N: n, Value: !d.restorable(), Opened: d.opened}
+		for _, n := range d.names {
+			if !def.Value || n.name != "_" {
+				def.Names = append(def.Names, n.name)
+			}
+		}
+		if !def.Value && !def.Opened {
+			def.Shown, def.Text, def.Line, def.Col = d.shown, d.text, d.line, d.col
+			def.Imports, def.Made = d.imports, d.kind == defined
+		}
+		news = append(news, def)
+	}
+	all, s.defs.replacesAll = s.defs.replacesAll, false
+	clear(s.defs.changed)
+	return news, gone, all
+}
+
+// restorable reports whether a definition can be repeated in another session with the same result.
+func (d *def) restorable() bool {
+	if d.kind == declaring && d.first != token.VAR {
+		return true
+	}
+	for _, n := range d.names {
+		if t := d.types[n.name]; n.name != "_" && t != "*ModuleDef" && t != "*Fn" && t != "*OpDef" {
+			return false
+		}
+	}
+	return true
+}
+
+// Restore declares the definitions of another session. It returns a message for each definition that it dropped because
+// the definition refers to a lost variable.
+func (s *Session) Restore(ds []Definition) (gone []string, err error) {
+	if len(ds) == 0 {
+		return nil, nil
+	}
+	var all []declaredName
+	var old []*def
+	for _, from := range ds {
+		d := &def{shown: from.Shown, imports: from.Imports}
+		d.text, d.line, d.col = from.Text, from.Line, from.Col
+		if ps := pieces(from.Text); len(ps) > 0 {
+			d.first = ps[0].first
+		}
+		for _, n := range from.Names {
+			d.names = append(d.names, declaredName{name: n})
+		}
+		if from.Made {
+			d.kind = defined
+			d.skip = rightSide(from.Text)
+		}
+		s.assignID(d)
+		all, old = append(all, d.names...), append(old, d)
+	}
+	s.defs = newDefs(append(withoutNames(s.defs.list, all), old...))
+	t, problems, err := s.declare([]*def{{piece: piece{text: "const _ = 0", line: 1, col: 1, first: token.CONST}}}, true)
+	if err == nil && len(problems) > 0 {
+		err = problems[0]
+	}
+	for _, d := range s.defs.list {
+		d.recordTypes(s.pkg)
+	}
+	s.defs = newDefs(s.defs.list)
+	return t.Gone, err
+}
+
+// rightSide returns the offset of the right side of a := statement.
+func rightSide(text string) int {
+	ws, _ := tokenize(text)
+	for i, w := range ws[:len(ws)-1] {
+		if w.tok == token.DEFINE {
+			return ws[i+1].from
+		}
+	}
+	return 0
+}

@@ -1,0 +1,180 @@
+package rama_test
+
+import (
+	"cmp"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// shape is a randomly generated schema, or a nested part of such a schema. The path generator uses the shape at the end
+// of a path to choose the next navigator.
+type shape struct {
+	kind    form
+	indexed bool // stored element by element
+	noSize  bool
+	elem    *shape
+	fields  map[string]*shape
+}
+
+type form string
+
+const (
+	leaf      form = "leaf"
+	mapKind   form = "map"
+	setKind   form = "set"
+	listKind  form = "list"
+	fixedKind form = "fixed"
+	pairKind  form = "pair" // a key-value pair
+)
+
+var (
+	aLeaf    = &shape{kind: leaf}
+	anything = &shape{kind: leaf, indexed: true} // any value, including a stored structure
+)
+
+// schema converts the shape to a Schema.
+func (s *shape) schema() Schema {
+	var c CollSchema
+	switch s.kind {
+	case mapKind:
+		c = MapSchema(Object, s.elem.schema())
+	case setKind:
+		c = SetSchema(Object)
+	case listKind:
+		c = ListSchema(s.elem.schema())
+	case fixedKind:
+		f := FixedKeys{}
+		for k, e := range s.fields {
+			f[k] = e.schema()
+		}
+		return f
+	default:
+		return Object
+	}
+	if s.indexed {
+		c = c.Subindexed()
+	}
+	if s.noSize {
+		c = c.WithoutSize()
+	}
+	return c
+}
+
+// top generates a random top-level shape for a PState.
+func (d drawer) top() *shape {
+	s := d.shape(3, true)
+	for s.kind != mapKind && s.kind != fixedKind {
+		s = &shape{kind: mapKind, elem: s}
+	}
+	if s.indexed, s.noSize = false, false; s.kind == mapKind && d.n(3) == 0 {
+		s = &shape{kind: fixedKind, fields: map[string]*shape{"a": s, "b": aLeaf}}
+		s.fields["a"].indexed = true
+	}
+	return s
+}
+
+// shape generates a random shape. If deep is set, it may contain subindexed structures.
+func (d drawer) shape(depth int, deep bool) *shape {
+	if depth == 0 {
+		return aLeaf
+	}
+	s := &shape{kind: []form{mapKind, mapKind, listKind, setKind, fixedKind, fixedKind, leaf}[d.n(6)]}
+	if s.kind != leaf && s.kind != fixedKind && deep {
+		s.indexed = d.n(3) > 0
+		s.noSize = s.indexed && d.n(3) == 0
+	}
+	switch s.kind {
+	case mapKind, listKind:
+		s.elem = d.shape(depth-1, deep)
+	case setKind:
+		s.elem = aLeaf
+	case fixedKind:
+		s.fields = map[string]*shape{"a": d.shape(depth-1, deep), "b": d.shape(depth-1, deep)}
+	}
+	return s
+}
+
+// fitting generates a random value that matches s.
+func (d drawer) fitting(s *shape) any {
+	if s.kind != leaf && d.n(9) == 0 {
+		return nil
+	}
+	n := d.n(3)
+	switch s.kind {
+	case mapKind:
+		m := M{}
+		for range n {
+			m[d.key()] = d.fitting(s.elem)
+		}
+		return m
+	case setKind:
+		out := Set{}
+		for range n {
+			out = append(out, d.key())
+		}
+		return out
+	case listKind:
+		out := L{}
+		for range n {
+			out = append(out, d.fitting(s.elem))
+		}
+		return out
+	case fixedKind:
+		m := M{}
+		for _, k := range []string{"a", "b"} {
+			if d.n(3) > 0 {
+				m[k] = d.fitting(s.fields[k])
+			}
+		}
+		return m
+	case pairKind:
+		return L{d.key(), d.fitting(s.elem)}
+	}
+	return d.value(d.n(1))
+}
+
+// atTop returns v as a PState would return it from its top level. There, the map and its fixed keys always exist.
+func (s *shape) atTop(v any) any {
+	m, _ := v.(*value.Map)
+	if s.kind != fixedKind {
+		return s.stored(cmp.Or(m, value.EmptyMap))
+	}
+	out := value.EmptyMap
+	for k, e := range m.All() {
+		out = out.Set(k, s.fields[k.(string)].stored(e))
+	}
+	return out
+}
+
+// stored returns v as a PState would return it from a nested location. There, a fixed key is omitted if its subindexed
+// structure is nil.
+func (s *shape) stored(v any) any {
+	switch c := v.(type) {
+	case *value.Map:
+		for k, e := range c.All() {
+			in := s.elem
+			if s.kind == fixedKind {
+				name, _ := k.(string)
+				in = s.fields[name]
+			}
+			if in == nil {
+				continue
+			}
+			if c = c.Set(k, in.stored(e)); s.kind == fixedKind && in.indexed && e == nil {
+				c = c.Delete(k)
+			}
+		}
+		return c
+	case *value.List:
+		if s.kind != listKind {
+			return v
+		}
+		var out []any
+		for e := range c.All() {
+			out = append(out, s.elem.stored(e))
+		}
+		return value.NewList(out...)
+	}
+	return v
+}

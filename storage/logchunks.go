@@ -1,0 +1,135 @@
+package storage
+
+import (
+	"encoding/binary"
+	"errors"
+	"hash/crc32"
+	"io"
+)
+
+// This file parses Pebble's write-ahead logs and manifests, because Pebble's own reader does not report how much of a
+// file is intact.
+//
+// These files consist of blocks, which contain chunks. A chunk's header has a checksum (4 bytes), a length (2) and a
+// type (1). In a log, the header also has the log's number (4) and, in the current format, an offset (8).
+const (
+	blockSize = 32 << 10
+
+	manifestHeader, oldLogHeader, logHeader = 7, 11, 19
+	// Each of the three header formats has four chunk types: a whole record, or the first, middle or last part of a
+	// record.
+	chunkTypes = 4
+	// tailSearchBytes is the number of bytes after a log's intact part that are searched for further chunks.
+	tailSearchBytes = 32 * blockSize
+)
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+// chunk is the result of parseChunk.
+type chunk struct {
+	// belongsToFile is set if the chunk's header was written for this file. It is false for zeros, and for stale data
+	// in a recycled log.
+	belongsToFile bool
+	// size is the length of the chunk in bytes, including the header. It is 0 unless the chunk is intact.
+	size int
+	// start is the payload if the chunk begins a record.
+	start []byte
+}
+
+// parseChunk parses the beginning of b, which is part of the log with the given number or of a manifest.
+func parseChunk(b []byte, log uint32) (c chunk) {
+	if len(b) < manifestHeader || b[6] == 0 || b[6] > 3*chunkTypes {
+		return c
+	}
+	kind := int(b[6] - 1)
+	header := [...]int{manifestHeader, oldLogHeader, logHeader}[kind/chunkTypes]
+	if header == manifestHeader {
+		c.belongsToFile = log == 0
+	} else {
+		c.belongsToFile = len(b) >= oldLogHeader && binary.LittleEndian.Uint32(b[7:]) == log
+	}
+	size := header + int(binary.LittleEndian.Uint16(b[4:]))
+	if !c.belongsToFile || size > len(b) {
+		return c
+	}
+	if sum := crc32.Checksum(b[6:size], castagnoli); (sum>>15|sum<<17)+0xa282ead8 == binary.LittleEndian.Uint32(b) {
+		if c.size = size; kind%chunkTypes < 2 {
+			c.start = b[header:size]
+		}
+	}
+	return c
+}
+
+// endsLog reports whether b begins with the trailer of a closed log.
+func endsLog(b []byte, log uint32) bool {
+	return log != 0 && len(b) >= oldLogHeader && binary.LittleEndian.Uint32(b) == 0 &&
+		binary.LittleEndian.Uint32(b[7:]) == log+1
+}
+
+// tailKind classifies the data that follows the intact part of a log.
+type tailKind int
+
+const (
+	cleanTail  tailKind = iota // nothing that belongs to the log
+	brokenTail                 // one incomplete or damaged chunk
+	holedTail                  // further intact chunks
+)
+
+// scanChunks returns the length of the intact part of a log or manifest. The log argument is the log's number, or 0 for
+// a manifest. The record callback, if not nil, receives the beginning of each intact record.
+func scanChunks(r io.Reader, log uint32, record func(start []byte)) (intact int64, rest tailKind, err error) {
+	// If a block has less space left than a chunk header needs, that space is padding.
+	padding := manifestHeader
+	if log != 0 {
+		padding = logHeader
+	}
+	buf, ended := make([]byte, blockSize), false
+	for offset := int64(0); offset <= intact+tailSearchBytes; offset += blockSize {
+		n, err := io.ReadFull(r, buf)
+		if errors.Is(err, io.EOF) {
+			break
+		} else if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) {
+			return 0, rest, err
+		}
+		for at := 0; at < n; {
+			c := parseChunk(buf[at:n], log)
+			switch {
+			case ended && c.size > 0:
+				return intact, holedTail, nil
+			case ended:
+				at++
+			case c.size > 0:
+				if at += c.size; record != nil && c.start != nil {
+					record(c.start)
+				}
+				intact = offset + int64(at)
+			case endsLog(buf[at:n], log):
+				return offset + int64(at+oldLogHeader), cleanTail, nil
+			case n == blockSize && n-at < padding:
+				at, intact = n, offset+blockSize
+			case log == 0:
+				return intact, cleanTail, nil
+			case c.belongsToFile:
+				ended, rest = true, brokenTail
+			default:
+				ended = true
+			}
+		}
+	}
+	return intact, rest, nil
+}
+
+// firstNeededLog parses a manifest record, and returns the number of the oldest log that has not been flushed to
+// tables. It returns 0 if the record lacks that field. The parser skips only the comparer's name, because no other
+// field can come first.
+func firstNeededLog(record []byte) uint64 {
+	const comparerTag, logTag = 1, 2
+	if len(record) > 1 && record[0] == comparerTag {
+		record = record[min(2+int(record[1]), len(record)):]
+	}
+	if len(record) == 0 || record[0] != logTag {
+		return 0
+	}
+	n, _ := binary.Uvarint(record[1:])
+	return n
+}

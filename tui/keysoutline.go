@@ -1,0 +1,139 @@
+package tui
+
+import (
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+)
+
+// wholeAction returns the action that opens the focused pane's selected row in a detailed outline.
+func wholeAction() *action {
+	return &action{
+		id: "whole", keys: []string{"enter"}, in: onPartitions | onPStates | onJournal | onCluster,
+		short: "open", rank: 4,
+		long: "on a partition, value or journal entry: show its full contents",
+		why: func(m *model) string {
+			if _, of := m.selectionOutline(); of == nil {
+				return "Nothing to open here."
+			}
+			return ""
+		},
+		do: func(m *model) tea.Cmd {
+			m.bench.playing = 0
+			title, whole := m.selectionOutline()
+			of := whole()
+			of.Keys = m.bench.travel.Keys
+			m.lay(&overlay{kind: onWhole, title: title, wide: true, outline: of, find: of.Find})
+			return nil
+		},
+	}
+}
+
+// outlineKeys returns the actions of an open outline.
+func outlineKeys() []*action {
+	act := func(id, short, long string, rank int, do func(o *valueview.Outline), keys ...string) *action {
+		return &action{
+			id: "outline." + id, keys: keys, in: onWhole, short: short, long: long, rank: rank,
+			do: func(m *model) tea.Cmd { do(m.over.outline); return nil },
+		}
+	}
+	enter := act("enter", "open", "expand or collapse the row; in a search, go to the selected "+
+		"match", 1, (*valueview.Outline).Activate, "enter")
+	enter.do = func(m *model) tea.Cmd {
+		o := m.over.outline
+		if l := selectedLesson(o); l != nil {
+			m.over = nil
+			return m.openItem(m.course.find(item{lesson: l}.id()))
+		}
+		o.Activate()
+		return nil
+	}
+	enter.why = func(m *model) string {
+		if o := m.over.outline; !o.CanExpand() && selectedLesson(o) == nil && (o.Search == nil || o.Selected() == nil) {
+			return "Nothing to expand here."
+		}
+		return ""
+	}
+	return []*action{
+		enter,
+		act("right", "", "expand", 0, func(o *valueview.Outline) { o.SetExpanded(true) }, "right", "l"),
+		act("left", "", "collapse the row, or go to its parent", 0, (*valueview.Outline).CollapseOrParent, "left", "h"),
+		{
+			id: "outline.copy", keys: []string{"y"}, in: onWhole, long: "copy the selection",
+			do: func(m *model) tea.Cmd {
+				b := m.over.outline.Selected()
+				if b == nil {
+					return nil
+				}
+				text := b.Name()
+				if !b.LabelOnly() {
+					text = value.String(b.Value)
+				}
+				m.notice = "Copied: " + draw.Truncate(draw.OneLine(text), m.w)
+				return tea.SetClipboard(text)
+			},
+		},
+	}
+}
+
+// searchMsg triggers the next step of a search.
+type searchMsg struct{ of *valueview.Search }
+
+// goOnSearching runs the next step of an unfinished search.
+func (m *model) goOnSearching(msg searchMsg) tea.Cmd {
+	if m.over == nil || m.over.outline == nil || m.over.outline.Search != msg.of {
+		return nil
+	}
+	msg.of.Continue()
+	return m.searching()
+}
+
+// The searching method returns the command that continues the active search, or nil.
+func (m *model) searching() tea.Cmd {
+	if m.over == nil || m.over.outline == nil || m.over.outline.Search == nil || m.over.outline.Search.Done() {
+		return nil
+	}
+	s := m.over.outline.Search
+	return func() tea.Msg { return searchMsg{s} }
+}
+
+// selectionOutline returns a title and an outline builder for the focused pane's selected row. The builder is nil if
+// there is nothing to open. The outline is built lazily, because the footer calls this method for every frame.
+func (m *model) selectionOutline() (title string, of func() *valueview.Outline) {
+	b := m.bench
+	mod, here := b.travel.Module(""), b.travel.Current()
+	switch {
+	case b.focus == clusterPane && b.cluster.Object != nil && b.cluster.Object.Err == nil:
+		return b.cluster.Object.Name + " (snapshot)",
+			func() *valueview.Outline { return textOutline(b.cluster.Object.Unabridged) }
+	case b.focus == clusterPane && b.cluster.Reachable():
+		at := b.cluster.Snapshot.At.Local().Format(time.TimeOnly)
+		return "Cluster at " + at, func() *valueview.Outline { return textOutline(b.cluster.Unabridged) }
+	case b.focus == journalPane && here != nil && !b.journal.ShowOutput:
+		return b.travel.Status(), func() *valueview.Outline {
+			return stepper.EntryOutline(b.travel.Describer(), here, b.source)
+		}
+	case b.focus == journalPane || b.focus == clusterPane || mod == nil:
+		return "", nil
+	case b.focus == partitionsPane:
+		return "Partitions of " + mod.Name, func() *valueview.Outline {
+			return stepper.PartitionsOutline(b.travel.Describer(), mod, b.partitions.SelectedTask())
+		}
+	}
+	names := stepper.PStateNames(mod)
+	if len(names) == 0 {
+		return "", nil
+	}
+	p := mod.PStates[names[b.pstates.Object%len(names)]]
+	return "Contents of " + p.Name, func() *valueview.Outline { return stepper.PStateOutline(p, b.pstates.SelectedPath()) }
+}
+
+// textOutline returns an outline that shows only lines of text.
+func textOutline(text valueview.Lines) *valueview.Outline {
+	return &valueview.Outline{Roots: []valueview.Branch{{Value: text}}}
+}

@@ -1,0 +1,158 @@
+package workshop
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+)
+
+// clusterPoll is the interval for polling the cluster. Polling is necessary because appends cannot be watched.
+const clusterPoll = time.Second
+
+// ClusterChanges signals changes to a workshop folder's cluster: its nodes, modules, workers and
+// depot sizes. The channel is closed when ctx is done.
+func ClusterChanges(ctx context.Context, dir string) <-chan struct{} {
+	out := make(chan struct{})
+	go func() {
+		defer close(out)
+		p := &clusterPoller{dir: dir}
+		defer p.leave()
+		last := p.fingerprint(ctx)
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(clusterPoll):
+			}
+			if now := p.fingerprint(ctx); now != last && ctx.Err() == nil {
+				last = now
+				select {
+				case out <- struct{}{}:
+				case <-ctx.Done():
+				}
+			}
+		}
+	}()
+	return out
+}
+
+// clusterPoller polls a cluster.
+type clusterPoller struct {
+	dir     string
+	address string // the node that is polled
+	opened  *client.Opened
+}
+
+func (p *clusterPoller) leave() {
+	if p.opened != nil {
+		_ = p.opened.Close() // ignore the error, because the connection is being discarded
+		p.opened = nil
+	}
+}
+
+// fingerprint returns a fingerprint of the cluster's state, for comparison with the previous one.
+func (p *clusterPoller) fingerprint(ctx context.Context) string {
+	c, err := local.At(p.dir)
+	if err != nil {
+		return err.Error()
+	}
+	nodes, err := c.Nodes()
+	if err != nil || len(nodes) == 0 {
+		p.leave()
+		return fmt.Sprint(err)
+	}
+	var b strings.Builder
+	for _, n := range nodes {
+		fmt.Fprintln(&b, n.Name, n.PID, n.Paused, n.Cut)
+	}
+	address, err := c.Address()
+	if err == nil {
+		err = p.writeState(ctx, address, &b)
+	}
+	if err != nil {
+		p.leave()
+		fmt.Fprintln(&b, "nobody answers")
+	}
+	return b.String()
+}
+
+var errNotAll = errors.New("a worker does not run")
+
+// writeState writes the cluster's state to b, including the depot sizes of modules whose workers are all
+// running.
+func (p *clusterPoller) writeState(ctx context.Context, address string, b *strings.Builder) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, 2*clusterPoll)
+	defer cancel()
+	if p.opened == nil || p.address != address {
+		p.leave()
+		if p.opened, err = client.Open(ctx, address, nil); err != nil {
+			p.opened = nil
+			return err
+		}
+		p.address = address
+	}
+	nodes, err := p.opened.Node().Nodes(ctx)
+	if err != nil {
+		return err
+	}
+	for _, n := range nodes {
+		fmt.Fprintln(b, n.Name, n.State, n.Leader)
+	}
+	seen, err := p.opened.Node().StateNow(ctx, api.StateQuery{})
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(b, seen.State.Version)
+	// Close the client when ctx is done, because nothing else unblocks a request to an unavailable worker.
+	opened := p.opened
+	stop := context.AfterFunc(ctx, func() { _ = opened.Close() })
+	defer func() {
+		if !stop() {
+			p.opened = nil
+		}
+	}()
+	for _, name := range slices.Sorted(maps.Keys(seen.State.Modules)) {
+		m := seen.State.Modules[name]
+		if err := writeDepotSizes(ctx, opened, m, b); err != nil && !errors.Is(err, errNotAll) {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeDepotSizes writes the record counts of a module's depots to b.
+func writeDepotSizes(ctx context.Context, c *client.Opened, m *meta.Module, b *strings.Builder) error {
+	down := func(w meta.Worker) bool { return !status.Available(w) }
+	if i := m.Now(); m.State != meta.Running || i == nil || slices.ContainsFunc(i.Workers, down) {
+		return errNotAll
+	}
+	program, err := c.Program(m.Name)
+	if err != nil {
+		return err
+	}
+	sum := int64(0)
+	for _, d := range program.Depots {
+		if d.Mirror != nil || d.Every != 0 { // a tick depot stores nothing
+			continue
+		}
+		for i := range program.Partitions(d.Global) {
+			at, err := c.PartitionInfo(ctx, m.Name, d.Name, i)
+			if err != nil {
+				return err
+			}
+			sum += at.End
+		}
+	}
+	fmt.Fprintln(b, m.Name, sum)
+	return nil
+}

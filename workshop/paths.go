@@ -1,0 +1,92 @@
+package workshop
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+)
+
+// Around returns the workshop folder that contains or equals path, or "".
+func Around(path string) string {
+	abs, err := filepath.Abs(fromVerdict(path))
+	if err != nil {
+		return ""
+	}
+	for _, at := range []string{abs, resolved(abs)} {
+		for {
+			if st, err := os.Stat(filepath.Join(at, ".ramaworkshop")); err == nil && st.IsDir() {
+				return at
+			}
+			up := filepath.Dir(at)
+			if up == at {
+				break
+			}
+			at = up
+		}
+	}
+	return ""
+}
+
+// resolved returns path with its symbolic links resolved, or unchanged if that fails.
+func resolved(path string) string {
+	if real, err := filepath.EvalSymlinks(path); err == nil {
+		return real
+	}
+	return path
+}
+
+// positionSuffix matches the :line:column suffix of a position.
+var positionSuffix = regexp.MustCompile(`(:\d+){1,2}$`)
+
+// fromVerdict converts a position from a verdict to a path. It removes :line:column and normalizes
+// backslashes.
+func fromVerdict(path string) string {
+	return filepath.FromSlash(strings.ReplaceAll(positionSuffix.ReplaceAllString(path, ""), `\`, "/"))
+}
+
+// Shown returns the path of an exercise's file for display. If the working directory is inside the workshop folder, the
+// path is relative to the working directory. Otherwise it is relative to the workshop folder.
+func (f *Folder) Shown(e *exercises.Exercise) string {
+	here, err := filepath.Abs(".")
+	if err != nil {
+		return f.Rel(e)
+	}
+	here, dir := resolved(here), resolved(f.Dir)
+	if in, err := filepath.Rel(dir, here); err != nil || !filepath.IsLocal(in) {
+		return f.Rel(e)
+	}
+	path, err := filepath.Rel(here, filepath.Join(dir, f.Rel(e)))
+	if err != nil {
+		return f.Rel(e)
+	}
+	return path
+}
+
+// At returns the exercises at a path, which may be relative to the working directory or to the
+// workshop folder. An exercise's file or directory selects that exercise, and a chapter's directory
+// selects all of its exercises.
+func (f *Folder) At(path string) []*exercises.Exercise {
+	path = fromVerdict(path)
+	rel := ""
+	if abs, err := filepath.Abs(path); err == nil && exists(abs) {
+		rel, err = filepath.Rel(resolved(f.Dir), resolved(abs))
+		if err != nil {
+			return nil
+		}
+	} else {
+		rel = filepath.Clean(path)
+	}
+	parts := strings.Split(rel, string(filepath.Separator))
+	var out []*exercises.Exercise
+	for _, e := range f.Catalog.Exercises {
+		dir := []string{f.chapterDir(e.Chapter), e.ID}
+		if n := min(len(parts), len(dir)); rel == "." || slices.Equal(parts[:n], dir[:n]) || parts[0] == e.ID {
+			out = append(out, e)
+		}
+	}
+	return out
+}
