@@ -248,7 +248,7 @@ func TestBinaryRoundTrip(t *testing.T) {
 		{counter{}, "counter{@binary: 0x00}"},
 		{&counter{7}, "counter{@binary: 0x07}"},
 		{uint64Slice{1}, "[1]"},
-		{uint64Slice{math.MaxUint64}, "words{@binary: 0xffffffffffffffff}"},
+		{uint64Slice{math.MaxUint64}, "uint64Slice{@binary: 0xffffffffffffffff}"},
 		{wrapper{partial{1, 2}}, "wrapper{p: partial{a: 1}, @binary: 0x02}"},
 		{embedsFilter{"n", filter{0, []byte{1}}}, `embedsFilter{name: "n", @binary: 0x01}`},
 		{netip.MustParseAddr("1.2.3.4"), "Addr{@binary: 0x01020304}"},
