@@ -127,3 +127,22 @@ func TestSubselectDealsAStructureToAValue(t *testing.T) {
 	s.set(Subselect(MultiPath(Path(Key("b")), Path(Key("a")))), First, None)
 	s.get(L{M{"b": M{"x": 1}}}, Whole(nil))
 }
+
+// TestReplacementEqualsALaterElement checks that a transform of all elements or keys of a stored collection loses
+// nothing if one of them is changed to the old value of a later one.
+func TestReplacementEqualsALaterElement(t *testing.T) {
+	set := newStates(t, MapSchema(String, SetSchema(Long).Subindexed()))
+	set.set(Key("a"), TermVal(Set{1, 2, 3}))
+	set.set(Key("a"), All, Term(ops.Inc))
+	set.get(L{2, 3, 4}, Key("a"), All)
+	set.set(Key("a"), Subselect(All), Nth(0), None)
+	set.get(L{3, 4}, Key("a"), All)
+	set.get(L{2}, Key("a"), View(ops.Count))
+
+	m := newStates(t, MapSchema(Long, String))
+	m.set(TermVal(map[int]string{1: "x", 2: "y"}))
+	m.set(MapKeys, Term(ops.Inc))
+	m.get(L{L{2, "x"}, L{3, "y"}}, All)
+	m.set(All, First, Term(ops.Inc))
+	m.get(L{L{3, "x"}, L{4, "y"}}, All)
+}

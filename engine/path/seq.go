@@ -377,6 +377,7 @@ func allStruct(a at, e *Env, s Struct, next *chain) (any, bool, error) {
 		return nil, false, err
 	}
 	hits, shift, list := false, int64(0), s.Shape() == ShapeList
+	var added []any // inserted last, because a set's new element may equal an old one that is yet to be removed
 	for _, kv := range kvs {
 		x := kv.V
 		if !list {
@@ -397,7 +398,13 @@ func allStruct(a at, e *Env, s Struct, next *chain) (any, bool, error) {
 		hits = true
 		switch at := kv.K; {
 		case !list:
-			err = replaceElem(s, at, nx)
+			if nx != none {
+				if value.Equal(at, nx) {
+					continue
+				}
+				added = append(added, nx)
+			}
+			err = s.Delete(at)
 		case nx == none:
 			err, shift = s.Delete(at.(int64)+shift), shift-1
 		default:
@@ -407,18 +414,12 @@ func allStruct(a at, e *Env, s Struct, next *chain) (any, bool, error) {
 			return nil, false, a.err(err)
 		}
 	}
+	for _, x := range added {
+		if err := s.Put(x, nil); err != nil {
+			return nil, false, a.err(err)
+		}
+	}
 	return s, hits, nil
-}
-
-// replaceElem puts an element of a set in the place of another one.
-func replaceElem(s Struct, old, elem any) error {
-	if elem != none && value.Equal(old, elem) {
-		return nil
-	}
-	if err := s.Delete(old); err != nil || elem == none {
-		return err
-	}
-	return s.Put(elem, nil)
 }
 
 func collect(a at, s Struct) ([]value.Entry, error) {
