@@ -170,8 +170,8 @@ type Mend struct{ Update }
 
 func (x *Mend) apply(d *draft) (uint64, error) { return x.applyUpdate(d, true) }
 
-func (u *Update) applyUpdate(d *draft, mends bool) (uint64, error) {
-	m, next, err := d.successor(u.Module, mends)
+func (u *Update) applyUpdate(d *draft, allowStuck bool) (uint64, error) {
+	m, next, err := d.successor(u.Module, allowStuck)
 	if err != nil {
 		return 0, err
 	}
@@ -254,8 +254,8 @@ func (s *Scale) apply(d *draft) (uint64, error) {
 }
 
 // successor returns a copy of a running module's instance, which the caller modifies and appends as the next instance.
-// If the mends argument is true, successor also accepts a module whose update or scaling is stuck (see Module.Stuck).
-func (d *draft) successor(module string, mends bool) (*Module, *Instance, error) {
+// If allowStuck is true, successor also accepts a module whose update or scaling is stuck (see Module.Stuck).
+func (d *draft) successor(module string, allowStuck bool) (*Module, *Instance, error) {
 	m, err := d.edit(module)
 	switch {
 	case err != nil:
@@ -263,7 +263,7 @@ func (d *draft) successor(module string, mends bool) (*Module, *Instance, error)
 	case m.State == Failed:
 		return nil, nil, refuse(ErrNotFound, "%s is not running because its launch failed (%s): launch it again", module,
 			m.Reason)
-	case m.State != Running && (!mends || m.Stuck() == nil):
+	case m.State != Running && (!allowStuck || m.Stuck() == nil):
 		return nil, nil, refuse(ErrBusy, "module %s is busy (%s): wait for the current operation to finish (see "+
 			`"ramaworkshop status %s")`,
 			module, m.State, module)

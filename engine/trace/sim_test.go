@@ -170,7 +170,7 @@ func TestSimFaults(t *testing.T) {
 		}
 	}
 	t.Logf("what went wrong: %+v, and what traces said of it: %v", all, faultCounts)
-	for _, what := range []string{"twice", "tried again", "leads nowhere"} {
+	for _, what := range []string{"twice", "retried", "leads nowhere"} {
 		if faultCounts[what] == 0 {
 			t.Errorf("no trace says %q: %v", what, faultCounts)
 		}
@@ -211,7 +211,7 @@ func findInconsistency(tr trace.Trace, faultCounts map[string]int) string {
 		}
 		if was := ends[s.Topology]; was.Began <= s.Began {
 			if was.Failed != "" {
-				faultCounts["tried again"]++
+				faultCounts["retried"]++
 			}
 			ends[s.Topology] = s
 		}

@@ -25,7 +25,7 @@ func Grade(t *grade.T) {
 	}
 	if !r.failed {
 		r = launch(t)
-		r.anew = true
+		r.repeated = true
 		r.play(plays[0])
 	}
 	if r.failed {
@@ -79,8 +79,8 @@ type radio struct {
 	all    int
 	loads  int // the number of calls of play
 	failed bool
-	// anew is set on later clusters, which run only after the first cluster has passed its checks.
-	anew bool
+	// repeated is set on later clusters, which run only after the first cluster has passed its checks.
+	repeated bool
 }
 
 func launch(t *grade.T) *radio {
@@ -138,7 +138,7 @@ func (r *radio) look(stopped bool) {
 			switch {
 			case stopped:
 				r.afterStop(int(n) > want)
-			case r.anew:
+			case r.repeated:
 				r.t.Diagnose("stays-in-go", "The song %q was played once on a new cluster, but one of the counts is %v. The "+
 					"grader first ran your module on another cluster, where all counts were correct. A new cluster starts with "+
 					"empty PStates, but Go variables keep their values. Go "+
