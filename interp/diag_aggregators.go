@@ -33,7 +33,7 @@ func (c *checker) explainAggregatorInPath(a argument, text, to string) string {
 		key, ok := ast.Unparen(a.call.Args[i]).(*ast.CallExpr)
 		if !ok || c.text(key.Fun) != "Key" {
 			if strings.HasPrefix(c.text(a.call.Args[i]), "NilToVal(") {
-				continue // omit NilToVal, because an aggregator has its own initial value
+				continue // leave NilToVal out of the suggestion: an aggregator has its own initial value
 			}
 			return fmt.Sprintf(`%s; use Compound(%s, M{"*key": %s}) to update a value inside the PState`,
 				message, pstate, text)

@@ -11,8 +11,9 @@ import (
 // This file explains calls that confuse two related DSL functions with different parameters, such as Compound and
 // CompoundOf.
 
-// pair explains a call with the wrong number of arguments if the arguments fit a related function. It suggests
-// CompoundOf for Compound, for example, and vice versa. It returns "" for other errors.
+// pair detects that a call has confused a pair of related DSL functions, such as Compound and CompoundOf. If the error
+// is a wrong argument count and the arguments fit the other function, it returns a message that suggests that function.
+// Otherwise it returns "".
 func (c *checker) pair(e types.Error) string {
 	_, fn, ok := strings.Cut(e.Msg, " arguments in call to ")
 	fn, _, _ = strings.Cut(fn, "\n")

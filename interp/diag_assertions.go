@@ -39,8 +39,8 @@ type advice struct {
 	altMessage string // the message to append if this edit is offered as an alternative to another one
 }
 
-// held suggests a type assertion if e is caused by a value of type any where Go needs a concrete type. It returns ""
-// for other errors.
+// held explains an error that is caused by a value held in an any where Go needs a concrete type. It returns a message
+// that suggests a type assertion, or "" for other errors.
 func (c *checker) held(e types.Error) string {
 	if !anyError.MatchString(e.Msg) {
 		return ""
@@ -73,8 +73,9 @@ func (c *checker) held(e types.Error) string {
 	return ""
 }
 
-// anyOperands returns the candidates for type assertions in n. It considers n and its operands, if they have the type
-// any. The result has one group for each such expression and, if there are several, a last group with all of them.
+// anyOperands returns the combinations of expressions in n on which to try type assertions. The candidates are n and
+// its operands, if they have the type any. For example, if a and b both have that type, the result for a+b is {a}, {b}
+// and {a, b}.
 func (c *checker) anyOperands(n ast.Node) (out [][]ast.Expr) {
 	var of []ast.Expr
 	switch n := n.(type) {
@@ -130,7 +131,8 @@ func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (o
 	}
 	held := slices.Clone(engineTypes)
 	switch {
-	// Suggest only collections. An int64 would also compile here, because Go can range over an integer.
+	// Suggest only assertions to collections. An assertion to int64 would compile too, because Go can range over an
+	// integer, but it is unlikely to be what the learner wants.
 	case strings.HasPrefix(e.Msg, "cannot range over "):
 		held = []string{"[]any", "map[any]any"}
 	// Try float64 first, because a value that is being converted to an integer is probably not an integer yet.
@@ -183,7 +185,7 @@ func assertionPurpose(t string) string {
 	return ""
 }
 
-// suggestConversion suggests replacements for an invalid conversion of x.
+// suggestConversion suggests fixes for an invalid conversion such as int(x), where x has the type any.
 func (c *checker) suggestConversion(x ast.Expr, intro, name, to string) []advice {
 	var call ast.Node = x
 	for _, n := range c.around(x.Pos()) {
@@ -264,8 +266,8 @@ func (c *checker) typeOf(name string, pos token.Pos) types.Type {
 	return v.Type
 }
 
-// engineType returns the Go type with which the engine represents the named basic type, such as int64 for int or
-// time.Duration. It returns "" if the type is not basic or needs no conversion.
+// engineType returns the Go type that the engine uses for values of the given type, such as "int64" for "int" or
+// "time.Duration". It returns "" if the two are the same, or if the given type is not a number, string or bool.
 func (c *checker) engineType(name string, pos token.Pos) string {
 	t := c.typeOf(name, pos)
 	if t == nil {
@@ -290,7 +292,8 @@ func (c *checker) engineType(name string, pos token.Pos) string {
 	return in
 }
 
-// recordOf returns a hint that Rama passes a struct to Go as a *Record. It returns "" if name is not a struct type.
+// recordOf returns a hint for a learner who expects a struct where Rama passes a *Record. It returns "" unless the
+// given name denotes a struct type.
 func (c *checker) recordOf(name string, pos token.Pos) string {
 	if t := c.typeOf(name, pos); t == nil || !isStruct(t) || !c.importedAt(pos, DSL) {
 		return ""
@@ -310,9 +313,9 @@ func (c *checker) inConversion(pos token.Pos) bool {
 	})
 }
 
-// bestAdvice picks the first suggestion that fixes e and leaves the fewest other errors. It returns the suggestion's
-// text, with an equally good alternative if there is one, and the number of errors left. The last argument is the
-// number of errors without any suggestion.
+// bestAdvice type-checks each suggested fix for e, and picks the first one that fixes e and leaves the fewest other
+// errors. It returns that suggestion's message and the number of remaining errors. If a second suggestion is equally
+// good, the message mentions it too. The baseline is the number of errors in the unmodified program.
 func (c *checker) bestAdvice(e types.Error, as []advice, baseline int) (message string, left int) {
 	left = math.MaxInt
 	more := false

@@ -23,9 +23,10 @@ var closers = map[token.Token]token.Token{
 // maxLayoutTokens limits the search for an unmatched bracket, which takes quadratic time.
 const maxLayoutTokens = 4000
 
-// unbalanced finds the unmatched bracket in source that does not parse. This is needed because the parser often reports
-// the error far below its cause. The function picks the bracket whose removal balances the others and best matches the
-// indentation. The returned sentence is empty if the brackets are balanced or the cause is unclear.
+// unbalanced locates the unmatched bracket in source that does not parse, because the parser often reports the error
+// far below its cause. It blames the bracket whose removal balances the others and best matches the indentation. It
+// returns that bracket's position and an error message. The message is "" if the brackets are balanced or the cause is
+// unclear.
 func unbalanced(name string, text []byte) (at token.Position, sentence string) {
 	tokens := layoutTokens(name, text)
 	least := layoutPenalty(tokens, -1)
@@ -56,12 +57,12 @@ func unbalanced(name string, text []byte) (at token.Position, sentence string) {
 
 func closes(t token.Token) bool { return t == token.RPAREN || t == token.RBRACK || t == token.RBRACE }
 
-// unmatchedPenalty is the penalty for an unmatched bracket. It outweighs any number of oddly
-// indented lines.
+// unmatchedPenalty is the score that layoutPenalty adds for each unmatched bracket. It is large enough to outweigh any
+// number of oddly indented lines.
 const unmatchedPenalty = 1 << 20
 
-// layoutPenalty returns the total penalty for unmatched brackets and inconsistent indentation,
-// ignoring the bracket at index skip.
+// layoutPenalty scores how badly a file's brackets and indentation would match if tokens[skip] were removed. Lower is
+// better.
 func layoutPenalty(tokens []layoutToken, skip int) (n int) {
 	type level struct {
 		layoutToken

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// importAdvice maps each unavailable package to the reason and an alternative. An entry also
-// applies to subpackages that have no entry of their own.
+// importAdvice explains, for each package that programs may not import, why it is unavailable and what to use instead.
+// An entry also applies to subpackages that have no entry of their own.
 var importAdvice = map[string]string{
 	"C": "cgo is not supported; workshop programs are pure Go",
 
@@ -53,7 +53,7 @@ var importAdvice = map[string]string{
 
 const noFiles = "programs have no file access; keep the contents in a string and read it with strings.NewReader"
 
-// deployedImportAdvice overrides the advice above for modules that are deployed to a cluster.
+// deployedImportAdvice overrides importAdvice for modules that are deployed to a cluster.
 var deployedImportAdvice = map[string]string{
 	"os": "a module has no access to the machines it runs on. To give a module data from files, arguments or the " +
 		"environment, append the data as records from a client (an ordinary Go program). Output from fmt goes to the " +
@@ -119,8 +119,8 @@ func importSentence(p string, deployed bool) string {
 	return message + "; the available packages are: " + strings.Join(shortPackages(), ", ")
 }
 
-// isStandardRoot reports whether a path element, such as "encoding", starts the import path of an available package.
-// Any import path that starts with such an element probably belongs to the standard library.
+// isStandardRoot guesses whether an import path belongs to the standard library, given its first element, such as
+// "encoding". It reports whether the path of any importable package starts with that element.
 func isStandardRoot(first string) bool {
 	return slices.ContainsFunc(Packages(), func(p string) bool { return p == first || strings.HasPrefix(p, first+"/") })
 }

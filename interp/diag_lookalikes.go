@@ -49,8 +49,8 @@ func explainLookalike(r rune) string {
 	return ""
 }
 
-// pasted reports one syntax error for each kind of lookalike character in a file. It returns the lines that contain
-// such characters.
+// pasted finds Unicode lookalikes of Go syntax, such as curly quotes, which are common in pasted text. It reports one
+// syntax error for each kind, and returns the lines that contain them.
 func (c *checker) pasted(f File) (lines map[int]bool) {
 	type kind struct {
 		at    token.Position
@@ -92,8 +92,8 @@ func (c *checker) pasted(f File) (lines map[int]bool) {
 	return lines
 }
 
-// merged reports whether one of the syntax errors is on a line with a Git conflict marker. If so, it returns the
-// position at which the conflict starts.
+// merged detects an unresolved Git merge: it reports whether one of the syntax errors is on a line with a conflict
+// marker. If so, it also returns the position at which the conflict starts.
 func merged(f File, list scanner.ErrorList) (at token.Position, ok bool) {
 	lines := bytes.Split(f.Text, []byte("\n"))
 	isMark := func(n int, marks ...string) bool {

@@ -174,8 +174,8 @@ func (c *checker) explainMicrobatchBinding(a argument, text string) string {
 		"statement", message, name, record)
 }
 
-// turned returns a message if the first two arguments of a DSL call are swapped, and otherwise "". It also returns the
-// position of the first argument.
+// turned detects a DSL call whose first two arguments are in reverse order. It returns an error message and the
+// position of the first argument. For any other error, the message is "".
 func (c *checker) turned(e types.Error) (msg string, at token.Pos) {
 	a, ok := c.argumentAt(e.Pos)
 	if !ok {
@@ -225,8 +225,8 @@ func isMisfit(msg string) bool {
 		strings.HasSuffix(msg, "(no value) used as value") || strings.HasSuffix(msg, "(type) is not an expression")
 }
 
-// isList reports whether t is a slice of the named DSL type. An empty name matches a slice of a
-// non-DSL interface type, such as []any.
+// isList reports whether t is a slice of the DSL type with the given name. If the name is "", it instead reports
+// whether t is a slice of a non-DSL interface type, such as []any.
 func isList(t types.Type, of string) bool {
 	s, ok := t.(*types.Slice)
 	if !ok {
@@ -238,8 +238,8 @@ func isList(t types.Type, of string) bool {
 	return isDSL(s.Elem(), of)
 }
 
-// called returns the dataflow equivalent of a direct call of a Go function, such as Call(f, x) for f(x). The second
-// result is false if e is not such a call.
+// called suggests the dataflow syntax for a Go function that the learner has called directly: Call(f, x) for f(x). The
+// second result is false if e is not a direct call of a Go function.
 func (c *checker) called(e ast.Expr) (instead string, ok bool) {
 	call, ok := ast.Unparen(e).(*ast.CallExpr)
 	if !ok || c.info.Types[call.Fun].IsType() || c.info.Types[call.Fun].IsBuiltin() {
@@ -452,7 +452,8 @@ func isStruct(t types.Type) bool {
 	return ok
 }
 
-// calledTooEarly explains superfluous parentheses, as in Term(ops.Inc()) or MapVals(). It returns "" for other errors.
+// calledTooEarly explains an operation or navigator that was called although it should be passed as a value, as in
+// Term(ops.Inc()) or MapVals(). It returns "" for other errors.
 func (c *checker) calledTooEarly(e types.Error) string {
 	nodes := c.around(e.Pos)
 	slices.Reverse(nodes)

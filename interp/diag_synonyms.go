@@ -44,8 +44,8 @@ var synonyms = map[string]map[string]string{
 	DSL + ".PState": {"Find": "SelectOne", "Get": "SelectOne", "Query": "Select"},
 }
 
-// usualIn looks up name in the synonyms of a package or type, ignoring case. It returns the DSL's equivalent, or "" if
-// there is none.
+// usualIn translates a name that is usual in other languages, such as Add, to its equivalent in the given DSL package
+// or type, such as Plus. It ignores case, and returns "" if there is no equivalent.
 func usualIn(path, name string) string {
 	if like := synonyms[path][name]; like != "" {
 		return like
@@ -67,8 +67,9 @@ func exports(path, name string) bool {
 // exitFunc matches the functions that exit the process.
 var exitFunc = regexp.MustCompile(`^(os|syscall)\.Exit$`)
 
-// notImported explains an undeclared name that is caused by a missing import: either a package with that name, or the
-// dot import of the DSL. The second result is true if another error already reports the missing import.
+// notImported explains an "undeclared name" error that is caused by a missing import. The name is either a package that
+// was not imported, or a DSL name that needs the dot import. The second result is true if another error already reports
+// the missing import.
 func (c *checker) notImported(name string, pos token.Pos) (msg string, reported bool) {
 	line, why := "", ""
 	if member := c.memberOf(name, pos); member != "" {
@@ -107,7 +108,8 @@ func (c *checker) forgotDotImport(pos token.Pos) bool {
 	})
 }
 
-// memberOf returns X if the identifier at pos starts the selector name.X, and otherwise "".
+// memberOf returns the name that is selected from the identifier at pos, such as "Println" for the fmt in fmt.Println.
+// It returns "" if no selector follows the identifier.
 func (c *checker) memberOf(name string, pos token.Pos) (member string) {
 	for _, n := range c.around(pos) {
 		if s, ok := n.(*ast.SelectorExpr); ok && s.X.Pos() == pos {
@@ -143,8 +145,8 @@ func (c *checker) declaredBelow(name string, pos token.Pos) string {
 	return ""
 }
 
-// owners returns suggestions of the form "x.Method" for a method name. Each x is a variable in scope at pos whose DSL
-// type has the method. If there is no such variable, each x is the name of a DSL type that has the method.
+// owners suggests receivers for a DSL method, in the form "x.Method". It prefers the variables that are in scope at pos
+// and have the method. If there are none, it uses the names of the DSL types that have the method.
 func (c *checker) owners(method string, pos token.Pos) (out []string) {
 	dsl, err := symbols.Types.Import(DSL)
 	if err != nil || c.pkg == nil {

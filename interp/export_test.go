@@ -5,7 +5,7 @@ import "slices"
 // The variable Instead exposes importAdvice to the tests.
 var Instead = importAdvice
 
-// Checked returns the number of declarations in the session's last program.
+// Checked returns how many declarations the REPL session type-checked as part of its last program.
 func (s *Session) Checked() (n int) {
 	for _, f := range s.files {
 		n += len(f.parts)
@@ -13,7 +13,7 @@ func (s *Session) Checked() (n int) {
 	return n
 }
 
-// Slow returns options that run every function on yaegi.
+// Slow returns options that disable the fast path (package fast), so that yaegi interprets every function.
 func (o LoadOptions) Slow() LoadOptions {
 	o.slow = true
 	return o

@@ -91,7 +91,8 @@ func TestFastPathIsTaken(t *testing.T) {
 	if price("a") != 3.5 || price(1) != 0 || addTwo(1) != 3 {
 		t.Errorf("got %v, %v and %v", price("a"), price(1), addTwo(1))
 	}
-	// Take the lowest allocation count of many calls, because sync.Pool drops frames at random under the race detector.
+	// Take the lowest allocation count of many calls. Under the race detector, sync.Pool drops pooled call frames at
+	// random, so some calls have to allocate a new frame.
 	allocs := make([]float64, 200)
 	for i := range allocs {
 		allocs[i] = testing.AllocsPerRun(1, func() { price("a"); addTwo(1) })
@@ -188,14 +189,15 @@ func compareWithYaegi(t *testing.T, name, text string) []string {
 
 func TestFastPathAgreesWithYaegi(t *testing.T) {
 	for i := range uint64(suite.Size(12, 300)) {
-		// Remove Main, which contains the only call of recover, because most modules do not call recover.
+		// Cut off the generated Main, which contains the only call of recover. The program then resembles a typical
+		// module, which never calls recover.
 		text, _, _ := strings.Cut(progen.Functions("main", *seed+i), "func Main()")
 		compareWithYaegi(t, fmt.Sprint("seed ", *seed+i), text)
 	}
 }
 
-// TestFastPathKeepsValuesApart checks the reuse of frames and the order of evaluation, which the generated programs do
-// not cover.
+// TestFastPathKeepsValuesApart checks that values do not overwrite each other when the fast path reuses call frames. It
+// also checks the order of evaluation. The randomly generated test programs cover neither.
 func TestFastPathKeepsValuesApart(t *testing.T) {
 	got := compareWithYaegi(t, "cases", `package main
 

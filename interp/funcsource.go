@@ -44,8 +44,9 @@ func (p *Program) Declared() []string {
 	return names
 }
 
-// funcSources maps function values to the expressions that produced them. All interpreted functions share one code
-// pointer, so the key is the reflect.Value, which holds the address of the closure.
+// funcSources maps function values to the expressions that produced them. A function's code pointer cannot serve as the
+// key, because all interpreted functions share the same one. The key is instead the function's reflect.Value, which
+// holds the address of its closure.
 type funcSources struct {
 	fset   *token.FileSet
 	info   *types.Info
@@ -74,7 +75,8 @@ func (s *funcSources) describe(n ast.Node) FuncSource {
 	}
 	out.At, out.Text = s.fset.Position(shown.Pos()).String(), s.text(shown)
 	if _, isCall := n.(*ast.CallExpr); isCall && shown != n {
-		// Include the text of the call, because different calls of one function can return different functions.
+		// The function value is the result of a call. Show that call too, because the same factory function can return
+		// different functions at different calls.
 		out.At, out.Text = s.fset.Position(n.Pos()).String(), s.text(n)+"\n\n"+out.Text
 	}
 	return out

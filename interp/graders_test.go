@@ -62,8 +62,9 @@ func orderSensitiveMaps(f *ast.File, info *types.Info) (found []ast.Expr) {
 	return found
 }
 
-// orderMatters reports whether a loop body can exit early or calls a method. Method calls matter because graders use
-// them to access the cluster and to report findings. Other loops only copy or count.
+// orderMatters reports whether the order of a grader's loop iterations can affect the verdict. It assumes so if the
+// loop body can exit early or calls any method, because graders use methods to access the cluster and to report
+// findings.
 func orderMatters(body *ast.BlockStmt, info *types.Info) bool {
 	for n := range ast.Preorder(body) {
 		switch n := n.(type) {

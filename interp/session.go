@@ -20,11 +20,10 @@ import (
 
 // Session runs the input of a REPL in this process, one piece (declaration or statement) at a time.
 //
-// Each piece is compiled as a separate program, together with the earlier declarations. The
-// programs share their types and variables (see link.Kept), so values persist. Launched modules and
-// function values keep running in the program that created them. As a result, the prompt accepts
-// the same code and gives the same diagnostics as a file, and a declaration can replace an older
-// one.
+// Each piece is compiled as a separate program, together with the earlier declarations. The prompt therefore accepts
+// the same code and gives the same diagnostics as a file, and a declaration can replace an older one. The programs
+// share their types and variables (see link.Kept), so values persist. Launched modules and function values keep running
+// the code of the program that created them.
 //
 // Two simpler designs do not work. Rerunning the whole program for each line would repeat its appends. Feeding lines
 // directly to one interpreter would bypass package lower, which corrects the interpreter's deviations from Go.
@@ -58,11 +57,11 @@ type markTable struct {
 
 // Typed is the result of running one declaration or statement that was typed at the prompt.
 type Typed struct {
-	// Text is the source of the piece.
+	// Text is the source of the declaration or statement.
 	Text string
-	// Values are the results, if the piece is an expression.
+	// Values holds the results if the input was an expression.
 	Values []reflect.Value
-	// Defined lists the variables that the piece declared with :=.
+	// Defined lists the variables that the input declared with :=.
 	Defined []string
 	// Gone has a message for each older declaration that was removed because it no longer compiles.
 	Gone []string
@@ -88,9 +87,11 @@ func (s *Session) Continue() { atomic.StoreInt64(&s.stop.N, 0) }
 // Stopped reports whether err was caused by Stop.
 func Stopped(err error) bool { return errors.Is(err, host.ErrStopped) }
 
-// Run splits text into pieces (declarations and statements) and runs them in order. It passes each result to the
-// callback as soon as the result is available. The first argument is the file name to show in positions. Run stops at
-// the first piece that has problems or fails, without undoing earlier pieces. The error is a *Panic or a Problem.
+// Run splits REPL input into declarations and statements, runs them in order, and passes each result to the callback
+// immediately. The first argument is the file name to show in source positions.
+//
+// Run stops at the first compile problem or run-time error, and does not undo the code that has already run. The
+// returned error is a *Panic or a Problem.
 func (s *Session) Run(shown, text string, each func(Typed)) ([]Problem, error) {
 	ps := pieces(text)
 	for _, p := range ps {
@@ -140,7 +141,7 @@ func (s *Session) Run(shown, text string, each func(Typed)) ([]Problem, error) {
 	return nil, nil
 }
 
-// runStatement runs a piece that is not a declaration.
+// runStatement runs a statement or expression that was typed at the prompt.
 func (s *Session) runStatement(d *def) (Typed, []Problem, error) {
 	f, err := parser.ParseFile(token.NewFileSet(), "", bodyHead+d.text+"\n}", parser.SkipObjectResolution)
 	if err != nil {
@@ -181,8 +182,8 @@ func isPrintCall(e ast.Expr) bool {
 
 const bodyHead = fileHead + "func _(){"
 
-// define runs a := statement. The new variables have temporary names until they are initialized,
-// because x := x+1 refers to the previous x.
+// define runs a := statement that was typed at the prompt. The new variables have temporary names until they are
+// initialized, so that the right side of x := x+1 still refers to the previous x.
 func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error) {
 	for _, l := range stmt.Lhs {
 		id, ok := l.(*ast.Ident)
@@ -234,9 +235,9 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 	return t, nil, nil
 }
 
-// declare adds declarations, runs their initializers and removes the declarations that they replace. The compiled
-// program normally includes only the earlier declarations that it needs. If the last argument is true, it includes all
-// of them.
+// declare adds declarations to the session, runs their initializers, and removes older declarations of the same names.
+// The new declarations are normally compiled with only their dependencies. If the last argument is true, they are
+// compiled with all of the session's declarations.
 func (s *Session) declare(news []*def, all bool) (t Typed, _ []Problem, _ error) {
 	var names []declaredName
 	for _, d := range news {

@@ -16,8 +16,8 @@ type Candidate struct {
 	Name string
 	// Shape is the type of a value, the signature of a function, or the word "type" or "package".
 	Shape string
-	// Package is the import path of the declaring package, or "" for names declared at the prompt. The Of field names
-	// the type that a field or method belongs to, and is otherwise "".
+	// Package is the import path of the declaring package, or "" for names declared at the prompt. For a field or
+	// method, Candidate.Of is the name of the type that it belongs to.
 	Package, Of string
 }
 

@@ -14,7 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/symbols"
 )
 
-// def is a piece of input, with the information needed to include it in a session's programs.
+// def is one declaration or statement of a REPL session, with the information needed to compile it as part of the
+// session's programs.
 type def struct {
 	piece
 	shown      string // the file name used in positions
@@ -28,13 +29,15 @@ type def struct {
 	qualifyDSL bool              // whether DSL names need the prefix "rama."
 	opened     bool              // whether the piece comes from a file rather than the prompt
 	ran        bool
-	// dataflow is set if the piece is a list of dataflow statements. The generated code passes the list to rama.Run.
+	// dataflow is set if the input is a comma-separated list of dataflow statements. The generated code passes the list
+	// to rama.Run.
 	dataflow bool
 
-	// types maps each variable's name to its type, as source text. After a variable is initialized, later programs
-	// declare it as "var x T" without the initializer, whose names may since have been redeclared or removed.
+	// types maps each declared variable's name to its type, as source text. Once a variable is initialized, the
+	// session's later programs declare it as "var x T". They omit the initializer, because it may use names that have
+	// since been redeclared or removed.
 	types map[string]string
-	paths map[string]string // the packages used in types: name → path
+	paths map[string]string // the packages that def.types refers to: name → path
 }
 
 type defKind int
@@ -50,8 +53,9 @@ const (
 // generatedPrefix is the prefix of the identifiers that the session generates.
 const generatedPrefix = "whatWasTyped"
 
-// source returns the Go source for d, and the import paths that it needs by package name. The taken map holds the names
-// that the program declares. Such a name shadows a package of the same name.
+// source returns the Go source for d, and the imports that it needs (package name → path). The argument is the set of
+// names that the program declares. A package with one of these names is not imported, because the declaration shadows
+// it.
 func (d *def) source(taken map[string]bool) (text string, paths map[string]string) {
 	if d.types != nil {
 		return d.typedSource(), d.paths
@@ -140,7 +144,7 @@ func (d *def) has(name string) bool {
 	return slices.ContainsFunc(d.names, func(n declaredName) bool { return n.name == name })
 }
 
-// recordTypes marks the piece as run and records the types of its variables.
+// recordTypes records that d has run, and saves the types of the variables that it declares.
 func (d *def) recordTypes(pkg *types.Package) {
 	d.ran = true
 	if d.kind == declaring && d.first != token.VAR {
@@ -180,7 +184,8 @@ func (s *typeFormatter) qualified(p *types.Package) string {
 	return name
 }
 
-// checkNameable clears s.ok if t contains a type that cannot be named outside its declaring scope.
+// checkNameable sets s.ok to false if t cannot be written in generated source, because it contains a type that is
+// visible only in its declaring scope.
 func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 	if seen[t] {
 		return
@@ -229,8 +234,9 @@ func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 
 func offered(path string) bool { return slices.Contains(Packages(), path) }
 
-// fixResultCount adjusts d if its expression does not have exactly one value: it records the number
-// of results, or turns a call without results into a statement. It reports whether it changed d.
+// fixResultCount corrects the initial assumption that an expression typed at the prompt has exactly one value. It
+// records the actual number of results in d, or turns a call without results into a statement. It reports whether it
+// changed d.
 func (d *def) fixResultCount(c *checker) bool {
 	last := c.parsed[len(c.parsed)-1]
 	spec := last.Decls[len(last.Decls)-1].(*ast.GenDecl).Specs[0].(*ast.ValueSpec)
@@ -299,7 +305,7 @@ func (d *def) recordImports() (out []Problem) {
 	return out
 }
 
-// syntax returns the syntax errors of a piece.
+// syntax returns the syntax errors of one declaration or statement. The argument is the file name to show in positions.
 func (p piece) syntax(shown string) []Problem {
 	head, end := fileHead, "\n"
 	switch {

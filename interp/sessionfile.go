@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// sessionFile is a generated file of declarations. Declarations share a file where possible,
-// because the type checker processes hundreds of names for each file that imports the DSL.
+// sessionFile is a generated source file that holds declarations of a REPL session. The session uses as few files as
+// possible, because each file that dot-imports the DSL makes the type checker process hundreds of names.
 type sessionFile struct {
 	text  strings.Builder
 	paths map[string]string

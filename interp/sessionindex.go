@@ -8,22 +8,22 @@ import (
 	"strings"
 )
 
-// defs indexes a session's declarations by the names that they declare and use. A piece is compiled
-// with only its dependencies, so its cost does not grow with the session.
+// defs indexes a REPL session's declarations by the names that they declare and use. The index lets each input be
+// compiled with only its dependencies, so that compile time does not grow with the session.
 type defs struct {
 	list  []*def // sorted by sequence number
 	by    map[string]*def
 	uses  map[int][]string // sequence number → the names that the declaration uses
 	users map[string][]int // name → sequence numbers of the declarations that use it; may be stale
 	types map[int]*def     // the type and method declarations
-	// varsByType maps a type to the sequence numbers of the variable declarations with that type. It covers only types
-	// that refer to a type declared in the session. Entries may be stale.
+	// varsByType maps a type's source text to the sequence numbers of the variable declarations with that type. It
+	// covers only the session's own types and types built from them, such as []T. Entries may be stale.
 	varsByType map[string][]int
 
 	// The changed map holds the declarations that have changed since the last call of Changes. The value is nil for a
 	// removed declaration.
 	changed     map[int]*def
-	replacesAll bool // whether the changed map is a full snapshot rather than a delta
+	replacesAll bool // whether defs.changed is a full snapshot rather than a delta
 }
 
 func newDefs(list []*def) *defs {
@@ -106,7 +106,8 @@ func (d *def) usedNames() (out []string) {
 func (ds *defs) dependents(names []declaredName) (out []*def) {
 	var look []string
 	also := func(names []declaredName) {
-		// A method is named "Type.Method", so look for the users of both parts.
+		// A method's name has the form "Type.Method". Treat any declaration that mentions either the type or the method
+		// as a dependent.
 		for _, n := range names {
 			look = append(look, strings.Split(n.name, ".")...)
 		}
@@ -133,9 +134,9 @@ func (ds *defs) dependents(names []declaredName) (out []*def) {
 	return out
 }
 
-// dependencies returns the declarations in ds that are required, directly or indirectly, to compile news and olds. The
-// declarations in olds are already in ds, and those in news are not. The result includes every type declaration,
-// because an interface can hold a value of any type.
+// dependencies returns the indexed declarations that are needed, directly or indirectly, to compile the given ones. The
+// first argument lists declarations that are not indexed yet, and the second lists indexed ones. The result always
+// includes every type declaration, because an interface can hold a value of any type.
 func (ds *defs) dependencies(news, olds []*def) []*def {
 	in := map[int]*def{}
 	var look []*def

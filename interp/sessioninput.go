@@ -47,7 +47,7 @@ func tokenize(text string) (out []lexeme, open bool) {
 	}
 }
 
-// Whole reports whether text is complete input: all brackets are closed, and the last line needs no
+// Whole reports whether the text typed at the prompt is complete: all brackets are closed, and the last line needs no
 // continuation.
 func Whole(text string) bool {
 	ws, open := tokenize(text)

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 )
 
-// marked returns the total number of marks (see markTable) in the session's programs so far.
+// marked returns how many marks (numbers that identify statements) the session's programs have used so far.
 func (s *Session) marked() int64 {
 	if len(s.marks) == 0 {
 		return 0
@@ -20,7 +20,7 @@ func (s *Session) marked() int64 {
 	return last.before + int64(len(last.at))
 }
 
-// mark records the statement positions of a program.
+// mark records the source position for each of a program's marks (the numbers that identify its statements).
 func (s *Session) mark(c *Checked) {
 	p := markTable{before: s.marked()}
 	for _, pos := range c.unit.Marks {
@@ -29,7 +29,7 @@ func (s *Session) mark(c *Checked) {
 	s.marks = append(s.marks, p)
 }
 
-// position returns the source position for a mark in any of the session's programs.
+// position returns the source position of the statement with the given number, in any of the session's programs.
 func (s *Session) position(mark int64) token.Position {
 	for _, p := range slices.Backward(s.marks) {
 		if n := mark - p.before; n > 0 && n <= int64(len(p.at)) {
@@ -111,7 +111,8 @@ func (s *Session) needs(m *types.Func) string {
 	return strings.Join(ids, "+")
 }
 
-// DSL returns a DSL name as it must be written at the prompt, qualified if necessary.
+// DSL returns a DSL name as it must be typed at the prompt. It adds the prefix "rama." if the session cannot dot-import
+// the DSL because of a name conflict.
 func (s *Session) DSL(name string) string {
 	if s.qualifyDSL {
 		return "rama." + name

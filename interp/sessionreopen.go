@@ -15,9 +15,9 @@ type Reopened struct {
 	Gone []string
 }
 
-// Reopen reloads the files that the session was opened with. Unchanged variables keep their values,
-// and those that depend on a changed declaration are initialized again. If Reopen returns problems
-// or an error, the session is unchanged.
+// Reopen reloads the files that the session was opened with. A variable is initialized again if its declaration or one
+// of its dependencies has changed. All other variables keep their values. If Reopen returns problems or an error, the
+// session is unchanged.
 func (s *Session) Reopen(files []File) (r Reopened, problems []Problem, err error) {
 	if _, problems := Check(files, CheckOptions{}); len(problems) > 0 {
 		return r, problems, nil
@@ -72,9 +72,9 @@ func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed 
 		}
 	}
 	slices.Sort(r.Removed)
-	// Propagate the changes to dependent declarations. A function that uses a changed name is not reported as changed,
-	// because its names are resolved again. But a variable whose initializer calls such a function must be initialized
-	// again.
+	// Propagate the changes to dependent declarations. Suppose that "var v = f()", and f uses a changed name. Then v
+	// must be initialized again. The function f does not count as changed, because it picks up the new declaration
+	// whenever it is compiled.
 	through := maps.Clone(changed)
 	for again := true; again; {
 		again = false

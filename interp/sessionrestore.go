@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
-// Definition is a declaration made in a session. Unless Value is set, it can be restored in another
-// session.
+// Definition is a declaration made in a REPL session, in a form that [Session.Restore] can load into another session.
+// Ordinary variables (see the Value field) cannot be restored.
 type Definition struct {
 	N           int // sequence number
 	Shown, Text string
@@ -92,7 +92,8 @@ func (s *Session) Changes() (news []Definition, gone []int, all bool) {
 	return news, gone, all
 }
 
-// restorable reports whether a definition can be repeated in another session with the same result.
+// restorable reports whether a declaration can be run again in a new session with the same result. This is true of
+// functions, types and constants, and of variables that hold a module or a dataflow function or operation.
 func (d *def) restorable() bool {
 	if d.kind == declaring && d.first != token.VAR {
 		return true
@@ -105,8 +106,8 @@ func (d *def) restorable() bool {
 	return true
 }
 
-// Restore declares the definitions of another session. It returns a message for each definition that it dropped because
-// the definition refers to a lost variable.
+// Restore loads the definitions of an earlier session into this one. Ordinary variables do not survive a session, so
+// definitions that refer to them are dropped. Restore returns a message for each dropped definition.
 func (s *Session) Restore(ds []Definition) (gone []string, err error) {
 	if len(ds) == 0 {
 		return nil, nil

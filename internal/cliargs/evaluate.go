@@ -28,8 +28,9 @@ var (
 	unimported = regexp.MustCompile(`^package (\w+) is not imported; add import .*`)
 )
 
-// replaceUUIDs replaces each UUID in text with a variable, because Go has no UUID literals. It returns the new text and
-// the declarations of the variables. A variable's name has the same length as a UUID, so error positions stay correct.
+// replaceUUIDs replaces each UUID in a Go expression with a variable, because Go has no UUID literals. It returns the
+// new expression and the declarations of the variables. Each variable's name is as long as a UUID, so the columns in
+// compile errors also apply to the original expression.
 func replaceUUIDs(text string) (replaced, vars string) {
 	declared := map[string]bool{}
 	replaced = uuids.ReplaceAllStringFunc(text, func(s string) string {
@@ -48,12 +49,13 @@ func replaceUUIDs(text string) (replaced, vars string) {
 	return replaced, vars
 }
 
-// argumentName is the name of the generated variable and file that hold the expression.
+// argumentName is the name of the variable and of the source file that are generated to evaluate a command-line
+// argument as a Go expression.
 const argumentName = "typedInAShell"
 
-// evaluate returns the value of the Go expression open+text+end. It is evaluated in the package of
-// the given source, or in a new package if the source is nil. Problem positions are relative to
-// text.
+// evaluate interprets a command-line argument as a Go expression. The open and end strings are placed around the text,
+// for example "Path(" and ")". If a module's source is given, the expression is evaluated in that module's package. The
+// positions of compile problems are relative to the text argument.
 func evaluate(open, text, end string, source *bundle.Source) (any, []interp.Problem, error) {
 	replaced, vars := replaceUUIDs(text)
 	name, files := argumentName, make([]interp.File, 1)
@@ -98,7 +100,8 @@ func evaluate(open, text, end string, source *bundle.Source) (any, []interp.Prob
 	return v.Interface(), nil, nil
 }
 
-// positionedError converts a problem to an error that shows its position in text.
+// positionedError converts a compile problem in a command-line argument to an error that quotes the argument and marks
+// the problem's position.
 func positionedError(what, text string, p interp.Problem) error {
 	lines := strings.Split(text, "\n")
 	if p.File != argumentName {

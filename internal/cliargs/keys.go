@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// CheckKeys checks the Key and Must navigators at the start of a path against a PState's schema. It returns a message
-// about the first key that the schema does not allow, or "" if all keys are allowed. A path with such a key is still
-// valid: it selects nil.
+// CheckKeys returns a warning if a path looks up a key that a PState's schema rules out, such as a misspelled field
+// name. Otherwise it returns "". The warning explains to the user why the path selects nil. Only the Key and Must
+// navigators at the start of the path are checked.
 func CheckKeys(s *pstate.Schema, nav []path.Nav) string {
 	for _, n := range nav {
 		if n.Name != "Key" && n.Name != "Must" {
@@ -53,7 +53,8 @@ func childSchema(s *pstate.Schema, k any) (in *pstate.Schema, why string) {
 		if names = s.Record.Fields; s.MayHave(fmt.Sprint(k)) {
 			return nil, ""
 		}
-	// Accept the key. A List takes an index, and running the path reports any other invalid key.
+	// For all other schemas, give no warning. A list accepts an index as its key, and any invalid key causes an error
+	// when the path runs.
 	default:
 		return nil, ""
 	}

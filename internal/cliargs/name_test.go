@@ -13,7 +13,7 @@ import (
 func TestNames(t *testing.T) {
 	there := []string{"*edits", "*words"}
 	for name, want := range map[string]string{
-		"*words": "", "*nothing": "", // the engine checks whether the depot exists
+		"*words": "", "*nothing": "", // unknown names pass too: the engine reports them later
 		"words": "'*words'", "word": "'*words'", "notes.txt": "'*edits'", "": "'*edits'",
 	} {
 		checkError(t, name, cliargs.Depot(name, there), want)

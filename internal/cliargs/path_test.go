@@ -20,7 +20,7 @@ func TestPath(t *testing.T) {
 	}
 }
 
-// TestPathMistakes checks that an error shows its position in the path.
+// TestPathMistakes checks that the error for an invalid path marks the position of the mistake.
 func TestPathMistakes(t *testing.T) {
 	for text, want := range map[string]string{
 		`Key("é"), Kay("b")`:         "Kay is not declared; did you mean Key?\n  Key(\"é\"), Kay(\"b\")\n            ^",

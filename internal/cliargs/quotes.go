@@ -31,11 +31,12 @@ func isUndeclared(p interp.Problem) bool {
 
 var word = regexp.MustCompile(`^[\pL_][\pL\d_]*`)
 
-// missingQuotesError returns an error with a corrected argument if the problems suggest that the shell removed the
-// double quotes from strings. Otherwise it returns nil.
+// missingQuotesError detects that the shell has removed the double quotes from an argument, turning Key("a") into
+// Key(a). The symptom is that all compile problems are undeclared names. It returns an error that shows the correctly
+// quoted argument, or nil if the problems have another cause.
 //
-// The last parameter corrects a string that is outside all brackets, for example from "a" to Key("a"). If that
-// parameter is nil, such a string cannot be corrected, and the result is nil.
+// The callback rewrites a string that is not inside brackets, for example from "a" to Key("a"). If the callback is
+// needed but is nil, missingQuotesError returns nil.
 func missingQuotesError(what, text string, problems []interp.Problem, outside func(key string) string) error {
 	if strings.ContainsAny(text, "\"\n") {
 		return nil

@@ -17,9 +17,9 @@ import (
 // NewUUID( or []byte{.
 var expression = regexp.MustCompile(`^(\[(\d*|\.{3})\]|map\[[\w.]+\])*[\pL_][\pL\d_.]*[{(]`)
 
-// Value parses a value given as JSON, as a UUID, in the format of value.Exact, or as a Go expression. Only for a Go
-// expression, Value calls the source function to load the module's source. The expression can then construct the
-// module's record types, which JSON cannot represent.
+// Value parses a command-line argument that is JSON, a UUID, the output of value.Exact, or a Go expression. A Go
+// expression can construct the module's record types, so in that case Value calls the callback to load the module's
+// source code.
 func Value(text string, source func() (*bundle.Source, error)) (any, error) {
 	// Remove a byte order mark, because the argument may be the contents of a file.
 	text = strings.TrimPrefix(text, "\ufeff")
@@ -75,7 +75,7 @@ func jsonError(text string, err error) error {
 	case text == "":
 		return fmt.Errorf("the value is empty; to pass an empty string from a shell, write %s", `'""'`)
 	case strings.Contains(text, `"`), json.Valid([]byte(text)),
-		// No strings to quote.
+		// A list without letters or colons, such as "[1, 2", contains no strings, so advice on quoting would not help.
 		text[0] == '[' && !strings.Contains(text, ":") && !strings.ContainsFunc(text, unicode.IsLetter):
 		return fmt.Errorf("invalid value %s: %w", short, err)
 	case strings.ContainsAny(text[:1], "{["):

@@ -33,8 +33,8 @@ func emptyCluster(t *testing.T, workers int) *clustertest.Cluster {
 	return c
 }
 
-// A transfer record is a single number, from which the accounts and the amount are derived. A teller is a goroutine
-// that appends transfers.
+// These are the numbers of bank accounts and of tellers (goroutines that append transfers). Each transfer is a single
+// integer, from which its accounts and its amount are derived.
 const accounts, tellers = 7, 4
 
 func payer(n int64) string { return fmt.Sprint("account ", n%accounts) }
@@ -228,8 +228,9 @@ func (r replies) Receive(_ *link.Link, messages [][]byte) {
 	}
 }
 
-// TestStalledBackup stalls a backup client while appends are blocked for the consistent snapshot. It checks that the
-// worker resumes appends after a timeout, and that the client gets no data.
+// TestStalledBackup checks that a stalled backup cannot block appends forever. The backup client asks the worker to
+// pause writes for a snapshot, and then does nothing. The worker must resume writes after a timeout, and must fail the
+// backup.
 func TestStalledBackup(t *testing.T) {
 	t.Parallel()
 	c := emptyCluster(t, 1)

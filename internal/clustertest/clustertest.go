@@ -19,7 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
-// Cluster is a client and the workers of its modules.
+// Cluster is a test cluster in one process. It consists of a client and the workers of all launched modules.
 type Cluster struct {
 	*engine.Router // the client
 	Net            *link.Memory
@@ -137,7 +137,7 @@ func (c *Cluster) Update(ctx context.Context, m *engine.Module, del []string) er
 	return nil
 }
 
-// start starts all workers of an instance.
+// start starts all workers for a new instance (deployment) of a module.
 func (c *Cluster) start(ctx context.Context, m *engine.Module, l engine.Launch) error {
 	c.incarnation++
 	instance := c.incarnation
@@ -183,7 +183,7 @@ func (c *Cluster) startWorker(
 	return w, at, err
 }
 
-// Program returns the clients' view of a module.
+// Program returns the task.Program that the cluster's client holds for a module.
 func (c *Cluster) Program(module string) (*task.Program, error) {
 	p, _, err := c.modules.Module(module)
 	return p, err
@@ -205,7 +205,7 @@ func (c *Cluster) Traces(ctx context.Context, module string, of trace.Record) ([
 	return c.modules.Traces(ctx, module, of)
 }
 
-// Addresses returns the addresses of a module's workers, for Net.Break.
+// Addresses returns the addresses of a module's workers. Tests pass them to Net.Break to break connections.
 func (c *Cluster) Addresses(module string) []string {
 	c.places.mu.Lock()
 	defer c.places.mu.Unlock()

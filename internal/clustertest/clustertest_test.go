@@ -154,8 +154,8 @@ func TestOneWorkerIsDead(t *testing.T) {
 	}
 }
 
-// TestSlowQueryElsewhere checks that the client's timeout for a blocked local thread does not apply to a query that
-// runs on a remote worker.
+// TestSlowQueryElsewhere checks that a client waits for a slow query on a remote worker. The engine has a timeout for
+// blocked task threads in the client's own process, and that timeout must not apply here.
 func TestSlowQueryElsewhere(t *testing.T) {
 	m, err := ramabridge.Module(Module("Slow", func(setup *Setup, topologies *Topologies) {
 		topologies.Query("wait", In("*ms"), "*ms", Call(func(ms int) {
@@ -263,8 +263,8 @@ func TestRestart(t *testing.T) {
 	t.Logf("%d words were acknowledged, %d are counted, the slowest append took %d ms", done.Load(), sum, slowest.Load())
 }
 
-// TestLeaveEndless checks that a worker can shut down while module code blocks a thread forever. The worker must store
-// none of the queued requests, because they are retried on its replacement.
+// TestLeaveEndless checks that a worker can shut down while module code blocks a thread forever. The worker must not
+// store the appends that are queued for that thread, because they are retried on the worker's replacement.
 func TestLeaveEndless(t *testing.T) {
 	release := make(chan struct{})
 	m, err := ramabridge.Module(Module("Endless", func(setup *Setup, topologies *Topologies) {
@@ -288,7 +288,7 @@ func TestLeaveEndless(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if busy := part.Busy(time.Hour); len(busy) > 0 { // a blocked thread is reported immediately
+	if busy := part.Busy(time.Hour); len(busy) > 0 {
 		t.Errorf("while nothing comes, it is held by %v", busy)
 	}
 	var waits []engine.Pending
@@ -345,8 +345,8 @@ func TestBusyMigrating(t *testing.T) {
 	awaitBusy(t, part, task.Busy{Task: value.TaskOf(int64(7), 2), Migrating: "*d", Migration: "m1"})
 }
 
-// awaitBusy waits until want describes the only blocked thread of a module. It polls because other threads can briefly
-// appear blocked on a loaded machine.
+// awaitBusy waits until exactly one of a module's threads is reported as blocked, with the expected details. It polls
+// because other threads can briefly appear blocked on a loaded machine.
 func awaitBusy(t *testing.T, part engine.Part, want task.Busy) {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); ; time.Sleep(time.Millisecond) {

@@ -55,7 +55,7 @@ func expectDiverged(t *testing.T, r *clustertest.Replica) {
 
 func TestComparisonFindsDivergedReplica(t *testing.T) {
 	c := replicatedLedger(t)
-	for range suite.Size(1, 3) { // in the long suite, the data has several parts
+	for range suite.Size(1, 3) { // the long suite stores enough data for a comparison in several parts
 		must(t, appendRecord(t.Context(), c, "*routed", strings.Repeat("x", suite.Size(10, 12<<20))))
 	}
 	l := startLoad(t, c)

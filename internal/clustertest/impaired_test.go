@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// In this test, both workers have their replica 1 on the node "n1", their replica 2 on "n2", and so on.
+// TestLeadersLeaveImpairedNodes checks that leadership moves away from nodes that have a broken link or a bad disk.
+// Each worker has its replica 1 on the node "n1", its replica 2 on "n2", and so on.
 func TestLeadersLeaveImpairedNodes(t *testing.T) {
 	c := replicatedLedger(t)
 	l := startLoad(t, c)

@@ -15,8 +15,9 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// TestLargeResults checks the size limit of a result, which is 2 MB for a memory budget of 8 MB. The PState holds 1.2
-// MB under the key "some", and 2.4 MB under the key "many".
+// TestLargeResults checks the size limit on the result of a select. The test uses a memory budget of 8 MB, which gives
+// a limit of 2 MB. The value under the key "some" (1.2 MB) is below the limit, and the value under "many" (2.4 MB) is
+// above it.
 func TestLargeResults(t *testing.T) {
 	const some, many = 600, 1200
 	ctx := t.Context()

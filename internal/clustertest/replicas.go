@@ -16,8 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker/replicated"
 )
 
-// Replica is one replica of a worker. It remains valid when the replica is restarted. The test cluster has no
-// conductors, so its client.Map lists the replicas but does not identify the leaders.
+// Replica is a test's handle to one replica of a worker. The handle remains valid when the replica is restarted.
 type Replica struct {
 	ID     uint64
 	Worker int
@@ -96,8 +95,9 @@ func (m *runningModule) leader(worker int) (best *Replica) {
 	return best
 }
 
-// Fetch copies the data of a replicated module to a directory, as if the module were scaled to one worker. It returns
-// when the leaders have shut down. See worker.Fetch for the callback.
+// Fetch copies the data of a replicated module to a directory, as if the module were scaled to one worker. It calls the
+// callback once the existing data has been copied. It then keeps copying new writes until the module's leaders have
+// shut down.
 func (c *Cluster) Fetch(ctx context.Context, module, dir string, caught func()) error {
 	c.mu.Lock()
 	m := c.running[module]
@@ -110,7 +110,8 @@ func (c *Cluster) Fetch(ctx context.Context, module, dir string, caught func()) 
 		worker.Before{Instance: m.instance, Threads: m.l.Threads, Workers: m.l.Workers}, caught)
 }
 
-// leaderMap is a client.Map that also lists the leader of each worker, like the map of a cluster with conductors.
+// leaderMap wraps the test cluster's client.Map, which lists only replicas, and adds the leader of each worker. In a
+// real cluster, the conductors supply the leaders.
 type leaderMap struct {
 	client.Map
 	modules *client.Cluster
@@ -134,7 +135,8 @@ func (c *Cluster) Replicas(module string, worker int) []*Replica {
 	return c.running[module].replicas[worker*c.Replication:][:c.Replication]
 }
 
-// Leader returns the replica that serves a worker in the highest term, or nil.
+// Leader returns the replica that is a worker's serving leader, or nil if there is none. If several replicas claim to
+// lead, it returns the one with the highest Raft term.
 func (c *Cluster) Leader(module string, worker int) *Replica {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -178,7 +180,8 @@ func (r *Replica) Check(ctx context.Context, c client.Check) client.Checked {
 // Err returns the error that stopped the replica's process, or nil.
 func (r *Replica) Err() error { return r.process.Err() }
 
-// Abandon notifies the replica that every attempt to scale the module has failed.
+// Abandon notifies the replica that scaling has been abandoned. A replica that stopped serving because its data was
+// copied for scaling can then serve again.
 func (r *Replica) Abandon() { r.process.SetGroup(r.group(true)) }
 
 // Impair tells the replica which nodes are impaired. The replica with the ID 1 is on the node "n1", and so on.

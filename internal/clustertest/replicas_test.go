@@ -197,8 +197,8 @@ func TestWatchAndOptionSurviveFailover(t *testing.T) {
 	}
 }
 
-// TestFailoverOfMirror checks that a module can fail over while the source module of its mirror is down. Afterward,
-// processing must resume from the previous position.
+// TestFailoverOfMirror uses a module, Copy, that mirrors a depot of the module Ledger. It checks that Copy can fail
+// over while Ledger is down, and that Copy later resumes from its previous position in the depot.
 func TestFailoverOfMirror(t *testing.T) {
 	c := replicatedLedger(t)
 	m, err := ramabridge.Module(Module("Copy", func(setup *Setup, topologies *Topologies) {
@@ -238,8 +238,8 @@ func TestFailoverOfMirror(t *testing.T) {
 	}
 }
 
-// TestSeal checks that no later leader accepts records once a leader has finished copying a module's data for scaling.
-// Such records would be missing from the copy.
+// TestSeal checks that a replica group is sealed (accepts no more records) once its data has been copied for scaling,
+// even if it elects a new leader. Any later record would be missing from the copy.
 func TestSeal(t *testing.T) {
 	suite.OnlyLong(t)
 	c := replicatedLedger(t)
@@ -256,8 +256,8 @@ func TestSeal(t *testing.T) {
 	}
 	must(t, <-copied)
 
-	// Fail over twice. The second failover acts as a delay: if the first new leader wrongly starts serving, it does so
-	// long before that failover ends.
+	// Force two elections in worker 1. They take long enough that worker 0 would be serving again by the end, if it
+	// wrongly ignored the seal.
 	replicas := slices.Concat(c.Replicas("Ledger", 0), c.Replicas("Ledger", 1))
 	for range 2 {
 		at := -1

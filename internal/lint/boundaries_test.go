@@ -13,8 +13,8 @@ import (
 
 const raftLibrary = "github.com/hashicorp/raft"
 
-// forbiddenImports lists the imports that are forbidden although the order of the layers would allow them. The rules
-// also apply to indirect imports. A directory stands for all packages below it.
+// forbiddenImports lists direct and indirect imports that are forbidden, in addition to the general rule that no
+// package imports a higher layer. Each directory includes all packages below it.
 var forbiddenImports = []struct{ from, to, why string }{
 	{"engine", module + "cluster", "the engine must run without a cluster"},
 	{"engine/task", module + "engine/sched", "the state machine must not depend on a scheduler"},
@@ -111,7 +111,8 @@ var nondeterministic = strings.Fields(`time.Now time.Since time.Until time.Sleep
 	time.NewTimer time.NewTicker context.WithTimeout context.WithTimeoutCause context.WithDeadline
 	context.WithDeadlineCause uuid.New uuid.NewString uuid.NewRandom uuid.NewV7`)
 
-// impurities returns the constructs in a file that the state machine of a thread must not use.
+// impurities returns the constructs in a file that a pure state machine must not use: go statements, clocks and global
+// randomness. Unless mayWrite is true, it also returns uses of Apply, which writes to the store.
 func impurities(f *ast.File, mayWrite bool) (found []ast.Node) {
 	ast.Inspect(f, func(n ast.Node) bool {
 		switch n := n.(type) {

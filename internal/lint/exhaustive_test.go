@@ -28,8 +28,8 @@ func (k structType) hasField(field string) bool {
 // them is enough.
 var exhaustiveFuncs = []struct {
 	dir string
-	// The selector chooses the types to check. It is either a method that they have or the first letter of their names.
-	// If the field pattern is set, only types with a matching field are checked.
+	// The selector is a method name or a single letter. It selects the types that have that method, or whose names
+	// start with that letter. The optional field pattern narrows the selection to the types that have a matching field.
 	selector, field string
 	funcs           []string
 	exempt          string // the types that need not be mentioned

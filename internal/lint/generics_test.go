@@ -9,8 +9,8 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// libraryGeneric returns a chain of fields and methods from t to a generic type of a third-party library, or nil if
-// there is none.
+// libraryGeneric searches for a third-party generic type that is reachable from t. It returns the chain of fields and
+// methods that leads to that type, or nil if there is none.
 func libraryGeneric(t types.Type, visited map[types.Type]bool) []string {
 	if t = types.Unalias(t); visited[t] {
 		return nil

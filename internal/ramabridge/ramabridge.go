@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// Module converts a *rama.ModuleDef, and returns ErrNone for any other value. It is a variable
-// because the engine's packages cannot import rama, which imports them.
+// Module converts a *rama.ModuleDef to the engine's representation, and returns ErrNone for any other value. Package
+// rama sets this variable, so that lower layers can call the conversion without an import cycle.
 var Module func(def any) (*engine.Module, error)
 
 // Path compiles a []rama.Nav, and returns ErrNone for any other value.

@@ -20,8 +20,8 @@ var escapes = append([]func(string) string{
 	html.EscapeString,
 }, wrappers...)
 
-// wrappers are the encodings that programs may apply to text that is already escaped. For example, a log line may quote
-// an error message that contains an escaped URL.
+// wrappers are the encodings that a program may apply to a secret that has already been escaped once. For example, a
+// secret may be escaped in a URL, and a log line may then quote that URL.
 var wrappers = []func(string) string{
 	func(s string) string { return s },
 	url.QueryEscape,
@@ -43,8 +43,8 @@ func jsonString(s string, escapeHTML bool) string {
 // forms returns the plain and encoded strings in which a secret may appear. It omits strings that contain a line break,
 // because logs are processed line by line.
 func forms(value string) map[string]bool {
-	// Collect the untrimmed and the fully trimmed forms. A partly trimmed secret needs no entry, because it consists of
-	// a fully trimmed form plus white space and quotes.
+	// A program may clean up a secret before printing it. So also collect the value without line breaks, its individual
+	// lines, and their variants without surrounding white space and quotes.
 	plain := []string{value, strings.NewReplacer("\r", "", "\n", "").Replace(value)}
 	for _, part := range append(strings.FieldsFunc(value, func(r rune) bool { return r == '\n' || r == '\r' }), value) {
 		part = strings.TrimSpace(strings.TrimPrefix(part, "\ufeff"))

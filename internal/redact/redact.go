@@ -60,8 +60,8 @@ func (s *Set) With(name, value string) *Set {
 	for _, form := range slices.SortedFunc(maps.Keys(labels), longestFirst) {
 		pairs = append(pairs, form, labels[form])
 	}
-	// Map each label to itself, so that redacting a message twice leaves the labels intact even if a label contains a
-	// secret's value.
+	// Also replace each label, such as "[secret NAME]", with itself. Otherwise, redacting a message a second time would
+	// damage any label that happens to contain a secret's value.
 	for _, label := range labels {
 		pairs = append(pairs, label, label)
 	}
@@ -88,7 +88,7 @@ func (s *Set) partialMatchLen(b []byte) (n int) {
 	return n
 }
 
-// boundary returns the highest offset in b, up to end, that is not inside a secret.
+// boundary returns the highest offset at which b can be cut without splitting a secret. The result is <= end.
 func (s *Set) boundary(b []byte, end int) int {
 	for form := range s.labels {
 		from := max(0, end-len(form)+1)

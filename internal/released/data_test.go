@@ -31,8 +31,8 @@ func update(t *testing.T, c *Cluster, m *ModuleDef) {
 func mustAppend(t *testing.T, c *Cluster, module, depot string, v any) Acks {
 	t.Helper()
 	acks, err := c.Depot(module, depot).Append(t.Context(), v)
-	// Tolerate an error that is caused by another record. The stored data has a record that keeps failing, and an
-	// append in the same batch is rolled back with it. Wait until the append has been retried, and return no acks.
+	// The stored data includes a record whose processing always fails. If the new record lands in the same batch, both
+	// are rolled back and Append returns an error. In that case, wait until the topology has retried the new record.
 	if m, ok := v.(M); ok && err != nil && strings.Contains(err.Error(), "another record in the same batch") {
 		suite.Eventually(t, "the record has been retried", func() bool {
 			seen, err := c.PState(module, "$$seen").PKey(m["a"]).SelectOne(t.Context(), Key(m["n"]))
@@ -130,8 +130,8 @@ func checkResumes(t *testing.T, c *Cluster) {
 	mustAppend(t, c, "Shop", "*global", "last")
 	checkSelect(t, c, "Shop", "$$total", L{100 + len(shop.Values()) + 1}, Stay)
 
-	// The first release launched the Reader module just before appending record n-1, so Reader must process the records
-	// from n-1 onward.
+	// When the test data was generated, the Reader module was launched just before record n-1 was appended. Reader must
+	// therefore process the records from n-1 onward.
 	suite.Eventually(t, "Reader has read on", func() bool {
 		for i := range 4 {
 			v, err := c.PState("Reader", "$$read").SelectOne(t.Context(), Key(n-1+i))
@@ -189,8 +189,8 @@ func checkResumes(t *testing.T, c *Cluster) {
 	checkMigrated(t, c, 61)
 }
 
-// checkMigrated checks that the module Moving returns its n values as strings, even if its migrations have not
-// finished.
+// checkMigrated checks that the test module named Moving returns all n values in their migrated form, as strings. This
+// must hold even while the migrations are still running.
 func checkMigrated(t *testing.T, c *Cluster, n int) {
 	t.Helper()
 	var want L
@@ -205,8 +205,8 @@ func checkMigrated(t *testing.T, c *Cluster, n int) {
 	}
 }
 
-// TestTrimmedData checks that a trimmed depot keeps its offsets and its dynamic option. That option retains 2 records,
-// and overrides the 10 that the module declares.
+// TestTrimmedData checks that a depot that the first release trimmed keeps its offsets and its retention setting. The
+// module declares a retention of 10 records, but a stored dynamic option overrides it with 2.
 func TestTrimmedData(t *testing.T) {
 	for _, name := range []string{"closed", "killed"} {
 		t.Run(name, func(t *testing.T) {

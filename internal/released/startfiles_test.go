@@ -8,9 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// TestStartFilesAreRefreshed checks that unedited start files from both earlier releases are recognized and replaced,
-// although those releases did not record which files they wrote. The test uses a course with modified start files, so
-// it does not matter which start files have really changed since then.
+// TestStartFilesAreRefreshed checks that an exercise file from the first or second release is replaced with the current
+// start file if the learner has not edited it. The test builds its own course with modified start files, so that every
+// exercise needs a refresh.
 func TestStartFilesAreRefreshed(t *testing.T) {
 	first, second := map[string][]byte{}, map[string][]byte{}
 	for _, e := range catalog(t).Exercises {

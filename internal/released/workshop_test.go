@@ -64,7 +64,7 @@ func TestWorkshop(t *testing.T) {
 	}
 	checkUnchanged(t, dir, was, f)
 
-	// Undo an edit of the unfinished exercise, then pass it.
+	// Check that the learner can undo an edit of the unfinished exercise, and can then solve the exercise.
 	e := f.Catalog.Find("route-selects")
 	if err := f.Undo(e); err != nil {
 		t.Fatal(err)
@@ -91,8 +91,8 @@ func TestWorkshop(t *testing.T) {
 	}
 }
 
-// checkUnchanged checks that the learner's files and all their saved versions are unchanged. Only an unedited start
-// file is allowed to differ.
+// checkUnchanged checks that the learner's files and their saved versions are the same as in the original copy of the
+// workshop. Start files that the learner never edited are exempt, because they may be refreshed.
 func checkUnchanged(t *testing.T, dir, was string, f *workshop.Folder) {
 	t.Helper()
 	then := catalog(t)

@@ -18,7 +18,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// lastWordsEnv is the environment variable that tells a compiled program when and where to write its diagnostics.
+// lastWordsEnv is the environment variable that tells a compiled program when and where to write its LastWords (its
+// warnings and failing topologies).
 const lastWordsEnv = "RAMAWORKSHOP_LAST_WORDS"
 
 // costFileEnv is the environment variable that tells a compiled program where to write its cost report.
@@ -54,7 +55,7 @@ func RegisterTypes(pointers ...any) {
 func compiled(main func(ctx context.Context) error) (err error) {
 	ctx := context.Background()
 	limit, file, ok := strings.Cut(os.Getenv(lastWordsEnv), " ")
-	if !ok { // no diagnostics were requested, as when the program calls Compiled itself
+	if !ok { // the parent process did not ask for diagnostics
 		return main(ctx)
 	}
 	if err := os.Unsetenv(lastWordsEnv); err != nil {
@@ -125,8 +126,8 @@ func (k *diagnosticsWriter) write(w LastWords) {
 	}
 }
 
-// Untold removes from the first list each topology failure whose source position occurs in the second list, and returns
-// the rest. This avoids reporting a failure twice when Main has also returned it as an error.
+// Untold returns the topology failures that the user has not been told about yet. It removes each failure that has the
+// same source position as an already reported error, such as the error that Main returned.
 func Untold(hindered, reported []dataflow.Mistake) []dataflow.Mistake {
 	return slices.DeleteFunc(hindered, func(h dataflow.Mistake) bool {
 		return slices.ContainsFunc(reported, func(m dataflow.Mistake) bool { return m.At == h.At })

@@ -19,8 +19,8 @@ const (
 	maxFailures = 20
 )
 
-// Hindered collects the errors of topologies that are still failing when their cluster closes or the program exits. A
-// program that only reads PStates would otherwise never see these errors.
+// Hindered collects the errors of hindered topologies, which are topologies that are still failing when their cluster
+// closes or the program exits. A program that only reads PStates would otherwise never see these errors.
 type Hindered struct {
 	mu    sync.Mutex
 	made  int
@@ -89,11 +89,12 @@ func appendNew(to, more []dataflow.Mistake) []dataflow.Mistake {
 	return to
 }
 
-// LastWords holds the diagnostics to show when a program exits or times out.
+// LastWords holds the diagnostics to show when a program exits or times out: its warnings, and the errors of topologies
+// that are still failing (Hindered).
 type LastWords struct{ Warnings, Hindered []dataflow.Mistake }
 
-// TellLast passes the current diagnostics to the callback shortly before the deadline of ctx. It returns after that
-// call, or when ctx is done. Without a deadline, it returns immediately.
+// TellLast waits until shortly before the deadline of ctx, and then passes the program's warnings and failing
+// topologies to the callback. It returns without calling the callback if ctx has no deadline or is done earlier.
 func (h *Hindered) TellLast(ctx context.Context, tell func(w LastWords)) {
 	limit, ok := ctx.Deadline()
 	if !ok {

@@ -26,8 +26,9 @@ type openSim struct {
 	callbacks []func() bool
 }
 
-// WaitsFor registers a goroutine that delivers results of sim to the program's callbacks. The busy function reports
-// whether that goroutine has pending work. Time is not skipped while it does.
+// WaitsFor keeps a simulated sleep from skipping ahead of the program's callbacks. The busy argument reports whether
+// results of the simulation are still being delivered to callbacks. A sleep waits for those deliveries before it skips
+// time.
 func WaitsFor(sim *sched.Sim, busy func() bool) {
 	mu.Lock()
 	defer mu.Unlock()
@@ -57,9 +58,9 @@ func advanceSims(sims []*openSim, d time.Duration, ready func() bool) bool {
 }
 
 const (
-	// In a seeded run with a fault plan (sched.Plan), sleeps of up to shortPause are accumulated, and advance the
-	// simulation only when they add up to pauseBatch. This keeps the sleeps of a polling loop from changing the seed's
-	// schedule. Simulated time still passes, because each response advances it in such a run.
+	// In a simulation that injects faults from a seed, the sleeps of a polling loop should not change the schedule.
+	// Sleeps of up to shortPause are therefore accumulated, and advance the simulated clock only when they add up to
+	// pauseBatch. The loop still makes progress, because each response also advances the clock.
 	shortPause = 10 * time.Millisecond
 	pauseBatch = time.Second
 )
@@ -77,15 +78,16 @@ func (s *openSim) sleep(d time.Duration) {
 	s.Advance(owed.Milliseconds())
 }
 
-// UsesRealTime records that the program has a cluster that is not simulated. From then on, waits are not skipped.
+// UsesRealTime records that the program has a cluster that is not simulated. From then on, the program's sleeps and
+// timeouts take real time, instead of being skipped.
 func UsesRealTime() {
 	mu.Lock()
 	defer mu.Unlock()
 	current.realTime = true
 }
 
-// idleSims returns the open simulations. It returns nil if any simulation is busy, because the caller may then be
-// running inside that simulation.
+// idleSims returns the open simulations, for the caller to advance their clocks. It returns nil if any of them is
+// currently running, because the caller may be code inside that simulation.
 func (s Settings) idleSims() []*openSim {
 	if slices.ContainsFunc(s.sims, (*openSim).Busy) {
 		return nil
@@ -122,7 +124,8 @@ func Sleep(d time.Duration, alone bool) {
 	}
 }
 
-// alarm is a timeout of the program. It fires in real time, or earlier if time is skipped.
+// alarm is a timer behind an interpreted program's time.After or context.WithTimeout. It fires when its deadline
+// passes, either in real time or because the program's clock is fast-forwarded.
 type alarm struct {
 	at      time.Time // the deadline, on the program's clock (see Now)
 	channel uintptr   // the address of the channel that becomes ready when the alarm fires
@@ -140,7 +143,7 @@ var (
 // Now is time.Now for an interpreted program.
 func Now() time.Time { return time.Now().Add(time.Duration(skipped.Load())) }
 
-// skip moves the program's clock, and fires the alarms that become due.
+// skip fast-forwards the program's clock by d, and fires the alarms that become due.
 func skip(d time.Duration) {
 	skipped.Add(int64(d))
 	for _, a := range alarmsWhere(func(a *alarm) bool { return !a.at.After(Now()) }) {
@@ -187,7 +190,8 @@ func setAlarm(d time.Duration, channel any, f func()) (stop func()) {
 	return func() { remove() }
 }
 
-// maySkip reports whether time may be skipped in this run, now or later.
+// maySkip reports whether the program's clock can be fast-forwarded in this run, which requires that all its clusters
+// are simulated.
 func maySkip() bool {
 	env := Get()
 	return !env.realTime && (len(env.sims) > 0 || env.Scheduler != nil)
@@ -217,10 +221,10 @@ func WithTimeout(parent context.Context, d time.Duration) (context.Context, cont
 	}
 }
 
-// skippable is a context whose deadline can be reached by skipping time.
+// skippable is a context that also expires if the program's clock is fast-forwarded past its deadline.
 type skippable struct {
 	context.Context
-	ahead time.Duration // the skipped time when the context was created
+	ahead time.Duration // how far the program's clock was ahead of real time when the context was created
 }
 
 // Deadline implements context.Context.
@@ -260,8 +264,8 @@ func Await(channels []any, ready func() bool) {
 	left := (due[0].at.Sub(Now()) + awaitGrain - 1).Truncate(awaitGrain)
 	for step := 2 * shortPause; left > 0; step *= 2 {
 		step = min(step, left)
-		// Advance the simulations before skip fires the alarm, so that a result that is due before the timeout arrives
-		// first.
+		// Advance the simulations first, and the program's clock second. A result that is due before the timeout then
+		// arrives before the timeout fires.
 		done := advanceSims(sims, step, ready)
 		if skip(step); done {
 			return

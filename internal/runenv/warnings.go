@@ -28,14 +28,14 @@ var warned struct {
 	// full is set when the list has maxWarnings entries. It is atomic so that record lookups, which are frequent, can
 	// check it without the lock.
 	full atomic.Bool
-	// collected reports whether the process shows the result of Warnings to the user.
+	// collected is set by CollectWarnings. It means that this process will call Warnings and display the result.
 	collected atomic.Bool
 }
 
 func init() { dataflow.Warn, value.Lacks, value.Warn = warn, warnMissingKey, warnOfLoss }
 
-// warnOfLoss records a warning about dropped data. If the process does not collect warnings, the warning goes to
-// standard error instead. This is the case in a worker, and in a program that uses rama as a library.
+// warnOfLoss records a warning about dropped data, for Warnings to return. Workers, and programs that use rama as a
+// library, never display the recorded warnings, so they print the warning to standard error instead.
 func warnOfLoss(text string) {
 	if warned.collected.Load() {
 		warn(dataflow.Mistake{Text: text})
@@ -44,7 +44,8 @@ func warnOfLoss(text string) {
 	fmt.Fprintln(os.Stderr, "warning:", text)
 }
 
-// CollectWarnings declares that the caller shows the result of Warnings to the user.
+// CollectWarnings makes the process record all warnings, including those that go to standard error by default. The
+// caller is responsible for displaying the result of Warnings.
 func CollectWarnings() { warned.collected.Store(true) }
 
 func warn(m dataflow.Mistake) {
@@ -83,8 +84,7 @@ func warnMissingKey(at string, t *value.RecordType, key string) {
 	keep(dataflow.Mistake{At: at, Text: text})
 }
 
-// Warnings returns the likely mistakes found in the programs of this process, without duplicates. A
-// program with warnings can still be correct.
+// Warnings returns the suspected mistakes found in the programs that this process has run, without duplicates.
 func Warnings() []dataflow.Mistake {
 	warned.Lock()
 	defer warned.Unlock()

@@ -45,7 +45,7 @@ var english = sync.OnceValue(func() map[string]bool {
 // Checker checks text against the dictionary and any added words. The zero value is ready to use.
 type Checker struct{ known map[string]bool }
 
-// Know adds all words in text as correctly spelled.
+// Know adds all words of the text to the checker's dictionary.
 func (c *Checker) Know(text string) {
 	if c.known == nil {
 		c.known = map[string]bool{}
@@ -58,8 +58,8 @@ func (c *Checker) Know(text string) {
 	}
 }
 
-// Names adds the proper names in text as correctly spelled. A proper name is a word that is capitalized in the middle
-// of a sentence.
+// Names adds the proper names of the text to the checker's dictionary. Any word that is capitalized in the middle of a
+// sentence counts as a proper name.
 func (c *Checker) Names(text string) {
 	for _, at := range word.FindAllStringIndex(text, -1) {
 		if w := text[at[0]:at[1]]; unicode.IsUpper([]rune(w)[0]) && !startsSentence(text[:at[0]]) {
@@ -79,8 +79,8 @@ type Doubt struct {
 	At          int
 }
 
-// Check returns the likely misspellings in text, without duplicates. It ignores text in another
-// language.
+// Check returns the likely misspellings in the text, without duplicates. It returns nothing if the text does not appear
+// to be English.
 func (c *Checker) Check(text string) []Doubt {
 	var out []Doubt
 	seen := map[string]bool{}

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// MaxFile is the maximum size of a learner's file in bytes. The file must fit in one request to the child process, and
-// encoding it for that request nearly doubles its size. Typical files have only a few kilobytes.
+// MaxFile is the maximum size of a learner's source file in bytes. The file is sent to the sandbox process in a single
+// request, and must fit even though encoding nearly doubles its size.
 const MaxFile = 32 << 20
 
 // TooLargeError is the error of ReadFile for a file that is larger than MaxFile.
@@ -36,8 +36,8 @@ func ReadFile(path string) ([]byte, error) {
 		return nil, err
 	case st.IsDir():
 		return nil, fmt.Errorf("%s is a directory, not a Go file: move or rename it", path)
-	// Reject named pipes, because opening a pipe without a writer blocks. Pipes under /dev/ are allowed, because a
-	// shell's <(command) creates them there and always attaches a writer.
+	// Reject named pipes, because opening a pipe without a writer blocks. The exception is a pipe under /dev/, which a
+	// shell creates for <(command) and which always has a writer.
 	case st.Mode()&fs.ModeNamedPipe != 0 && !strings.HasPrefix(path, "/dev/"):
 		return nil, fmt.Errorf("%s is a named pipe, not a Go file", path)
 	}

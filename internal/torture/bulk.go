@@ -18,8 +18,9 @@ const (
 	bulkDepot = "*bulk"
 	// bulkRate is the maximum number of operations per second in the "bulk" workload, whose operations are expensive.
 	bulkRate = 6
-	// bulkMemory is the workers' memory budget, which is the smallest one allowed. With this budget, a write buffer has
-	// 9.6 MB. Pebble uses a different code path for a batch of at least 4.8 MB, or about 23,000 rows.
+	// bulkMemory is the workers' memory budget for the "bulk" workload. It is the smallest budget allowed, so that the
+	// workload reaches Pebble's separate code path for large batches. That path starts at half a write buffer, which
+	// with this budget is 4.8 MB, or about 23,000 rows.
 	bulkMemory = "128MB"
 	// manyRows is enough rows for Pebble to treat the batch as large (see bulkMemory).
 	manyRows = 30_000
@@ -34,15 +35,15 @@ type bulk struct {
 
 func newBulk() *bulk {
 	return &bulk{
-		// Each record size exceeds a threshold in the engine. The thresholds are half a write buffer, the chunk size
-		// for copying data during scaling, the batch size of one turn, and a whole write buffer.
+		// The record sizes are chosen to cross the engine's size thresholds: half a write buffer, a whole write buffer,
+		// the chunk size for copying data during scaling, and the batch size of one turn.
 		bytes: newLadder(24<<10, 5500<<10, 600<<10, 4300<<10, 1100<<10, 10<<20),
 		rows:  newLadder(3000, manyRows, 2000, 20_000, 8000, 24_000),
 	}
 }
 
-// A sizeCycle cycles through a list of large sizes. It limits the average amount returned per second, so that a long
-// run does not fill the disk.
+// A sizeCycle hands out the sizes for large records, cycling through a fixed list. It limits the total size handed out
+// per second, so that a long run does not fill the disk.
 type sizeCycle struct {
 	sizes            []int
 	total, perSecond int
@@ -125,8 +126,8 @@ func checkRows(ctx context.Context, s session) error {
 	return nil
 }
 
-// compareRows checks the $$rows PState of one task. Several stored records may write the same row, and the row must
-// hold the highest of their elements.
+// compareRows checks the $$rows PState of one task against the stored records. Each record writes its number to a range
+// of rows, and each row must hold the highest number that was written to it.
 func compareRows(task int, ops []*op, got map[int64]int64) *Violation {
 	var want []int64
 	for _, o := range ops {

@@ -18,15 +18,15 @@ import (
 // A disk is a file system in an image file, which can be frozen: all writes then block until it is thawed.
 type disk struct {
 	dir, image string
-	// cleaner is a process that thaws and unmounts the disk when its input is closed. This also happens if the torture
-	// process is killed.
+	// cleaner is a helper process that thaws and unmounts the disk when its standard input is closed. The disk is thus
+	// cleaned up even if the torture process is killed.
 	cleaner *exec.Cmd
 	input   io.Closer
 	output  bytes.Buffer
 
 	mu sync.Mutex
-	// root is the disk's open root directory. Freezing through this descriptor cannot affect another file system. It is
-	// nil after disk.release.
+	// root is the disk's root directory, or nil after disk.release. Freezing uses this open descriptor instead of a
+	// path, so that it can never affect another file system.
 	root   *os.File
 	frozen bool
 }

@@ -13,14 +13,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// target is a workload together with one worker of its module. A fault affects the leader of that worker.
+// target identifies a worker whose leader is hit by a fault, and a workload that uses that worker.
 type target struct {
 	*load
 	worker int
 }
 
-// targetsLedBy returns at most one target per workload: a worker whose leader runs on the given node. If several
-// workers qualify, it chooses the preferred one.
+// targetsLedBy finds, for each workload, a worker whose leader runs on the given node. The search starts at the
+// preferred worker index. Workloads that have no leader on the node are omitted.
 func (r *run) targetsLedBy(node string, preferred int) (targets []target) {
 	for _, l := range r.loads {
 		for n := range layout.Workers {
@@ -111,8 +111,8 @@ func (r *run) awaitFailover(ctx context.Context, targets []target) ([]op, error)
 	return ops, nil
 }
 
-// maxStarts limits how often a replica's process is killed. Beyond the limit, the whole node is killed instead, to
-// reset the supervisor's restart delay. That delay doubles each time the process exits.
+// maxStarts limits how often the "kill" fault forces the same replica to restart, because the supervisor doubles its
+// restart delay each time. Beyond the limit, the fault kills the whole node, which resets the delay.
 const maxStarts = 4
 
 // kill kills a leader's process or its node, and measures the time until the next acknowledged append.
@@ -153,8 +153,8 @@ func (r *run) kill(ctx context.Context, s step, node, what string) error {
 	return nil
 }
 
-// workerProcesses asks a node for the processes that have run its replica of a worker. It retries until the node lists
-// at least one process.
+// workerProcesses asks a node for the process history of its replica of the given worker. It retries until the history
+// lists at least one process.
 func (r *run) workerProcesses(ctx context.Context, node, module string, worker int) (*api.Worker, error) {
 	all, err := r.cluster.Nodes()
 	if err != nil {
@@ -200,8 +200,8 @@ func (r *run) wipe(ctx context.Context, node string, targets []target) error {
 	if _, err := r.awaitFailover(ctx, targets); err != nil {
 		return err
 	}
-	// Wait until the other nodes have detected the failure. The wiped node cannot rejoin while another node still lists
-	// its name as alive.
+	// Wait until the other nodes have noticed that the wiped node is down. It cannot rejoin the cluster while any of
+	// them still lists it as alive.
 	all, err := r.cluster.Nodes()
 	if err != nil {
 		return err
@@ -258,8 +258,8 @@ const (
 	staleWindow = time.Second
 )
 
-// silence pauses or partitions a node, so that the leaders on it are replaced while they are still alive. After the new
-// leaders have acknowledged a write, silence reads the same key from the old leaders.
+// silence tests for stale reads. It pauses or partitions a node, so that the leaders on that node are replaced while
+// they are still alive. After the new leaders have acknowledged a write, it reads the written key from the old leaders.
 //
 // The fault "depose" makes a stale read as likely as possible. First, it stops the clients, because a thread that is
 // waiting for a commit serves no reads. Then it pauses the node during the election, so that the old leaders' timers do
@@ -269,7 +269,8 @@ func (r *run) silence(ctx context.Context, s step, node string) error {
 	stale, closeStale := pinnedClient(r.state, r.report.injected(), r.cluster.TLS)
 	defer closeStale()
 	targets := r.targetsLedBy(node, s.worker)
-	// Read once before the fault, so that the pinned client connects to the current leaders.
+	// Read once before the fault, to open connections to the current leaders. This client is pinned: it keeps using
+	// these leaders after they have been replaced.
 	for _, t := range targets {
 		session{t.load, "pinned", stale}.read(ctx, keyOn(t.worker, t.lastID.Load(), itself))
 	}
@@ -327,8 +328,9 @@ func (r *run) silence(ctx context.Context, s step, node string) error {
 	return nil
 }
 
-// partition blocks a node's incoming traffic from the other nodes, its outgoing traffic to them, or both. Without
-// network namespaces, it always blocks both directions, and connections are refused instead of timing out.
+// partition blocks a node's incoming traffic from the other nodes, its outgoing traffic to them, or both. Blocking a
+// single direction requires network namespaces. Without them, the partition is simulated by refusing connections in
+// both directions.
 func (r *run) partition(ctx context.Context, node string, inbound, outbound bool) error {
 	if r.network == nil {
 		return r.cluster.Partition(ctx, node)
@@ -400,7 +402,7 @@ func (r *run) checkHealth(ctx context.Context) error {
 		}
 	}
 	replicated := func(m *meta.Module, _ meta.Worker) bool { return m.Now().Replicated() }
-	// The conductors' state may be outdated, so confirm it with the leaders.
+	// The conductors' view may be outdated, so also ask each worker's leader about its followers.
 	for _, w := range c.Telemetry(ctx, r.state, replicated) {
 		if w.Group == nil || len(w.Group.Followers) != len(nodes)-1 ||
 			w.Incarnation != r.instance(w.Module).Workers[w.Worker].Incarnation {

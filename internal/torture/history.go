@@ -144,9 +144,8 @@ func (h *history) takeWritten() map[string]bool {
 	return keys
 }
 
-// asOf returns the history against which a backup is checked. Call it when the backup has finished, with the backup's
-// start time. The backup must contain the appends that were acknowledged before that time, and may contain later
-// appends.
+// asOf returns a copy of the history for checking a backup that started at the given time. The backup must contain the
+// appends that were acknowledged before that time, and may contain later ones. Call asOf after the backup has finished.
 func (h *history) asOf(began time.Duration) *history {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -34,9 +34,11 @@ func nodesExcept(except ...string) []string {
 	return slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return slices.Contains(except, node) })
 }
 
-// chooseVictims chooses the node to impair: the given leader, the lead conductor, or a follower. It also chooses a
-// peer, for faults that cut the link between two nodes. If the chosen node is not the leader, the peer is the leader.
-// Otherwise the peer is the leader of another worker, if possible.
+// chooseVictims randomly chooses the node to impair: the node of a worker's leader, of one of its followers, or of the
+// lead conductor.
+//
+// For faults that cut a link, it also returns the peer at the other end. One end is always the leader's node. If that
+// node is the victim, the peer is preferably a node that leads another worker.
 func (r *run) chooseVictims(s step, leader string) (node, peer string) {
 	follower := pick(s.random, nodesExcept(leader))
 	node = pick(s.random, []string{leader, r.conductor, follower})
@@ -97,8 +99,8 @@ func (r *run) slowDown(ctx context.Context, d *disk, stall time.Duration) (undo 
 	}
 }
 
-// holdTime returns the minimum duration of an impairment. It is sometimes long enough for leadership to
-// move back to the preferred replicas.
+// holdTime returns how long an impairment must last. The duration varies between steps, so that some impairments are
+// still active when the cluster tries to move leadership back to the preferred replicas.
 func (s step) holdTime() time.Duration { return 3*time.Second + 5*s.linger }
 
 // impairOne impairs one node or link, and requires that the modules serve in the meantime.

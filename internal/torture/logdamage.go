@@ -57,8 +57,8 @@ func newestLog(dir string) (logFile, error) {
 	return logFile{paths[len(paths)-1], content}, err
 }
 
-// writtenSince returns the range of bytes that differ from an earlier snapshot of the log. Comparing file sizes is not
-// enough, because Pebble pads a log with zeros or reuses an old log file.
+// writtenSince returns the range of bytes that were written to the log since an earlier snapshot. It compares contents,
+// because a write need not grow the file: Pebble pads logs with zeros and reuses old log files.
 func (l logFile) writtenSince(before logFile) (from, to int) {
 	same := func(at int) bool {
 		if l.path == before.path && at < len(before.content) {
@@ -108,9 +108,9 @@ func flipBit(path string, at int64, bit int) error {
 	return err
 }
 
-// damageLog appends records while one of the three replicas is down. It then kills the other two replicas, and damages
-// those records in the log of one of them. Next, it starts the damaged replica and the replica that never had the
-// records. If these two elected a leader, the records would be lost, although two of the three disks are intact.
+// damageLog checks that damage to one replica's log cannot lose acknowledged records. It appends records while replica
+// A is down, kills replicas B and C, and damages the new records in B's log. It then starts only A and B. If these two
+// elected a leader, the records would be lost, although C still has them.
 func (r *run) damageLog(ctx context.Context, s step, leader string) error {
 	l, outdated := r.loads[s.workload], pick(s.random, nodesExcept(leader))
 	intact, damaged := leader, nodesExcept(leader, outdated)[0]
@@ -154,7 +154,8 @@ func (r *run) damageLog(ctx context.Context, s step, leader string) error {
 	window, cancel := context.WithTimeout(ctx, electionWindow)
 	defer cancel()
 	if _, err := r.awaitFailover(window, []target{{l, s.worker}}); err == nil {
-		// Read the recent writes again, because the election was safe only if no acknowledged record was damaged.
+		// The damaged replica and the outdated replica have elected a leader. Read the recent writes again, to check
+		// that no acknowledged record was lost.
 		r.logf("  they have elected a leader")
 		r.reread(ctx)
 	}

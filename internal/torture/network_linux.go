@@ -12,9 +12,9 @@ import (
 	"syscall"
 )
 
-// With namespaces, the whole test runs in a new network namespace, which contains a bridge. Each node has another
-// namespace, with a veth pair to the bridge. None of the namespaces has a name or a route to the machine's network, and
-// the kernel removes them when their processes have exited.
+// With the --namespaces flag, the whole test runs in a new network namespace, which contains a bridge. Each node gets a
+// namespace of its own, connected to the bridge by a veth pair. The namespaces are anonymous and have no route to the
+// machine's network. The kernel removes them when their processes have exited.
 
 // outerNamespaceEnv is the environment variable in which Isolate passes the ID of the original network namespace to the
 // child process.

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 )
 
-// An operation is an administrative command. It may fail without violating a guarantee, for example
-// after a failover.
+// An operation is an administrative command, such as updating, scaling or backing up a module. A failed attempt is not
+// a violation, because a failover may legitimately interrupt it.
 type operation struct {
 	what, module string
 	do           func(ctx context.Context) error
@@ -108,8 +108,8 @@ func (r *run) restoreLayout(ctx context.Context, module string) error {
 	return r.operate(ctx, r.scaling(module, layout.Threads, layout.Workers, len(nodes)))
 }
 
-// injectUnreplicated lowers a module's replication factor to 1, injects faults, and raises the factor again. Of the
-// enabled faults, it injects only those that a module must survive without replication.
+// injectUnreplicated tests a module without replication. It lowers the replication factor to 1, injects those of the
+// enabled faults that an unreplicated module must survive, and restores the factor.
 func (r *run) injectUnreplicated(ctx context.Context, s step, module string) error {
 	if err := r.operate(ctx, r.scaling(module, layout.Threads, layout.Workers, 1)); err != nil {
 		return err
@@ -138,11 +138,12 @@ func (r *run) injectUnreplicated(ctx context.Context, s step, module string) err
 	return r.restoreLayout(ctx, module)
 }
 
-// operationWatch is the maximum time for which an impairment is kept in place to wait for a running operation.
+// operationWatch limits how long run.disrupt keeps a node or link impaired while it waits for an operation, such as an
+// update, to return.
 const operationWatch = 2 * PromisedOutage
 
-// disrupt impairs a node or link before or during an operation. The operation may fail, but the modules must serve
-// while the impairment lasts, and the operation must return afterward.
+// disrupt impairs a node or link before or during an administrative operation, such as an update. The modules must keep
+// serving while the impairment lasts. The operation may fail, but it must not hang once the impairment has ended.
 func (r *run) disrupt(ctx context.Context, s step, leader string, o operation) error {
 	node, peer := r.chooseVictims(s, leader)
 	fault, offset := r.anyImpairment(s), time.Duration(s.random.Int64N(int64(2*time.Second)))

@@ -13,8 +13,8 @@ import (
 type Options struct {
 	// Program is the ramaworkshop executable that the nodes run.
 	Program string
-	// Minutes, Kills and Rounds are limits, and the run ends when it reaches any of them. Minutes limits the duration,
-	// Kills the leader kills per workload, and Rounds the injections of each fault. Zero means no limit.
+	// The run ends when it reaches any of these limits. Minutes is the duration, Kills is the number of leader kills
+	// per workload, and Rounds is how often each fault is injected. Zero means no limit.
 	Minutes float64
 	Kills   int
 	Rounds  int

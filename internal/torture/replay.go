@@ -16,16 +16,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// replayDialTimeout is the timeout of one connection attempt in the "replay" fault. It is short because the fault must
-// connect just as a new leader's term starts. A link's own retries back off, and would miss that moment.
+// replayDialTimeout is the timeout of one connection attempt in the "replay" fault, which must connect to a new leader
+// right after its election. The fault redials after this short timeout, because package link's built-in retries back
+// off and would miss that moment.
 const replayDialTimeout = 250 * time.Millisecond
 
 // replay tests fencing, by which a worker refuses connections from a deposed leader of another worker.
 //
 // Call the two workers A and B. The test replaces the leader of A, and waits until B has accepted a message from A's
-// new leader. It then kills the leaders of both workers. During the elections, it connects to B as A's deposed leader,
-// as if that leader had resumed after a long pause. B's new leader can refuse the connection only if the previous
-// leader stored the fence.
+// new leader. It then kills the leaders of both workers. During the elections, it poses as A's original leader and
+// connects to B. B must refuse the connection, which shows that its knowledge of A's leader change has survived its own
+// failover.
 func (r *run) replay(ctx context.Context, s step, node, what string) error {
 	l, other := r.loads[s.workload], (s.worker+1)%layout.Workers
 	deposed := r.instance(l.module).Workers[s.worker].Incarnation

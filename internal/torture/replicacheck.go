@@ -44,8 +44,8 @@ func (r *run) damageTable(ctx context.Context, s step, leader string) error {
 	module := r.loads[s.workload].module
 	node, _ := r.chooseVictims(s, leader)
 	dir := r.replicaDir(node, module, s.worker)
-	// Restart the node if the replica has no table yet, because opening a store writes one. The fault's variant also
-	// restarts the node, to empty the store's cache.
+	// If the replica has no SSTable yet, restart its node, because opening a store writes one. Also restart the node if
+	// s.variant is set, so that some steps run with an empty cache.
 	if _, err := filesIn(dir, ".sst"); err != nil || s.variant {
 		r.logf("  kill %s", node)
 		if err := r.crash(ctx, node); err != nil {

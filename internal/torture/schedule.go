@@ -24,8 +24,8 @@ const (
 	overlapScale, overlapBackup = "overlap-scale", "overlap-backup"
 )
 
-// step is one entry of the fault schedule. It identifies its target as the leader of a worker rather than by node name,
-// because elections are not reproducible.
+// step is one entry of the fault schedule. Its target is the current leader of a worker. It cannot name a node, because
+// the same seed may lead to different election results.
 type step struct {
 	fault string
 	// workload and worker are indexes that select a workload and a worker of its module. The fault targets that

@@ -19,14 +19,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// callLimit is how long a client waits for an operation. It exceeds the 30 seconds for which appends are retried.
+// callLimit is how long a test client waits for an append or a read. It is longer than the 30 seconds for which a
+// failed append is retried automatically, so that those retries can finish.
 const callLimit = 45 * time.Second
 
 // These are the names of two clients that append in addition to the regular ones. The probe client tests whether a
 // module is available, and the burst client writes large records.
 const probeClient, burstClient = "probe", "burst"
 
-// recordName identifies a record in the history. It abbreviates a long record, and adds its checksum.
+// recordName returns the string that identifies a record in the history. This is the printed record or, if that is too
+// long, an abbreviation with a checksum.
 func recordName(record any) string {
 	const longest = 200
 	text := value.String(record)
@@ -84,7 +86,8 @@ func (s session) read(ctx context.Context, key string) op {
 	return end(acknowledged, result, nil)
 }
 
-// selectInto converts each value that a path visits to a T. It does not record an operation.
+// selectInto runs a select on a PState, and converts each result to a T. Unlike session.read, it adds nothing to the
+// history.
 func selectInto[T any](ctx context.Context, s session, pstate string, navs ...rama.Nav) ([]T, error) {
 	path, err := ramabridge.Path(navs)
 	if err != nil {
@@ -125,8 +128,8 @@ func (p pinnedMap) Place(ctx context.Context, module string, after uint64) (*cli
 // Modules implements client.Map. It returns nothing, because sessions never list modules.
 func (pinnedMap) Modules(context.Context) ([]string, error) { return nil, nil }
 
-// pinnedClient returns a client that talks only to the leaders listed in state. The number becomes part of the client's
-// ID, so it must differ in each call.
+// pinnedClient returns a client that keeps using the leaders in the given metadata, even after they are replaced. The
+// number argument becomes part of the client's ID, so it must differ in each call.
 func pinnedClient(state *meta.State, number int, security *tls.Config) (router *engine.Router, closeClient func()) {
 	self := link.Peer{ID: fmt.Sprint("pinned client ", number), Incarnation: 1}
 	host := link.New(link.Options{Self: self, Dial: client.Dial(security)})

@@ -27,8 +27,9 @@ var (
 // todo is a workload for the to-do app. It creates and shares lists, and adds and completes items. It omits the
 // commands that move or remove something, because their result depends on the order in which a stream retries them.
 //
-// The model represents a list as two sets. The set at the key LIST contains n for item n, and also -n once that item is
-// completed. The set at the key LIST/owners contains n if the list was shared with user n.
+// To reuse setModel, each to-do list is represented as two sets of integers. The set with the list's name as its key
+// contains n for item n, and also -n once that item is completed. The set with the key NAME/owners contains n if the
+// list was shared with user n.
 type todo struct {
 	setModel
 	mu    sync.Mutex
@@ -98,14 +99,15 @@ func (*todo) read(ctx context.Context, s session, key string) (elements []int64,
 	return elements, err
 }
 
-// elementOf parses the name of an item or user as a set element. If the name is not a number, it returns 0, which the
-// model reports as a "phantom" violation.
+// elementOf parses the numeric name of a to-do item or user. It returns 0 for a non-numeric name. No append adds 0, so
+// setModel then reports a "phantom" violation.
 func elementOf(name string) int64 {
 	n, _ := strconv.ParseInt(name, 10, 64)
 	return n
 }
 
-// checkTelemetry checks that the app's microbatch topology has counted each record of the list depot once.
+// checkTelemetry checks the to-do app's own usage counters: its microbatch topology must have counted each record of
+// the list depot exactly once.
 func checkTelemetry(ctx context.Context, s session) error {
 	var counted, records int64
 	for _, o := range s.history.ops {

@@ -28,7 +28,7 @@ var nodes = []string{"node1", "node2", "node3"}
 // sessionsPerWorkload is the number of concurrent clients of a workload.
 const sessionsPerWorkload = 6
 
-// run is the state of Run.
+// run holds the state of one torture test (one call of [Run]).
 type run struct {
 	Options
 	began    time.Time
@@ -56,9 +56,12 @@ type run struct {
 	sessions   sync.WaitGroup
 }
 
-// Run runs a test until it reaches its limit or finds a violation. An error means that the test could not be carried
-// out. Run stops all processes that it has started, and removes its directory unless the report names it as Evidence.
-// If ctx ends, the report contains only the violations found so far, and is returned together with the cause.
+// Run runs a torture test until it reaches a limit in the options or finds a violation. Violations are listed in the
+// report; an error means that the test could not be completed. If ctx ends, Run returns both the violations found so
+// far and the context's cause.
+//
+// Run always stops the processes that it has started. It removes its temporary directory, unless Report.Evidence names
+// it.
 func Run(ctx context.Context, o Options) (*Report, error) {
 	if err := o.Complete(); err != nil {
 		return nil, err
@@ -283,8 +286,8 @@ func (r *run) test(ctx context.Context) error {
 		needsKills := slices.ContainsFunc(r.loads, func(l *load) bool { return len(l.pauses) < r.Kills })
 		last := !first && (r.Minutes > 0 && time.Now().After(end) || r.Kills > 0 && !needsKills ||
 			r.report.injected() == r.Rounds*len(r.Faults))
-		// Verify the replicas after each fault, because a later fault may replace them and hide damage. A run with
-		// --kills verifies only at the end, to save time.
+		// Verify the replicas after each fault, because a later fault may replace a damaged replica before anyone
+		// notices the damage. To save time, a run with --kills verifies only at the end.
 		if last || !first && r.Kills == 0 {
 			if err := r.verifyReplicas(ctx); err != nil {
 				return err
@@ -307,7 +310,8 @@ func (r *run) test(ctx context.Context) error {
 	r.stopping.Store(true)
 	r.sessions.Wait()
 	verify := session.verify
-	// After a violation, check only the depots. They show whether a stale read was caused by a lost record.
+	// If the run has already found a violation, skip the final values and check only the depots. The depots show
+	// whether a stale read was caused by a lost record.
 	if len(r.report.Violations) > 0 {
 		verify = session.verifyDepots
 	}
@@ -325,7 +329,8 @@ func (r *run) test(ctx context.Context) error {
 	return nil
 }
 
-// checkChanged checks the new operations, and reports whether the run has found any violation.
+// checkChanged checks the history of each key that has had operations since the last call. It reports whether the run
+// has found any violation so far.
 func (r *run) checkChanged() bool {
 	for _, l := range r.loads {
 		r.report.Violations = append(r.report.Violations, l.checkChanged()...)

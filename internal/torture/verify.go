@@ -85,7 +85,8 @@ func (r *run) reread(ctx context.Context) {
 func (s session) records(ctx context.Context, depot string) (map[string]int, error) {
 	page, records := int64(1000), map[string]int{}
 	if depot == bulkDepot {
-		// Read only two records at a time, because more of the largest records would exceed the size limit of a result.
+		// Read only two records at a time. The "bulk" records can be so large that a bigger page would exceed the size
+		// limit for results.
 		page = 2
 	}
 	for partition := range layout.Tasks {

@@ -103,9 +103,9 @@ func (l *load) idOn(worker int) int64 {
 
 func workerOf(key any) int { return layout.WorkerOfTask(value.TaskOf(key, layout.Tasks)) }
 
-// keyOn returns a key that the given worker stores. It chooses randomly between two keys. The two keys depend on the
-// append's id, and change after every keyLifetime appends. The partitionKey function maps a key to the value that is
-// hashed to find its task.
+// keyOn returns a key that is stored on the given worker, for the append with the given ID. It picks one of the
+// worker's two current keys at random; these keys are replaced every keyLifetime IDs. The partitionKey function maps a
+// key to the value that is hashed to find its task.
 func keyOn(worker int, id int64, partitionKey func(string) any) string {
 	for n, skip := 0, rand.IntN(2); ; n++ {
 		key := fmt.Sprintf("k%d-%d", id/keyLifetime, n)

@@ -19,7 +19,8 @@ var Torture = Module("Torture", func(setup *Setup, topologies *Topologies) {
 		LocalTransform("$$accounts", Key("*to", "received"), NilToVal(0), Term(ops.Plus, "*amount")),
 	)
 
-	// The depot is partitioned by element and the sets by key, so most records cause a hop to another task.
+	// The depot is partitioned by element, whereas $$sets is partitioned by key. Most records therefore cause a hop to
+	// another task.
 	setup.DeclareDepot("*elements", HashBy("element"))
 	set := topologies.Stream("set")
 	set.DeclarePState("$$sets", MapSchema(String, SetSchema(Long)))

@@ -5,8 +5,8 @@ import (
 	"reflect"
 )
 
-// call compiles a call or a conversion. The returned step makes the call, after which the results can be read. If the
-// step is nil, there is one result, and evaluating that result makes the call.
+// call compiles a call or a conversion. Normally, the returned step performs the call, and the returned expressions
+// read its results afterward. For a single result, the step may be nil. Evaluating the result then performs the call.
 func (c *compiler) call(e *ast.CallExpr) (do step, results []expr) {
 	if sel, ok := e.Fun.(*ast.SelectorExpr); ok {
 		return c.reflectCall(c.method(c.expr(sel.X), sel.Sel.Name), c.exprs(e.Args), e.Ellipsis.IsValid())
@@ -43,8 +43,9 @@ func (c *compiler) exprs(list []ast.Expr) []expr {
 	return out
 }
 
-// mayModifyEarlierArg reports whether a call among the arguments could change an earlier argument, as in f(global,
-// g()). Go reads global only after g has returned, and only reflectCall reproduces this order.
+// mayModifyEarlierArg reports whether a call among the arguments could change an earlier argument. For example, in f(x,
+// g()), g could assign to the package variable x, which compiled Go reads only after g has returned. Such calls must
+// use reflectCall, which reproduces that order.
 func mayModifyEarlierArg(args []expr, syntax []ast.Expr) bool {
 	shared := false
 	for i, a := range args {

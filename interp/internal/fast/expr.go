@@ -123,8 +123,8 @@ func (c *compiler) field(x expr, name string) expr {
 	return lvalue(sf.Type, x.shared, func(f *frame) reflect.Value { return ref(f).Field(i) })
 }
 
-// index compiles an index expression. If lowered code has no bounds check of its own, an invalid index panics in
-// package reflect. The same happens in yaegi, so both report the same error. compiler.slice works in the same way.
+// index compiles an index expression. It adds no bounds check: either the lowered code has one, or package reflect
+// panics. yaegi relies on the same panic, so both back ends report the same error. The same applies to compiler.slice.
 func (c *compiler) index(x expr, index ast.Expr) expr {
 	if x.typ.Kind() == reflect.Map {
 		elem, _ := c.lookup(x, index)

@@ -7,9 +7,9 @@
 // A function therefore behaves the same here as in the interpreter. All variables in lowered code have distinct names,
 // and a variable whose address is taken is allocated with new.
 //
-// A function is unsupported if it uses channels, complex arithmetic or defer. It is also unsupported if it refers by
-// name to itself or to an unsupported function, directly or indirectly. Such recursion therefore runs in the
-// interpreter, and overflows the stack at the same depth as it does without this package.
+// A function is unsupported if it uses channels, complex arithmetic or defer, or if it refers by name to an unsupported
+// function. Functions that are recursive by name, directly or indirectly, are unsupported too. This keeps the depth at
+// which they overflow the stack the same as in the interpreter.
 package fast
 
 import (
@@ -20,7 +20,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/host"
 )
 
-// Program is the environment of a lowered program.
+// Program provides the symbols and run-time hooks that the compiled functions of a program use.
 type Program struct {
 	// Values are the types, constants, variables and functions that lowered code can refer to.
 	Values map[string]reflect.Value

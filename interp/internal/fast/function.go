@@ -19,7 +19,8 @@ type frame struct {
 // step is a compiled statement without control flow.
 type step = func(*frame)
 
-// instruction is either a step or a jump. A jump is taken if its condition is nil or evaluates to false.
+// instruction either runs a statement or jumps to a label. A conditional jump is taken when its condition is false. A
+// jump without a condition is always taken.
 type instruction struct {
 	do     step
 	unless func(*frame) int64
@@ -29,8 +30,8 @@ type instruction struct {
 // label is the index of an instruction.
 type label struct{ pc int }
 
-// function is a compiled function. If the function creates a closure (see splitMaker), the value field is the creating
-// function, and the other fields describe the function literal.
+// function is a compiled function. For a closure, it describes the function literal, except that the value field holds
+// the generated function that creates the closure (see splitMaker).
 type function struct {
 	name   string
 	value  reflect.Value // the function value that lowered code gets when it refers to the name
@@ -40,7 +41,7 @@ type function struct {
 	unwind func(name string)
 
 	params, results []expr
-	// The capture steps copy frame.values to the captured variables. The receive steps copy frame.values to the
+	// These steps load the contents of frame.values: "capture" into the captured variables, and "receive" into the
 	// parameters.
 	capture, receive []step
 	send             []func(*frame) reflect.Value // each function copies one result out of the frame

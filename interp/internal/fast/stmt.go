@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/host"
 )
 
-// loop has the targets of continue and break.
+// loop holds the labels that a loop's continue and break statements jump to.
 type loop struct{ next, exit *label }
 
 func (c *compiler) emit(do step) { c.fn.code = append(c.fn.code, instruction{do: do}) }
@@ -109,7 +109,7 @@ func (c *compiler) assignStmt(s *ast.AssignStmt) {
 	}
 }
 
-// assign compiles lhs = x or lhs := x. The left side may be missing, as in a range statement.
+// assign compiles lhs = x or lhs := x. It does nothing if lhs is nil, as when a range statement omits its key or value.
 func (c *compiler) assign(lhs ast.Expr, tok token.Token, x expr) {
 	switch {
 	case lhs == nil:

@@ -6,8 +6,8 @@ import (
 )
 
 // expr is a compiled expression. Its type determines which field evaluates it: num for a number or bool, str for a
-// string, box for an interface, and ref for any other type. If the value is stored in memory, ref is set for every
-// type.
+// string, box for an interface, and ref for any other type. An expression of the first three kinds also has ref set if
+// its value is read from a reflect.Value.
 type expr struct {
 	typ reflect.Type
 	num func(*frame) int64 // a bool as 0 or 1, an integer extended to 64 bits, or the bits of a float64
@@ -15,7 +15,8 @@ type expr struct {
 	box func(*frame) any // the content of an interface
 	ref func(*frame) reflect.Value
 
-	// set compiles an assignment of x, which must have type typ. It is nil if the expression is not assignable.
+	// set compiles an assignment of x to this expression. Both must have the same type. The field is nil if the
+	// expression is not assignable.
 	set    func(x expr) step
 	slot   int           // the index of a variable in the frame
 	shared bool          // the value is stored outside the frame, where a call can change it
@@ -108,7 +109,8 @@ func constant(v reflect.Value) expr {
 	return e
 }
 
-// passedValue returns an expression that reads element i of frame.values.
+// passedValue returns an expression that reads the i-th argument or result of a call through reflection (see
+// frame.values).
 func passedValue(t reflect.Type, i int) expr {
 	return load(t, func(f *frame) reflect.Value { return f.values[i] })
 }
@@ -206,7 +208,7 @@ func (c *compiler) coerce(x expr, t reflect.Type) expr {
 	return e
 }
 
-// inFrame returns an expression that calls the prepare function, and evaluates x in the resulting frame.
+// inFrame returns an expression that evaluates x in another frame, which it obtains by calling the callback.
 func inFrame(prepare func(*frame) *frame, x expr) expr {
 	e, num, str, box, ref := expr{typ: x.typ}, x.num, x.str, x.box, x.ref
 	if num != nil {

@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/made"
 )
 
-// Table describes one of the program's types. It lists the methods that compiled code may call on that type.
+// Table is the method table of a type that the interpreted program declares. It lists the methods that compiled code
+// may call.
 type Table struct {
 	Type    reflect.Type
 	Methods []Method
@@ -40,7 +41,8 @@ func (h *Host) Methods(table int) []made.Method {
 // reflection.
 func (h *Host) bridge(t reflect.Type, m *Method) any {
 	switch m.Type {
-	// Use rethrow for methods such as String and Format, because fmt recovers their panics and prints the panic value.
+	// fmt recovers a panic in a method such as String or Format, and prints the panic value. Defer h.rethrow in these
+	// methods, so that the printed text is the same as in compiled Go.
 	case reflect.TypeFor[func() string]():
 		return func(p unsafe.Pointer) string {
 			defer h.rethrow()

@@ -35,8 +35,8 @@ func (l *linker) clock(s lower.Sym) any {
 	return nil
 }
 
-// aloneFunc returns a function that reports whether the program has no other goroutines or timers. In that case, a wait
-// can be skipped, because nothing can happen in the program meanwhile.
+// aloneFunc returns a function that reports whether the program runs a single goroutine and has no timers. A sleep can
+// then be skipped, because nothing else in the program could run during it.
 func (l *linker) aloneFunc() func() bool {
 	if slices.ContainsFunc(l.unit.Syms, needsRealTime) {
 		return func() bool { return false }

@@ -16,12 +16,12 @@ type Kept struct {
 	// ID identifies a package-level object. The ID is the same in all programs that contain the
 	// object's declaration.
 	ID func(types.Object) string
-	// Needs returns a string that identifies the transitive dependencies of a method. The string is part of the
-	// receiver type's identity. The methods of a run-time type cannot be replaced, so a changed dependency requires a
-	// new type.
+	// Needs returns a fingerprint of all declarations that a method depends on, directly or indirectly. If the
+	// fingerprint changes, the method's receiver type is created again, because the methods of an existing run-time
+	// type cannot be replaced.
 	Needs func(*types.Func) string
-	// Part is set if the next program contains only some of the session's declarations. Variables that the program does
-	// not declare are then retained instead of released.
+	// Part is set if the next program contains only part of the session's declarations. Normally, a variable is
+	// released when the next program no longer declares it. With Part set, all variables are retained.
 	Part bool
 
 	types map[string]*made.Type
@@ -48,7 +48,8 @@ func (b *builder) earlier(t types.Type) *made.Type {
 	return m
 }
 
-// first saves m as the newly created run-time type of t, so that later programs of the session can reuse it.
+// first saves m, the run-time type that was created when the REPL session first used t, so that later programs of the
+// session can reuse it.
 func (b *builder) first(t types.Type, m *made.Type) {
 	if b.kept == nil {
 		return
@@ -58,8 +59,8 @@ func (b *builder) first(t types.Type, m *made.Type) {
 	}
 }
 
-// variable returns a pointer to package-level variable i. It reuses the storage from an earlier
-// program, even if the methods of the variable's type have changed.
+// variable returns a pointer to package-level variable i. In a REPL session, it reuses the variable's storage from an
+// earlier input, so that the value is preserved. A change to the methods of the variable's type does not prevent this.
 func (l *linker) variable(i int, t reflect.Type) reflect.Value {
 	if l.kept == nil {
 		return reflect.New(t)
@@ -104,8 +105,8 @@ func (l *linker) keep(globals []reflect.Value) {
 // Forget releases the variable with the given ID, which is no longer declared.
 func (k *Kept) Forget(id string) { delete(k.vars, id) }
 
-// Fits reports whether v can reuse its storage from an earlier program, which requires an unchanged type. It also
-// returns true if v has no storage yet.
+// Fits reports whether the type of v is compatible with the storage that the REPL session has kept for v. This is the
+// case if the type is unchanged, or if v has no storage yet.
 func (k *Kept) Fits(v *types.Var) bool {
 	old, known := k.vars[k.ID(v)]
 	layout, ok := k.identity(v.Type(), false)

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/made"
 )
 
-// receivers returns the method tables of the program's types. The program registers the
-// implementations at startup.
+// receivers returns a method table for each receiver type of the program. The tables have no implementations yet: the
+// program registers them at startup.
 func (l *linker) receivers() []host.Table {
 	var out []host.Table
 	for _, t := range l.unit.Tables {
@@ -63,8 +63,9 @@ func (l *linker) methodsOfAll() error {
 	return nil
 }
 
-// needsFormatter reports whether a struct needs special formatting. Reflection sees all its fields
-// as exported, so fmt would wrongly call methods on the values of unexported fields.
+// needsFormatter reports whether fmt would print an interpreted struct differently from a compiled one. In compiled Go,
+// fmt never calls methods such as String on unexported fields. But to reflection, all fields of an interpreted struct
+// look exported.
 func needsFormatter(t types.Type) bool {
 	s, ok := t.(*types.Struct)
 	if !ok {
@@ -95,8 +96,8 @@ func partsOf(t types.Type) (parts []types.Type) {
 	return parts
 }
 
-// interfacesIn returns one entry for each part of t (see partsOf). The entry is set if the part is one of the program's
-// interface types. The result is nil if there is no such part.
+// interfacesIn finds the fields, keys and elements of t whose type is an interface declared by the program. The result
+// is parallel to partsOf(t), with zero values for all other parts. It is nil if nothing was found.
 func (l *linker) interfacesIn(t types.Type) []host.Interface {
 	parts := partsOf(t)
 	out := make([]host.Interface, len(parts))

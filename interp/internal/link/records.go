@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/lower"
 )
 
-// declareTypes registers the program's types with the engine. It also declares which of their fields, elements and
-// parameters have one of the program's interface types. Reflection sees these interfaces only as any, but the engine
-// needs the real interface to store a record in it.
+// declareTypes registers the program's types with the engine. It also tells the engine which fields, elements and
+// parameters have an interface type that the program declares. Reflection sees these interfaces only as any, which is
+// not enough for the engine to convert a record to one of them.
 func (l *linker) declareTypes() {
 	var concrete []*types.Named
 	for _, n := range l.unit.Named {

@@ -29,7 +29,7 @@ var (
 	std     atomic.Pointer[Logger]
 )
 
-// Serve resets the package for a new program.
+// Serve connects the package to a new interpreted program, and resets the default logger.
 func Serve(p Program) {
 	running.Store(&p)
 	std.Store(New(p.Stdout, "", log.LstdFlags))
@@ -38,7 +38,7 @@ func Serve(p Program) {
 // Place returns the file and line of the statement that is running.
 func Place() (string, int) { return running.Load().Place() }
 
-// Logger is log.Logger.
+// Logger replaces the standard log.Logger in interpreted programs.
 type Logger struct {
 	mu     sync.Mutex
 	prefix string
@@ -54,8 +54,8 @@ func New(out io.Writer, prefix string, flag int) *Logger {
 // Default is log.Default.
 func Default() *Logger { return std.Load() }
 
-// Output logs a line. It ignores calldepth and reports the position of the running statement,
-// because the callers are unknown.
+// Output logs a line. It ignores calldepth and always reports the position of the running statement, because the
+// interpreted program's call stack is not available.
 func (l *Logger) Output(calldepth int, s string) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()

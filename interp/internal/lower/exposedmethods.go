@@ -14,11 +14,11 @@ var wellKnown = []string{
 	"Write", "WriteString", "WriteTo", "ReadFrom", "ReadRune", "UnreadRune",
 }
 
-// wanted returns a predicate that reports whether compiled code may call a method with a given name. Normally, compiled
-// code can call only the methods of the interfaces that it knows.
+// wanted returns a predicate that selects, by name, the interpreted methods to expose to compiled code. Normally these
+// are only the methods that appear in a known interface, because compiled code calls them through interfaces.
 func (l *lowerer) wanted() func(string) bool {
-	// Expose all methods in a REPL session (Ran is set), because later inputs can call any of them. Templates can also
-	// call any method by name.
+	// Expose all methods in two cases: in a REPL session (cfg.Ran is set), where a later input can call any method, and
+	// if the program uses templates, which call methods by name.
 	byName := l.cfg.Ran != nil
 	for _, p := range l.main.Types.Imports() {
 		byName = byName || p.Path() == "text/template" || p.Path() == "html/template"

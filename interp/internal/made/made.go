@@ -1,6 +1,6 @@
-// Package made creates named types with methods at run time, which package reflect cannot do. It copies the descriptor
-// of an unnamed type from reflect, and adds a name, a pointer type and methods as the compiler would. Compiled code
-// treats such a type like any other, and finds its methods regardless of how a value was passed.
+// Package made creates named types with methods at run time, which package reflect cannot do. It copies the runtime's
+// descriptor of an unnamed type, and adds a name, a pointer type and methods, as the compiler would. Compiled code can
+// then use the new type like any other, and call its methods through interfaces.
 //
 // Like the types that reflect creates, these types are never freed.
 package made
@@ -30,8 +30,8 @@ type Layout struct {
 	Methods, PtrMethods int
 }
 
-// Field is the name of a field. All fields are marked as exported, because the interpreter cannot
-// access unexported ones.
+// Field describes a field of a created struct type. Every field is marked as exported, even if its name is lowercase,
+// because the interpreter could not access it otherwise.
 type Field struct {
 	Name     string
 	Embedded bool
@@ -187,8 +187,8 @@ func (d *descriptor) setMethods(ms []Method) error {
 		if err != nil {
 			return err
 		}
-		// Leave the "plain" entry point, which takes the receiver by value, unset (-1). Reflection needs it only to
-		// call a method that was obtained from a reflect.Type rather than from a reflect.Value.
+		// A method has two entry points: one for interface calls ("code") and one that takes the receiver by value
+		// ("plain"). Leave the second unset (-1). It is needed only to call a method obtained from a reflect.Type.
 		buf[i] = abiMethod{name: nameOffset(m.Name), typ: offset(unsafe.Pointer(abiOf(m.Type))),
 			code: offset(code), plain: -1}
 	}

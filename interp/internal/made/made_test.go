@@ -86,7 +86,8 @@ func TestMethodsAreFound(t *testing.T) {
 	}
 }
 
-// TestPartsFollow checks that a created type can refer to itself, and that its fields have the declared names.
+// TestPartsFollow checks that the parts of a type, such as its field types, can be set after the type is created, so
+// that the type can refer to itself. It also checks the field names.
 func TestPartsFollow(t *testing.T) {
 	like := reflect.StructOf([]reflect.StructField{{Name: "F0", Type: reflect.TypeFor[*byte](), Tag: `json:"next"`},
 		{Name: "F1", Type: reflect.TypeFor[int]()}})

@@ -19,7 +19,8 @@ type (
 	anArray [1]int
 	aChan   chan int
 	aStruct struct{ _ int }
-	// anInterface has an empty method table.
+	// anInterface is the sample interface type. Unlike the other samples, it has an empty method table, because an
+	// interface has no method implementations.
 	anInterface interface{ Method() }
 )
 
@@ -85,7 +86,7 @@ func unknownVersion() error {
 		"does not support; rebuild the executable with Go 1.26 or 1.27, for example with GOTOOLCHAIN=go1.26.0 go install")
 }
 
-// Fits returns an error if this Go runtime's type layout is not supported. Call it before New.
+// Fits checks that the Go runtime's type descriptors have the layout that this package expects. Call it before New.
 func Fits() error {
 	_, err := kindSizes()
 	return err

@@ -7,9 +7,9 @@ import (
 	"unsafe"
 )
 
-// A method table holds only a code address, but calling a closure also requires its context pointer. The tables
-// therefore point to assembly stubs, of which there is a fixed number. Stub n loads function value n from funcs and
-// jumps to it.
+// The methods of a created type are closures. A method table cannot hold a closure: it stores only a code address, and
+// no context pointer. Each table entry therefore points to one of a fixed number of assembly stubs. Stub n loads
+// closure n from the funcs list and jumps to it.
 
 const maxStubs = 16384
 

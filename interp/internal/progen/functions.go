@@ -7,10 +7,12 @@ import (
 	"strings"
 )
 
-// Functions returns the source of a program with small functions f0, f1, ... that resemble the functions called from
-// dataflow. The program's variable Cases lists calls of them with extreme values. Main, the last declaration, prints
-// the outcomes. Each statement has at most one operation that can panic, because Go does not define which of several
-// operations would panic first.
+// Functions generates a random test program with small functions f0, f1, ..., like those that dataflow calls. The
+// program's Cases variable lists calls of these functions with extreme values. Its last declaration is Main, which
+// prints the results.
+//
+// Each statement has at most one operation that can panic, because Go does not define which of several would panic
+// first.
 func Functions(name string, seed uint64) string {
 	g := &funcGen{gen: &gen{Rand: rand.New(rand.NewPCG(seed, 4))}}
 	others := []string{"int8", "int16", "int32", "uint", "uint8", "uint16", "uint32", "uint64", "level"}
@@ -110,8 +112,9 @@ type funcGen struct {
 	current fn
 }
 
-// operators writes a case that applies operations and comparisons to all pairs of extreme values. It converts
-// each result to a wide type, because storing it in a variable of type t could hide a missing truncation.
+// operators generates a test case that applies the given operations, and all comparisons, to all pairs of extreme
+// values of type t. Each result is converted directly to a wider type, to reveal whether the interpreter forgot to
+// truncate it to t.
 func (g *funcGen) operators(t, wide string, operations ...string) {
 	g.open("func() (s string) {")
 	g.p("for _, a := range %sValues { for _, b := range %[1]sValues {", t)
@@ -166,8 +169,8 @@ func (g *funcGen) leave() {
 	}
 }
 
-// In a template, <T> stands for an expression of type T. INT stands for an integer type and FLOAT for a floating-point
-// type. Each is the same type throughout one template.
+// These templates generate random code. <T> stands for an expression of type T. INT stands for a random integer type,
+// which stays the same throughout one template. FLOAT does the same for floating-point types.
 var (
 	safeStatements = []string{
 		"vINT = <INT>", "vINT += <INT>", "vINT++", "vINT--", "vINT <<= uint8(<INT>)", "vFLOAT = <FLOAT>",
@@ -251,7 +254,8 @@ func (g *funcGen) compound(head string, depth int, inLoop bool) {
 
 func (g *funcGen) template(text string) { g.p("%s", g.expand(text, "", 2)) }
 
-// expand fills in a template. If t is an integer or floating-point type, INT or FLOAT stands for it.
+// expand replaces the placeholders in a code template. The placeholders INT and FLOAT become random types, except that
+// t is used for whichever of the two it fits.
 func (g *funcGen) expand(text, t string, depth int) string {
 	integer, float := pick(g.gen, g.ints), pick(g.gen, []string{"float32", "float64"})
 	if slices.Contains(g.ints, t) {

@@ -110,7 +110,7 @@ var sentinel = errors.New("sentinel")
 
 `
 
-// methodGen generates the program for Methods.
+// methodGen holds the state of the program generator [Methods].
 type methodGen struct {
 	*gen
 	types []methodType
@@ -194,7 +194,7 @@ func (g *methodGen) strct(t *methodType) {
 	g.p("}\n")
 }
 
-// methodTexts are the methods that a type may have.
+// methodTexts lists the source of the methods that a generated type may be given at random.
 var methodTexts = []struct {
 	name, under, text string
 	percent           int
@@ -317,7 +317,7 @@ func (g *methodGen) named(name string) (methodType, bool) {
 	return methodType{}, false
 }
 
-// any returns an expression of a random type.
+// The "any" method generates an expression of a random type.
 func (g *methodGen) any(depth int) string {
 	if len(g.types) == 0 || g.chance(20) {
 		return pick(g.gen, []string{"1", `"x"`, "nil", "time.Second", "[]int{1}", "sentinel", "box[string]{}",
@@ -344,7 +344,8 @@ func (g *methodGen) valueWithMethod(depth int, method string) string {
 	return ""
 }
 
-// declareAsk writes the function ask, which prints the dynamic type of a value and the interfaces that it implements.
+// declareAsk generates a function named "ask", which prints the dynamic type of a value and the interfaces that it
+// implements.
 func (g *methodGen) declareAsk() {
 	g.p("func ask(x any) {")
 	g.p("\tswitch t := x.(type) {")
@@ -363,7 +364,7 @@ func (g *methodGen) declareAsk() {
 	g.p("}\n")
 }
 
-// scene writes a statement that uses a random value.
+// scene generates one test scenario: a statement that uses a random value.
 func (g *methodGen) scene() {
 	x := fmt.Sprintf("v%d", g.IntN(len(g.types)))
 	if g.chance(40) {

@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// Named returns a program that declares slice, map, pointer, channel, function, array and struct types, which
-// may refer to themselves and to each other. The program produces their values with many kinds of expressions,
-// and prints the dynamic type and the contents of each value.
+// Named generates a random test program with named slice, map, pointer, channel, function, array and struct types,
+// which may be recursive. The program builds values of these types with many kinds of expressions, and prints the
+// dynamic type and the contents of each value.
 func Named(name string, seed uint64) string {
 	g := &named{gen: &gen{Rand: rand.New(rand.NewPCG(seed, 3))}, interned: map[string]*shape{}}
 	g.p("package %s\n", name)
@@ -150,7 +150,7 @@ func (g *named) declareTypes() {
 	}
 }
 
-// describe returns the body of a function that formats the value x, down to a limited depth.
+// describe generates the body of a function that formats its parameter x, of type t, down to a limited depth.
 func (t *shape) describe() string {
 	if t.form == "" {
 		return "return fmt.Sprint(x)"
@@ -172,7 +172,8 @@ func (t *shape) describe() string {
 	return strings.ReplaceAll(body, "TEXT", fmt.Sprint("text", t.elem.id))
 }
 
-// scene writes statements that store a value of type t in an interface, and print the dynamic type and value.
+// scene generates one test scenario: statements that store a value of type t in an interface, and print the dynamic
+// type and value.
 func (g *named) scene(t *shape) {
 	declared := t
 	if g.chance(25) {
@@ -199,8 +200,9 @@ func (g *named) scene(t *shape) {
 	g.lines("if n, ok := v.(Namer); ok {", `fmt.Print(" ", n.Name())`, "}", "fmt.Println()")
 }
 
-// expand fills in a template for type t. $T is the type, $U its underlying type, $W its twin and $E its element
-// type. $V is a value of the type, $A a value that is assignable to it, and $X a value for an element.
+// expand fills in a code template for type t. $T is the type, $U its underlying type, $W another named type with that
+// underlying type, and $E its element type. $V is a value of type t, $A a value that is assignable to t, and $X a value
+// of the element type.
 func (g *named) expand(t *shape, depth int, template string) string {
 	parts := strings.Split(template, "$")
 	for i, part := range parts[1:] {
@@ -235,7 +237,8 @@ func (g *named) assignable(t *shape, depth int) string {
 	return g.value(t, depth)
 }
 
-// constructors lists the expressions that produce a value of each form.
+// constructors maps each kind of composite type to templates for expressions of that type. See named.expand for the
+// placeholders.
 var constructors = map[string][]string{
 	sliceForm: {
 		"($L{$X, $X})", "($L{1: $X})", "make($T, 1)", "append($V, $X)", "append($V, $X)", "append($V, $X, $X)",

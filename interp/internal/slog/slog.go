@@ -1,6 +1,6 @@
-// Package slog replaces the functions of log/slog that use the default logger, package log or the caller's
-// position. A program has its own default logger, which writes to the program's log output. The default logger
-// of the process is left unchanged.
+// Package slog replaces parts of log/slog in interpreted programs: the functions that use the default logger, package
+// log or the caller's position. An interpreted program gets its own default logger, which writes to the program's log
+// output, so it cannot change the default logger of the host process.
 package slog
 
 import (
@@ -60,8 +60,9 @@ func (w handlerWriter) Write(line []byte) (int, error) {
 	return slog.NewLogLogger(w.handler, w.level.Level()).Writer().Write(line)
 }
 
-// defaultHandler writes "LEVEL message key=value" to the program's default log.Logger. It uses a text handler to
-// format the attributes, and passes the level and the message through that handler to defaultWriter.
+// defaultHandler writes "LEVEL message key=value" to the program's default log.Logger. It prefixes the message with the
+// level, and lets a slog.TextHandler format the record. defaultWriter then converts that handler's output to the final
+// format.
 type defaultHandler struct{ text slog.Handler }
 
 func (defaultHandler) Enabled(_ context.Context, level slog.Level) bool {
@@ -81,8 +82,8 @@ func (h defaultHandler) WithGroup(name string) slog.Handler {
 	return defaultHandler{h.text.WithGroup(name)}
 }
 
-// defaultWriter logs the line `level=INFO msg="INFO text" key=value` as `INFO text key=value`. The message is
-// always quoted, because it contains a space.
+// defaultWriter reformats a slog.TextHandler's line, `level=INFO msg="INFO text" key=value`, and logs it as `INFO text
+// key=value`. It can assume that msg is quoted, because msg always has a space after the level.
 type defaultWriter struct{}
 
 func (defaultWriter) Write(line []byte) (int, error) {
