@@ -13,9 +13,9 @@ const (
 	MinBudget     = 32 << 20
 )
 
-// divideBudget sizes the caches that all modules share. The store gets a quarter of the budget. The cache of encoded
-// rows also gets a quarter. That cache counts twice against the budget, because the Go heap grows to twice its live
-// size between collections.
+// divideBudget sizes the caches that all modules share. The store and the cache of encoded rows each get a quarter of
+// the budget. The row cache effectively uses twice its share, because the Go heap grows to twice its live size between
+// garbage collections.
 func (cfg *Config) divideBudget() {
 	budget := cfg.Budget
 	if budget == 0 { // a process with a memory limit keeps half of it for the program

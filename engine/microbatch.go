@@ -81,7 +81,7 @@ func (c *Router) isPaused(ctx context.Context, module, topology string) bool {
 	return err == nil && p.Paused
 }
 
-// Leads returns the state of a microbatch topology as reported by task 0, which coordinates it.
+// Leads returns the state of a microbatch topology on task 0, the task that leads each microbatch.
 func (c *Router) Leads(ctx context.Context, module, topology string) (task.Progressed, error) {
 	v, err := c.microbatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
 		return &task.Progress{Topology: i, Reply: to}

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// DepotPage returns the first records with from ≤ offset < to, and the offset at which to continue. The page is
-// limited in records and in bytes, but covers at least one offset.
+// DepotPage returns one page of a depot partition's records in the offset range [from, to), and the offset of the next
+// page. The page is limited in records and in bytes, but covers at least one offset.
 func (c *Router) DepotPage(
 	ctx context.Context, module, name string, partition int, from, to int64,
 ) (task.Followed, error) {

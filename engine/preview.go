@@ -17,7 +17,8 @@ func (c *Router) Preview(
 	if err != nil {
 		return pstate.Preview{}, err
 	}
-	// Detect workers that are too old to support Preview. Those releases also send no schemas in their catalog.
+	// Reject workers whose release is too old to support Preview. They are recognized by the lack of schemas in their
+	// catalog.
 	if r.prog.PStates[i].Schema == nil {
 		return pstate.Preview{}, fmt.Errorf("inspect %s: the workers of module %s run an older release that does not "+
 			"support inspection: restart their nodes with the release that you are using", name, module)

@@ -67,8 +67,8 @@ func (c *Router) Invoke(ctx context.Context, module, query string, args []any) (
 	return v.(task.Answered).V, nil
 }
 
-// queryError wraps err to match task.ErrUnanswered if the query failed because a task crashed. Callers then get the
-// same error whether the crash hit the query's first task or a later one.
+// queryError makes the error of a query that was interrupted by a crash match task.ErrUnanswered. Callers then get the
+// same error no matter which of the query's tasks crashed.
 func queryError(err error) error {
 	var f *task.Failure
 	if errors.As(err, &f) && (f.Cause == task.CauseDied || f.Cause == task.CauseUnanswered) {

@@ -112,11 +112,11 @@ func (c *Cluster) Copy(module string, tasks []int) (*storage.Copy, error) {
 	return c.db.Copy(r.prog.ID, tasks), nil
 }
 
-// succeeds compiles m as the successor of the module whose metadata is l.After. local holds the object numbers in this
-// process's store.
+// succeeds compiles m as the successor of the module whose metadata is l.After. The third argument holds the numeric
+// IDs that the module's objects have in this process's store.
 //
-// It adds deletions to two batches. b deletes the leftovers of an earlier failed update. obsolete deletes the data that
-// m no longer uses.
+// It adds deletions to both batches. The first batch deletes the leftovers of an earlier failed update. The second
+// deletes the data that m no longer uses.
 //
 // checkDependents, if not nil, verifies that m still provides the objects that other modules mirror. A starting worker
 // passes nil to avoid a deadlock: the check contacts the other modules' workers, which may be waiting for this worker.

@@ -6,9 +6,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// CheckRestore returns an error if the mirrors of a module cannot be restored in this cluster. l.After is the metadata
-// from the module's backup. The backup contains offsets into mirrored depots, and those offsets become invalid if the
-// module that owns the depot is launched again.
+// CheckRestore returns an error if a module's backup, whose metadata is l.After, cannot be restored because of its
+// mirrors. The backup contains offsets into other modules' depots. Those offsets are invalid if one of the other
+// modules has since been launched from scratch.
 func (c *Router) CheckRestore(m *Module, l Launch) error {
 	num, _, err := readMetadata(m.Name, l.After)
 	if err != nil {
@@ -27,8 +27,9 @@ func (c *Router) CheckRestore(m *Module, l Launch) error {
 		sources = append(sources, mb.Sources...)
 	}
 	for _, s := range sources {
-		// Detect a mirrored module that was launched again. Such a module has a new ID. The ID is part of the source's
-		// stored name, so the source has just received a new object number, which the backup does not contain.
+		// Detect a mirrored module that was launched again after the backup. Its ID has changed, and that ID is part of
+		// the stored name of each source that reads from it. Such a source therefore looks new: its object number is
+		// not in the backup.
 		if of := prog.Depots[s.Depot].Mirror; of != nil && s.Object >= known {
 			return fmt.Errorf("module %s has been launched again since the backup, so the saved offsets do not apply to its "+
 				"depot %s: restore %[1]s from its backup first", of.Module, of.Object)

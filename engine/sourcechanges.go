@@ -9,8 +9,8 @@ import (
 // Reading identifies a topology or, if Depot is set, one of its sources.
 type Reading struct{ Topology, Depot string }
 
-// Readings describes how an update changes the processing of existing depot records. Gone lists the removed topologies
-// and sources. New lists the added sources that will skip the existing records.
+// Readings describes how an update changes which depot records the topologies read. The Gone field lists the removed
+// topologies and sources. The New field lists the added sources that will skip the existing records.
 type Readings struct{ Gone, New []Reading }
 
 // removedSources returns the topologies that an update removes, and the sources that it removes from the remaining

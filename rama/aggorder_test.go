@@ -198,7 +198,7 @@ func TestAggregatorsIgnorePartitioning(t *testing.T) {
 }
 
 // feedOneMicrobatch appends records to the module M so that a single microbatch processes all of them. It then waits
-// until the topology's overall record count reaches total.
+// until the topology has processed the given total number of records, including earlier ones.
 func feedOneMicrobatch(t *testing.T, c *Cluster, total int, records ...any) {
 	t.Helper()
 	ctx := t.Context()

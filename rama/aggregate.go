@@ -118,10 +118,9 @@ func pathFunc(fn any) (*path.Func, error) {
 	return dataflow.PathFunc(c)
 }
 
-// NewAggregator returns a custom aggregator. It implements aggs.Combiner and aggs.Accumulator.
-// start is the initial state, or a function that returns it. For a combiner, fn takes two partial
-// results, or a partial result and a record's value. For an accumulator, fn takes the current state
-// and a record's values.
+// NewAggregator returns a custom aggregator. It implements aggs.Combiner and aggs.Accumulator. The start argument is
+// the initial state, or a function that returns it. For a combiner, fn takes two partial results, or a partial result
+// and a record's value. For an accumulator, fn takes the current state and a record's values.
 func NewAggregator(start, fn any, combiner, grows bool) func(vs ...any) *Expr {
 	bad := func(reason string) func(vs ...any) *Expr {
 		return func(...any) *Expr { return newExpr(dataflow.InvalidOp{Reason: reason}) }

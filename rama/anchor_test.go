@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// wantLines runs body and checks its printed output. In want, lines are separated by "|".
+// wantLines runs statements and checks their printed output. The expected output has "|" in place of newlines.
 func wantLines(t *testing.T, name, want string, body ...Stmt) {
 	t.Helper()
 	if got := strings.ReplaceAll(strings.TrimSpace(output(t, body...)), "\n", "|"); got != want {
@@ -17,7 +17,7 @@ func wantLines(t *testing.T, name, want string, body ...Stmt) {
 	}
 }
 
-// wantFailure runs statements and checks that they fail with an error that contains want.
+// wantFailure runs statements and checks that they fail with an error that contains the given text.
 func wantFailure(t *testing.T, want string, body ...Stmt) {
 	t.Helper()
 	if got := output(t, body...); !strings.Contains(got, "error: ") || !strings.Contains(got, want) {
@@ -94,8 +94,8 @@ func TestAnchorsInBranchesMistakes(t *testing.T) {
 	wantFailure(t, "<a> is not defined", LocalOp("%f", In(), Anchor("<a>")), Hook("<a>"))
 }
 
-// TestAnchorsInBranchesCrossTasks checks that a hop inside an If branch carries the variables that are needed only by
-// code attached to the branch's anchor.
+// TestAnchorsInBranchesCrossTasks tests an If branch that hops to another task and then defines an anchor. The hop must
+// carry the variables that the code hooked to that anchor uses, even if the branch itself does not use them.
 func TestAnchorsInBranchesCrossTasks(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 4, Random, counts, Keys("*k", "*tag"),

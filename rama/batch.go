@@ -64,9 +64,9 @@ func GroupBy(keys any, body ...Stmt) Stmt {
 //	)
 func Materialize(vars ...any) *Expr { return newExpr(dataflow.MaterializeOp{}, vars...) }
 
-// SubBatch is a nested Batch that emits its result rows to the enclosing Batch. It has its own
-// scope: out lists the variables to emit, and Out binds their values in the enclosing Batch. To
-// reuse a SubBatch, return it from a Go function.
+// SubBatch is a nested Batch that emits its result rows to the enclosing Batch. It has its own scope: the first
+// argument lists the inner variables to emit, and the Out method binds their values in the enclosing Batch. To reuse a
+// SubBatch, return it from a Go function.
 //
 //	SubBatch(Vars("*word", "*n"),
 //		Invoke("%mb").Out("*word"),

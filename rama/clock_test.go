@@ -41,8 +41,8 @@ func TestWallClockJumps(t *testing.T) {
 			inc("*n"),
 			AckReturn(ops.NowMillis()))
 	}), 1)
-	// pass advances the time and returns the tick count. It reads the count twice: the first read wakes the thread, and
-	// the second read sees the ticks that the thread then processed.
+	// pass advances the clock by d, and returns the number of ticks processed. It reads that number twice, because the
+	// thread processes due ticks only after the first read has woken it.
 	pass := func(d time.Duration) int64 {
 		nanos.Add(int64(d))
 		total(t, c, 1, "ticks")

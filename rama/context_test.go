@@ -28,8 +28,8 @@ func TestCanceledContextPreventsEveryCall(t *testing.T) {
 	cancel()
 	in, n := c.Depot("M", "*in"), c.PState("M", "$$n")
 	errorOf := func(_ any, err error) error { return err }
-	// Repeat the calls to also cover reads that run on the caller's goroutine. Those occur only if the task thread
-	// happens to be asleep.
+	// Repeat the calls, so that some of them take the fast path that reads on the caller's goroutine. That path is used
+	// only if the task thread happens to be asleep.
 	for range 100 {
 		for name, err := range map[string]error{
 			"Select":            errorOf(n.Select(ctx, Key("a"))),

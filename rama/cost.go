@@ -37,8 +37,9 @@ type OperationCost struct {
 	Hops, BytesSent float64
 	// Tasks is the number of distinct tasks that do some of the work.
 	Tasks float64
-	// A row is a top-level entry of a PState, an element of a subindexed collection, or the size of such a collection.
-	// A lookup that finds nothing counts as a row of 0 bytes.
+	// These fields count the PState rows that are read and written, and their sizes. A row is a top-level entry, an
+	// element of a subindexed collection, or the stored size of such a collection. A lookup that finds nothing counts
+	// as a row of 0 bytes.
 	RowsRead, BytesRead, RowsWritten, BytesWritten float64
 	// LongestEvent is the most rows that one event has read and written. It is a maximum, not a mean.
 	LongestEvent int

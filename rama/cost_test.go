@@ -73,8 +73,8 @@ func TestCostOfCollections(t *testing.T) {
 	if got := cost("select $$rows"); got.RowsRead != 10 || got.BytesRead != 10*(3+10+1) {
 		t.Errorf("a range of 10 rows: got %+v", got)
 	}
-	// Expect at most 125 rows per event. The select yields when rows read plus values selected reach 250, and here each
-	// row produces one value.
+	// Expect at most 125 rows per event. A select yields after 250 units of work, and each row here costs two: one to
+	// read it and one to emit its value.
 	if got := cost("query yields"); got.RowsRead != 301 || got.LongestEvent != 125 || got.Hops != 0 {
 		t.Errorf("a select that yields: got %+v", got)
 	}

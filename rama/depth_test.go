@@ -9,7 +9,8 @@ import (
 
 type box struct{ In any }
 
-// TestValuesWithoutEnd nests values without bound, using every operation that can nest them.
+// TestValuesWithoutEnd checks that the depth limit stops a loop that keeps nesting a value. It tries every operation
+// that can nest values.
 func TestValuesWithoutEnd(t *testing.T) {
 	for name, next := range map[string]any{
 		"Tuple":       ops.Tuple("*v"),
@@ -49,7 +50,7 @@ type ring struct {
 
 type pointer *pointer
 
-// TestCyclicGoData passes cyclic Go data to the API.
+// TestCyclicGoData checks that Go data that refers to itself causes a short error instead of infinite recursion.
 func TestCyclicGoData(t *testing.T) {
 	r := &ring{}
 	r.Next = r
@@ -71,7 +72,8 @@ func TestCyclicGoData(t *testing.T) {
 	}
 }
 
-// TestExpressionsWithoutEnd uses very deeply nested expressions and statements.
+// TestExpressionsWithoutEnd checks that deeply nested expressions and statements work, and that nesting beyond the
+// limit causes a short error.
 func TestExpressionsWithoutEnd(t *testing.T) {
 	deep := func(n int) (*Expr, Stmt) {
 		e, s := ops.Inc(1), Stmt(ops.Println())

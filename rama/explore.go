@@ -12,8 +12,9 @@ import (
 // ExploreFaults tests a scenario under every combination of up to k faults. It runs the scenario without faults first,
 // then once for each placement of one fault, and so on.
 //
-// faults lists the kinds of fault in the syntax of Faults, for example "stop; lose". A fault with a position, such as
-// "lose hop 2", is injected into every run. To repeat a counterexample, pass its faults with k = 0.
+// The faults argument lists the kinds of fault to try, in the syntax of Faults, for example "stop; lose". A fault with
+// a position, such as "lose hop 2", is injected into every run. To reproduce a failure, pass FaultError.Faults with k =
+// 0.
 //
 //	runs, err := ExploreFaults(ctx, "stop; lose", 2, func(ctx context.Context, r *FaultRun) error {
 //		c := r.NewCluster()
@@ -66,7 +67,8 @@ func ExploreFaults(
 
 // Errors of ExploreFaults.
 var (
-	// ErrSearchIncomplete reports that no run failed, but that some placements were not tried.
+	// ErrSearchIncomplete reports that no run failed, but that the search ended before it had tried every combination
+	// of faults.
 	ErrSearchIncomplete = errors.New("the fault search is incomplete")
 	// ErrNotDeterministic reports that two runs with the same faults differed.
 	ErrNotDeterministic = errors.New("the scenario is not deterministic")
@@ -74,7 +76,8 @@ var (
 
 // FaultError is a counterexample that ExploreFaults found. The scenario passes with any smaller number of faults.
 type FaultError struct {
-	// Faults is the placement, for example "lose hop 2; stop task 1 after write 3". It is "" if no fault is needed.
+	// Faults lists the faults that made the scenario fail, for example "lose hop 2; stop task 1 after write 3". It is
+	// "" if the scenario fails without faults.
 	Faults string
 	// Err is the scenario's error.
 	Err error
@@ -124,7 +127,8 @@ func (r *FaultRun) Faults() string { return sched.FaultWords(r.faults) }
 func (r *FaultRun) WithoutFaults(f func()) { r.plan.WithoutSites(f) }
 
 // Settle lets simulated time pass until the run's clusters have processed every record, including retries. It returns
-// an error if a record is still unprocessed three minutes after the last fault. It does not move a SimTime.
+// an error if a record is still unprocessed three simulated minutes after the last fault. It does not advance a clock
+// that was started with StartSimTime.
 func (r *FaultRun) Settle() error {
 	for _, c := range r.clusters {
 		if sim, ok := c.sched.(*sched.Sim); ok && !sim.AwaitRetries() {

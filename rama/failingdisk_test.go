@@ -103,8 +103,8 @@ func TestStoredBeforeStorageStops(t *testing.T) {
 	}
 }
 
-// plainDepot returns a module with one depot. If counts is set, a topology counts its records from
-// the beginning.
+// plainDepot returns a module with one depot. If the argument is true, the module also has a topology that counts the
+// depot's records from the beginning.
 func plainDepot(counts bool) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
@@ -200,8 +200,8 @@ func TestUnreadableRecords(t *testing.T) {
 	}
 }
 
-// firstUnreadable waits until a topology is blocked by an unreadable record with an offset ≥ from, and returns that
-// record. It returns nil if the topology makes progress instead.
+// firstUnreadable waits until a topology is blocked by an unreadable record at or after the given offset, and returns
+// that record. It returns nil if the topology gets past that offset instead.
 func firstUnreadable(t *testing.T, c *Cluster, module string, from int64) *task.FailingRecord {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); time.Now().Before(end); time.Sleep(time.Millisecond) {

@@ -86,7 +86,8 @@ func TestFailoverJournal(t *testing.T) {
 	}
 }
 
-// checkReplay checks that the replicas' states survive encoding, and are the same when stepping back.
+// checkReplay checks that the replica states in a journal survive encoding, and that stepping backward through the
+// journal shows the same states as stepping forward.
 func checkReplay(t *testing.T, es []*journal.Entry) {
 	t.Helper()
 	fold := journal.NewFold()
@@ -108,8 +109,8 @@ func checkReplay(t *testing.T, es []*journal.Entry) {
 	}
 }
 
-// TestFailoverAfterEachWrite injects a crash or a network partition after each of the first writes. It checks that no
-// append fails, and that no record is lost or duplicated.
+// TestFailoverAfterEachWrite injects a crash or a network partition after the nth write, for small values of n. It
+// checks that no append fails, and that no record is lost or duplicated.
 func TestFailoverAfterEachWrite(t *testing.T) {
 	const records = 6
 	for _, kind := range []sched.FaultKind{sched.Stop, sched.CrashLeader, sched.PartitionLeader, sched.PartitionFollower} {

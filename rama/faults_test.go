@@ -22,8 +22,8 @@ var transfers = Module("Transfers", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// runTransfers runs some transfers and returns the totals of both accounts. With at-least-once processing, the two
-// totals may differ.
+// runTransfers runs some transfers, and returns the totals recorded for the sender and for the recipient. The totals
+// differ if a fault makes the stream topology repeat one half of a transfer.
 func runTransfers(t *testing.T, seed int64, faults string) (from, to int64, err error) {
 	t.Helper()
 	c := NewCluster(Seed(seed), Faults(faults))

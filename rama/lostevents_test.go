@@ -12,8 +12,8 @@ import (
 // checkNoLostEvents runs many simulations that delay and reorder messages, but lose none. Each simulation appends
 // records to the depot *in of the module M.
 //
-// The check fails if too much simulated time passes. If the engine loses an event, a retry repairs the result after a
-// minute, so the delay is the only symptom.
+// A lost event is detected by the amount of simulated time that passes. The results would not reveal it, because a
+// retry repairs them after a minute.
 func checkNoLostEvents(
 	t *testing.T, record func(rng *rand.Rand) any, modules []*ModuleDef, wait func(c *Cluster, sent int) error,
 ) {

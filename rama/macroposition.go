@@ -5,9 +5,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// inherited is the source position of a macro call. (A macro is a Go function that returns statements.) When an
-// interpreted program calls a compiled macro, the returned statements have no positions, so they inherit the position
-// of the call. The methods handle only the kinds of statement that compiled macros use.
+// An inherited position is the source position of a call of a macro (a Go function that returns statements). When an
+// interpreted program calls a compiled macro, the returned statements have no positions, so they inherit that of the
+// call. The methods handle only the kinds of statement that compiled macros use.
 type inherited dataflow.Pos
 
 // parts assigns the macro call's position to every part of s that has no position.

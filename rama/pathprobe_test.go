@@ -18,19 +18,19 @@ func NewTestPStateIn(db *storage.DB, id uint32, s Schema) *TestPState {
 	return &TestPState{db: db, p: pstate.Open(db, id, 0, 0, d)}
 }
 
-// KnowingLists adapts the path ns, so that running the result on a plain value has the same effect as running ns on the
-// PState p. Without this, the effects differ when Key visits a missing subindexed list. The PState knows from its
-// schema that the key is a list index, whereas Key on a plain nil creates a Map.
+// KnowingLists adapts the path ns for a plain value that serves as a model of the PState p. The adaptation is needed
+// when Key writes into a missing subindexed list: the PState knows from its schema that it must create a list, whereas
+// a plain nil would become a Map.
 //
-// KnowingLists transforms p to find those visits. The returned path substitutes an empty List for nil at the same
-// visits, and can be run only once.
+// KnowingLists runs the transform on p, to find out at which steps Key meets a missing list. The returned path
+// substitutes an empty List for nil at those steps, and can be run only once.
 func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	var sawAbsentList bool
 	var absentList []bool // for each visit of a Key, whether it found a missing list
 	watch := withFunc("View", func(v any) any { return spyOn(v, &sawAbsentList) })
-	// Detect missing lists with the spy. A Pred function alone cannot detect them, because it receives nil for every
-	// kind of missing structure. The spy sees the existence check that the path makes just before it calls the
-	// function.
+	// These two probes run before each Key, and record whether it will visit a missing list. They cannot tell from
+	// their argument, which is nil for any missing structure. Instead they rely on the spy wrapper, which sets
+	// sawAbsentList when the path checks whether the list exists.
 	reset := withFunc("Pred", func(any) any { sawAbsentList = false; return true })
 	record := withFunc("Pred", func(any) any { absentList = append(absentList, sawAbsentList); return true })
 	// Ignore the error, because the transform runs only to record the visits.

@@ -186,8 +186,9 @@ func TestNewVal(t *testing.T) {
 	}
 }
 
-// TestUngroundVariables checks the variables of an outer join's optional source. An aggregator can keep such variables,
-// and a name that starts with *___ delays the join.
+// TestUngroundVariables checks unground variables: those of an outer join's optional source, which are nil in rows
+// without a match. They must survive an aggregator, and a variable that starts with *___ must let the source continue
+// before it is joined.
 func TestUngroundVariables(t *testing.T) {
 	stock := func(entry, out string) Stmt {
 		return Do(Gen(), ops.Explode(L{L{"pen", 2}, L{"ink", 7}}).Out(entry), Let(entry).Out(Elems("*item", out)))

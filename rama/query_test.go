@@ -197,7 +197,8 @@ func TestSimQueries(t *testing.T) {
 				}
 			}
 		}
-		// unsure reports whether err is an expected result of a fault, such as the loss of a nested query.
+		// unsure reports whether err is one of the errors that an injected fault may cause, which leave the call's
+		// outcome unknown.
 		unsure := func(err error) bool {
 			return simtest.Unsure(err) || strings.Contains(err.Error(), "may or may not have taken effect") ||
 				strings.Contains(err.Error(), "crashed")
@@ -220,7 +221,7 @@ func TestSimQueries(t *testing.T) {
 func TestSlowQuery(t *testing.T) {
 	c := NewCluster()
 	defer c.Close()
-	// Maps a query's argument to the channel that unblocks that query.
+	// goOn maps a query's argument to the channel that unblocks that query.
 	goOn := map[int]chan bool{1: make(chan bool), 2: make(chan bool), 3: make(chan bool)}
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.SetOption("", "topology.query.timeout.millis", 20)

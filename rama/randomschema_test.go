@@ -74,7 +74,7 @@ func (d drawer) top() *shape {
 	return s
 }
 
-// shape generates a random shape. If deep is set, it may contain subindexed structures.
+// shape generates a random schema shape. It may contain subindexed structures only if the second argument is true.
 func (d drawer) shape(depth int, deep bool) *shape {
 	if depth == 0 {
 		return aLeaf
@@ -134,7 +134,8 @@ func (d drawer) fitting(s *shape) any {
 	return d.value(d.n(1))
 }
 
-// atTop returns v as a PState would return it from its top level. There, the map and its fixed keys always exist.
+// atTop returns the expected result of storing v as a PState's top-level value and reading it back. The top-level map
+// and its fixed keys always exist, even if v lacks them.
 func (s *shape) atTop(v any) any {
 	m, _ := v.(*value.Map)
 	if s.kind != fixedKind {
@@ -147,8 +148,8 @@ func (s *shape) atTop(v any) any {
 	return out
 }
 
-// stored returns v as a PState would return it from a nested location. There, a fixed key is omitted if its subindexed
-// structure is nil.
+// stored returns the expected result of storing v below a PState's top level and reading it back. A fixed key
+// disappears if its subindexed structure is nil.
 func (s *shape) stored(v any) any {
 	switch c := v.(type) {
 	case *value.Map:

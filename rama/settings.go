@@ -144,8 +144,8 @@ func (s *Setup) Secret(name string) Secret {
 // or returns from a query, is not protected.
 type Secret struct {
 	name string
-	// value is a pointer so that package fmt cannot print the secret. For a Secret in an unexported field, fmt does not
-	// call Format, and prints only this address.
+	// The value field is a pointer so that package fmt cannot leak the secret. If a Secret is in an unexported struct
+	// field, fmt bypasses Format and prints the fields, which then shows only an address.
 	value *string
 }
 

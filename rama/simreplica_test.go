@@ -266,8 +266,8 @@ func TestSimReplicasRepeat(t *testing.T) {
 	}
 }
 
-// findsViolation shows that a safeguard is necessary. It searches for a seed for which check fails with the safeguard
-// disabled, but passes with it enabled.
+// findsViolation shows that a replication safeguard is necessary. It searches for a seed for which the given check
+// fails with the safeguard disabled, but passes with it enabled.
 func findsViolation(t *testing.T, off sched.Safeguards, faults sched.Faults, check replicaCheck) (found error) {
 	run := func(seed int64, off sched.Safeguards) (err error) {
 		simtest.One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {

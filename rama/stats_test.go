@@ -90,13 +90,14 @@ func TestStats(t *testing.T) {
 		t.Errorf("%d records, %d events, %d threads late", appended, events, late)
 	}
 
-	// Check that a blocked thread is reported as late, and that its last known counters are still included.
+	// Check that Stats marks a blocked thread as Late (it did not answer in time), and still includes that thread's
+	// last known counters.
 	slow := in.AppendAsync(t.Context(), 100)
 	<-inside
 	if all, _, appended, late := sum(time.Millisecond); late == 0 || appended != 21 || all[0].Records != 20 {
 		t.Errorf("%d threads late, %d records, %+v", late, appended, all[0])
 	}
-	// Retry the check, because on a loaded machine an idle thread can briefly be reported as late too.
+	// Retry the check, because on a loaded machine even a thread that is not blocked can miss the deadline of Stats.
 	eventually(t, func() error {
 		for _, th := range part.Stats(time.Millisecond) {
 			if d := th.Doing; th.Late && (d == nil || d.Topology != "stream" || d.Depot != "*in" || th.For <= 0 || th.Ran.Sum < th.For) {

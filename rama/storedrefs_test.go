@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// withReferences launches a module with one depot for each body, and returns a function that runs body i. Each body
-// runs on freshly written PStates, with three variables: *set is a subindexed set, *map is a subindexed map, and *user
-// is the value that contains both.
+// withReferences launches a module that can run each of the given statements, and returns a function that runs
+// statement i. Each statement runs on freshly written PStates, with three variables: *set is a subindexed set, *map is
+// a subindexed map, and *user is the value that contains both.
 func withReferences(t *testing.T, c *Cluster, bodies []Stmt) (run func(i int) (any, error)) {
 	t.Helper()
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
@@ -76,7 +76,8 @@ func TestReferencesInVariables(t *testing.T) {
 			user["name"] = "Bo"
 			return user
 		})), AckReturn(L{LocalSelect("$$users", Key("a", "name")), ops.ToList("*set")})), L{"Bo", L{1, 2, 3}}},
-		// A reference sees later writes, but the plain fields of the same selected value do not.
+		// The references *set and *map reflect a write that is made after the select. The plain field "name" keeps its
+		// old value.
 		{Do(LocalTransform("$$users", Key("a"), TermVal(M{"name": "Bo", "tags": Set{4}})),
 			AckReturn(L{ops.Get("*user", "name"), ops.ToList("*set"), ops.Count("*map")})), L{"Ann", L{4}, 0}},
 		// A value can be written back to the location that it came from.

@@ -11,13 +11,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// tested records the operations of a TestPState in the journal. In the journal, the TestPState appears as a module with
+// The tested type records the operations of a TestPState in the journal, where the TestPState appears as a module with
 // one task and one PState.
 type tested struct {
 	journal *journal.Recorder
 	module  string
-	// writes buffers the journal entries of the current transform. The first entry must include the path's steps, which
-	// are known only when the transform ends.
+	// The writes field holds back the journal entries of the current transform until it ends. The first entry must
+	// include the path's steps, which are not known earlier.
 	writes *[]journal.Entry
 }
 

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestRecordsWhenAWorkerDies starts a record in the same turn in which the thread learns that another worker has
-// crashed. It checks that the record is not retried, because none of its events ran on the crashed worker.
+// TestRecordsWhenAWorkerDies checks that a worker's crash does not cause a retry of a record that never ran on that
+// worker. The record starts in the same turn in which its own thread learns of the crash.
 func TestRecordsWhenAWorkerDies(t *testing.T) {
 	busy, goOn := make(chan bool), make(chan bool)
 	c := NewCluster()

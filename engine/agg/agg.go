@@ -17,7 +17,7 @@ const (
 	Combiner Kind = iota
 	// An Accumulator consumes all rows sequentially.
 	Accumulator
-	// A Remover deletes data from a location and produces no value.
+	// A Remover deletes data from a PState and has no result.
 	Remover
 )
 
@@ -43,14 +43,14 @@ type Agg struct {
 	finish  func(e *path.Env, acc any) (any, error)
 	// toStored converts the state to the value to store. If toStored is nil, the state is stored unchanged.
 	toStored func(acc any) any
-	// rowPath returns the path that applies a row to a location. If rowPath is nil, the location's whole value is
-	// replaced.
+	// rowPath returns the transform path that aggregates one input row into a stored value. If rowPath is nil, Path
+	// replaces the whole stored value with the result of Step.
 	rowPath func(args []any) []path.Nav
 	// join merges a partial result into a stored collection in place. It is nil if the state is not
 	// a collection.
 	join func(s path.Struct, part any) error
-	// rowIsPartial is true if a row's argument has the same form as a partial result. Such an argument can be passed
-	// directly to join.
+	// rowIsPartial is true if the argument of a single row is already a valid partial result, like the Map that
+	// aggs.Merge takes. The join function can then merge that argument directly.
 	rowIsPartial bool
 }
 
@@ -70,7 +70,7 @@ func (a *Agg) Start(e *path.Env) (any, error) {
 	return a.start(e)
 }
 
-// Step returns the state after adding a row with the values args to acc.
+// Step adds one row to the state acc, and returns the new state. args holds the row's values.
 func (a *Agg) Step(e *path.Env, acc any, args []any) (any, error) {
 	if err := a.CheckArity(len(args)); err != nil {
 		return nil, err
@@ -90,7 +90,7 @@ func (a *Agg) Finish(e *path.Env, acc any) (any, error) {
 	return a.finish(e, acc)
 }
 
-// NeedsFinish reports whether Finish can change the value that Step and Combine return.
+// NeedsFinish reports whether the final state must be converted with Finish. If not, that state is already the result.
 func (a *Agg) NeedsFinish() bool { return a.finish != nil }
 
 // WithFinish returns a copy of the aggregator that uses f as its Finish.
@@ -108,8 +108,8 @@ func (a *Agg) Path(args []any) []path.Nav {
 	return []path.Nav{{Name: "Term", Fn: a.Func(), Args: args}}
 }
 
-// PartPath returns the transform path that merges a Combiner's partial result into a location in a PState. The path
-// also calls Finish on the merged value. This is safe because a Batch applies the path only once to each location.
+// PartPath returns the transform path that merges a Combiner's partial result into a value in a PState. A Batch applies
+// the path only once to each value, so the merged state is final, and the path also calls Finish on it.
 func (a *Agg) PartPath(part any) []path.Nav {
 	f := a.term(1, func(e *path.Env, acc any, args []any) (any, error) {
 		if acc == nil {

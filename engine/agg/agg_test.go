@@ -146,8 +146,8 @@ func TestValues(t *testing.T) {
 	}
 }
 
-// TestEveryName checks the list of built-in aggregators. If you add an aggregator, also add a case with no rows to the
-// table above.
+// TestEveryName checks the names and kinds of the built-in aggregators. When you add an aggregator here, also test its
+// result for empty input in the preceding test.
 func TestEveryName(t *testing.T) {
 	kinds := map[agg.Kind][]string{}
 	for _, name := range agg.Names() {
@@ -317,7 +317,7 @@ func TestAggregateIntoPState(t *testing.T) {
 					}
 				}
 				if (name == "And" || name == "Or") && all == nil {
-					// And and Or store false instead of nil, because a stored nil would reset them.
+					// Expect false, because aggs.And and aggs.Or store a nil result as false (see falseForNil).
 					all = false
 				}
 				for field := range fields {
@@ -330,8 +330,8 @@ func TestAggregateIntoPState(t *testing.T) {
 	}
 }
 
-// contents reads a field of the partition. The result has the same kind as the example value "like". A subindexed
-// collection is read element by element.
+// contents returns the value of a field of the partition. A subindexed collection is read element by element, and
+// rebuilt as a collection of the same kind as the last argument.
 func contents(t *rapid.T, p *pstate.Partition, field string, like any) any {
 	read := func(more ...path.Nav) (out []any, err error) {
 		c, err := path.Compile(append([]path.Nav{{Name: "Key", Args: []any{field}}}, more...))

@@ -114,9 +114,9 @@ func named(name string, f func(caller string, a, b any) (any, error)) func(a, b 
 	return func(a, b any) (any, error) { return f(name, a, b) }
 }
 
-// minOrMax wraps f, which returns the smaller or larger of two values, for use in an aggregator. If the state a is
-// still nil, f compares b with itself, so that b is type-checked. If a Long and a Double are numerically equal, the
-// result is always the Long.
+// minOrMax builds the step function of aggs.Min or aggs.Max from f, which picks one of two values. The first row's
+// value is compared with itself, so that f checks its type. If a Long and a Double are numerically equal, the Long
+// wins.
 func minOrMax(name string, f func(caller string, a, b any) (any, error)) func(a, b any) (any, error) {
 	return func(a, b any) (any, error) {
 		if a == nil {

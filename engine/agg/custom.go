@@ -5,9 +5,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Own returns a custom aggregator. f takes the current state and a row's values, and returns the
-// new state. For a Combiner, a row has one value and f also merges two partial states. start
-// returns the initial state.
+// Own returns a user-defined aggregator. The start function returns the initial state. The function f takes the current
+// state and a row's values, and returns the new state. For a Combiner, a row has one value, and f also merges two
+// partial states.
 func Own(kind Kind, args int, grows bool, start func(e *path.Env) (any, error), f *path.Func) *Agg {
 	a := &Agg{
 		Name: f.Name, Kind: kind, Args: args, Grows: grows, start: start,

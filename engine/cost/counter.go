@@ -15,7 +15,7 @@ type Counter struct {
 	// unit and verb are used to build phrases. In "reads 3 rows", the unit is "row" and the verb is "reads". Byte
 	// counters have no unit, because their values are formatted as sizes, such as "16 kB".
 	unit, verb string
-	// noise is the threshold below which a difference is insignificant.
+	// noise is the smallest difference between two values of this counter that is worth reporting.
 	noise float64
 }
 

@@ -74,8 +74,8 @@ func (e *Event) Records(n int) {
 // Enter starts charging row accesses to the statement at the given source position. Call leave when the statement ends.
 // Calls can nest, because the statements after a select run inside the select, once for each selected value.
 //
-// A select can emit a reference to a subindexed structure, and code can read rows through that reference after leave.
-// If no statement is open at that time, the rows are charged to the previous statement, which selected the reference.
+// Rows can still be read after a statement has ended, through a reference to a subindexed structure that it selected.
+// If no enclosing statement is running, those reads are charged to the statement that ended last.
 func (e *Event) Enter(at string) (leave func()) {
 	outer, s := e.statement, &statement{at: at, open: true}
 	e.statement = s
@@ -153,8 +153,8 @@ func (e *Event) Send(at string, task int, values []any) {
 	e.Hop(at, values...)
 }
 
-// Invoke records that the event has invoked a nested query, so that the query's cost is charged to the event's
-// operation. The query's first event finds that operation by calling Meter.Claim with the same ID.
+// Invoke records that the event has invoked a nested query with the given ID. When the query starts, it passes that ID
+// to Meter.Claim, so that its cost is charged to the same operation as this event.
 func (e *Event) Invoke(id any) {
 	e.meter.mu.Lock()
 	defer e.meter.mu.Unlock()

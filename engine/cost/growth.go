@@ -3,7 +3,8 @@ package cost
 // Run names one of the three runs of an exercise's workload.
 type Run string
 
-// The three runs. Operation.Counts holds the results of the MoreData run, and Operation.Growth holds the other two.
+// The three runs of a workload: a baseline, one with more data, and one with more tasks. Operation.Counts holds the
+// results of the MoreData run, and Operation.Growth holds those of the other two.
 const (
 	Base      Run = "base"
 	MoreData  Run = "more-data"
@@ -54,8 +55,8 @@ func (o *Operation) ReferenceIn(run Run) Counts {
 	return reference.In(run).Counts
 }
 
-// grows reports whether the counter grows significantly from one run to a run that is eight times as large. The counter
-// must at least double, and must increase by at least c.noise.
+// grows reports whether the counter is significantly higher in the second argument than in the first: at least double,
+// and higher by at least c.noise. The second argument comes from a run with eight times as much data or as many tasks.
 func (c Counter) grows(from, to Counts) bool {
 	return c.Of(to) >= 2*c.Of(from) && c.Of(to)-c.Of(from) >= c.noise
 }

@@ -36,8 +36,8 @@ type tally struct {
 	hops, bytesSent           int
 	rowsRead, bytesRead       int
 	rowsWritten, bytesWritten int
-	// longest and mostWork are the statement's maximums in a single event: the most rows accessed, and the most units
-	// of work.
+	// longest is the largest number of rows that the statement has accessed in one event. mostWork is the same maximum
+	// for units of work.
 	longest, mostWork int
 	// event is the journal entry of the event with the most work.
 	event int64
@@ -99,7 +99,7 @@ func (m *Meter) Spent() int64 {
 	return m.spent
 }
 
-// Start begins an operation, and adds n to the number of operations with that name.
+// Start begins counting the costs of an operation. It counts as n occurrences of the named operation in the report.
 func (m *Meter) Start(module, name string, n int) *Instance {
 	m.mu.Lock()
 	defer m.mu.Unlock()

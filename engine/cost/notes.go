@@ -19,7 +19,7 @@ type Note struct {
 	pstate, idea string
 }
 
-// The codes of notes.
+// The values of Note.Code, which identify the kind of problem.
 const (
 	GrowsWithData  = "grows-with-data"
 	GrowsWithTasks = "grows-with-tasks"
@@ -33,8 +33,8 @@ const (
 // solution.
 const noteThreshold = 3
 
-// Event returns the journal entry ID of the expensive event that the note describes, or 0 if there is none. The given
-// report must come from running the same workload with a journal.
+// Event returns the journal entry ID of the expensive event that the note describes, or 0 if there is none. It looks up
+// the ID in its argument, which must be the report of a journaled run of the same workload.
 func (n Note) Event(recorded *Report) int64 {
 	op := recorded.Operation(n.Operation)
 	if op == nil {
@@ -102,8 +102,8 @@ func (c Counter) exceeds(op *Operation, run Run) bool {
 // and one about messages.
 func (r *Report) dataNotes(op *Operation) (notes []Note) {
 	wasteful := func(c Counter) bool { return c.grows(op.In(Base).Counts, op.Counts) && c.exceeds(op, MoreData) }
-	// Judge a row counter together with its byte counter. Accessing many small rows is acceptable if the reference
-	// solution accesses the same amount of data in one large row.
+	// Report a high row count only if it is not explained by smaller rows. Accessing many small rows is acceptable if
+	// the reference solution accesses the same amount of data in one large row.
 	rows := func(c, bytes Counter) bool {
 		return wasteful(c) && (wasteful(bytes) || !bytes.grows(op.ReferenceIn(Base), *op.Reference))
 	}
@@ -138,9 +138,9 @@ func (r *Report) taskNotes(op *Operation) []Note {
 	switch {
 	case Hops.grows(op.In(Base).Counts, own) && Hops.exceeds(op, MoreTasks):
 		return []Note{r.Note(op, GrowsWithTasks, Hops, MoreTasks, versus)}
-	// Report extra hops, but tolerate one or two, because with many tasks nearly every partitioner causes a hop. Use a
-	// ratio of 2 instead of noteThreshold. If an operation needs several hops anyway, the higher ratio would let many
-	// extra hops go unreported.
+	// Report an operation that takes at least twice as many hops as in the reference solution. The usual ratio,
+	// noteThreshold, would miss many extra hops in an operation that needs several anyway. Tolerate one or two extra
+	// hops, because with many tasks nearly every partitioner causes one.
 	case own.Hops >= 2*ref.Hops && own.Hops >= ref.Hops+2.5 && !Hops.grows(op.In(Base).Counts, op.Counts):
 		return []Note{r.Note(op, ExtraHops, Hops, MoreTasks, versus)}
 	}
@@ -171,8 +171,8 @@ const (
 		"its reads from copies."
 )
 
-// Note builds a note about op's value of the counter c in the given run. versus is a sentence of comparison for the
-// note's text, such as "The reference solution reads 3 rows."
+// Note builds the advice for an operation whose counter c is too high in the given run. The versus argument is a
+// sentence to include for comparison, such as "The reference solution reads 3 rows."
 func (r *Report) Note(op *Operation, code string, c Counter, run Run, versus string) Note {
 	base, own, s := op.In(Base), op.In(run), r.Scale
 	line := costliest(c, base, own, c.grows(base.Counts, own.Counts))
@@ -224,7 +224,8 @@ func (r *Report) Note(op *Operation, code string, c Counter, run Run, versus str
 	return n
 }
 
-// WithIdea returns a copy of the note in which idea replaces the general advice.
+// WithIdea returns a copy of the note in which the default advice, at the end of the text, is replaced by the given
+// string.
 func (n Note) WithIdea(idea string) Note {
 	n.Text, n.idea = strings.TrimSuffix(n.Text, n.idea)+idea, idea
 	return n
@@ -250,7 +251,8 @@ func costliest(c Counter, base, own Figures, growth bool) (line Line) {
 	return line
 }
 
-// HotTaskNote builds a note about uneven load on the tasks. versus is a sentence of comparison, as in Report.Note.
+// HotTaskNote builds a note about uneven load on the tasks. The argument is a sentence to include for comparison, as in
+// Report.Note.
 func (r *Report) HotTaskNote(versus string) Note {
 	return Note{Code: HotTask, At: r.BusiestAt, Run: MoreTasks, Text: r.Balance.String() + " " + versus + " " + spreadOut}
 }

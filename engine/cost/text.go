@@ -63,8 +63,9 @@ func (r *Report) Growing(op *Operation) (phrases []string) {
 
 const tableRow = "  %-9s %5s %5s %7s %6s %7s %7s %7s %7s"
 
-// Table formats the report as lines of text. The lines fit in 76 columns unless a name is too long. If position is not
-// nil, the table also has a line for each statement, labeled with the result of position.
+// Table formats the report as lines of text, which fit in 76 columns unless a name is too long. If the position
+// function is not nil, the table also has a line for each statement, and the function formats that statement's source
+// position.
 func (r *Report) Table(position func(at string) string) []string {
 	if len(r.Operations) == 0 {
 		return nil

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// AggFold returns a function that applies the aggregator a to a list of values, outside of dataflow. call is the
+// AggFold returns a function that aggregates a list of values outside of dataflow. The call argument is the
 // aggregator's expression, such as aggs.Sum("*v"). The expression's only variable is bound to each value in turn.
 func AggFold(a *agg.Agg, call *Call) (func(vs []any) (any, error), error) {
 	if a.Kind == agg.Remover {

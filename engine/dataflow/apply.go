@@ -36,8 +36,9 @@ func init() {
 	invokeOp.Here = func(c op.Context, args []any) (any, error) { return c.(*Exec).apply1(args[0], args[1:]) }
 }
 
-// asFunctionCall rewrites a call of a fragment variable, such as "%f", so that the call can be used as an expression.
-// The expression fails if the variable holds an operation instead of a function. Other calls are returned unchanged.
+// asFunctionCall rewrites a call of a fragment variable, such as "%f", for use as an expression. Other calls are
+// returned unchanged. An expression needs exactly one result, so it fails if the variable holds an operation, which may
+// emit any number of times.
 func asFunctionCall(a *Call) *Call {
 	f, ok := a.Op.(Frag)
 	if !ok {
@@ -110,8 +111,8 @@ func (x *Exec) setHost(h Host) Host {
 	return old
 }
 
-// inPath runs call, a function call made by a path, with read-only access to PStates. Writes are rejected because the
-// path may itself be in the middle of reading or writing a PState.
+// inPath runs a function on behalf of a path, with read-only access to PStates. Writes are rejected because the path
+// may itself be in the middle of reading or writing a PState.
 func (x *Exec) inPath(call func() (any, error)) (any, error) {
 	defer x.setHost(x.setHost(readOnlyHost{x.host}))
 	return call()
@@ -126,8 +127,9 @@ var errWriteInPath = errors.New("a function that is called by a path cannot writ
 func (readOnlyHost) Transform(Pos, Ref, *path.Compiled, *path.Env) error { return errWriteInPath }
 func (readOnlyHost) Clear(Pos, Ref) error                                { return errWriteInPath }
 
-// detach returns a copy of the closure v that runs on a detachedHost. Other values are returned unchanged. It is used
-// for closures in the path of a select on a mirror, because that path runs outside the current event.
+// detach returns a copy of the closure v that cannot use PStates, depots or task globals. If v is not a closure, it is
+// returned unchanged. A select on a mirror detaches the closures in its path, because that path runs outside the
+// current event.
 func detach(v any) any {
 	if c, ok := v.(*Closure); ok {
 		return &Closure{prog: c.prog, captured: c.captured, detached: true}
@@ -150,12 +152,14 @@ func (detachedHost) Clear(Pos, Ref) error                                       
 func (detachedHost) DepotAppend(Pos, Object, int, any, AckLevel, *Message) error  { return errDetached }
 func (detachedHost) Bound(Pos, []string, []any)                                   {}
 
-// These two methods have no error result, so they panic. The caller recovers the panic and reports it.
+// TaskGlobal and Temp reject access by panicking, because they cannot return an error. The caller recovers the panic
+// and reports it.
 func (detachedHost) TaskGlobal(Object) any { panic(errDetached) }
 func (detachedHost) Temp(uint64) State     { panic(errDetached) }
 
-// stateAccess returns an error if h forbids reading a PState or, if write is true, writing one. Access to a State, such
-// as a test PState, does not go through the host, so it needs this explicit check.
+// stateAccess returns an error if the host forbids a PState read, or a PState write if the second argument is true. A
+// host normally rejects such access itself, but a State value, such as a test PState, is accessed without calling the
+// host.
 func stateAccess(h Host, write bool) error {
 	switch h := h.(type) {
 	case detachedHost:

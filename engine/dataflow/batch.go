@@ -73,8 +73,8 @@ func (LimitOp) callee()    {}
 func (SubBatchOp) callee() {}
 func (putOp) callee()      {}
 
-// Leaf is one aggregator of an Into or of a Compound template. Way is the path to the location that the aggregator
-// updates. That path creates any missing parent collections.
+// Leaf is one aggregator of an Into statement or of a Compound template. The Way field is the path to the value that
+// the aggregator updates. That path creates any missing parent collections.
 type Leaf struct {
 	Way  []path.Nav
 	Agg  *agg.Agg
@@ -129,8 +129,7 @@ const (
 	AtZero
 )
 
-// put describes a statement that adds rows to a buffer. parts is true if the rows hold partial
-// aggregates.
+// A put describes a statement that adds rows to a buffer. Its parts field is true if the rows hold partial aggregates.
 type put struct {
 	n     int
 	block *Block
@@ -150,7 +149,7 @@ type buffer struct {
 type table struct {
 	keys  int
 	calls []batch.Call
-	// writes store the aggregated values in PStates.
+	// writes lists the programs that store the aggregated values in PStates.
 	writes []*write
 	// emitsKeys is true if the output rows include the group's keys.
 	emitsKeys bool
@@ -168,8 +167,8 @@ type table struct {
 
 // write is a compiled program that stores aggregation results in a PState.
 //
-// Normally, prog runs once per group. It receives the group's keys, followed by one aggregator state for each index in
-// parts. If raw is set, prog runs once per buffered row instead.
+// The program normally runs once per group. Its arguments are the group's keys, followed by the aggregator states whose
+// indexes are listed in the parts field. If the raw field is true, the program runs once per buffered row instead.
 type write struct {
 	prog  *prog
 	parts []int

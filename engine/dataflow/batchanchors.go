@@ -18,8 +18,8 @@ type batchAnchors struct {
 	outer  *batchAnchors // in a SubBatch, the enclosing block's anchors
 }
 
-// nestedAnchor is an anchor inside a compound statement, such as an If. binds lists the variables that the statement
-// binds before it reaches the anchor.
+// nestedAnchor is an anchor inside a compound statement, such as an If. The binds field lists the variables that the
+// statement has bound when it reaches the anchor.
 type nestedAnchor struct {
 	step  *batch.Stmt
 	binds []string
@@ -46,7 +46,8 @@ func (c *checker) anchorOutsideBatch(at Pos, name string) {
 		"define the anchor in the block that uses it", name)
 }
 
-// noteNestedAnchors records the anchors that are defined in the branches of s. step is the planner's statement for s.
+// noteNestedAnchors records the anchors that are defined in the branches of the statement s. The step argument
+// represents the same statement in the planner.
 func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 	switch s.(type) {
 	case *If, *Cond, *SubSource, *Atomic:
@@ -92,8 +93,8 @@ func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	}
 }
 
-// streamAnchor returns the name under which the generated code refers to an output stream. n is the stream's batch.Out
-// node. A nested anchor keeps its own name, whereas a call's stream has a generated name.
+// streamAnchor returns the anchor name for the output stream n, a batch.Out node. If the stream stands for an anchor
+// inside a conditional, this is that anchor's name. If it is the stream of a call, the name is generated.
 func (w *pieceWriter) streamAnchor(n *batch.Node) string {
 	if st := n.Stmt.Streams[n.Stream]; st.Nested {
 		return st.Place

@@ -14,7 +14,7 @@ import (
 
 // This file lets dataflow code pass its functions, such as a LocalFn, as arguments to Go functions.
 
-// Package rama sets these variables.
+// Hooks that package rama sets.
 var (
 	// NewFn wraps a Callback in the type that programs use for functions.
 	NewFn = func(c Callback) any { return c }
@@ -91,8 +91,8 @@ func (c Callback) call(args []any) (first any, rest []any, err error) {
 	return first, rest, err
 }
 
-// mayPassFunction reports whether args may pass a function value to one of g's parameters of type "any". It assumes
-// that variables such as "*v" hold data, so that ordinary calls can still use the fast paths.
+// mayPassFunction reports whether a call of g may pass a function value to a parameter of interface type. Such a call
+// cannot use the fast paths. To keep ordinary calls fast, variables that start with * are assumed to hold data.
 func (c *checker) mayPassFunction(g *GoFunc, args []expr) bool {
 	var may func(x expr) bool
 	may = func(x expr) bool {
@@ -154,8 +154,9 @@ func (o *GoOp) callOn(x *Exec, args []any, emit func(stream string, vals []any) 
 	return withFunctions(x, o.fn, 1, args, func(args []any) error { return o.call(args, emit) })
 }
 
-// withFunctions converts the function values in args to the types of g's parameters, and then runs call with the
-// converted arguments. args omits the first skip parameters of g. x is nil if g runs outside an event.
+// withFunctions prepares a call of the Go function g whose arguments include function values. It converts those values
+// to g's parameter types, and passes all arguments to the call function. args[0] belongs to the parameter at index
+// skip. x is nil if g runs outside an event.
 func withFunctions(x *Exec, g *GoFunc, skip int, args []any, call func(args []any) error) (err error) {
 	from := &goFrame{}
 	if x != nil {

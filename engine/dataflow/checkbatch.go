@@ -41,8 +41,8 @@ type rowPart struct {
 	// toMirror is true for a partitioner to a mirror, which may have to ask the other module for the
 	// partition.
 	toMirror bool
-	// early is true if the statement computes an operand of an aggregator. Such a statement is moved ahead of any
-	// aggregators that directly precede it.
+	// early is true if the statement computes an argument of an aggregator. The statement is moved ahead of any
+	// aggregators that directly precede it, so that consecutive aggregators stay together.
 	early bool
 }
 
@@ -51,15 +51,15 @@ type rowCall struct {
 	agg  *agg.Agg
 	args []any
 	outs []Bind
-	// multiRow is true if the aggregator emits multiple rows, as Limit does. index is true if each of those rows
-	// includes its position.
+	// multiRow is true if the aggregator emits multiple rows, as Limit does. The index field is true if each emitted
+	// row includes its row number.
 	multiRow, index bool
 }
 
 // pstateAggregation describes an aggregation into a PState.
 //
-// Normally, leaves has one Leaf per aggregator call, and all of them have the same keys. If leaves is nil, the rows are
-// written one at a time, and raw lists the variables to buffer for each row.
+// Normally, the leaves field has one Leaf per aggregator call, and all of them have the same keys. If that field is
+// nil, the rows are written one at a time, and the raw field lists the variables to buffer for each row.
 //
 // newVals lists the leaves that have a NewVal variable. Their values are read back after the writes.
 type pstateAggregation struct {
@@ -85,8 +85,8 @@ func (c *checker) batch(s *Batch) {
 	body := r.stmts(s.Body)
 	body = append(body, r.stmts(r.tempWrites)...)
 	plan, more := batch.New(batch.Block{At: string(s.At), Body: body, Outer: r.outer, Alone: alone})
-	// Report only the planner's first error, and only if the checker found none. After any error the planner's graph is
-	// incomplete, so further errors are usually spurious.
+	// Report at most one of the planner's errors, and none if the checker has already found an error. After any error
+	// the planner's graph is incomplete, so further errors are usually spurious.
 	if len(c.errs) == mistakes && len(more) > 0 {
 		if m := more[0]; m.Var != "" {
 			c.fail(&UnboundVarError{m.Var, m.Nearest, m.At, m.Text})

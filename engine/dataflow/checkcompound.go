@@ -81,15 +81,15 @@ func hasNewVal(l Leaf) bool { return l.NewVal != "" }
 
 // needsFinish reports whether any aggregator of a Compound template needs a call of Finish after the last row.
 //
-// It always returns false if the template contains a Remover. A removal can affect any location, so all aggregators of
-// such a template must process the rows one at a time, in order.
+// For a template that contains a Remover, needsFinish always returns false. A removal can affect the data of any other
+// aggregator, so the whole template must process the rows one at a time, in order.
 func needsFinish(leaves []Leaf) bool {
 	return slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.NeedsFinish() }) &&
 		!slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.Kind == agg.Remover })
 }
 
-// keysOf returns the variables that l uses as keys, except for variables from outside the Batch. l must come from
-// bindKeys.
+// keysOf returns the variables that the leaf uses as keys, except for variables from outside the Batch. bindKeys must
+// already have replaced the leaf's key expressions with variables.
 func (r *rowsOf) keysOf(l Leaf) []string {
 	var keys []string
 	for _, nav := range l.Way {
@@ -102,8 +102,9 @@ func (r *rowsOf) keysOf(l Leaf) []string {
 	return keys
 }
 
-// deepestKeys returns the key variables that are emitted together with l's NewVal. These are normally l's own keys. If
-// another leaf with a NewVal is nested under those keys, the result is that leaf's longer list of keys.
+// deepestKeys returns the key variables to emit together with a leaf's NewVal variable. These are the leaf's own keys,
+// unless another leaf with a NewVal is nested under them. For example, if one such leaf has the key *a and another has
+// *a and *b, the result for both is *a and *b.
 func (r *rowsOf) deepestKeys(l Leaf, leaves []Leaf) []string {
 	keys := r.keysOf(l)
 	for _, other := range leaves {
@@ -206,10 +207,11 @@ func transformWith(e *path.Env, p *path.Compiled, args []any, v any) (any, error
 	return p.Transform(&path.Env{Host: e.Host, At: e.At, Args: args}, v)
 }
 
-// finishedCompoundOf is like compoundOf, but for a template in which some aggregators need a call of Finish.
+// finishedCompoundOf is like compoundOf, but for a template with aggregators whose state must be converted to a result
+// after the last row (see agg.Agg.Finish).
 //
-// To find the locations to finish, it tracks the keys that each of those aggregators has updated. The aggregation state
-// is therefore a List: the value so far, followed by one Set of keys per tracked aggregator.
+// To find the states to convert, it tracks the keys that each such aggregator has updated. The overall state is
+// therefore a List: the value so far, followed by one Set of keys per tracked aggregator.
 func (r *rowsOf) finishedCompoundOf(s *Call, o CompoundOp) []*batch.Stmt {
 	operands := &operands{r: r, at: s.At}
 	leaves := operands.bindKeys(o.Leaves)

@@ -68,8 +68,8 @@ func (c *checker) addHop(n *nHop) {
 }
 
 // hopSelect checks the implicit partitioner of a Select, which hops to the task of the path's first key. If the key is
-// an expression, hopSelect replaces it in o.Path with a temporary variable, so that it is evaluated only once. Call
-// done to remove that variable from the scope.
+// an expression, hopSelect replaces it in o.Path with a temporary variable, so that it is evaluated only once. The
+// returned function removes that variable from the scope.
 func (c *checker) hopSelect(a *Call, o *SelectOp) (done func()) {
 	done = func() {}
 	mirror, mirrored := c.mirror(o.PState)

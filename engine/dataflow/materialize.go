@@ -29,7 +29,8 @@ func buildTemp(n *nTemp) step {
 	return func(f *frame) error { return failAt(n.at, f.bind(n.out, Temp{n.name, f.x.host.TempID()})) }
 }
 
-// singleValue marks a Temp that holds one value instead of rows. It takes the place of the row size in checker.temps.
+// singleValue marks a temporary PState that holds one value instead of rows. It is stored in checker.temps, which
+// otherwise gives the number of values per row.
 const singleValue = -1
 
 // tempName returns the name of the Temp that receives a call's result, or "" if the result is bound
@@ -41,8 +42,8 @@ func tempName(a *Call) string {
 	return ""
 }
 
-// declareTemp arranges for the named Temp to be created before the Batch starts, unless this Batch has already declared
-// it. size is the number of values per row.
+// declareTemp arranges for the named temporary PState to be created before the Batch starts, unless this Batch has
+// already declared it. The size argument is the number of values per row.
 func (r *rowsOf) declareTemp(a *Call, name string, size int) bool {
 	c := r.c
 	was, mine := r.temps[name]

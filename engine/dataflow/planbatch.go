@@ -158,8 +158,9 @@ func sameNav(a, b path.Nav) bool {
 		})
 }
 
-// rowOf returns the inputs of the piece that starts at n: the variables that each buffered row binds, and the selects
-// that must run first to bind NewVal variables.
+// rowOf describes the input rows of the piece that starts at n. It returns the variables that each buffered row binds.
+// It also returns the selects that must run before the piece, to read the values of NewVal variables from their
+// PStates.
 func (r *rowsOf) rowOf(n *batch.Node) (in []Bind, first []Stmt) {
 	add := func(vars []string) {
 		for _, v := range vars {
@@ -237,7 +238,7 @@ type pieceWriter struct {
 	nodes  []*batch.Node
 	places map[*batch.Node]string
 	out    []Stmt
-	at     *batch.Node // the node written last; the next statement continues from it unless a Hook intervenes
+	at     *batch.Node // the node written last; to continue from any other node, the next statement needs a Hook
 }
 
 // linearize orders a piece's nodes so that each directly follows its predecessor, where possible.
@@ -303,8 +304,8 @@ func (w *pieceWriter) write() []Stmt {
 	return w.out
 }
 
-// addAnchor adds an anchor after node i, so that later statements can attach to the node. No anchor is needed if the
-// node's only successor directly follows it.
+// addAnchor adds an anchor after w.nodes[i], so that later statements can attach to that node. It adds none if the node
+// has a single successor and that successor is written next.
 func (w *pieceWriter) addAnchor(i int) {
 	n := w.nodes[i]
 	if w.places[n] != "" { // an output stream already has an anchor
@@ -334,7 +335,8 @@ func (w *pieceWriter) node(n *batch.Node) {
 	case batch.Merge:
 		var names []string
 		for _, f := range n.From {
-			// Skip predecessors that belong to other pieces. Each of those pieces has its own copy of this Unify.
+			// Unify only the branches that belong to this piece. Other pieces get their own copy of the Unify for their
+			// branches.
 			if slices.Contains(w.nodes, f) {
 				names = append(names, w.places[f])
 			}
@@ -374,7 +376,7 @@ func (w *pieceWriter) hashPartitioner(n *batch.Node) *Call {
 }
 
 // renames returns statements that assign a SubBatch's outputs to the variables of the enclosing Batch. The values pass
-// through temporary variables, so that no assignment overwrites the input of another.
+// through temporary variables, in case a variable is the target of one assignment and the source of another.
 func (w *pieceWriter) renames(n *batch.Node) []Stmt {
 	at := Pos(n.Stmt.At)
 	let := func(from, to string) Stmt {

@@ -95,9 +95,9 @@ func (b *Block) runStandalone(x *Exec, outer []any) error {
 // Rounds returns the number of rounds in the block.
 func (b *Block) Rounds() int { return len(b.rounds) }
 
-// Places calls f with the Place of each piece in a round. needsRows is true if the piece can be skipped on a task that
-// has no buffered rows. An aggregator without keys cannot be skipped, because it emits its initial value even without
-// rows.
+// Places calls f for each piece of a round, with the tasks on which the piece runs. needsRows is true if the piece does
+// nothing on a task that has no buffered rows. It is false, for example, for an aggregator without keys, which emits
+// its initial value even then.
 func (b *Block) Places(round int, f func(at Place, needsRows bool)) {
 	grouped := func(t *table) bool { return t.emitsKeys && t.keys > 0 }
 	for _, p := range b.rounds[round] {
@@ -115,8 +115,8 @@ type Rows struct {
 	joined []*batch.Joined
 	tables [][]*batch.Groups
 	at     *path.Env
-	// piece and pass record where the next call of Run resumes. piece is an index into the current round, and pass is
-	// the number of passes that this piece has completed over its rows.
+	// These two fields record where the next call of Run resumes: the index of a piece in the current round, and the
+	// number of passes that this piece has completed over its rows.
 	piece, pass int
 	// filled marks the buffers that have received rows since the last call of Tell.
 	filled []bool
@@ -156,10 +156,11 @@ func (r *Rows) Tell(f func(where string, n int, first []any)) {
 // At returns the block's source position.
 func (r *Rows) At() Pos { return r.b.at }
 
-// Waits returns the name of the buffer to which the put statement with the given index adds rows.
+// Waits returns the name of the buffer in which the rows of a put statement wait. The argument is the statement's index
+// in the block.
 func (b *Block) Waits(put int) string { return b.puts[put].into.Name() }
 
-// Over returns the names of the buffers that a round reads.
+// Over returns the names of the buffers that the given round iterates over.
 func (b *Block) Over(round int) string {
 	var names []string
 	for _, p := range b.rounds[round] {
@@ -217,7 +218,8 @@ func (r *Rows) env(x *Exec) *path.Env {
 	return r.at
 }
 
-// Put adds a row to a buffer. put is the index of the statement that produced the row, which determines the buffer.
+// Put adds a row to a buffer. The put argument is the index of the statement that produced the row; that statement
+// determines the buffer.
 func (r *Rows) Put(x *Exec, put int, row []any) error {
 	p := r.b.puts[put]
 	buf := p.into
@@ -283,7 +285,8 @@ func (r *Rows) run(x *Exec, p *piece, outer []any) (more bool, err error) {
 	}
 }
 
-// row runs p for one row. The arguments of p are the values in outer, followed by the values in row.
+// row runs the program p for one row of a Batch. The program receives the values of the variables from outside the
+// Batch, followed by the row's values.
 func (x *Exec) row(p *prog, outer, row []any) error {
 	f := x.frame(p)
 	for i, b := range p.in {
@@ -306,8 +309,8 @@ func (x *Exec) row(p *prog, outer, row []any) error {
 
 // total completes an aggregation: it writes the aggregated values to PStates and emits the result rows.
 //
-// At most one table of buf produces multiple rows, for example a GroupBy. Each result row consists of the values of all
-// other tables, followed by one row of that table.
+// At most one of the buffer's tables, such as a GroupBy, produces multiple rows. Each of its rows is emitted with the
+// results of the other tables prepended.
 func (r *Rows) total(x *Exec, buf *buffer, outer []any, emit func(row []any) error) (more bool, err error) {
 	gs := r.groups(buf)
 	pass := 0

@@ -145,7 +145,7 @@ func (w *warningWalk) warnVarsInConstant(at Pos, v any, of string, depth int) {
 			Warnf(at, "%s contains the literal string %q, not the variable's value: use Make(%s{}, M{...}) to build a record "+
 				"from variables", of, v, of)
 		}
-	// A constant map comes from MapOf. M{...} compiles to a Template instead.
+	// Check inside a map built by MapOf, which does not substitute variables.
 	case *value.Map:
 		for k, x := range v.All() {
 			w.warnVarsInConstant(at, k, "", depth+1)
@@ -173,7 +173,8 @@ func isLabelArg(o Callee, args []any, i int) bool {
 		return len(args) > 1
 	case "Get", "GetIn", "Assoc", "AssocIn", "Dissoc", "SelectKeys", "Contains":
 		return i == 1
-	// A Case of a Switch compares its label with a generated variable, whose name contains "__".
+	// Recognize the label of a Case in a Switch. A Case compiles to a comparison with a generated variable, whose name
+	// contains "__".
 	case "Eq", "NotEq":
 		v, ok := args[0].(Var)
 		return ok && strings.Contains(string(v), "__")

@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// places diffs two collections without a full scan, by comparing only the elements that the hints point to. If the
-// hints do not identify exact elements, it records no changes and returns false.
+// places diffs two collections by comparing only the elements that a path is known to have written, as given by the
+// hints. If the hints do not identify exact elements, it records no changes and returns false.
 func (w *walker) places(old, new any, hs []hint) (ok bool) {
 	switch x := old.(type) {
 	case *value.Map:

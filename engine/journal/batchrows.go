@@ -9,8 +9,8 @@ type RowsAt struct {
 	Task       int
 }
 
-// goesOver removes from m.Rows the buffers that a round of a Batch consumes. hop is the entry that starts the round.
-// Its Why text names the buffers, as in "..., over A and B".
+// goesOver removes from m.Rows the buffers that a round of a Batch consumes. The argument is the entry that starts the
+// round. Its Why field names the buffers, as in "..., over A and B".
 func (m *Module) goesOver(hop *Entry) {
 	if len(m.Rows) == 0 || hop.Event != 0 {
 		return

@@ -54,7 +54,7 @@ const (
 const (
 	formPlain   byte = iota // the full value
 	formKnown               // the slot of a cached value
-	formChanged             // a slot and a diff; the result is cached in the next slot
+	formChanged             // a cache slot and a diff against that slot's value; the result is also cached
 	formFresh               // the full value, which is then cached
 	formCut                 // a truncated value
 )
@@ -88,8 +88,8 @@ func (c *Encoder) Encode(b []byte, e *Entry) []byte {
 	))
 }
 
-// steps encodes e.Steps in two parts. It appends the visited values to b, and returns the remaining fields as a List
-// for the caller to encode.
+// steps encodes e.Steps, the trace of a path. It appends the values that the path visited to b. It returns the other
+// fields of the steps as a List, for the caller to encode.
 func (c *Encoder) steps(b []byte, e *Entry) ([]byte, any) {
 	n := 0
 	var rest []any
@@ -109,8 +109,8 @@ func (c *Encoder) steps(b []byte, e *Entry) ([]byte, any) {
 // Note returns a notice if any values were truncated, and otherwise "".
 func (c *Encoder) Note() string { return c.room.Note() }
 
-// value appends the encoding of v to b. v is a field of e, and part identifies that field. If v replaces an earlier
-// value, pass the earlier value as "before", so that v can be encoded as a diff.
+// value appends the encoding of v to b. The part argument identifies the field of e that holds v. If v replaces an
+// earlier value, pass that value as the last argument, so that v can be encoded as a diff against it.
 func (c *Encoder) value(b []byte, v any, e *Entry, part int, before any) []byte {
 	if w := estimateSize(v, largeValue); w <= largeValue && c.room.take(w) {
 		return value.AppendBody(append(b, formPlain), v)
@@ -136,7 +136,8 @@ func (c *Encoder) value(b []byte, v any, e *Entry, part int, before any) []byte 
 // diffFromCache tries to express v as a diff against a cached value. It returns the slot of that base value, the diff,
 // and the diff's approximate size in bytes. The size is 0 if a diff is not worthwhile.
 //
-// The base is the "before" value if that is cached. Otherwise it is the latest value from the same place; see placeOf.
+// The preferred base is the last argument, the value that v replaces. If that is not cached, the base is the latest
+// value with the same placeOf key.
 func (c *Encoder) diffFromCache(v any, place string, before any) (i int, d diff.Diff, w int) {
 	i, ok := c.known[identity(before)]
 	if !ok {

@@ -59,8 +59,8 @@ func (r *Room) value(e *Entry, v any) any {
 	if r.take(estimateSize(v, left)) {
 		return v
 	}
-	// Halve the remaining budget, although the value does not fit. estimateSize takes time proportional to the
-	// remaining budget, so halving bounds the total time spent on oversized values.
+	// The value is too large, so truncate it. Also halve the remaining budget, to bound the total time spent on
+	// oversized values: measuring one takes time proportional to that budget.
 	r.used = max(r.used, MaxValues-left/2)
 	e.Cut = true
 	r.cut++

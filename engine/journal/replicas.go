@@ -35,8 +35,8 @@ const (
 	RoleDown         = "down"
 )
 
-// The values of Entry.Why in a Replica entry. Each comment describes what the replica does. Vals, Thread and Cause are
-// fields of the entry.
+// The values of Entry.Why in a Replica entry. The comment on each constant describes what the replica does, and refers
+// to the entry's fields Vals, Thread and Cause.
 const (
 	ReplicaTimesOut    = "times-out"   // asks for pre-votes, because it has not heard from a leader
 	ReplicaCampaigns   = "campaigns"   // starts an election in a new term
@@ -46,8 +46,8 @@ const (
 	ReplicaFollows     = "follows"     // hears from a leader, whose ID is Vals[0]
 	ReplicaServes      = "serves"      // starts the worker's threads
 	ReplicaStepsDown   = "steps-down"  // stops being the leader of term Vals[0]
-	ReplicaKeeps       = "keeps"       // commits Thread's unconfirmed turn, which began at entry Cause
-	ReplicaDiscards    = "discards"    // permanently discards such an unconfirmed turn
+	ReplicaKeeps       = "keeps"       // commits a former leader's pending turn (see Thread and Cause)
+	ReplicaDiscards    = "discards"    // permanently discards a former leader's pending turn
 	ReplicaReceives    = "receives"    // receives the waiting client requests; Vals[0] is their number
 	ReplicaFences      = "fences"      // drops messages that worker Vals[0] sent in term Vals[1]
 	ReplicaCrashes     = "crashes"     // crashes

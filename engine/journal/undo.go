@@ -1,7 +1,7 @@
 package journal
 
-// past is a Fold's undo log. The time to undo or redo an entry is proportional to the number of changes that the entry
-// made.
+// The past type is a Fold's undo log. The time to undo or redo a journal entry is proportional to the number of changes
+// that the entry made.
 //
 // Every change to the Fold's state must be recorded by calling put, drop, keep or past.add. A nil log records nothing.
 type past struct {
@@ -9,7 +9,7 @@ type past struct {
 	applied int    // number of applied entries; the rest are undone
 	entries []*Entry
 	changes []change
-	ends    []int // ends[i] is the index in changes just after the last change of entries[i]
+	ends    []int // entries[:i+1] made the changes in changes[:ends[i]]
 }
 
 // change is a reversible change. Calls of swap alternately undo and redo it.

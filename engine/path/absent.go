@@ -8,8 +8,9 @@ import "slices"
 
 type build = func(a at, n *Nav, next *chain) (*chain, error)
 
-// nilUnless wraps the builder b so that its navigator receives nil in place of a missing structure. Structures with one
-// of the given shapes are passed through unchanged, so the navigator can still create them.
+// nilUnless wraps the builder b so that its navigator sees a stored structure that does not exist yet as nil. The
+// exception is a structure with one of the given shapes: the navigator receives it unchanged, and can create it by
+// writing to it.
 func nilUnless(b build, shapes ...Shape) build {
 	return func(a at, n *Nav, next *chain) (*chain, error) {
 		ch, err := b(a, n, next)
@@ -57,8 +58,8 @@ func ofMap(b build) build  { return nilUnless(b, ShapeMap, ShapeFields) }
 func ofSet(b build) build  { return nilUnless(b, ShapeSet) }
 func ofList(b build) build { return nilUnless(b, ShapeList) }
 
-// buildNthOf builds an Nth navigator for each index. It treats a missing list as nil, so no index
-// is out of range.
+// buildNthOf builds a chain of Nth navigators, one for each index argument. A stored list that does not exist is
+// treated as nil, so indexing it is not an out-of-range error.
 func buildNthOf(a at, n *Nav, next *chain) (*chain, error) {
 	var err error
 	for i := len(n.Args) - 1; i >= 0 && err == nil; i-- {

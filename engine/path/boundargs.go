@@ -9,9 +9,8 @@ func withArgs(f *Func, args []arg) *Func {
 	}}
 }
 
-// withBoundArgs returns a copy of n in which the arguments are moved from n.Args into a closure around n.Fn.
-// SRangeDynamic has two functions, Fn and Fn2. In that case, each function that is marked Indirect takes the next
-// argument.
+// withBoundArgs returns a copy of the navigator in which n.Args are bound to n.Fn by a closure. If the navigator has
+// two functions, as SRangeDynamic does, each function that is marked Indirect binds one argument, in order.
 func (n Nav) withBoundArgs() Nav {
 	if n.Fn2 == nil {
 		n.Fn, n.Args = withArgs(n.Fn, argsOf(n.Args)), nil
@@ -25,9 +24,9 @@ func (n Nav) withBoundArgs() Nav {
 	return n
 }
 
-// BindArgs returns a copy of p that is prepared for sending to another process. local reports whether an argument is
-// impossible to encode. If a navigator's function has such an argument, BindArgs moves the navigator's arguments into a
-// closure around the function.
+// BindArgs prepares a path for sending to another process, and returns the modified copy. The given predicate
+// identifies arguments that cannot be encoded. If a navigator's function has such an argument, BindArgs replaces the
+// function and its arguments with one closure.
 func BindArgs(p []Nav, local func(arg any) bool) []Nav {
 	p = slices.Clone(p)
 	for i := range p {

@@ -7,14 +7,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// draft is a mutable in-memory Struct that is never stored. It has two uses. With a base, it is an overlay that holds
-// tentative changes to a stored structure. Without a base, it is a temporary collection whose elements include stored
+// A draft is a mutable in-memory Struct that is never stored. If its base field is set, it is an overlay that holds
+// tentative changes to that stored structure. Otherwise it is a temporary collection whose elements include stored
 // structures.
 type draft struct {
 	shape    Shape
 	base     Struct     // the existing structure that the draft overlays, or nil
 	elems    *value.Map // elements that override those of base, including tombstones
-	lenDelta int        // length of the draft minus length of base
+	lenDelta int        // the number of elements that the draft has added, minus those removed
 }
 
 var _ Struct = (*draft)(nil)
@@ -234,8 +234,9 @@ func (d *draft) Scan(b Bounds, backward bool, visit func(k, v any) (bool, error)
 		return err
 	}
 	more := true
-	// step visits the draft's changed elements up to and including the key k. It reports whether the draft has a change
-	// at k, which overrides the base's element. If all is true, step ignores k and visits all remaining changes.
+	// step visits the draft's changed elements up to and including the key k, or all remaining ones if its second
+	// argument is true. It reports whether the draft has changed k, in which case the stored element at k must be
+	// skipped.
 	step := func(k any, all bool) (at bool, err error) {
 		for len(own) > 0 && more && !at {
 			c := -1
@@ -336,9 +337,9 @@ func keepAt(s Struct, k, v any) error {
 	return s.Put(k, v)
 }
 
-// settle returns the value to store when a transform replaces v with d. If d is a draft of v, settle applies the
-// changes to v and returns v. Otherwise it converts d to a plain value if possible. Failing that, it returns d itself,
-// and the parent structure decides whether to accept it.
+// settle returns the value to store when a transform replaces the old value v with this draft. If the draft overlays v,
+// settle applies the changes to v and returns v. A draft that overlays nothing is converted to a plain value, if
+// possible. Any other draft is returned unchanged, for the parent structure to accept or reject.
 func (d *draft) settle(v any) (any, error) {
 	if s, ok := v.(Struct); ok && d.base != nil && s.Is(d.base) {
 		return v, d.applyToBase()
@@ -351,9 +352,9 @@ func (d *draft) settle(v any) (any, error) {
 	return d, nil
 }
 
-// dealtTo returns the value to store when a Subselect replaces v with d. The result can be a structure only if v was a
-// structure. Otherwise d is copied to a plain value, because v may be inside a plain collection, which cannot hold
-// structures.
+// dealtTo returns the value to store when a Subselect writes this draft back in place of the old value v. If v was a
+// plain value, the draft is converted to a plain value too, because v may be inside a plain collection, which cannot
+// hold a Struct.
 func (d *draft) dealtTo(v any) (any, error) {
 	if place, ok := v.(*draft); ok && (place.base != nil || d.base == nil) {
 		return d.settle(v)

@@ -4,9 +4,8 @@ import "github.com/ramaworkshop/ramaworkshop/engine/value"
 
 // A Declared is a Struct that belongs to a PState and has a schema.
 type Declared interface {
-	// Subindexed reports whether the schema declares the structure as subindexed. Such a structure cannot be read as a
-	// single value. The result is false for the plain parent of a subindexed structure, although that parent is also
-	// stored element by element.
+	// Subindexed reports whether the schema declares the structure as subindexed, in which case it cannot be read as a
+	// single value. A collection that merely contains a subindexed structure is not itself subindexed.
 	Subindexed() bool
 	// Reference returns a read-only Struct for the same location that stays valid after the path has run.
 	Reference() value.Reference
@@ -17,8 +16,8 @@ func subindexed(s Struct) bool {
 	return ok && d.Subindexed()
 }
 
-// declaredPlain reports whether the schema declares s as a plain (not subindexed) collection. Such a Struct must behave
-// like an ordinary value, although it is stored element by element.
+// declaredPlain reports whether s belongs to a PState whose schema does not declare it as subindexed. Such a collection
+// may be stored element by element, but programs must be able to use it as an ordinary value.
 func declaredPlain(s Struct) bool {
 	d, ok := s.(Declared)
 	return ok && !d.Subindexed()
@@ -37,8 +36,8 @@ func AsValue(v any) (any, error) {
 	}
 	if d, ok := s.(*draft); ok && subindexed(d.base) {
 		if d.elems.Len() > 0 {
-			// Return the error that Value reports for a subindexed structure. A reference is not an option here,
-			// because it could not show the draft's unstored changes.
+			// A subindexed structure normally becomes a reference, but a reference would miss the draft's unstored
+			// changes. Call Value instead, which returns the error that the structure cannot be read as a single value.
 			return d.Value()
 		}
 		s = d.base
@@ -196,9 +195,9 @@ func Refill(s Struct, v any) (ok bool, err error) {
 	return true, err
 }
 
-// relocated prepares x for being written to index i of the stored list s. If s is a plain list and x contains
-// structures that are stored elsewhere, the result is an in-memory copy of x. Otherwise the result is x itself. A
-// subindexed list gets no copy, and rejects the write of a moved structure.
+// relocated returns the value to write when x is assigned to index i of the stored list s. A stored structure cannot be
+// moved, so if x contains one from another location, the result is an in-memory copy of x. If s is subindexed, no copy
+// is made, and the list rejects such a write.
 func relocated(s Struct, i, x any) (any, error) {
 	if !declaredPlain(s) || s.Shape() != ShapeList {
 		return x, nil

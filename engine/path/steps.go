@@ -52,7 +52,8 @@ func (s *Steps) visit(i int, v any) {
 // removed is the placeholder that a Step records when a terminal deletes a value.
 const removed = "removed"
 
-// following returns the navigator chain to run in e. If e.Steps is set, the chain is instrumented to record its steps.
+// following returns the navigator chain that follows the compiled path. If e.Steps is set, the chain is instrumented to
+// record its steps.
 func (c *Compiled) following(e *Env) *chain {
 	if e.Steps == nil {
 		return c.chain

@@ -17,17 +17,17 @@ type edit struct {
 // changed elements.
 var smallElems = 32
 
-// onlyEdited checks the value v, which is being written to the given location, against the schema s. It examines only
-// the parts that the running transform changed, because earlier writes validated the rest. A growing collection is thus
-// not rechecked for every new element.
+// onlyEdited is a fast check that v, a value that is being written, matches the schema s. It examines only the parts
+// that the running transform changed, because earlier writes validated the rest. The last argument lists the keys that
+// lead to v.
 //
 // A true result means that v is valid. A false result is inconclusive.
 func (p *Partition) onlyEdited(s *Schema, v any, at []any) bool {
 	return p.mig == nil && s.checkEdited(steps{nav: p.doing.nav}, p.doing.args, v, at, false)
 }
 
-// checkEdited implements onlyEdited for the path t. fork is true if t is one of several branches of the
-// transform.
+// checkEdited implements onlyEdited for the transform path t. The fork argument is true if t is one branch of a
+// MultiPath.
 func (s *Schema) checkEdited(t steps, args []any, v any, at []any, fork bool) bool {
 	// The made flag is set if a NilToVal navigator may have inserted a default value, which has not been validated.
 	made := false
@@ -35,12 +35,12 @@ func (s *Schema) checkEdited(t steps, args []any, v any, at []any, fork bool) bo
 		switch k, isKey := t.key(); {
 		case t.end():
 			return false
-		case isKey && len(at) > 0: // the path has not reached the location yet
+		case isKey && len(at) > 0: // this key is part of the path to v
 			if made {
 				return false
 			}
 			if !value.Equal(filled(k, args), at[0]) {
-				return fork // another branch leads to the location
+				return fork // only another branch of a MultiPath can have written v
 			}
 			at = at[1:]
 		case isKey:
@@ -92,8 +92,8 @@ func (s *Schema) elementAt(v, k any) (in *Schema, e any, known bool) {
 	return nil, nil, false
 }
 
-// checkPathEnd validates the data written by nav, the last navigators of a path. That data is either all of v, or a
-// single element added to v.
+// checkPathEnd reports whether the data written by the last navigators of a path is known to match the schema. Those
+// navigators have either replaced all of v, or added or removed one element.
 func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, fork bool) bool {
 	switch nav[0].Name {
 	case "None":

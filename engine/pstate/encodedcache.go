@@ -13,8 +13,9 @@ import (
 // EncodedCache holds committed rows that partitions have evicted from their caches of decoded rows. All threads share
 // the cache. Its memory is allocated as it fills, and contains no pointers for the garbage collector to scan.
 //
-// A partition looks for a decoded row before it consults this cache, so a stale entry is harmless while the decoded row
-// is cached. When a partition drops a decoded row that has changed, it must replace or remove the entry here.
+// The entry for a row may be stale while the partition also has the decoded row, because the decoded row takes
+// precedence. When a partition evicts a decoded row that has changed, it must therefore replace or remove the entry in
+// this cache.
 type EncodedCache struct {
 	shards     [cacheShards]cacheShard
 	namespaces atomic.Uint64
@@ -68,8 +69,8 @@ func (c *EncodedCache) lock(key []byte) (*cacheShard, uint64) {
 	return s, h | 1<<63
 }
 
-// find returns the slot and the value of a key. If the key is missing, it returns the oldest of the slots that the key
-// could use.
+// find returns the index slot and the value of a key. If the key is missing, it returns the slot to overwrite: the
+// oldest one in the key's set.
 func (s *cacheShard) find(key []byte, h uint64) (slot *uint64, val []byte, ok bool) {
 	set := &s.index[h/cacheShards%uint64(len(s.index))]
 	slot = &set[0]
@@ -89,8 +90,8 @@ func (s *cacheShard) find(key []byte, h uint64) (slot *uint64, val []byte, ok bo
 	return slot, nil, false
 }
 
-// get appends the value of a key to buf. The recent result is false if the entry is in the older half of the ring,
-// which is overwritten first. To keep such an entry, the caller must put it again.
+// get appends the value of a key to buf. The last result is false if the entry is in the older half of the ring buffer,
+// and will soon be overwritten. To keep such an entry, the caller must call put again.
 func (c *EncodedCache) get(buf, key []byte) (_ []byte, ok, recent bool) {
 	s, h := c.lock(key)
 	defer s.mu.Unlock()

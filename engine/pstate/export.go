@@ -16,9 +16,9 @@ type Entry struct {
 	InSet bool
 }
 
-// Entries returns a page of committed entries, in the order of their paths. The after argument is the path of the last
-// entry of the previous page, or empty for the first page. The parameters most and bytes limit the number of entries
-// and their encoded size. The more result is false if no entries remain.
+// Entries returns a page of committed entries in the order of their paths, and reports whether more remain. The first
+// argument is the path of the previous page's last entry, or empty for the first page. The other two limit the number
+// of entries and their encoded size.
 func (p *Partition) Entries(after []any, most, bytes int) (entries []Entry, more bool, err error) {
 	root, err := p.root(Committed)
 	if err != nil || root == nil {
@@ -51,8 +51,8 @@ func (g *entryPage) add(e Entry) {
 	g.entries, g.bytes = append(g.entries, e), g.bytes-len(g.buf)
 }
 
-// read adds the entries of the structure s to the page. The at argument is the path of s. The after argument is as in
-// Entries, but relative to s.
+// read adds the entries of the structure s to the page. The second argument is the path to s. The third is the path,
+// relative to s, of the last entry of the previous page.
 func (g *entryPage) read(s path.Struct, at, after []any) error {
 	var from path.Bounds
 	if len(after) > 0 {

@@ -41,9 +41,9 @@ func (t *spans) addGap(g span) {
 	t.add(g)
 }
 
-// chargeSeek deducts the cost of one seek from g.worth. It drops the gap once the seeks have cost as much as the scan
-// that found the gap. Gaps expire in this way because stepping can become cheaper than seeking, after a compaction or
-// when only a small part of the gap remains.
+// chargeSeek makes the gap g expire with use. It deducts the cost of one seek from g.worth, and drops the gap when that
+// reaches zero. Gaps must expire because seeking past one can stop paying off, for example after a compaction has
+// removed its dead entries.
 func (r *rows) chargeSeek(g *span) {
 	if g.worth -= longGap / 2; g.worth > 0 {
 		return
@@ -56,7 +56,7 @@ func (r *rows) chargeSeek(g *span) {
 	}
 }
 
-// settleGaps commits the batch's changes to the gaps if keep is true, and otherwise rolls them
+// settleGaps ends a batch: it commits the batch's changes to the gaps if the argument is true, and otherwise rolls them
 // back.
 func (r *rows) settleGaps(keep bool) {
 	r.writes++
@@ -97,8 +97,8 @@ type erased struct {
 	large bool // the flush also used range deletions
 }
 
-// settleErased resets r.erased at the end of a batch. If the batch was committed (keep is true), it also evicts the
-// cached rows that the batch cleared and did not rewrite.
+// settleErased resets r.erased at the end of a batch. The argument is true if the batch was committed. In that case,
+// settleErased also evicts the cached rows that the batch cleared and did not rewrite.
 func (r *rows) settleErased(keep bool) {
 	e := r.erased
 	r.erased = erased{}

@@ -8,20 +8,22 @@ import "slices"
 
 // tail tracks the last key of a collection, so that inserts after that key can skip the existence check.
 //
-// Every insert writes the row that holds the collection's size. The tail is dropped if anything except resize writes
-// that row, so the tail cannot miss an insert. It is also dropped if that row is evicted or rolled back.
+// A tail is correct only if it has seen every insert. Inserts are detected through the row that holds the collection's
+// size: the tail is dropped if that row is evicted, rolled back, or written by any code other than coll.resize.
 type tail struct {
-	// last is the row key of the latest insert. Once the run counter has reached tailRun, no element has a greater key.
+	// last is the row key of the latest insert. After tailRun ascending inserts, it is instead an upper bound on all
+	// row keys of the collection.
 	last []byte
 	// run counts the consecutive inserts with ascending keys.
 	run int
 }
 
-// tailRun is the number of ascending inserts after which a scan for the last element is likely to pay off.
+// tailRun is the number of consecutive inserts with ascending keys after which a collection looks up its greatest key.
+// The lookup costs a scan, but lets later ascending inserts skip the existence check.
 const tailRun = 8
 
-// maxScanned is the maximum length of rows.scanned, the list of recently scanned keys. A transform of a range writes
-// the rows that it has just scanned. The list proves that those rows exist, which saves a read for each.
+// maxScanned limits how many recently scanned keys are remembered in rows.scanned. A transform over a range writes the
+// rows that it has just scanned. Remembering their keys saves each write a read to check whether the row exists.
 const maxScanned = 32
 
 func (r *rows) dropTail(key string) {
@@ -34,8 +36,8 @@ func (r *rows) dropTail(key string) {
 // is the element's row key.
 func (c *coll) exists(k any, key []byte) (bool, error) {
 	r := rowsOf(c.p)
-	// The shortcuts below skip the read. They are disabled while costs are counted, because the counts must not depend
-	// on the cache. They are also disabled during a migration, which writes rows of its own.
+	// Try to answer without reading storage. Do not try while costs are counted, because the counts must not depend on
+	// the cache, or during a migration, which writes rows of its own.
 	if r.meter == nil && c.p.mig == nil && r.cached(key) == nil {
 		if len(r.gone) == 0 && slices.Contains(r.scanned, string(key)) {
 			return true, nil

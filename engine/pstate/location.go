@@ -31,9 +31,9 @@ func (f *fields) Is(s path.Struct) bool { return f.spot().holds(s) }
 // Is implements path.Struct.
 func (u *unmoved) Is(s path.Struct) bool { return u.spot().holds(s) }
 
-// putBack handles a write that assigns a stored structure to its own location. It applies if v is the structure stored
-// at the key k of s, or contains references to structures stored there. In that case, putBack writes v without
-// rewriting the rows of those structures. For any other value, it returns false.
+// putBack avoids rewriting rows when a transform assigns a stored structure to the location that it already occupies.
+// It handles the write, and returns true, if v is the structure at the key k of s or contains references to structures
+// stored there. Otherwise the caller must write v.
 func putBack(s path.Struct, k, v any) (done bool, err error) {
 	in, isStruct := v.(path.Struct)
 	if !isStruct && value.ReferenceIn(v) == nil {

@@ -10,7 +10,8 @@ type Meter interface {
 // Measure sets the partition's Meter. It must be called before the partition is used.
 func (p *Partition) Measure(m Meter) { rowsOf(p).meter = m }
 
-// unmetered suspends the Meter until resume is called. It keeps reads made only for Observe out of the measured cost.
+// unmetered suspends cost counting until the returned function is called. Use it around reads whose only purpose is to
+// report a change to the Observe hook.
 func (p *Partition) unmetered() (resume func()) {
 	r := rowsOf(p)
 	m := r.meter
@@ -18,7 +19,8 @@ func (p *Partition) unmetered() (resume func()) {
 	return func() { r.meter = m }
 }
 
-// previous returns the element of s that a write is about to replace, for Observe.
+// previous returns the element of s that a write is about to replace, so that the change can be reported to the Observe
+// hook. The read does not count as a cost.
 func (p *Partition) previous(s interface {
 	Get(k any) (any, bool, error)
 }, k any) (any, bool, error) {

@@ -19,8 +19,8 @@ type PreviewElem struct {
 	Cut bool
 }
 
-// Unmarked reports whether the element is truncated but has no truncation marks. Workers of earlier
-// releases do not add the marks.
+// Unmarked reports whether the element is truncated but does not show where. This happens if it comes from a worker of
+// an earlier release, which does not insert value.Shortened markers.
 func (e PreviewElem) Unmarked() bool {
 	return e.Cut && value.Equal(e.Key, value.Unmarked(e.Key)) && value.Equal(e.Value, value.Unmarked(e.Value))
 }

@@ -18,7 +18,7 @@ type scan struct {
 	backward bool
 	lastKey  string // the last key returned, or ""
 	writes   int    // r.writes when the scan started
-	counted  int    // the iterator's Passed count at the last returned row
+	counted  int    // the result of it.Passed() when the last row was returned
 
 	it    *storage.Iter // nil if the range is known to be empty
 	key   string        // the iterator's current key
@@ -95,7 +95,7 @@ func (r *rows) newScan(lo, hi string, backward bool, v View) (*scan, error) {
 
 func (s *scan) close() {
 	s.r.release()
-	// Ignore the error, because an iterator that still has rows has not failed.
+	// Ignore the error. A failure ends the iteration, so a scan that is closed before its end has not failed.
 	s.closeIter()
 }
 
@@ -214,7 +214,7 @@ func (s *scan) maybeRecordGap(k string, dead int) {
 	s.lastKey = k
 }
 
-// nextGap returns the first gap at or after from in scan order, or nil.
+// nextGap returns the first gap that the scan will meet, starting at the given key, or nil if there is none.
 func (s *scan) nextGap(from string) *span {
 	if s.noMoreGaps || s.gaps.Len() == 0 {
 		return nil
@@ -280,8 +280,8 @@ func (s *scan) seek(to string) {
 	s.afterMove(g, limited)
 }
 
-// afterMove updates the scan after the storage iterator has moved. If the iterator stopped at the gap g (limited is
-// true), it seeks past the gap. Otherwise it loads the current key.
+// afterMove updates the scan after the storage iterator has moved. The second argument is true if the iterator stopped
+// because it reached the gap g. In that case, afterMove seeks past the gap. Otherwise it loads the current key.
 func (s *scan) afterMove(g *span, limited bool) {
 	if limited {
 		s.valid = false
@@ -300,9 +300,9 @@ func (s *scan) afterMove(g *span, limited bool) {
 	}
 }
 
-// seekBefore tries to seek directly to the row that precedes a gap, given the gap's lower bound. This works only if the
-// bound is keyAfter of that row's key. It avoids a backward seek, which would first step over all older versions of the
-// row.
+// seekBefore tries to move to the last row before a gap without a backward seek, which would step over all older
+// versions of that row. The argument is the gap's lower bound. The shortcut works only if that bound is keyAfter(k) for
+// the row's key k.
 func (s *scan) seekBefore(gap string) bool {
 	k := gap[:len(gap)-1]
 	if keyAfter(k) != gap || k < s.lo {

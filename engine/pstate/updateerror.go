@@ -32,7 +32,8 @@ func (e *UpdateError) Error() string {
 	return s + ": " + e.Do
 }
 
-// An error message truncates a schema and a location to these numbers of characters.
+// The maximum number of characters that an error message shows of a schema (mostSchema) and of a location in it
+// (mostPlace).
 const (
 	mostSchema = 120
 	mostPlace  = 300

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// partOf is a navigator that ends a watched path and selects a range of keys. Whether an element is selected depends
-// only on its own key, so after a write only the changed elements need to be examined.
+// A partOf is the last navigator of a watched path, if that navigator selects a range of keys. Such a watch can be
+// updated from the written rows alone, because an element's key determines whether it is in the range.
 type partOf struct{ take *path.Compiled }
 
 // apply returns the part of the collection elems that the navigator selects.
@@ -20,7 +20,8 @@ func (t *partOf) apply(elems any) (part any) {
 	return part
 }
 
-// partFor returns nav as a partOf, or nil if nav is not a single key range without a Max.
+// partFor converts the end of a watched path to a partOf. It returns nil unless nav is one navigator that selects a key
+// range, with no limit on the number of elements.
 func partFor(nav []path.Nav) *partOf {
 	if len(nav) != 1 || nav[0].Range.Max != nil {
 		return nil
@@ -45,8 +46,8 @@ type noted struct {
 	many bool
 }
 
-// maxNotedRows limits the list of written rows. It equals the number of changes that package diff reports individually
-// for a collection of any size.
+// maxNotedRows is the number of written rows that are remembered individually for updating watches. It matches package
+// diff, which always lists up to this many changes one by one.
 const maxNotedRows = 8
 
 func (n *noted) note(k string) {

@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// The capacity of a Ring. Only a record with very many events reaches the limit for a single trace.
+// Limits on the contents of a Ring. A single trace reaches maxSpansPerTrace only if its record causes very many events.
 const (
 	maxTraces        = 200
 	maxSpans         = 10_000 // the total across all traces
@@ -150,7 +150,7 @@ func (r *Ring) All() []Trace {
 		t.Spans = slices.DeleteFunc(slices.Clone(t.Spans), func(s Span) bool {
 			return s.Kind != Append && s.Kind != Attempt && s.Kind != Answer
 		})
-		// Omit a trace that has none of these spans. Such a trace started in another process.
+		// Omit a trace that has no Append, Attempt or Answer span, because it started in another process.
 		if len(t.Spans) > 0 {
 			out = append(out, t)
 		}

@@ -18,7 +18,7 @@ type Record struct {
 	Offset    int64  `json:"offset"`
 }
 
-// Of hashes the record together with n. The result is never zero, and is the same in every process.
+// Of returns a hash of the record's position and n. The result is never zero, and is the same in every process.
 func (r Record) Of(n uint64) uint64 {
 	h := topology.Mix(uint64(r.Partition)<<32 ^ n)
 	for _, b := range []byte(r.Depot) {
@@ -80,8 +80,8 @@ type Span struct {
 	Other *Link `json:"other,omitempty"`
 }
 
-// HopTo returns the ID of the Hop span that leads to the given Event. The ID is derived, so that a message needs to
-// carry only the Event's ID.
+// HopTo derives the ID of a Hop span from the ID of the Event span that it leads to. A message therefore needs to carry
+// only one of the two IDs.
 func HopTo(event uint64) uint64 { return topology.Mix(event) }
 
 // StoreOf derives the ID of a Store span from the ID of its Event.
@@ -92,7 +92,8 @@ func duplicateID(event uint64) uint64 { return topology.Mix(event + 2) }
 
 // Link refers to a Span of another record.
 type Link struct {
-	// Module is the name of the linked record's module, or "" for the current module. Of is that module's storage ID.
+	// Module is the name of the linked record's module, or "" for the current module. The field named Of holds that
+	// module's storage ID.
 	//
 	// If the record was appended to another module, the link is incomplete: Offset is negative and Span is unset. The
 	// trace in the other module links back to the sending span.

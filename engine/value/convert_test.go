@@ -168,7 +168,8 @@ func TestByteTypesRoundTrip(t *testing.T) {
 	}
 }
 
-// filter has binary methods that deliberately share its bytes with the caller instead of copying them.
+// filter is a test type whose MarshalBinary and UnmarshalBinary methods deliberately share its bytes with the caller
+// instead of copying them.
 type filter struct {
 	K    int
 	bits []byte
@@ -212,7 +213,8 @@ type partial struct {
 	b byte
 }
 
-// wrapper has only an exported field, P. Its binary methods also preserve an unexported field inside P.
+// wrapper is a test type whose own fields are all exported, but whose field P has an unexported field. Its
+// MarshalBinary and UnmarshalBinary methods preserve that nested field.
 type wrapper struct{ P partial }
 
 func (w wrapper) MarshalBinary() ([]byte, error)  { return []byte{w.P.b}, nil }

@@ -7,7 +7,8 @@ import (
 	"github.com/tinylib/msgp/msgp"
 )
 
-// rowMax is the size up to which a decoded map is assumed to be struct-like, with field names as its keys.
+// rowMax is the largest number of entries for which the decoder assumes that a map is a row of named fields, whose keys
+// are worth interning.
 const rowMax = 32
 
 // readMap reads the n entries of a map.

@@ -8,11 +8,11 @@ import "fmt"
 const MaxDepth = 1000
 
 const (
-	// buildDepth is the limit for Nested. The margin lets a program wrap a stored value in a few
-	// more collections.
+	// buildDepth is the depth limit for values in memory, which Nested enforces. It exceeds MaxDepth, so that a program
+	// can wrap any stored value in a few more collections.
 	buildDepth = MaxDepth + 16
-	// decodeDepth is the limit for decoding. The margin covers the lists in which messages wrap
-	// values.
+	// decodeDepth is the depth limit for decoding. It exceeds buildDepth, because a message wraps its values in a few
+	// lists.
 	decodeDepth = buildDepth + 16
 )
 
@@ -46,8 +46,8 @@ func levelsOf(v any) int {
 	return 0
 }
 
-// levelsAround returns the nesting depth of a collection after the values vs are added to it. The levels argument is
-// its depth before.
+// levelsAround returns the new nesting depth of a collection, given its current depth and the values that are being
+// added to it.
 func levelsAround(levels int, vs []any) int {
 	for _, v := range vs {
 		levels = max(levels, 1+levelsOf(v))

@@ -8,7 +8,7 @@ import (
 	"unicode"
 )
 
-// ExactPrefix starts the result of Exact. Neither JSON nor a Go expression can start with it.
+// ExactPrefix is the prefix of every string that Exact returns. Neither JSON nor a Go expression can start with it.
 const ExactPrefix = "exact:"
 
 // Exact prints a value so that ParseExact returns an equal one. After ExactPrefix the notation is that of String,

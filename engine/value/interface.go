@@ -43,14 +43,14 @@ type Interface struct {
 
 var declaredInterfaces sync.Map // reflect.Type → []*Interface
 
-// DeclareInterfaces records where the type t uses interfaces declared by an interpreted program. The slice has one
-// element for each part of t, with nil for parts of other types.
+// DeclareInterfaces records which parts of the type t have an interface type that an interpreted program declares,
+// because reflection cannot tell. The slice has one element for each part of t, with nil for parts of other types.
 //
 // The parts of a struct are its fields. The parts of a function are its parameters, followed by its results. The parts
 // of a map are its key and element. Any other type has its element as the only part.
 //
-// Implementations from earlier calls are kept, with lower priority, because the programs of a session share types and
-// each program may declare only some of the implementations.
+// Repeated calls for the same type accumulate each interface's implementations, with the newest first. This is needed
+// because the programs of a session share types, and each program may declare only some of the implementations.
 func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 	parts = slices.Clone(parts)
 	for i, p := range parts {
@@ -75,13 +75,13 @@ func declaredInterface(t reflect.Type, i int) *Interface {
 // accepts reports whether the interface may hold g, a result of ToGo.
 func (in *Interface) accepts(g any) bool {
 	t := reflect.TypeOf(g)
-	// G kept its Go type, as a task global does.
+	// Accept a value that still has one of the program's own Go types, such as a task global.
 	if slices.Contains(in.Types, t) || slices.Contains(in.Types, derefType(t)) {
 		return true
 	}
 	if _, isRecord := g.(*Record); !isRecord {
-		// Accept g if any implementation is not a struct. Only structs keep their type name when they are stored, so g
-		// may have come from that implementation.
+		// A stored value keeps its type name only if it is a struct. If a non-struct type implements the interface, g
+		// may therefore have had that type, so accept it.
 		if slices.ContainsFunc(in.Types, func(i reflect.Type) bool { return derefType(i).Kind() != reflect.Struct }) {
 			return true
 		}
@@ -89,8 +89,8 @@ func (in *Interface) accepts(g any) bool {
 	return in.ImplementedBy(t)
 }
 
-// storeInterface stores v in dst, which has an interface type. For an interpreted program, the last argument describes
-// that interface. If the interface has methods, a record becomes a value of its Go type again. In an empty interface it
+// storeInterface stores v in dst, which has an interface type. If an interpreted program declares that interface, the
+// last argument describes it. A record is converted back to its Go type if the interface has methods, and otherwise
 // remains a *Record.
 func storeInterface(dst reflect.Value, v any, in *Interface) error {
 	if v == nil {

@@ -50,7 +50,7 @@ func duplicateKey(b []byte) error {
 		at   int
 	}
 	keys := make([]key, 0, 16)  // keys of the enclosing objects
-	starts := make([]int, 0, 8) // the index in keys at which each of those objects starts
+	starts := make([]int, 0, 8) // for each enclosing object, the index of its first key in keys
 	var last key                // the most recent string, with its quotes
 	for i := 0; i < len(b); i++ {
 		switch b[i] {

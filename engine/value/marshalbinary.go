@@ -23,8 +23,8 @@ func hasBinaryMethods(t reflect.Type) bool {
 	return p.Implements(marshalerType) && p.Implements(unmarshalerType)
 }
 
-// fromMarshaler converts a struct that has binary methods to a record of its exported fields. It adds BinaryField if
-// those fields do not hold all of the struct's data.
+// fromMarshaler converts a struct whose type has MarshalBinary and UnmarshalBinary to a record of its exported fields.
+// If those fields do not hold all of the struct's data, it adds the marshaled bytes under BinaryField.
 func fromMarshaler(r reflect.Value, p *structPlan, w walk) (any, error) {
 	var incomplete []int
 	vals := make([]any, len(p.index), len(p.index)+1)
@@ -63,8 +63,9 @@ func fromMarshaler(r reflect.Value, p *structPlan, w walk) (any, error) {
 	return fromFields(r, p, w) // fromFields warns about the dropped data
 }
 
-// binaryInstead is the fallback for a Go value whose ordinary conversion failed. It returns a record that has only
-// BinaryField, or the original error if the type has no binary methods.
+// binaryInstead is the fallback for a Go value whose ordinary conversion failed with the given error. If the type has
+// MarshalBinary and UnmarshalBinary, it returns a record that holds only the marshaled bytes. Otherwise it returns that
+// error.
 func binaryInstead(r reflect.Value, failure error) (any, error) {
 	t := r.Type()
 	var e *ConvertError
@@ -96,9 +97,9 @@ func binaryInstead(r reflect.Value, failure error) (any, error) {
 
 // marshal calls MarshalBinary on a copy of r.
 //
-// ok is false if MarshalBinary is promoted from an embedded field, because the method then encodes only that field. A
-// promoted method is accepted if no other field needs encoding. The caller indicates this by passing the field's index
-// as the second argument.
+// A MarshalBinary method that is promoted from an embedded field encodes only that field, so marshal rejects it by
+// returning ok == false. If only one field needs encoding, pass its index as the second argument to allow a method
+// promoted from that field.
 //
 // Reflection does not reveal whether a method is promoted. A method counts as promoted if the embedded field is nil or
 // has the same encoding as the whole struct.
@@ -137,7 +138,8 @@ func marshal(r reflect.Value, only int) (data []byte, ok bool, err error) {
 	return data, true, nil
 }
 
-// storeBinary restores dst from a record's BinaryField. done is false if dst must be filled from the other fields.
+// storeBinary restores dst by unmarshaling a record's BinaryField. It returns false if the caller must instead fill dst
+// from the record's other fields.
 func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 	t := dst.Type()
 	if !reflect.PointerTo(t).Implements(unmarshalerType) {
@@ -169,8 +171,9 @@ func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 	return true, nil
 }
 
-// storeChanged copies the fields of r to the exported fields of dst wherever they differ. UnmarshalBinary alone is not
-// enough: MarshalBinary may omit fields, and a path may have changed a field since the record was encoded.
+// storeChanged runs after UnmarshalBinary has filled dst. It overwrites each exported field of dst that differs from
+// the record's field. They can differ because MarshalBinary may omit fields, and because a path may have changed the
+// record since it was marshaled.
 func storeChanged(dst reflect.Value, r *Record) error {
 	p := planOf(dst.Type())
 	for i, f := range p.index {

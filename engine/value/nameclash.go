@@ -20,9 +20,9 @@ var (
 	refusesNamesakes atomic.Bool
 )
 
-// RefuseNamesakes makes it an error to convert a Go value if a type from another package already uses the same record
-// name. Call it in a process that runs only one module. By default, a clash is only a warning, because the two types
-// may be used in different modules.
+// RefuseNamesakes turns a clash of record names, such as billing/events.Created and audit/events.Created, into a
+// conversion error. By default a clash is only a warning, because the two types may be used in different modules. Call
+// RefuseNamesakes in a process that runs only one module.
 func RefuseNamesakes() { refusesNamesakes.Store(true) }
 
 // FirstNameClash returns an error if two Go types with the same record name have been used. This includes uses by

@@ -15,8 +15,8 @@ type Reference interface {
 	Unreadable() error
 }
 
-// referenceLevels is the artificial nesting depth of a Reference, far above any real depth. It allows a constant-time
-// check for references: a collection whose stored depth bound is below referenceLevels contains none.
+// referenceLevels is the artificial nesting depth of a Reference, far above any real depth. Every collection tracks its
+// depth, so a depth below this value proves in constant time that the collection contains no Reference.
 const referenceLevels = 1 << 20
 
 // ReferenceIn returns the first Reference in v, which may be v itself, or nil if there is none.

@@ -57,12 +57,14 @@ type structPlan struct {
 	// withBinary is the record type with BinaryField added. It is nil unless the type has MarshalBinary and
 	// UnmarshalBinary.
 	withBinary *RecordType
-	// hidden reports whether the struct has fields and all are unexported. hiddenReason is the error for that case.
+	// hidden is true if the struct has only unexported fields, and at least one. hiddenReason is the error message for
+	// such a struct.
 	hidden       bool
 	hiddenReason string
 	// refused, if not empty, is the reason why the type cannot be used as a value.
 	refused string
-	// claim calls claimName once.
+	// claim reserves the record name for this type, by calling claimName on first use. It returns an error if the name
+	// is taken.
 	claim func() error
 }
 
@@ -73,7 +75,7 @@ func init() {
 		"convert it back with time.UnixMilli(n)")
 }
 
-// Refuse prevents structs of type t from being converted to values. why is the error message.
+// Refuse makes every conversion of a struct of type t to a value fail with the given message.
 func Refuse(t reflect.Type, why string) {
 	p := *planOf(t)
 	p.refused = why
@@ -121,8 +123,8 @@ func isImported(t *RecordType) bool {
 	return strings.Contains(t.Name, ".") && !strings.HasPrefix(t.Name, "main.")
 }
 
-// suggestFix returns the suggested fix for an error about the struct type t. Normally this is the given change to the
-// type. For an imported type, which the user may be unable to edit, an alternative is suggested first.
+// suggestFix returns the advice for an error about the struct type t. The second argument describes how to fix the
+// type. The user may be unable to edit an imported type, so in that case a workaround is suggested first.
 func suggestFix(t *RecordType, change string) string {
 	if !isImported(t) {
 		return change

@@ -11,11 +11,12 @@ import (
 // encoding supports it. The parentheses keep its name from clashing with a Go type.
 var shortenedType = RecordTypeOf("(shortened)", "beginning", "omitted")
 
-// Uncounted is the number of omitted entries when counting them would be too expensive.
+// Uncounted can be passed to Shortened in place of the number of omitted entries, if counting them would be too
+// expensive.
 const Uncounted = -1
 
-// Shortened marks part as the beginning of a longer string, byte string or collection. The second argument is the
-// number of bytes or entries that were left out. String prints the result like this:
+// Shortened marks its first argument as the beginning of a longer string, byte string or collection. The second
+// argument is the number of bytes or entries that were left out. String prints the result like this:
 //
 //	"abc"… (12 more bytes)  #{1 2 … 98 more}
 func Shortened(part any, omitted int) any {
@@ -40,7 +41,8 @@ func AsShortened(v any) (part any, omitted int, ok bool) {
 	return r.At(0), int(n), ok
 }
 
-// Unmarked removes the marks from a result of Beginning, for callers that report the shortening in another way.
+// Unmarked removes all truncation markers (see Shortened) from v. It is for callers that indicate truncation in another
+// way.
 func Unmarked(v any) any {
 	if part, _, ok := AsShortened(v); ok {
 		v = part
@@ -135,8 +137,8 @@ func Beginning(v any, left *int) any {
 	return v
 }
 
-// An Excerpt collects the first entries of a collection for Beginning. An entry that does not fit is normally omitted.
-// It is instead truncated and marked with Shortened if it is the first entry, or if a useful part of its value fits.
+// An Excerpt collects as many leading entries of a collection as fit in a size budget. An entry that is too large is
+// truncated if it is the first entry, or if a useful part of its value fits. Otherwise it is omitted.
 type Excerpt struct {
 	Left       *int // the remaining budget in bytes; see Beginning
 	keys, vals []any
@@ -158,8 +160,8 @@ func (e *Excerpt) Entry(key any, val func() any) bool {
 	return true
 }
 
-// Element adds an element of a list, and reports whether it was added. The val function returns the beginning of the
-// element.
+// Element adds a list element if the budget allows, and reports whether it did. The val function returns the element,
+// truncated to the remaining budget.
 func (e *Excerpt) Element(val func() any) bool { return *e.Left > 0 && e.add(val) }
 
 func (e *Excerpt) add(val func() any) bool {

@@ -35,8 +35,8 @@ func TestBeginningIsMarked(t *testing.T) {
 	}
 }
 
-// Check, for any size limit, that every entry in the result exists in the original, and that the omitted entries are
-// counted.
+// Check that Beginning, for any size limit, returns only entries that exist in the original value, and counts the
+// omitted entries.
 func TestBeginningInventsNothing(t *testing.T) {
 	const size = 20
 	var es []value.Entry

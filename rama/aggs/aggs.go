@@ -118,9 +118,9 @@ type flush struct{}
 // FlushRequired declares that a Combiner's state grows with the number of records.
 var FlushRequired rama.Option = flush{}
 
-// Combiner returns a custom aggregator that merges two values with combine. Either value may be a
-// partial result over many records, so the result must not depend on which values are combined
-// first. zero is the initial value, or a function that returns it.
+// Combiner returns a custom aggregator whose combine function merges two values. Either value may be a partial result
+// over many records, so the result must not depend on which values are combined first. The first argument is the
+// initial value, or a function that returns it.
 //
 //	longest := aggs.Combiner("", func(a, b string) string { ... })
 //	longest("*word").Into("$$longest")
@@ -128,8 +128,8 @@ func Combiner(zero, combine any, o ...rama.Option) func(args ...any) *rama.Expr 
 	return rama.NewAggregator(zero, combine, true, len(o) > 0)
 }
 
-// Accumulator returns a custom aggregator. step takes the current state and a record's values, and
-// returns the new state. init is the initial state, or a function that returns it.
+// Accumulator returns a custom aggregator. The first argument is the initial state, or a function that returns it. The
+// step function takes the current state and a record's values, and returns the new state.
 func Accumulator(init, step any) func(args ...any) *rama.Expr {
 	return rama.NewAggregator(init, step, false, false)
 }

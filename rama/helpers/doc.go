@@ -49,6 +49,6 @@ func (d declaration) failf(format string, args ...any) {
 	panic(&DefinitionError{At: d.at, Reason: fmt.Sprintf(format, args...)})
 }
 
-// withPosition returns the name to use when declaring a depot or PState. As a side effect, the declaration gets the
-// source position of the user's Declare call.
+// withPosition wraps the name of a depot or PState that the helper is about to declare. It returns the name, and makes
+// errors in that declaration point to the user's call of the helper.
 func (d declaration) withPosition(object string) string { return AtName(d.at, object) }

@@ -85,7 +85,7 @@ func (h harness) append(records ...any) {
 	}
 }
 
-// read selects from the partition of a key.
+// read runs a select on the PState partition that holds the given key, and stores the result in dst.
 func (h harness) read(dst any, pstate string, key any, path ...Nav) {
 	h.Helper()
 	h.must(func() error { return h.c.PState("M", pstate).PKey(key).SelectInto(h.Context(), dst, path...) })

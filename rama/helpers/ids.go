@@ -16,8 +16,8 @@ type IDs struct {
 	descending bool
 }
 
-// DeclareIDs declares a generator whose IDs are positive and increase on each task. name is the name of a private
-// PState that counts the IDs.
+// DeclareIDs declares a generator whose IDs are positive and increase on each task. The generator keeps its counter in
+// a private PState with the given name.
 func DeclareIDs(name string, t Topology) *IDs {
 	t.DeclarePState(declare(name, t).withPosition(name), Long, Private, InitialValue(0))
 	return &IDs{name: name}
@@ -31,7 +31,7 @@ func DeclareDescendingIDs(name string, t Topology) *IDs {
 	return ids
 }
 
-// Next binds a new ID to the variable out. If a stream topology retries a record, the retry gets another ID.
+// Next binds a new ID to the given variable. If a stream topology retries a record, the retry gets another ID.
 func (g *IDs) Next(out string) Stmt {
 	count := GenVar("*count")
 	base := ops.Times(count, ops.NumTasks())

@@ -7,14 +7,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Has is a path into a PState of Sets. It selects true if key's set has an element with the given ID, and otherwise
-// false.
+// Has returns a path for reading the PState of a [Sets] helper. The path selects whether the set at the given key has
+// an element with the given ID.
 func Has(key, id any) []Nav { return Path(Key(key, fieldPositions, id), View(ops.NotNil)) }
 
-// Size is a path into a PState of Sets. It selects the number of elements in key's set.
+// Size returns a path for reading the PState of a [Sets] helper. The path selects the number of elements in the set at
+// the given key.
 func Size(key any) []Nav { return Path(Key(key, fieldPositions), View(ops.Count)) }
 
-// Newest is a path into a PState of Sets. It selects one page of key's set, newest element first.
+// Newest returns a path for reading the PState of a [Sets] helper. The path selects one page of the set at the given
+// key, newest element first.
 //
 // A page is a Map: "elements" is a List of at most n elements, and "cursor" is a Long. Pass 0 as the cursor for the
 // first page, and a page's cursor for the page that follows it. A page with fewer than n elements is the last one.
@@ -35,9 +37,9 @@ func Oldest(key, cursor, n any) []Nav {
 	return page(key, cursor, entries, ops.Identity, ops.Last)
 }
 
-// page returns the path that selects one page of key's set. entries selects the range, order sorts its elements, and
-// end computes the next cursor from their positions. The path uses only functions of package ops, so that a remote
-// cluster can evaluate the whole path.
+// page returns the path that selects one page of the set at the given key. The entries navigator selects the page's
+// range. The order function sorts its elements, and the end function picks the next cursor from their positions. The
+// path uses only functions of package ops, so that a remote cluster can evaluate all of it.
 func page(key, cursor any, entries Nav, order, end func(any) *Expr) []Nav {
 	return Path(Key(key, fieldElements), entries,
 		Subselect(MultiPath(

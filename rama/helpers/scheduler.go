@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// The fields of a scheduler's PState, which also has fieldLast. A slot is an item's key in the queue: the pair of its
-// due time and a sequence number. The sequence number makes the slot unique, and orders items that are due at the same
-// time.
+// The field names of a scheduler's PState. (The third field, fieldLast, is shared with Sets.) A slot is an item's key
+// in the queue: the pair of its due time and a sequence number. The sequence number makes the slot unique, and orders
+// items that are due at the same time.
 const (
 	fieldQueue = "queue" // slot → [ID item]
 	fieldSlots = "slots" // ID → slot
@@ -128,9 +128,9 @@ func (s *Scheduler) delete(id, slot string) Stmt {
 	return LocalTransform(s.name, MultiPath(Path(Key(fieldQueue, slot), None), Path(Key(fieldSlots, id), None)))
 }
 
-// Handle sets the statements that run for each due item. Call it once. binding is a variable for the item, or Keys to
-// destructure the item. The body starts on the task that scheduled the item. It may use partitioners, emit any number
-// of times, and schedule further items.
+// Handle sets the statements that run for each due item. Call it once. The first argument is a variable that receives
+// the item, or a Keys pattern that destructures it. The body starts on the task that scheduled the item. It may use
+// partitioners, emit any number of times, and schedule further items.
 func (s *Scheduler) Handle(binding any, body ...Stmt) {
 	// Fall back to the position of DeclareScheduler, because a call from interpreted code has no position.
 	call := declaration{s.name, cmp.Or(AtDeclaration(""), s.at)}
@@ -143,8 +143,8 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 	source := func(body ...Stmt) Stmt { return AtStmt(call.at, Do(body...)) }
 	dueItems := Do(
 		AllPartition(),
-		// Select the due slots. The upper bound [now+1] sorts before every slot whose time is now+1. SortedMapRangeTo
-		// is not suitable, because it would take the last Max entries instead of the first.
+		// Select the earliest due items. The queue's keys are [time number] pairs, so the keys below [now+1] are due.
+		// Use a range with both bounds, because SortedMapRangeTo with Max would select the latest items.
 		LocalSelect(s.name, Key(fieldQueue),
 			SortedMapRange(L{}, L{ops.Inc(ops.NowMillis())}, RangeOptions{Max: s.maxPerTick}), All,
 		).Out(Elems(slot, Elems(id, item))),
@@ -164,9 +164,10 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 		// Move due items from the queue to the depot of due items. An item is removed from the queue only after its
 		// append is durable.
 		//
-		// Both sources remove the item. The tick source does so right after the append, so that the removal does not
-		// wait for the depot's backlog. The second source commits its removal before the handler runs. Otherwise, a
-		// failing handler could roll the removal back, and every tick would append the item again.
+		// Both of the sources below try to remove the item from the queue. The first does so right after the append,
+		// without waiting for the depot's backlog. The second hops to its own task, to commit its removal before the
+		// handler runs. Otherwise, a failing handler could roll the removal back, and every tick would append the item
+		// again.
 		t.Source(call.withPosition(s.tick), GenVar("*tick"),
 			source(dueItems, DepotAppend(s.due, L{slot, id, item}), take()))
 		t.Source(call.withPosition(s.due), Elems(slot, id, item),

@@ -77,8 +77,9 @@ func TestFailingHandler(t *testing.T) {
 	}
 }
 
-// TestBacklogInHandler checks that the scheduler's depot is trimmed, but not past a failing item. It also checks that a
-// throttled topology receives each item once.
+// TestBacklogInHandler makes 1,500 items due at once, while the handler can run only 50 at a time and fails on the
+// first item. Each item must be handled once. The scheduler's depot must keep the failing item until the handler
+// recovers, and be trimmed afterwards.
 func TestBacklogInHandler(t *testing.T) {
 	const items = 1500
 	broken := true

@@ -13,8 +13,8 @@ const (
 	fieldEvicted   = "evicted"   // the last position that was evicted
 )
 
-// maxEvictions is the maximum number of elements that one Add evicts. A set can be far over its limit after a module
-// update has lowered the limit.
+// maxEvictions limits how many elements one Add evicts from a bounded set. Add normally evicts at most one, but a set
+// can be far too large after a module update has lowered its size limit.
 const maxEvictions = 100
 
 // Sets stores one insertion-ordered set per key. Read the sets with Newest, Oldest, Has and Size.
@@ -33,13 +33,14 @@ type SetOptions struct {
 	IDClass Schema
 }
 
-// DeclareOrderedSets declares a PState with one set per key. key and element are classes, such as String.
+// DeclareOrderedSets declares a PState with one set per key. The key and element arguments are the classes of the keys
+// and elements, such as String.
 func DeclareOrderedSets(name string, t Topology, key, element Schema, options ...SetOptions) *Sets {
 	return declareSets(declare(name, t), t, key, element, options)
 }
 
-// DeclareBoundedSets is like DeclareOrderedSets, but a set holds at most limit elements. Adding an element to a full
-// set evicts the oldest one.
+// DeclareBoundedSets is like DeclareOrderedSets, but limits each set to the given number of elements. Adding an element
+// to a full set evicts the oldest one.
 func DeclareBoundedSets(name string, t Topology, key, element Schema, limit int, options ...SetOptions) *Sets {
 	d := declare(name, t)
 	if limit < 1 {
@@ -79,8 +80,8 @@ func optionalArg[T any](d declaration, options []T) (o T) {
 	return o
 }
 
-// Add makes element the newest element of key's set. If the set already has an element with the same ID, Add replaces
-// that element and keeps its position, so a repeated Add does not change the order.
+// Add adds an element to the set at the given key, as the newest one. If the set already has an element with the same
+// ID, Add replaces that element and keeps its position, so a repeated Add does not change the order.
 func (s *Sets) Add(key, element any) Stmt {
 	k, e, id := GenVar("*key"), GenVar("*element"), GenVar("*id")
 	known, position := GenVar("*known"), GenVar("*position")
@@ -123,7 +124,7 @@ func (s *Sets) evict(k string) Stmt {
 	)
 }
 
-// Remove removes the element with the given ID from key's set, if the set has one.
+// Remove removes the element with the given ID, if there is one, from the set at the given key.
 func (s *Sets) Remove(key, id any) Stmt {
 	k, i, position := GenVar("*key"), GenVar("*id"), GenVar("*position")
 	return Do(
@@ -141,5 +142,5 @@ func (s *Sets) delete(k string, id any, position string) Stmt {
 	))
 }
 
-// Clear removes key and its whole set. Cursors into that set become invalid.
+// Clear removes a key and its whole set. Cursors into that set become invalid.
 func (s *Sets) Clear(key any) Stmt { return LocalTransform(s.name, Key(key), None) }

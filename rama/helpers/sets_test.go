@@ -92,7 +92,8 @@ func TestSimSets(t *testing.T) {
 	})
 }
 
-// checkSet reads a set with each of the package's paths, and compares the results with want. n is the page size.
+// checkSet reads a set with each of the package's paths, and compares the results with the expected elements. The last
+// argument is the page size.
 func (h harness) checkSet(pstate, key string, want []element, ids, n int) {
 	h.Helper()
 	h.expect(len(want), pstate, key, helpers.Size(key)...)

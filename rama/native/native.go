@@ -99,7 +99,7 @@ func (p Package) load(_ []byte, variable string, d ramabridge.Deployment, _ io.W
 // define runs the function that defines a module.
 func define(def *rama.ModuleDef, d ramabridge.Deployment) (*engine.Module, error) {
 	m, err := ramabridge.Deployed(def, d)
-	// Report a name clash in preference to err, because the clash may have caused err.
+	// Report a clash between the record names of two Go types first, because it may be the cause of any other error.
 	if clash := value.FirstNameClash(); clash != nil {
 		return nil, clash
 	}
