@@ -2,7 +2,11 @@ package interp
 
 import (
 	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -150,4 +154,71 @@ func similarPackage(p string) string {
 		return ""
 	}
 	return nearest(p, Packages())
+}
+
+// exitFunc matches the functions that exit the process.
+var exitFunc = regexp.MustCompile(`^(os|syscall)\.Exit$`)
+
+// notImported explains an "undeclared name" error that is caused by a missing import. The name is either a package that
+// was not imported, or a DSL name that needs the dot import. The second result is true if another error already reports
+// the missing import.
+func (c *checker) notImported(name string, pos token.Pos) (msg string, reported bool) {
+	line, why := "", ""
+	if member := c.memberOf(name, pos); member != "" {
+		if exitFunc.MatchString(name + "." + member) {
+			return name + "." + member + " is not available because it would terminate the whole process; " +
+				map[bool]string{false: "return an error from Main", true: exitAdvice}[c.opts.Deployed], false
+		}
+		path := packageNamed(name, member)
+		if path == "" {
+			return "", false
+		}
+		line, why = fmt.Sprintf("import %q", path), "package "+name+" is not imported"
+	} else if exports(DSL, name) && !c.importedAt(pos, DSL) {
+		line, why = fmt.Sprintf("import . %q", DSL), name+" is declared by the DSL, which is not imported"
+	} else if exports(DSL, name) && c.forgotDotImport(pos) {
+		return "", true // the error at the import declaration reports the missing dot
+	} else {
+		return "", false
+	}
+	key := c.fset.Position(pos).Filename + " " + line
+	if reported = c.lacks[key]; reported {
+		return "", true
+	}
+	if c.lacks == nil {
+		c.lacks = map[string]bool{}
+	}
+	c.lacks[key] = true
+	return why + "; add " + line, false
+}
+
+// forgotDotImport reports whether the file at pos imports the DSL without a dot but never uses the package name.
+func (c *checker) forgotDotImport(pos token.Pos) bool {
+	file := c.fset.Position(pos).Filename
+	return slices.ContainsFunc(c.raw, func(e types.Error) bool {
+		return c.fset.Position(e.Pos).Filename == file && e.Msg == fmt.Sprintf("%q imported and not used", DSL)
+	})
+}
+
+// memberOf returns the name that is selected from the identifier at pos, such as "Println" for the fmt in fmt.Println.
+// It returns "" if no selector follows the identifier.
+func (c *checker) memberOf(name string, pos token.Pos) (member string) {
+	for _, n := range c.around(pos) {
+		if s, ok := n.(*ast.SelectorExpr); ok && s.X.Pos() == pos {
+			if id, ok := s.X.(*ast.Ident); ok && id.Name == name {
+				member = s.Sel.Name
+			}
+		}
+	}
+	return member
+}
+
+// importedAt reports whether the file that contains pos imports a package.
+func (c *checker) importedAt(pos token.Pos, path string) bool {
+	for _, f := range c.parsed {
+		if f.FileStart <= pos && pos <= f.FileEnd {
+			return slices.ContainsFunc(f.Imports, func(s *ast.ImportSpec) bool { return s.Path.Value == `"`+path+`"` })
+		}
+	}
+	return false
 }

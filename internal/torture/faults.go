@@ -13,6 +13,25 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
+// Faults are the names of the faults.
+var Faults = []string{
+	"kill", "pause", "partition", "depose", "wipe", "restart", replay, oneWay, killAll, cutLink, hangDisk, slowDisk,
+	flipLog, shortenLog, deleteLog, flipTable, update, scale, factor, backUp, overlap, overlapUpdate,
+	overlapScale, overlapBackup,
+}
+
+const (
+	replay, oneWay, killAll, cutLink = "replay", "one-way", "kill-all", "cut-link"
+	hangDisk, slowDisk               = "hang-disk", "slow-disk"
+
+	flipLog, shortenLog, deleteLog, flipTable = "flip-log", "shorten-log", "delete-log", "flip-table"
+
+	update, scale, factor, backUp = "update", "scale", "factor", "backup"
+
+	overlap, overlapUpdate      = "overlap", "overlap-update"
+	overlapScale, overlapBackup = "overlap-scale", "overlap-backup"
+)
+
 // target identifies a worker whose leader is hit by a fault, and a workload that uses that worker.
 type target struct {
 	*load
@@ -246,172 +265,6 @@ func (r *run) rollingRestart(ctx context.Context, first int) error {
 		}
 		if err := r.awaitHealthy(ctx); err != nil {
 			return err
-		}
-	}
-	return nil
-}
-
-const (
-	// quietTime is how long to wait for microbatches to finish after the clients have stopped.
-	quietTime = 500 * time.Millisecond
-	// staleWindow is how long a deposed leader gets to answer a read.
-	staleWindow = time.Second
-)
-
-// silence tests for stale reads. It pauses or partitions a node, so that the leaders on that node are replaced while
-// they are still alive. After the new leaders have acknowledged a write, it reads the written key from the old leaders.
-//
-// The fault "depose" makes a stale read as likely as possible. First, it stops the clients, because a thread that is
-// waiting for a commit serves no reads. Then it pauses the node during the election, so that the old leaders' timers do
-// not expire. Finally, it resumes the node while the node is still partitioned, so that the old leaders do not learn of
-// the new term.
-func (r *run) silence(ctx context.Context, s step, node string) error {
-	stale, closeStale := pinnedClient(r.state, r.report.injected(), r.cluster.TLS)
-	defer closeStale()
-	targets := r.targetsLedBy(node, s.worker)
-	// Read once before the fault, to open connections to the current leaders. This client is pinned: it keeps using
-	// these leaders after they have been replaced.
-	for _, t := range targets {
-		session{t.load, "pinned", stale}.read(ctx, keyOn(t.worker, t.lastID.Load(), itself))
-	}
-	partitions, pauses := s.fault != "pause", s.fault == "pause" || s.fault == "depose"
-	if s.fault == "depose" {
-		r.clientGate.Lock()
-		defer r.clientGate.Unlock()
-		if err := sleep(ctx, quietTime); err != nil {
-			return err
-		}
-	}
-	began := time.Now()
-	if partitions {
-		if err := r.partition(ctx, node, s.fault != oneWay || s.variant, s.fault != oneWay || !s.variant); err != nil {
-			return err
-		}
-	}
-	if pauses {
-		if err := r.cluster.Pause(ctx, node); err != nil {
-			return err
-		}
-	}
-	acks, err := r.awaitFailover(ctx, targets)
-	if err != nil {
-		return err
-	}
-	reading, stopReading := context.WithCancel(ctx)
-	var readers sync.WaitGroup
-	defer readers.Wait()
-	defer stopReading()
-	// Close the client to cancel its reads, because a read that is waiting for a connection ignores its context.
-	context.AfterFunc(reading, closeStale)
-	for i, t := range targets {
-		readers.Go(func() { session{t.load, "pinned", stale}.read(reading, acks[i].Key) })
-	}
-	// Skip the availability check for "depose", because the clients are stopped and the old leaders are resumed soon.
-	if s.fault == "depose" {
-		err = sleep(ctx, s.linger)
-	} else {
-		err = r.requireService(ctx, s.fault, began, trueFor(s.linger))
-	}
-	if err != nil {
-		return err
-	}
-	if pauses {
-		if err := r.cluster.Resume(ctx, node); err != nil {
-			return err
-		}
-	}
-	defer time.AfterFunc(staleWindow, stopReading).Stop()
-	readers.Wait()
-	if partitions {
-		return r.heal(ctx, node)
-	}
-	return nil
-}
-
-// partition blocks a node's incoming traffic from the other nodes, its outgoing traffic to them, or both. Blocking a
-// single direction requires network namespaces. Without them, the partition is simulated by refusing connections in
-// both directions.
-func (r *run) partition(ctx context.Context, node string, inbound, outbound bool) error {
-	if r.network == nil {
-		return r.cluster.Partition(ctx, node)
-	}
-	var errs []error
-	for _, other := range nodes {
-		if other != node && inbound {
-			errs = append(errs, r.network.block(other, node))
-		}
-		if other != node && outbound {
-			errs = append(errs, r.network.block(node, other))
-		}
-	}
-	return errors.Join(errs...)
-}
-
-func (r *run) heal(ctx context.Context, node string) error {
-	if r.network == nil {
-		return r.cluster.Heal(ctx, node)
-	}
-	return r.network.unblock()
-}
-
-// awaitHealthy waits until the cluster is healthy, and stores its state in r.state.
-func (r *run) awaitHealthy(ctx context.Context) error {
-	return await(ctx, "the cluster to recover", func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
-		defer cancel()
-		return r.checkHealth(ctx)
-	})
-}
-
-// checkHealth checks that all nodes are conductors, that every worker has a leader, and that all followers have caught
-// up.
-func (r *run) checkHealth(ctx context.Context) error {
-	c := r.clients[0]
-	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
-	if err != nil {
-		return err
-	}
-	r.state = seen.State
-	for name, m := range r.state.Modules {
-		i := m.Now()
-		if i == nil || m.State != meta.Running {
-			return fmt.Errorf("module %s is %s: %s", name, m.State, m.Reason)
-		}
-		for n, w := range i.Workers {
-			if w.State != meta.Serving {
-				return fmt.Errorf("worker %d of %s is %s: %s", n, name, w.State, w.Reason)
-			}
-			if up, all := i.Voters(n, meta.Serving), len(i.Processes(n)); up != i.Replication || all != i.Replication {
-				return fmt.Errorf("worker %d of %s has %d replicas, of which %d are running voters", n, name, all, up)
-			}
-		}
-	}
-	members, err := c.Node().Nodes(ctx)
-	if err != nil {
-		return err
-	}
-	if len(members) != len(nodes) {
-		return fmt.Errorf("the cluster lists %d nodes", len(members))
-	}
-	for _, n := range members {
-		if n.State != "alive" || !n.Voter {
-			return fmt.Errorf("%s is %s (voter: %t)", n.Name, n.State, n.Voter)
-		}
-		if n.Leader {
-			r.conductor = n.Name
-		}
-	}
-	replicated := func(m *meta.Module, _ meta.Worker) bool { return m.Now().Replicated() }
-	// The conductors' view may be outdated, so also ask each worker's leader about its followers.
-	for _, w := range c.Telemetry(ctx, r.state, replicated) {
-		if w.Group == nil || len(w.Group.Followers) != len(nodes)-1 ||
-			w.Incarnation != r.instance(w.Module).Workers[w.Worker].Incarnation {
-			return fmt.Errorf("the leader of worker %d of %s does not report two followers", w.Worker, w.Module)
-		}
-		for _, f := range w.Group.Followers {
-			if !f.Voter || !f.Current {
-				return fmt.Errorf("replica %d of worker %d of %s has not caught up", f.ID, w.Worker, w.Module)
-			}
 		}
 	}
 	return nil

@@ -5,25 +5,6 @@ import (
 	"time"
 )
 
-// Faults are the names of the faults.
-var Faults = []string{
-	"kill", "pause", "partition", "depose", "wipe", "restart", replay, oneWay, killAll, cutLink, hangDisk, slowDisk,
-	flipLog, shortenLog, deleteLog, flipTable, update, scale, factor, backUp, overlap, overlapUpdate,
-	overlapScale, overlapBackup,
-}
-
-const (
-	replay, oneWay, killAll, cutLink = "replay", "one-way", "kill-all", "cut-link"
-	hangDisk, slowDisk               = "hang-disk", "slow-disk"
-
-	flipLog, shortenLog, deleteLog, flipTable = "flip-log", "shorten-log", "delete-log", "flip-table"
-
-	update, scale, factor, backUp = "update", "scale", "factor", "backup"
-
-	overlap, overlapUpdate      = "overlap", "overlap-update"
-	overlapScale, overlapBackup = "overlap-scale", "overlap-backup"
-)
-
 // step is one entry of the fault schedule. Its target is the current leader of a worker. It cannot name a node, because
 // the same seed may lead to different election results.
 type step struct {

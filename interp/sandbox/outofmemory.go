@@ -25,15 +25,3 @@ func (r *Run) wantedMemory(message, text string) bool {
 		message == "" && allocationFailure.MatchString(text) ||
 		memoryFault.MatchString(text) && peakMemory(r.p.cmd.ProcessState) > limit/2
 }
-
-// maxCrashOutput is the number of bytes of a child's crash output that a report includes. That
-// covers the cause and the top frames, and omits registers and further stacks.
-const maxCrashOutput = 1500
-
-// shortWords truncates a child's crash output to maxCrashOutput bytes.
-func shortWords(text string) string {
-	if len(text) <= maxCrashOutput {
-		return text
-	}
-	return strings.ToValidUTF8(text[:maxCrashOutput], "") + "\n…"
-}

@@ -1,0 +1,163 @@
+package runenv
+
+import (
+	"context"
+	"errors"
+	"reflect"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// alarm is a timer behind an interpreted program's time.After or context.WithTimeout. It fires when its deadline
+// passes, either in real time or because the program's clock is fast-forwarded.
+type alarm struct {
+	at      time.Time // the deadline, on the program's clock (see Now)
+	channel uintptr   // the address of the channel that becomes ready when the alarm fires
+	fire    func()
+}
+
+var (
+	skipped atomic.Int64 // the total skipped time, in nanoseconds
+	alarms  struct {
+		sync.Mutex
+		set map[*alarm]bool
+	}
+)
+
+// Now is time.Now for an interpreted program.
+func Now() time.Time { return time.Now().Add(time.Duration(skipped.Load())) }
+
+// skip fast-forwards the program's clock by d, and fires the alarms that become due.
+func skip(d time.Duration) {
+	skipped.Add(int64(d))
+	for _, a := range alarmsWhere(func(a *alarm) bool { return !a.at.After(Now()) }) {
+		a.fire()
+	}
+}
+
+// alarmsWhere returns the matching alarms, earliest first.
+func alarmsWhere(match func(a *alarm) bool) (out []*alarm) {
+	alarms.Lock()
+	defer alarms.Unlock()
+	for a := range alarms.set {
+		if match(a) {
+			out = append(out, a)
+		}
+	}
+	slices.SortFunc(out, func(a, b *alarm) int { return a.at.Compare(b.at) })
+	return out
+}
+
+// setAlarm calls f once after d, unless stop is called first.
+func setAlarm(d time.Duration, channel any, f func()) (stop func()) {
+	a := &alarm{at: Now().Add(d), channel: reflect.ValueOf(channel).Pointer()}
+	var timer *time.Timer
+	remove := func() (wasSet bool) {
+		alarms.Lock()
+		defer alarms.Unlock()
+		wasSet = alarms.set[a]
+		delete(alarms.set, a)
+		timer.Stop()
+		return wasSet
+	}
+	a.fire = func() {
+		if remove() {
+			f()
+		}
+	}
+	alarms.Lock()
+	defer alarms.Unlock()
+	if alarms.set == nil {
+		alarms.set = map[*alarm]bool{}
+	}
+	alarms.set[a], timer = true, time.AfterFunc(d, a.fire)
+	return func() { remove() }
+}
+
+// maySkip reports whether the program's clock can be fast-forwarded in this run, which requires that all its clusters
+// are simulated.
+func maySkip() bool {
+	env := Get()
+	return !env.realTime && (len(env.sims) > 0 || env.Scheduler != nil)
+}
+
+// After is time.After for an interpreted program.
+func After(d time.Duration) <-chan time.Time {
+	if !maySkip() {
+		return time.After(d)
+	}
+	c := make(chan time.Time, 1)
+	setAlarm(d, c, func() { c <- Now() })
+	return c
+}
+
+// WithTimeout is context.WithTimeout for an interpreted program.
+func WithTimeout(parent context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+	if !maySkip() {
+		return context.WithTimeout(parent, d)
+	}
+	timed, cancel := context.WithTimeout(parent, d)
+	inner, expire := context.WithCancelCause(timed)
+	stop := setAlarm(d, inner.Done(), func() { expire(context.DeadlineExceeded) })
+	return skippable{inner, time.Duration(skipped.Load())}, func() {
+		stop()
+		cancel()
+	}
+}
+
+// skippable is a context that also expires if the program's clock is fast-forwarded past its deadline.
+type skippable struct {
+	context.Context
+	ahead time.Duration // how far the program's clock was ahead of real time when the context was created
+}
+
+// Deadline implements context.Context.
+func (c skippable) Deadline() (time.Time, bool) {
+	at, ok := c.Context.Deadline()
+	return at.Add(c.ahead), ok
+}
+
+// Err implements context.Context.
+func (c skippable) Err() error {
+	err := c.Context.Err()
+	if err != nil && errors.Is(context.Cause(c.Context), context.DeadlineExceeded) {
+		return context.DeadlineExceeded
+	}
+	return err
+}
+
+// Await skips the wait for a timeout. If one of the channels comes from After or WithTimeout, Await advances simulated
+// time until that timeout expires or ready() is true. Call it before the program blocks on the channels, and only if
+// the program has no other goroutines or timers.
+func Await(channels []any, ready func() bool) {
+	due := alarmsWhere(func(a *alarm) bool {
+		return slices.ContainsFunc(channels, func(c any) bool {
+			v := reflect.ValueOf(c)
+			return v.Kind() == reflect.Chan && v.Pointer() == a.channel
+		})
+	})
+	if len(due) == 0 {
+		return
+	}
+	env := Get()
+	sims := env.idleSims()
+	if len(sims) == 0 || env.realTime || ready() {
+		return
+	}
+	// The remaining time is rounded, so that the simulation does not depend on how fast the program ran.
+	left := (due[0].at.Sub(Now()) + awaitGrain - 1).Truncate(awaitGrain)
+	for step := 2 * shortPause; left > 0; step *= 2 {
+		step = min(step, left)
+		// Advance the simulations first, and the program's clock second. A result that is due before the timeout then
+		// arrives before the timeout fires.
+		done := advanceSims(sims, step, ready)
+		if skip(step); done {
+			return
+		}
+		left -= step
+	}
+}
+
+const awaitGrain = 10 * time.Millisecond

@@ -1,0 +1,111 @@
+package torture
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+)
+
+const (
+	// quietTime is how long to wait for microbatches to finish after the clients have stopped.
+	quietTime = 500 * time.Millisecond
+	// staleWindow is how long a deposed leader gets to answer a read.
+	staleWindow = time.Second
+)
+
+// silence tests for stale reads. It pauses or partitions a node, so that the leaders on that node are replaced while
+// they are still alive. After the new leaders have acknowledged a write, it reads the written key from the old leaders.
+//
+// The fault "depose" makes a stale read as likely as possible. First, it stops the clients, because a thread that is
+// waiting for a commit serves no reads. Then it pauses the node during the election, so that the old leaders' timers do
+// not expire. Finally, it resumes the node while the node is still partitioned, so that the old leaders do not learn of
+// the new term.
+func (r *run) silence(ctx context.Context, s step, node string) error {
+	stale, closeStale := pinnedClient(r.state, r.report.injected(), r.cluster.TLS)
+	defer closeStale()
+	targets := r.targetsLedBy(node, s.worker)
+	// Read once before the fault, to open connections to the current leaders. This client is pinned: it keeps using
+	// these leaders after they have been replaced.
+	for _, t := range targets {
+		session{t.load, "pinned", stale}.read(ctx, keyOn(t.worker, t.lastID.Load(), itself))
+	}
+	partitions, pauses := s.fault != "pause", s.fault == "pause" || s.fault == "depose"
+	if s.fault == "depose" {
+		r.clientGate.Lock()
+		defer r.clientGate.Unlock()
+		if err := sleep(ctx, quietTime); err != nil {
+			return err
+		}
+	}
+	began := time.Now()
+	if partitions {
+		if err := r.partition(ctx, node, s.fault != oneWay || s.variant, s.fault != oneWay || !s.variant); err != nil {
+			return err
+		}
+	}
+	if pauses {
+		if err := r.cluster.Pause(ctx, node); err != nil {
+			return err
+		}
+	}
+	acks, err := r.awaitFailover(ctx, targets)
+	if err != nil {
+		return err
+	}
+	reading, stopReading := context.WithCancel(ctx)
+	var readers sync.WaitGroup
+	defer readers.Wait()
+	defer stopReading()
+	// Close the client to cancel its reads, because a read that is waiting for a connection ignores its context.
+	context.AfterFunc(reading, closeStale)
+	for i, t := range targets {
+		readers.Go(func() { session{t.load, "pinned", stale}.read(reading, acks[i].Key) })
+	}
+	// Skip the availability check for "depose", because the clients are stopped and the old leaders are resumed soon.
+	if s.fault == "depose" {
+		err = sleep(ctx, s.linger)
+	} else {
+		err = r.requireService(ctx, s.fault, began, trueFor(s.linger))
+	}
+	if err != nil {
+		return err
+	}
+	if pauses {
+		if err := r.cluster.Resume(ctx, node); err != nil {
+			return err
+		}
+	}
+	defer time.AfterFunc(staleWindow, stopReading).Stop()
+	readers.Wait()
+	if partitions {
+		return r.heal(ctx, node)
+	}
+	return nil
+}
+
+// partition blocks a node's incoming traffic from the other nodes, its outgoing traffic to them, or both. Blocking a
+// single direction requires network namespaces. Without them, the partition is simulated by refusing connections in
+// both directions.
+func (r *run) partition(ctx context.Context, node string, inbound, outbound bool) error {
+	if r.network == nil {
+		return r.cluster.Partition(ctx, node)
+	}
+	var errs []error
+	for _, other := range nodes {
+		if other != node && inbound {
+			errs = append(errs, r.network.block(other, node))
+		}
+		if other != node && outbound {
+			errs = append(errs, r.network.block(node, other))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func (r *run) heal(ctx context.Context, node string) error {
+	if r.network == nil {
+		return r.cluster.Heal(ctx, node)
+	}
+	return r.network.unblock()
+}

@@ -1,0 +1,51 @@
+package sandbox
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+var firstWords = regexp.MustCompile(`(?m)^(?:fatal error|panic): (.*)$`)
+
+// lastWords makes a sentence of what the runtime wrote when it gave up.
+func (r *Run) lastWords(o Outcome) (Kind, string) {
+	text := r.p.stderr.String()
+	said := ""
+	if m := firstWords.FindStringSubmatch(text); m != nil {
+		said = strings.TrimSpace(m[1])
+	}
+	switch {
+	case strings.Contains(text, "goroutine stack exceeds") || said == "stack overflow":
+		return StackOverflow, "stack overflow" + at(o.Pos) +
+			"; look for a recursive call that never reaches its base case"
+	case r.wantedMemory(said, text):
+		return Memory, fmt.Sprintf("the program exceeded the memory limit of %d MB%s; look for data that keeps growing in "+
+			"a loop", or(r.box.MemoryMB, 512), at(o.Pos))
+	case strings.HasPrefix(said, "concurrent map"):
+		return Crash, "concurrent map access" + at(o.Pos) +
+			": one goroutine wrote to a map while another was using it; protect the map with a sync.Mutex"
+	case strings.HasPrefix(said, "all goroutines are asleep"):
+		return Crash, "deadlock" + at(o.Pos) + ": all goroutines are blocked"
+	case strings.HasPrefix(said, "sync: "):
+		return Crash, said + at(o.Pos)
+	case said != "":
+		return Crash, "unrecovered panic" + at(o.Pos) + ": " + said
+	case r.killedByOthers():
+		return Memory, fmt.Sprintf("the operating system killed the program%s, probably because it used too much "+
+			"memory", at(o.Pos))
+	}
+	return Broken, fmt.Sprintf("the child process exited without a result: %v", r.p.cmd.ProcessState)
+}
+
+// maxCrashOutput is the number of bytes of a child's crash output that a report includes. That
+// covers the cause and the top frames, and omits registers and further stacks.
+const maxCrashOutput = 1500
+
+// shortWords truncates a child's crash output to maxCrashOutput bytes.
+func shortWords(text string) string {
+	if len(text) <= maxCrashOutput {
+		return text
+	}
+	return strings.ToValidUTF8(text[:maxCrashOutput], "") + "\n…"
+}
