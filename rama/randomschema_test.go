@@ -134,8 +134,8 @@ func (d drawer) fitting(s *shape) any {
 	return d.value(d.n(1))
 }
 
-// atTop returns the expected result of storing v as a PState's top-level value and reading it back. The top-level map
-// and its fixed keys always exist, even if v lacks them.
+// atTop returns the expected result of storing v as a PState's top-level value and reading it back. A nil map is read
+// as an empty map. Unlike in nested locations, a fixed key is kept even if its subindexed structure is nil.
 func (s *shape) atTop(v any) any {
 	m, _ := v.(*value.Map)
 	if s.kind != fixedKind {
