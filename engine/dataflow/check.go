@@ -65,10 +65,6 @@ func (c *checker) failf(at Pos, format string, args ...any) {
 	c.fail(&DefinitionError{string(at), fmt.Sprintf(format, args...)})
 }
 
-// maxNested is how many expressions and statements may stand inside of each other: far more than anybody
-// writes, and few enough for everything that walks through them, level by level on the stack.
-const maxNested = 10_000
-
 // inside runs f for an expression or a statement, unless it stands too deeply inside of others.
 func (c *checker) inside(at Pos, f func()) {
 	if c.depth == maxNested {

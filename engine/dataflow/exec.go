@@ -85,17 +85,6 @@ type Exec struct {
 	spare []any // memory for a row that nobody keeps
 }
 
-// maxStack bounds the stack of an event, in bytes as stackCost estimates them. Go ends the
-// process when a stack grows beyond 512 MB.
-const maxStack = 400 << 20
-
-// maxTurns bounds the turns that all loops make in one event: one that never ends would hold
-// its task thread for ever.
-const maxTurns = 200_000_000
-
-// ErrEndless is the reason of an event whose loops made too many turns.
-var ErrEndless = fmt.Errorf("the loop ran %d iterations in one event: check for an infinite loop", maxTurns)
-
 // frame holds the variables of one run of a program.
 type frame struct {
 	s      []any
@@ -162,10 +151,6 @@ func (x *Exec) drop(e *path.Env) {
 	clear(e.Args)
 	x.envs = append(x.envs, e)
 }
-
-// ErrDepth is the reason of an event that called too deeply.
-var ErrDepth = fmt.Errorf("calls are nested too deeply (the stack exceeds %d MB): check for infinite "+
-	"recursion", maxStack>>20)
 
 // start runs f's program from the beginning.
 func (x *Exec) start(f *frame) error {

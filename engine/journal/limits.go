@@ -252,3 +252,6 @@ func clip(s string, n int) string {
 	}
 	return s[:n]
 }
+
+// DefaultLimit is how many entries a Recorder takes when it was given no limit.
+const DefaultLimit = 100_000

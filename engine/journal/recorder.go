@@ -7,9 +7,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// DefaultLimit is how many entries a Recorder takes when it was given no limit.
-const DefaultLimit = 100_000
-
 // Recorder takes entries and numbers them. Its methods may be called from any goroutine, and
 // on a nil Recorder, which records nothing.
 type Recorder struct {

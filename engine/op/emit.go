@@ -104,9 +104,6 @@ func rangeBounds(name string, a, b any) (from, to int64, err error) {
 	return from, to, nil
 }
 
-// maxEmits is how many numbers a range emits: an event that did more would hold its task for ever.
-const maxEmits = 200_000_000
-
 func emitRange(name string, from, to, step int64, emit func(any) error) error {
 	if step > 0 && from >= to || step < 0 && from <= to {
 		return nil

@@ -114,9 +114,6 @@ func element(name string, vs ...any) error {
 	return nil
 }
 
-// mostMade is how many elements an operation makes out of a number at once.
-const mostMade = 1_000_000
-
 // amount returns a number of elements.
 func amount(name string, v any) (int64, error) {
 	const wants = "a non-negative Long as the number of elements"

@@ -1,0 +1,131 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// Launch starts a module. Data that a module of that name left on disk is taken up again.
+func (c *Cluster) Launch(ctx context.Context, m *Module, l Launch) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if err := l.check(); err != nil {
+		return fmt.Errorf("launch %s: %w", m.Name, err)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.closed.Load() {
+		return task.ErrClosed
+	}
+	if (*c.modules.Load())[m.Name] != nil {
+		return fmt.Errorf("launch %s: %w", m.Name, ErrModuleExists)
+	}
+	b := c.db.NewBatch()
+	defer b.Close()
+	prog, num, err := c.compiled(m, l, b)
+	if err != nil {
+		return err
+	}
+	num.save(b, m.Name)
+	env, err := c.env(ctx, prog)
+	if err != nil {
+		return fmt.Errorf("launch %s: %w", m.Name, err)
+	}
+	env.Opened = c.taken(b, launched(prog, c.sched.NowMillis()))
+	r := &running{prog: prog, env: env, replication: sched.Replication{Workers: l.Workers, Factor: l.ReplicationFactor}}
+	if err := c.start(r, nil, b); err != nil {
+		return fmt.Errorf("launch %s: %w", m.Name, err)
+	}
+	c.set(m.Name, r)
+	return nil
+}
+
+// start starts the threads of a module. previous is the pool that they replace, and changes is the batch that
+// r.env.Opened applies. Both may be nil.
+func (c *Cluster) start(r *running, previous sched.Pool, changes *storage.Batch) (err error) {
+	if sim, ok := c.sched.(*sched.Sim); ok && r.replication.Factor > 1 {
+		replication := r.replication
+		if replication.Previous = previous; changes != nil {
+			replication.Changes = slices.Clone(changes.Bytes())
+		}
+		r.pool, err = sim.StartReplicated(r.env, replication)
+	} else {
+		r.pool, err = c.sched.Start(r.env)
+	}
+	r.sender = r.pool
+	return err
+}
+
+// compiled returns the program of a module that is to be launched. b gets what changes in the data that is here.
+func (c *Cluster) compiled(m *Module, l Launch, b *storage.Batch) (*task.Program, *numbers, error) {
+	num, err := loadNumbers(c.db, m.Name)
+	if err != nil {
+		return nil, nil, err
+	}
+	if l.ID != 0 && num.fresh {
+		num.id = l.ID
+	}
+	if l.Options != nil {
+		num.options = l.Options
+	}
+	if l.After != nil {
+		left := c.db.NewBatch()
+		prog, num, err := c.succeeds(m, l, num, b, left, nil, c.cfg.Journal != nil)
+		if err != nil {
+			left.Close()
+			return nil, nil, err
+		}
+		c.left[m.Name] = left
+		return prog, num, nil
+	}
+	if num.tasks != 0 && num.tasks != l.Tasks {
+		return nil, nil, fmt.Errorf("launch %s: %w: the existing data was written with %d tasks, and the number of tasks "+
+			"cannot be changed", m.Name, ErrParallelism, num.tasks)
+	}
+	num.tasks = l.Tasks
+	prog, err := compile(m, l, num, c.program, c.cfg.Journal != nil)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := c.evolve(prog, num, b, c.finished); err != nil {
+		return nil, nil, fmt.Errorf("launch %s on existing data: %w", m.Name, err)
+	}
+	return prog, num, nil
+}
+
+// taken is what is done when a module's threads are open, before they run: what is stored about the
+// module becomes that of the new one.
+func (c *Cluster) taken(b *storage.Batch, e journal.Entry) func() error {
+	return func() error {
+		err := c.db.Apply(b)
+		if err == nil {
+			c.cfg.Journal.Add(e)
+		}
+		return err
+	}
+}
+
+// launched is the journal's entry of a launch.
+func launched(p *task.Program, millis int64) journal.Entry {
+	e := journal.Entry{
+		Kind: journal.Launch, Module: p.Name, Millis: millis, To: p.Tasks, Partition: p.Threads,
+	}
+	for _, d := range p.Depots {
+		if d.Mirror == nil {
+			e.Vals = append(e.Vals, d.Name)
+		}
+	}
+	for _, s := range p.PStates {
+		if s.Mirror == nil {
+			e.Vals = append(e.Vals, s.Name)
+		}
+	}
+	return e
+}
