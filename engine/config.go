@@ -50,7 +50,8 @@ type Config struct {
 	Skip func(w journal.Work) bool
 	// Elsewhere finds the modules that run in other processes; nil for a cluster in one.
 	Elsewhere Elsewhere
-	// Transport returns the transport to a module's threads in other processes. It is nil if all threads run in this one.
+	// Transport returns the transport to a module's threads in other processes. It is nil if all threads run in this
+	// one.
 	Transport func(p *task.Program) task.Transport
 	// First is above every Thread.Start of the process before, see task.Env.
 	First uint64

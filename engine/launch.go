@@ -86,8 +86,8 @@ func (c *Cluster) compiled(m *Module, l Launch, b *storage.Batch) (*task.Program
 		return prog, num, nil
 	}
 	if num.tasks != 0 && num.tasks != l.Tasks {
-		return nil, nil, fmt.Errorf("launch %s: %w: the existing data was written with %d tasks, and the number of tasks "+
-			"cannot be changed", m.Name, ErrParallelism, num.tasks)
+		return nil, nil, fmt.Errorf("launch %s: %w: the existing data was written with %d tasks, and the number "+
+			"of tasks cannot be changed", m.Name, ErrParallelism, num.tasks)
 	}
 	num.tasks = l.Tasks
 	prog, err := compile(m, l, num, c.program, c.cfg.Journal != nil)
