@@ -32,8 +32,8 @@ func (f *dataDir) binaries() binaries.Store {
 	return s
 }
 
-// checkBinary returns an error if a caller may not store or run a binary on this node. The binary's protocol is not
-// checked, because only running the binary reveals it.
+// checkBinary returns an error if a caller may not store or run a binary on this node. It does not check whether the
+// binary is compatible with api.Protocol, because that is known only after the binary has been run.
 func (n *Node) checkBinary(ctx context.Context, q *api.BinaryQuery) error {
 	if err := n.authorize(ctx, q.Proof); err != nil {
 		return err
@@ -82,8 +82,9 @@ func (n *Node) openBinary(b meta.Binary) (*os.File, error) {
 	return os.Open(n.data.binaries().Path(b))
 }
 
-// Ship implements api.Service. It needs the same authorization as Download, because shipping also discloses the binary:
-// without certificates, any user of the machine can start a node and name it as the recipient.
+// Ship implements api.Service by uploading a binary to another node. It requires the same authorization as Download.
+// Otherwise, in a cluster without certificates, any local user could obtain the binary by starting a node and having
+// the binary shipped there.
 func (n *Node) Ship(ctx context.Context, q *api.Shipment) (api.Empty, error) {
 	if err := n.authorize(ctx, q.Proof); err != nil {
 		if q.Proof == "" {
@@ -130,8 +131,8 @@ func (n *Node) Inspect(ctx context.Context, q *api.Inspection) (*api.Inspected, 
 	return &api.Inspected{Output: output, Response: line}, nil
 }
 
-// nativeCommand returns a function for supervisor.Want.Command that fetches the deployment's binary and returns the
-// worker's command line. The result is nil for an interpreted module.
+// nativeCommand returns the supervisor.Want.Command for a compiled module: a function that fetches the module's binary
+// and returns the worker's command line. For an interpreted module, nativeCommand returns nil.
 func (n *Node) nativeCommand(d meta.Deployment) func(context.Context) ([]string, error) {
 	if d.Binary == nil {
 		return nil

@@ -43,8 +43,8 @@ func (n *Node) identityOptions() []grpc.DialOption {
 			epochTag(who.Epoch))
 	}
 	return []grpc.DialOption{
-		// Do not advise the user to start a node when a connection is refused. That advice is meant for addresses that
-		// the user has typed.
+		// By default, a "connection refused" error advises the user to start a cluster. Omit that advice, which does
+		// not apply to calls between nodes.
 		api.IfRefused(""),
 		grpc.WithChainUnaryInterceptor(func(ctx context.Context, method string, q, a any, c *grpc.ClientConn,
 			call grpc.UnaryInvoker, o ...grpc.CallOption) error {

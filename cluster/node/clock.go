@@ -12,7 +12,7 @@ type clock struct {
 
 	mu         sync.Mutex
 	last       time.Time     // the last accepted system time
-	lastUptime time.Duration // the node's uptime at that moment
+	lastUptime time.Duration // the node's uptime when the system time was last accepted
 	jumpSeenAt time.Duration // the uptime when the current jump was first seen; 0 if there is no jump
 }
 

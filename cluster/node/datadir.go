@@ -42,8 +42,8 @@ type dataDir struct {
 	// vouchedAt is when the node last promised to join a new cluster (see vouch). It is initialized to the node's start
 	// time.
 	vouchedAt time.Time
-	// counter counts the worker processes that have been started from this directory. counterAtOpen is its value when
-	// the directory was opened.
+	// counter counts the worker processes that have been started with this data directory. counterAtOpen is the value
+	// that counter had when the directory was opened.
 	counter, counterAtOpen uint64
 }
 
@@ -52,7 +52,8 @@ type identity struct {
 	Name    string `json:"name"`
 	ID      string `json:"id"`
 	Cluster string `json:"cluster,omitempty"`
-	// Vouched is the ID of the bootstrapping node whose cluster this node has promised to join.
+	// Vouched is the ID of the node that this node has vouched for. To vouch for a node is to promise to join the
+	// cluster that it is bootstrapping.
 	Vouched string   `json:"vouched,omitempty"`
 	Others  []string `json:"others,omitempty"` // used by earlier releases instead of Peers
 	Bind    string   `json:"bind,omitempty"`   // the last gossip address, to reuse its port if possible
@@ -62,16 +63,18 @@ type identity struct {
 	Peers map[string]string `json:"peers,omitempty"`
 	// Epoch increases each time the cluster is recovered (see Recovery). It is 0 if there has been no recovery.
 	Epoch int64 `json:"epoch,omitempty"`
-	// Unconfirmed lists the module stores that existed at the last recovery and have not appeared in a leader's state
-	// since. The recovery may have lost their modules' metadata, so cleanup moves these stores aside instead of
-	// deleting them.
+	// Unconfirmed lists the module stores that were on disk at the last cluster recovery, and that no leader's metadata
+	// has mentioned since. Cleanup normally deletes unknown stores, but only moves these aside, because the recovery
+	// may have lost their metadata.
 	Unconfirmed []uint64 `json:"unconfirmed,omitempty"`
 	// Drained is set while the node takes no new workers.
 	Drained bool `json:"drained,omitempty"`
-	// Marker and MarkerTime are the name and the changeTime of the file that detectCopy checks.
+	// Marker is the name of a marker file, and MarkerTime is that file's changeTime. detectCopy uses them to recognize
+	// a data directory that was copied.
 	Marker     string `json:"marker,omitempty"`
 	MarkerTime int64  `json:"marker_time,omitempty"`
-	// Restored is set when the directory is found to be a copy, and cleared once its Raft state is safe to use.
+	// Restored is set when the data directory turns out to be a copy, such as a restored backup, whose Raft state may
+	// be outdated. It is cleared once the Raft state is safe to use.
 	Restored bool `json:"restored,omitempty"`
 }
 
@@ -126,8 +129,8 @@ func (f *dataDir) load(name string, s identityBackup) error {
 	case !ok && name == "":
 		return fmt.Errorf("%s contains no node data", f.dir)
 	case !ok:
-		// Create a new identity. If module stores exist, they were left by a node whose identity is lost. Mark them as
-		// unconfirmed, so that cleanup does not mistake them for the data of destroyed modules and delete them.
+		// Create a new identity. Any existing module stores were left by a node whose identity is lost. List them in
+		// Unconfirmed, which keeps cleanup from deleting them as the data of destroyed modules.
 		stores, err := f.stores()
 		if err != nil {
 			return err
@@ -188,8 +191,8 @@ func (f *dataDir) updateIdentity(do func(*identity)) error {
 	return nil
 }
 
-// vouch promises to join the cluster that the node with the given ID is bootstrapping. It returns false if a promise to
-// a different node is still in effect.
+// vouch records this node's promise to join the cluster that another node, given by its ID, is bootstrapping. It
+// returns false if an earlier promise to a third node has not expired yet.
 func (f *dataDir) vouch(id string, lasts time.Duration) (ok bool, err error) {
 	err = f.updateIdentity(func(i *identity) {
 		if ok = i.Vouched == "" || i.Vouched == id || time.Since(f.vouchedAt) > lasts; ok {

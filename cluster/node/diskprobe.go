@@ -19,9 +19,9 @@ const (
 	// probeTick is the unit in which the duration of a probe is measured. Counting ticks instead of elapsed time means
 	// that a pause of the whole process adds only one tick.
 	probeTick = 250 * time.Millisecond
-	// A disk counts as slow once a probe has taken slowTicks, and as stalled after stalledTicks. The difference is more
-	// than twice probeEvery, so that if several nodes share a disk, each learns that its peers are slow too before it
-	// declares its own disk stalled.
+	// A disk counts as slow once a probe has taken slowTicks, and as stalled after stalledTicks. The gap between the
+	// two must exceed twice probeEvery. Nodes that share a disk then have time to learn that all of them are slow,
+	// before any of them declares its disk stalled.
 	slowTicks, stalledTicks = 6, 16
 	// slowScore is the threshold for detecting repeated short delays. A probe that takes a tick or more adds 2 to a
 	// score, and a faster probe subtracts 1. Once the score reaches slowScore, the disk counts as slow until the score

@@ -137,7 +137,8 @@ func (h *history) startAll() {
 	}
 }
 
-// write sends a command to each running node, and waits until one is acknowledged or the limit expires.
+// write sends a command to each running node, and waits until one of the commands is acknowledged or the time limit
+// expires.
 func (h *history) write(limit time.Duration) (acknowledged bool) {
 	ctx, cancel := context.WithTimeout(h.Context(), limit)
 	defer cancel()

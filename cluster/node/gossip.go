@@ -63,10 +63,11 @@ type members struct {
 	// address is a copy of this node's gossip address. Reading memberlist's LocalNode instead would be a data race,
 	// because memberlist writes to it whenever a tag changes.
 	address string
-	// foreign is the set of members whose addresses have been taken over by nodes of another cluster. Serf wrongly
-	// reports these members as alive, because the new nodes answer its probes.
+	// foreign is the set of members whose addresses now belong to nodes of another cluster. Those nodes answer Serf's
+	// probes, so Serf wrongly reports the members as alive.
 	foreign map[string]bool
-	// closed prevents new goroutines from being added to tagUpdates once close has begun to wait for that group.
+	// closed is set by the close method before it waits for tagUpdates. No goroutine may be added to tagUpdates after
+	// that.
 	closed bool
 }
 
@@ -88,7 +89,8 @@ const (
 	tagNative     = "native"
 )
 
-// epochTag formats an epoch for tags and headers. The result is empty for 0, which is what earlier releases send.
+// epochTag formats an identity.Epoch for gossip tags and gRPC headers. Epoch 0 becomes "", to match earlier releases,
+// which send no epoch.
 func epochTag(epoch int64) string {
 	if epoch == 0 {
 		return ""
@@ -139,7 +141,8 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	ml.AdvertiseAddr, ml.AdvertisePort = c.Advertise, ml.BindPort
 	ml.SecretKey = key
 	ml.DeadNodeReclaimTime = time.Millisecond // a restarted node may have a new address
-	// Setting Ping is safe, because Serf needs that hook only for network coordinates, which are disabled.
+	// Install m as the Merge, Alive and Ping hooks. Serf would need the Ping hook for its network coordinates, but they
+	// are disabled.
 	ml.Merge, ml.Alive, ml.Ping = m, m, m
 	ml.MsgpackUseNewTimeFormat = true
 	logger := log.New(serfLog{c.Log}, "", 0)
@@ -194,7 +197,8 @@ type joinRefusal struct{ text string }
 
 func (r *joinRefusal) Error() string { return r.text }
 
-// errRejoinTooSoon is a temporary error: the node should retry joining.
+// errRejoinTooSoon means that a node restarted at a new address before its peers noticed that it had stopped. The error
+// is temporary, so the node should retry joining.
 var errRejoinTooSoon = errors.New(
 	"the other nodes have not yet detected that this node stopped and restarted at a new address")
 
@@ -288,7 +292,7 @@ func (m *members) remove(name string) error {
 	if err := m.serf.UserEvent(forgetEvent, []byte(name), false); err != nil {
 		return err
 	}
-	// Do not fail on an error here, which means only that the broadcast has not finished yet.
+	// Only log an error, because it merely means that the removal has not been broadcast to all nodes yet.
 	if err := m.serf.RemoveFailedNodePrune(name); err != nil {
 		m.log.Debug("the removal has not reached all nodes yet", "reason", err)
 	}
@@ -300,8 +304,8 @@ func (m *members) all() []member {
 	var out []member
 	for _, s := range m.serf.Members() {
 		state := s.Status.String()
-		// Do not trust Serf's "leaving" status. A restarted node can keep that status if a peer still gossips that the
-		// node has left.
+		// Use tagLeaving, not Serf's status, to decide whether a node is leaving. Serf can keep reporting a restarted
+		// node as leaving while a peer still gossips the node's earlier departure.
 		if s.Status == serf.StatusAlive || s.Status == serf.StatusLeaving {
 			if state = "alive"; s.Tags[tagLeaving] != "" {
 				state = "leaving"

@@ -91,8 +91,8 @@ func (c *gossipTransport) DialAddressTimeout(a memberlist.Address, timeout time.
 	return c.NetTransport.DialAddressTimeout(a, timeout)
 }
 
-// Shutdown implements memberlist.Transport. It stops the forwarding goroutine last, because the listeners cannot exit
-// while they are blocked sending to their channels.
+// Shutdown implements memberlist.Transport. It stops the carry goroutine last, because NetTransport's listeners cannot
+// exit unless that goroutine keeps receiving from their channels.
 func (c *gossipTransport) Shutdown() error {
 	defer close(c.over)
 	return c.NetTransport.Shutdown()

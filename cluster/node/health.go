@@ -20,18 +20,20 @@ import (
 // works even if the disk has stalled.
 
 const (
-	// cutRounds is the number of rounds after which a link counts as cut, if the peer responds to other nodes but not
-	// to this one. It must exceed two, because other nodes can report a crashed peer as reachable for two rounds.
+	// cutRounds is the number of health polls (rounds) in which a peer must answer other nodes, but not this node,
+	// before the link to the peer counts as cut. It must exceed two, or a crash would look like a cut link: other nodes
+	// can report a crashed peer as reachable for two more rounds.
 	cutRounds = 4
-	// keptRounds is the number of rounds for which a peer's last response is used after the peer stops responding.
+	// keptRounds is how long a peer's last health report remains in use after the peer stops responding, in rounds of
+	// polling.
 	keptRounds = 2
 )
 
 // peerHealth holds the results of probing one peer.
 type peerHealth struct {
 	last api.Health
-	// silentRounds counts the rounds since the peer's last response. suspicion increases in each round in which the
-	// peer responds to another node but not to this one, and decreases otherwise.
+	// silentRounds counts the health polls since the peer's last response. suspicion is a score for detecting a cut
+	// link: it rises with each poll in which the peer answers another node but not this node, and falls otherwise.
 	silentRounds, suspicion int
 	// inboundMisses counts the peer's consecutive reports that it cannot reach this node.
 	inboundMisses int
@@ -83,9 +85,9 @@ func (all peersHealth) own() (h api.Health) {
 	return h
 }
 
-// unreachable reports whether a majority of the voters cannot reach this node, and can elect a leader without it. To
-// the other voters, this node appears to have crashed. Only this node can detect the condition, because its outgoing
-// calls still work.
+// unreachable reports whether a majority of the Raft voters cannot call this node, and could elect a leader without it.
+// Those voters cannot distinguish this one-way failure from a crash. This node can, because its outgoing calls still
+// work and return their health reports.
 func (all peersHealth) unreachable(voters []string) bool {
 	missing := slices.DeleteFunc(slices.Clone(voters), func(name string) bool {
 		return all[name].inboundMisses < cutRounds || all[name].last.Disk == meta.DiskStalled
@@ -127,9 +129,9 @@ func (all peersHealth) impairments(self string, own api.Health) meta.Impairments
 	return out
 }
 
-// watchHealth keeps the impairments in the view current. It also suspends the conductor while this node's disk is
-// stalled, or while the other voters cannot reach this node. Raft by itself would not replace such a leader, because
-// the leader still receives replies to its own calls.
+// watchHealth keeps the node's view up to date with the cluster's impairments (slow disks and cut links). It also
+// suspends this node's conductor while the disk is stalled or the other voters cannot call this node. If this node is
+// the leader, Raft alone would not replace it in either case, because its outgoing calls are still answered.
 func (n *Node) watchHealth(ctx context.Context) {
 	diskChanged := make(chan struct{}, 1)
 	n.run(func(ctx context.Context) {

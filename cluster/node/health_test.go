@@ -212,7 +212,8 @@ func TestUpdateDoesNotWaitForStuckReplica(t *testing.T) {
 	suite.Eventually(t, "the third replica runs", func() bool {
 		return slices.ContainsFunc(*stuck.observed.Load(), func(r meta.Report) bool { return r.State == meta.Serving })
 	})
-	// Simulate a hung disk write, which keeps the node from stopping the replica or reporting its status.
+	// Hold the data directory's lock, as a hung disk write would. The node then can neither stop its replica nor report
+	// the replica's status.
 	stuck.data.mu.Lock()
 	defer stuck.data.mu.Unlock()
 	if m := must[*meta.Module](t)(settled(t, c, "todo", &meta.Update{Module: "todo", Source: []byte("two")})); !m.Now().Serves() {

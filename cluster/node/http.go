@@ -52,7 +52,8 @@ func (n *Node) serveHTTP(l net.Listener) {
 		ctx, cancel := context.WithTimeout(r.Context(), time.Second)
 		defer cancel()
 		seen, err := n.State(ctx, &api.StateQuery{})
-		if err == nil && (seen.Leader == "" || seen.State.Cluster == "") { // a new cluster has a leader before it has a state
+		// A new cluster elects a leader before its metadata is initialized.
+		if err == nil && (seen.Leader == "" || seen.State.Cluster == "") {
 			err = noLeader(nil)
 		} else if err == nil {
 			err = status.Ready(seen.State, r.FormValue("module"))

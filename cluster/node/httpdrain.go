@@ -59,7 +59,7 @@ func newWebServer(l net.Listener) *webServer {
 	return s
 }
 
-// admit passes requests to next until drain is called, and then refuses all but the liveness probe.
+// admit wraps a handler so that, once drain has been called, every request except the liveness probe is refused.
 func (s *webServer) admit(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if s.enter() {

@@ -9,7 +9,7 @@ import (
 
 // proxy describes the reverse proxy that --http-prefix configures. The zero value means that there is none.
 type proxy struct {
-	origin string // such as https://ops.example.org, or "" if the flag is only a path
+	origin string // such as https://ops.example.org, or "" if --http-prefix is only a path
 	path   string // such as /rama, or ""
 }
 
@@ -67,9 +67,9 @@ func (p proxy) hasHost(host string) bool {
 	return ok && strings.EqualFold(host, hostOf(public))
 }
 
-// hasOrigin reports whether a request's Origin is the public origin of the proxy. scheme is the URL scheme that the
-// node itself serves. If --http-prefix is only a path, hasOrigin relies on the Sec-Fetch-Site and X-Forwarded-*
-// headers. That is safe because a page of another origin cannot set them.
+// hasOrigin reports whether a request's Origin is the public origin of the proxy. The scheme argument is the node's own
+// URL scheme. If --http-prefix is only a path, the public origin is unknown, so hasOrigin relies on the Sec-Fetch-Site
+// and X-Forwarded-* headers, which a page of another origin cannot set.
 func (p proxy) hasOrigin(origin, scheme string, r *http.Request) bool {
 	if p.origin != "" || p.path == "" {
 		return origin == p.origin

@@ -16,8 +16,9 @@ import (
 const (
 	slowLeaderPatience = 2 * time.Second // the leader's own disk is slow
 	stragglerPatience  = 2 * time.Second // some replicas are still running after the rest of their group has stopped
-	// These limits apply while an impaired node blocks a scaling operation or a launch. The limit for scaling is
-	// shorter, because the old workers may be unable to write in the meantime. A blocked launch affects nothing else.
+	// scalingPatience and launchPatience are how long an impaired node may block a scaling operation or a launch before
+	// the operation fails. Scaling has the shorter limit, because the running module may be unable to write while it
+	// waits.
 	scalingPatience, launchPatience = 4 * time.Second, 30 * time.Second
 )
 
@@ -38,7 +39,8 @@ func (l *conditionTimer) holds(patience time.Duration, condition ...any) bool {
 	return time.Since(since) >= patience
 }
 
-// handOverIfImpaired transfers the leadership to a voter that is less impaired, if there is one.
+// handOverIfImpaired transfers the Raft leadership to a healthier voter, if this node has a slow disk or cut links and
+// such a voter exists.
 func (t *maintainer) handOverIfImpaired(ctx context.Context, c *conductor.Conductor) error {
 	v, _ := t.views.get()
 	own := v.impaired[t.cfg.Name]
@@ -71,8 +73,8 @@ func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, n
 				due = append(due, reports...)
 			}
 		}
-		// Fail the operation only if some node has a working disk. If all disks have stalled, another attempt would be
-		// blocked too.
+		// Fail the blocked operation only if some node has a working disk. Otherwise failing would gain nothing,
+		// because a retry would be blocked too.
 		if r := m.Obstructed(v.impaired); r != nil && slices.ContainsFunc(nodes, working) {
 			patience := scalingPatience
 			if m.State == meta.Launching {

@@ -54,7 +54,7 @@ func (n *Node) watchMembers(ctx context.Context) {
 }
 
 // savePeers stores the gossip addresses of the other nodes, so that this node can find them after a restart or a long
-// partition. If forget is not empty, the saved address of the node with that name is deleted.
+// partition. The forget argument, if not empty, names a node whose saved address is deleted.
 func (n *Node) savePeers(forget string) {
 	was := n.data.identity().Peers
 	peers := map[string]string{}
@@ -86,7 +86,7 @@ func (n *Node) seeds() []string {
 }
 
 // joinAlone is the interval between join attempts while no other node is known to be alive. joinLater is the interval
-// afterwards.
+// while at least one other node is alive.
 const joinAlone, joinLater = 500 * time.Millisecond, 5 * time.Second
 
 // join keeps contacting the other nodes for as long as this node runs. A single successful join is not enough, for two
@@ -180,8 +180,9 @@ func (m *members) join(address string) error {
 		"by default (%s)", address, cause)
 }
 
-// speaksOtherProtocol reports whether the server at an address answers an HTTP request, which a gossip port never does.
-// The check is needed because memberlist misreports such a server as a node with unencrypted gossip.
+// speaksOtherProtocol reports whether an address belongs to an HTTP or gRPC server rather than a gossip port, by
+// sending it an HTTP request. The check is needed because memberlist misreports such a server as a node with
+// unencrypted gossip.
 func speaksOtherProtocol(address string) bool {
 	conn, err := net.DialTimeout("tcp", address, time.Second)
 	if err != nil {

@@ -59,8 +59,8 @@ func TestKilledUpdates(t *testing.T) {
 		m, err := c.Settled(ctx, "todo", a)
 		t.Log("the update ended with", err)
 		for version := uint64(0); m == nil || m.State != meta.Running || !serves(m.Now()); {
-			// Use State instead of Newer, because during an election the workers' states can change without a new
-			// version.
+			// Poll with c.State. c.Newer would wait for a new state version, but during an election the workers' states
+			// can change without one.
 			seen, err := c.State(ctx, api.StateQuery{After: version})
 			if err != nil {
 				t.Fatalf("it does not come back: %v: %+v", err, m.Now().Workers)

@@ -19,11 +19,12 @@ const (
 	mostConductors = 5
 	// maintainInterval is how often the membership loop runs if no event wakes it.
 	maintainInterval = time.Second
-	// vouchDuration is how long a node keeps its promise to join the cluster that another node, the founder, is
-	// bootstrapping. The founder must finish within a third of this time. The limit keeps a failed bootstrap attempt
-	// from blocking other founders forever.
+	// vouchDuration is how long a node stays bound after vouching for a founder, that is, after promising to join the
+	// cluster that the founder is bootstrapping. The promise expires so that a failed bootstrap does not block other
+	// founders forever. The founder must finish within a third of this time.
 	vouchDuration = 10 * time.Second
-	// nodeReturnTimeout is how long a new leader waits for nodes that gossip has not reported yet.
+	// nodeReturnTimeout is how long a new leader waits for a node to appear in gossip, before it marks that node's
+	// workers as lost.
 	nodeReturnTimeout = 15 * time.Second
 )
 
@@ -34,8 +35,8 @@ func (n *Node) wake() {
 	}
 }
 
-// conductor returns the node's conductor. The result is nil if the node lacks the conductor role, and while a restored
-// node catches up.
+// conductor returns the node's conductor. The result is nil if the node lacks the conductor role, or was restored from
+// a backup and is still updating its Raft log.
 func (n *Node) conductor() *conductor.Conductor { return n.localConductor.Load() }
 
 // openConductor opens the conductor, if the node has that role and its Raft state is safe to use.
@@ -99,7 +100,7 @@ type maintainer struct {
 	downSince    map[string]time.Time
 	waitingSince time.Time // when the node began to wait for a cluster
 	waitLogged   bool
-	waitReason   string // the last logged reason why a restored node is waiting
+	waitReason   string // the last logged reason why catchUp cannot open the conductor yet
 	failed       string // the last logged error from changing the voters
 
 	lasting conditionTimer

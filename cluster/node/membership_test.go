@@ -194,7 +194,8 @@ func (m *machine) serves(module string) {
 	})
 }
 
-// neverLeads waits until each of the machines has found no leader for several election timeouts.
+// neverLeads waits until each of the machines has logged the given text, and fails the test if any of them becomes the
+// leader in the meantime.
 func neverLeads(t *testing.T, logs string, machines ...*machine) {
 	t.Helper()
 	suite.Eventually(t, "the nodes log: "+logs, func() bool {
@@ -241,8 +242,8 @@ func TestSwappedAddresses(t *testing.T) {
 	r.awaitStable().launch("words", r...)
 }
 
-// TestPlannedStopKeepsVoter checks that a gracefully stopped node stays a voter. Another node crashes while the first
-// is down.
+// TestPlannedStopKeepsVoter checks that a gracefully stopped node stays a voter. When it restarts, it must be able to
+// complete the quorum, although a second node was lost in the meantime.
 func TestPlannedStopKeepsVoter(t *testing.T) {
 	r := newRack(t, 3)
 	r[0].shutDown()

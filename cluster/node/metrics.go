@@ -87,8 +87,8 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 		return out
 	}
 	if err == nil {
-		// Prefer this state, because it includes uncommitted worker failures and stays current while the disk is
-		// stalled.
+		// Prefer the result of the State call to the cached state. It includes uncommitted worker failures, and stays
+		// current while the disk is stalled.
 		s = seen.State
 	}
 	running := n.workers.Status()
@@ -117,8 +117,8 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 	return out
 }
 
-// replicationOf describes a replicated module and its replicas on a node. The running map has the status of that node's
-// processes.
+// replicationOf returns the replication metrics of a module on one node. The last argument holds the status of that
+// node's worker processes.
 func replicationOf(m *meta.Module, node string, running map[supervisor.Key]supervisor.Status) telemetry.Replication {
 	i := m.Now()
 	out := telemetry.Replication{Module: m.Name, Factor: i.Replication}
@@ -142,8 +142,8 @@ func replicationOf(m *meta.Module, node string, running map[supervisor.Key]super
 	return out
 }
 
-// withServingCounts sets the Workers field of each result to the number of serving workers, so that a module's totals
-// are not extrapolated to workers that are down.
+// withServingCounts sets the Workers field of each sample to the number of its module's workers that are serving. A
+// module's totals are extrapolated from that field, so counting workers that are down would inflate them.
 func withServingCounts(s *meta.State, ws []telemetry.Worker) []telemetry.Worker {
 	for i := range ws {
 		if m := s.Modules[ws[i].Module]; m != nil && m.Now() != nil {

@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// TestOfThose checks that a module's time series count only the running workers while a worker is down.
+// TestOfThose checks withServingCounts: if one of a module's three workers is down, the module's total memory covers
+// only the other two.
 func TestOfThose(t *testing.T) {
 	in := &meta.Instance{Workers: []meta.Worker{{State: meta.Serving}, {State: meta.Lost}, {State: meta.Serving}}}
 	s := &meta.State{Modules: map[string]*meta.Module{"M": {Instances: []*meta.Instance{in}}}}

@@ -23,9 +23,9 @@ func (f *dataDir) store(store uint64) string {
 	return filepath.Join(f.modules(), strconv.FormatUint(store, 10))
 }
 
-// workerDir returns the data directory of a worker, or of one of its replicas if replica is not 0. Replica directories
-// are named differently to hide them from earlier releases, which would change the data without updating the replica's
-// Raft log.
+// workerDir returns the data directory of a worker, or of one of its replicas if the replica ID is not 0. A replica's
+// directory is named WORKER.REPLICA, so that releases without replication do not find it. They would change the data
+// without updating the replica's Raft log.
 func (f *dataDir) workerDir(store uint64, worker int, replica uint64) string {
 	name := strconv.Itoa(worker)
 	if replica != 0 {
@@ -65,8 +65,8 @@ func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 	case bytes.Equal(b, want):
 		return nil
 	case o.StoreID != "" && almostEqual(b, want):
-		// Treat a near match as a damaged copy of the expected file, and rewrite it below. The file of another launch
-		// would differ in many more bytes, because store IDs are random.
+		// The owner file differs from the expected content in only a few bytes, so treat it as damaged and rewrite it
+		// below. Another launch's file would differ much more, because store IDs are random.
 	case json.Unmarshal(b, &was) == nil && was.Cluster != "" && was.Module != "":
 		if !was.is(o) {
 			return fmt.Errorf("%s %w (of module %s), according to its owner.json (delete that file if you know that it "+
@@ -179,7 +179,7 @@ func (f *dataDir) savedState() (s *meta.State, err error) {
 	return s, err
 }
 
-// keepSources deletes the stored sources that are not in keep.
+// keepSources deletes all cached module source code, except for the sources with the given hashes.
 func (f *dataDir) keepSources(keep map[string]bool) error {
 	it, err := f.db.Iter(sourcePrefix, storage.After(sourcePrefix))
 	if err != nil {

@@ -95,8 +95,8 @@ func unfit(node, why string) error {
 // admit runs on the leader and validates an action that launches, updates or moves a module. It removes the nodes that
 // cannot run the module from the action's candidates.
 //
-// denied is the error from authorizing the caller, or nil. admit returns that error only if the action involves a
-// binary.
+// The denied argument is non-nil if the caller may not run native code. admit returns that error only if the action
+// involves a binary.
 func admit(a meta.Action, s *meta.State, nodes []member, denied error) error {
 	name, candidates := meta.Placement(a)
 	d := meta.DeploymentOf(a)

@@ -37,8 +37,8 @@ type Node struct {
 	clock      *clock
 
 	server *grpc.Server
-	// localConductor is the node's conductor, whose traffic goes through the raft service. conductorMu is held while
-	// the conductor is opened or closed.
+	// localConductor is the node's conductor, and the raft field is the gRPC service that carries its traffic.
+	// conductorMu is held while the conductor is opened or closed.
 	localConductor atomic.Pointer[conductor.Conductor]
 	raft           *conductor.Service
 	conductorMu    sync.Mutex
@@ -53,7 +53,7 @@ type Node struct {
 	stopHTTP     func()                     // drains the HTTP server; nil if HTTP is disabled
 	known        atomic.Pointer[meta.State] // the last state that its workers were reconciled with
 
-	secret    []byte        // the content of api.SecretName; nil with certificates
+	secret    []byte        // the content of the api.SecretName file; nil if the node uses TLS
 	admitting sync.Mutex    // held by the leader while it checks and applies a deployment
 	fetching  chan struct{} // a semaphore, held while a binary is fetched
 
@@ -85,7 +85,7 @@ func Open(cfg Config) (*Node, error) {
 	return n, nil
 }
 
-// open starts the node's components. After an error, stop cleans up those that were started.
+// open starts the node's components. If it fails, Node.stop cleans up the components that had already started.
 func (n *Node) open() (err error) {
 	cfg := &n.cfg
 	options := append(link.ServerOptions(), grpc.MaxRecvMsgSize(api.MaxMessage), grpc.MaxSendMsgSize(api.MaxMessage),
@@ -122,8 +122,8 @@ func (n *Node) open() (err error) {
 		}
 		return l, nil
 	}
-	// Check the ports before the data directory. A user who starts a second node with the same flags then gets the port
-	// error, which explains how to run a second node.
+	// Check the ports before opening the data directory. Both are in use if a user starts a second node with the same
+	// flags, and it is the port error that explains how to run a second node.
 	if !anyPort(cfg.RPC) {
 		if listener, err = listen("--rpc", cfg.RPC); err != nil {
 			return err
@@ -212,8 +212,9 @@ func (n *Node) open() (err error) {
 
 func anyPort(address string) bool { return strings.HasSuffix(address, ":0") }
 
-// withPreviousPort tries to keep a node's port across restarts. If address has port 0 and the port in before is free,
-// it returns address with that port. Otherwise it returns address unchanged.
+// withPreviousPort tries to keep a node's port across restarts. The before argument is the address that the node used
+// last time. If the configured address has port 0 and the previous port is still free, the result uses the previous
+// port. Otherwise the result is the configured address.
 func withPreviousPort(address, before string) string {
 	host, _, _ := net.SplitHostPort(address)
 	_, port, err := net.SplitHostPort(before)

@@ -326,8 +326,8 @@ func TestReplaced(t *testing.T) {
 		})
 	}
 	suite.Eventually(t, "the leader knows", func() bool { return !nodes[at].isAlive(gone.data.identity().ID) })
-	awaitMaintenance(t, nodes[at]) // notices the failure
-	awaitMaintenance(t, nodes[at]) // finds that ReplaceAfter has passed, but there is no replacement
+	awaitMaintenance(t, nodes[at]) // the leader notices the failure
+	awaitMaintenance(t, nodes[at]) // ReplaceAfter has passed, but no replacement is available
 	if !is(gone) {
 		t.Fatal("it was given up without need")
 	}

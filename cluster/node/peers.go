@@ -82,9 +82,9 @@ func (n *Node) conductorAddresses() []string {
 	return out
 }
 
-// peersToAsk returns the other nodes that might respond to a request. It includes nodes that gossip reports as failed,
-// because gossip is slow to notice a restart, and voters that gossip has not discovered yet. It omits nodes behind a
-// cut link.
+// peersToAsk returns the other nodes that might respond to a request. It omits nodes to which the link is cut. Gossip
+// can lag, so the result also includes nodes that gossip reports as failed, and voters that gossip has not discovered
+// yet.
 func (n *Node) peersToAsk() []member {
 	all := n.members.all()
 	if c := n.conductor(); c != nil {
@@ -102,7 +102,7 @@ func (n *Node) peersToAsk() []member {
 	})
 }
 
-// call sends a request to one node. The request must be one that the node answers itself, without forwarding.
+// call sends a request to node m. Use it only for requests that m answers itself, without forwarding them.
 func call[A any](ctx context.Context, n *Node, m member, ask func(*api.Client, context.Context) (A, error)) (A, error) {
 	p, err := n.peer(m.RPC)
 	if err != nil {

@@ -22,8 +22,9 @@ import (
 // three back. A node that detects a restored directory therefore keeps its conductor closed until it has a log with
 // every committed entry. It uses the leader's log or, if there is no leader, the newest log among all voters.
 
-// markerPrefix is the name prefix of a file that is recreated at each start. Copying does not preserve a file's
-// creation or status change time, so if the marker's time differs from the recorded one, the directory is a copy.
+// markerPrefix begins the name of the marker file, which reveals whether the data directory was copied. At each start,
+// the node creates a marker and records its changeTime. Copying a file does not preserve that time, so a mismatch at
+// the next start means that the directory is a copy.
 const markerPrefix = "started-"
 
 // detectCopy sets identity.Restored if the directory is a copy, and creates a new marker file. It also sets the flag if
@@ -38,9 +39,9 @@ func (f *dataDir) detectCopy() error {
 		}
 		copied = err != nil || changeTime(st) != who.MarkerTime
 	} else if len(who.Others) > 0 {
-		// The directory has no marker, because an earlier release wrote it. Those releases removed each stopping node
-		// from the voters, so the last node to stop is the only voter in its log. Treat that node's directory as a
-		// copy, because the node would otherwise elect itself without the others.
+		// The directory has no marker file, so an earlier release wrote it. In those releases a stopping node gave up
+		// its vote, which left the last node to stop as the only voter. If this is that node, treat its directory as a
+		// restored copy, so that it waits for its peers instead of electing itself.
 		p, err := conductor.PositionOf(f.db)
 		if err != nil {
 			return err
@@ -80,7 +81,8 @@ func (f *dataDir) detectCopy() error {
 	return err
 }
 
-// catchUp opens the conductor of a restored node if that is safe. Otherwise it logs the reason for waiting.
+// catchUp updates the Raft log of a node that was restored from a backup, and then opens the node's conductor. If the
+// log cannot be updated yet, catchUp logs the reason.
 func (t *maintainer) catchUp(ctx context.Context) {
 	if t.waitingSince.IsZero() {
 		t.waitingSince = time.Now()
@@ -119,8 +121,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 	ask := func(c *api.Client, ctx context.Context, m member) (*api.Surveyed, error) {
 		a, err := c.Survey(ctx, api.SurveyQuery{Position: true})
 		if errors.Is(err, api.ErrUnsupported) {
-			// The node runs an earlier release, so its log cannot be copied. Accept its answer anyway if the node is
-			// not the leader and its log is no longer than this node's.
+			// The peer runs an earlier release, so its Raft log cannot be copied. Count the peer as having responded if
+			// no copy is needed: it is not the leader, and its log is no longer than the local log.
 			if p, err := c.Conducts(ctx); err == nil && !p.Leads && p.Entries <= own.LastIndex {
 				return &api.Surveyed{ID: m.ID}, nil
 			}
@@ -166,8 +168,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 			return fmt.Errorf("%d of %d voters have lost their logs, so the latest changes may be lost", len(lost),
 				len(best.Voters))
 		}
-		// Do not trust a single-voter configuration until other known nodes have responded. It may date from before
-		// those nodes were added, or from after they had stopped.
+		// If the newest log lists only one voter but this node knows of peers, wait for more peers to respond. The log
+		// may date from before those peers were added, or from after they had stopped.
 		if need := max(t.cfg.Expect, 2); len(best.Voters) <= 1 && len(t.seeds()) > 0 && len(heard) < need {
 			return fmt.Errorf("too few other nodes have responded: got %d, need at least %d", len(heard)-1, need-1)
 		}

@@ -23,8 +23,8 @@ func (n *Node) reconcile(ctx context.Context) {
 	var again <-chan time.Time
 	for due := false; ; {
 		v, changed := n.view()
-		// Act only on a state that a leader has confirmed, or after resuming from the saved state. Any other state may
-		// be older than the workers' data.
+		// Start and stop workers only if a leader has confirmed the cluster state, or the node has resumed from the
+		// state that it saved earlier. Any other state may be older than the workers' data.
 		if v.ready() && (v.confirmed || v.resumed) && v.state.Cluster != "" {
 			n.known.Store(v.routingState)
 			if v.state != f.state {
@@ -70,8 +70,8 @@ type reconciler struct {
 	reported    map[supervisor.Key]report        // the last report sent for each worker
 	cannotStart map[supervisor.Key]string        // why a worker cannot start here
 	started     map[supervisor.Key]startedWorker // the workers that were passed to the supervisor
-	// assigned is the set of workers that the state assigns to this node. stores and sources are the data stores and
-	// source hashes that those workers use, which cleanup must keep.
+	// The assigned field is the set of workers that the cluster state assigns to this node. The other two sets hold the
+	// data stores and source hashes that those workers use, which cleanup must keep.
 	assigned map[supervisor.Key]bool
 	stores   map[uint64]bool
 	sources  map[string]bool
@@ -114,8 +114,8 @@ func (f *reconciler) updateSupervisor() {
 	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
 	f.each(func(_ *meta.Module, i *meta.Instance, number int, w meta.Replica) {
 		k := keyOf(i, number, w)
-		// Compare the store IDs too. After two separate recoveries, different launches can have the same instance
-		// number.
+		// Compare store IDs to verify that the running worker belongs to this launch. The instance number is not
+		// enough: if the cluster was recovered separately on two nodes, different launches can share a number.
 		was := f.started[k].storeID
 		f.assigned[k] = was == "" || i.StoreID == "" || was == i.StoreID
 		f.stores[i.Store], f.sources[i.Source] = true, true

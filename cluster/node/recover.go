@@ -71,7 +71,7 @@ func (r *Recovery) read() error {
 	return err
 }
 
-// Apply performs the recovery. by is the user's name, for the operation log.
+// Apply performs the recovery. The argument is the user name to record in the operation log.
 func (r *Recovery) Apply(by string) error {
 	f, now := r.folder, time.Now()
 	who := f.identity()

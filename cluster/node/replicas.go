@@ -59,8 +59,9 @@ func (f *reconciler) cleanReplicas() (err error) {
 			var id uint64
 			dir := filepath.Join(f.data.store(i.Store), e.Name())
 			_, other := fmt.Sscanf(e.Name(), "%d.%d", &worker, &id)
-			// Keep a directory whose replica ID is higher than all IDs in the state. That replica was not removed, but
-			// is newer than the state, which can happen after a recovery of the conductors.
+			// Delete an unused directory only if the cluster state knows of a higher replica ID. Otherwise the replica
+			// was not removed: it is newer than the state, which can happen after the cluster was recovered from an
+			// older log.
 			if other == nil && !used[dir] && dir == f.data.workerDir(i.Store, worker, id) && worker >= 0 &&
 				worker < len(i.Replicas) && id < meta.Generation(i.Replicas[worker]) {
 				err = errors.Join(err, f.removeReplica(dir))

@@ -31,7 +31,8 @@ func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) 
 	seen := &api.Seen{Leader: v.leader.Name}
 	var short meta.State
 	switch {
-	case q.Fresh || q.Hops > 0: // other nodes adopt the result, so it must be committed state
+	// Return only committed state, without local observations, because the caller may be another node that adopts it.
+	case q.Fresh || q.Hops > 0:
 		short = *v.state
 	case q.Observed != nil:
 		short, seen.Observed = *v.routingState, v.digest
@@ -79,7 +80,8 @@ func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 	return forward(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) (meta.Answer, error) {
 		order := api.Order{Command: q.Command, Hops: q.Hops + 1}
 		if denied != nil {
-			// The caller is not authorized, so forward the command without this node's own proof.
+			// The caller may not run native code. Forward the command without this node's credentials, which would
+			// grant that right.
 			return p.Order(ctx, order)
 		}
 		return p.OrderAsOwner(ctx, order)

@@ -77,7 +77,7 @@ func (f *dataDir) openStore() (err error) {
 	return err
 }
 
-// replaceStore moves a lost store aside, and opens a new one with the spare identity.
+// replaceStore moves the node's damaged store aside, and creates a new store with the identity from the backup file.
 func (f *dataDir) replaceStore(s identityBackup, why error) error {
 	f.log.Warn("the node's store is damaged, so the node will fetch the cluster's metadata from the other nodes",
 		"reason", why)

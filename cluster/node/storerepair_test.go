@@ -57,14 +57,15 @@ func (m *machine) damageStore() {
 
 var quiet = slog.New(slog.DiscardHandler)
 
-// TestEachDamagedFileOfTheStore damages each file in turn. It checks that the node keeps its identity, and either has
-// all its data or knows that it must not vote.
+// TestEachDamagedFileOfTheStore damages each file of a node's store in turn. It checks that the node keeps its
+// identity, and that any loss of data marks the node as Restored, which keeps it from voting.
 func TestEachDamagedFileOfTheStore(t *testing.T) {
 	t.Parallel()
 	original := t.TempDir()
 	var who identity
 	var incarnation uint64
-	// Reopening the store flushes the first value from the write-ahead log to a table.
+	// Write two values and reopen the store in between, so that the first is flushed to a table and the second stays in
+	// the write-ahead log.
 	for _, source := range []string{"in a table", "in the log"} {
 		f := must[*dataDir](t)(openDataDir(original, "n1", quiet))
 		err := f.updateIdentity(func(i *identity) { i.Cluster, i.Peers = "c", map[string]string{"n2": "127.0.0.1:1"} })

@@ -23,7 +23,8 @@ func (n *Node) tokens(ctx context.Context) (map[string]meta.Token, error) {
 	return v.state.Tokens, nil
 }
 
-// stamped fills in the values that the leader chooses: a token's creation time, or the ID of a new store.
+// stamped returns the command with the values that the leader assigns: a new token's creation time, or a new store's
+// ID.
 func (n *Node) stamped(c meta.Command) meta.Command {
 	switch do := c.Do.(type) {
 	case *meta.CreateToken:

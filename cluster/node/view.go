@@ -17,7 +17,8 @@ import (
 type view struct {
 	// state is the newest committed state that the node has seen, or nil. Its version never decreases.
 	state *meta.State
-	// confirmed is set once a leader has confirmed a state since the node started.
+	// confirmed is set once the node has checked its copy of the state against a leader, at any time since the node
+	// started.
 	confirmed bool
 	// resumed is set if the node started from its saved state.
 	resumed bool
@@ -36,7 +37,8 @@ type view struct {
 	impaired meta.Impairments
 	// unreachable is set while this node can call a majority of the voters, but they cannot call it.
 	unreachable bool
-	// routingState is used to locate workers. It is the committed state with the reports and impairments applied.
+	// routingState is the state that is used to locate workers. It is the committed state, updated with the fields
+	// reports and impaired.
 	//
 	// displayState is like routingState, but also marks the workers of lost nodes as Lost. routingState leaves them
 	// unmarked, because a client may still be able to reach them.
@@ -60,8 +62,8 @@ func (v *view) version() uint64 {
 
 // learn adopts a committed state unless it is older than the current one.
 func (v *view) learn(s *meta.State) {
-	// Also accept a state of the same version with a longer operation log, because a state that was loaded from disk
-	// has no log.
+	// Also accept a state with the same version if its operation log is longer. The current state may have been loaded
+	// from disk, where it is saved without that log.
 	if v.state == nil || s.Version > v.state.Version || s.Version == v.state.Version && len(s.Log) > len(v.state.Log) {
 		v.state = s
 	}
@@ -110,8 +112,8 @@ func (vs *views) update(change func(*view)) {
 // view returns the current view, including all commands that the local conductor has applied.
 func (n *Node) view() (*view, <-chan struct{}) {
 	v, changed := n.views.get()
-	// Use the conductor's state only to advance an existing view, because a restarted conductor passes through outdated
-	// states while it replays its log.
+	// Use the local conductor's state only if the view already has an older state. It must not become the view's first
+	// state, because a restarted conductor passes through outdated states while it replays its log.
 	if c := n.conductor(); c != nil && v.state != nil && c.State().Version > v.state.Version {
 		n.views.update(func(v *view) { v.learn(c.State()) })
 		return n.views.get()
@@ -119,7 +121,8 @@ func (n *Node) view() (*view, <-chan struct{}) {
 	return v, changed
 }
 
-// await waits until the view is ready and satisfies wanted. After the timeout, it accepts any ready view.
+// await waits until the node's view of the cluster is ready and satisfies the predicate. After the timeout, it ignores
+// the predicate and returns any ready view.
 func (n *Node) await(ctx context.Context, timeout time.Duration, wanted func(*view) bool) (*view, error) {
 	late := time.NewTimer(timeout)
 	defer late.Stop()

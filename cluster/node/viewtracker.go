@@ -14,11 +14,11 @@ import (
 const (
 	// round is the longest pause between two checks of the view.
 	round = 250 * time.Millisecond
-	// peerTimeout is the timeout for a request that another node serves locally.
+	// peerTimeout is the timeout for a request that a peer answers itself, without forwarding it.
 	peerTimeout = 2 * time.Second
-	// leaderGrace is how long a node waits for a leader before it starts without one or logs that the leader is lost.
-	// It is also how long uncommitted worker reports stay in use after an election, which gives the new leader time to
-	// commit them.
+	// leaderGrace is how long a node waits for a leader before it starts its workers without one, or logs that there is
+	// none. After an election, the node also keeps using uncommitted worker reports for this long, so that the new
+	// leader has time to commit them.
 	leaderGrace = 3 * time.Second
 )
 
@@ -41,7 +41,8 @@ func (n *Node) track(ctx context.Context) {
 	now := time.Now()
 	t := &viewTracker{Node: n, startedAt: now, lastWithLeader: now, lastWithoutLeader: now}
 	for ctx.Err() == nil {
-		if v, _ := t.view(); !v.confirmed || time.Since(v.checkedAt) > peerTimeout { // the process may have been paused
+		// If the view may be stale, for example after the process was paused, synchronize with the leader again.
+		if v, _ := t.view(); !v.confirmed || time.Since(v.checkedAt) > peerTimeout {
 			t.syncedLeader = ""
 		}
 		if !t.followLocal(ctx) && !t.followRemote(ctx) {
@@ -74,7 +75,7 @@ func (t *viewTracker) followLocal(ctx context.Context) bool {
 	wait, cancel := context.WithTimeout(ctx, round)
 	defer cancel()
 	if _, err := c.Newer(wait, v.version()); err != nil {
-		<-wait.Done() // wait even if the conductor has stopped
+		<-wait.Done() // avoid a busy loop if the conductor has stopped
 	}
 	return true
 }
@@ -125,8 +126,8 @@ func (t *viewTracker) followRemote(ctx context.Context) bool {
 	return true
 }
 
-// findLeader returns the node that claims to be the leader, or the zero member. It first asks the previous leader,
-// whose ID is last.
+// findLeader returns the node that claims to be the leader, or the zero member. The string argument is the ID of the
+// previous leader, which is asked before the other nodes.
 func (t *viewTracker) findLeader(ctx context.Context, last string) (member, meta.Progress) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

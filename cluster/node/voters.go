@@ -116,8 +116,8 @@ func (n *Node) handOver() error {
 	return err
 }
 
-// Leave implements api.Service. It does nothing, because a stopped node stays a voter. Only nodes of earlier releases
-// call it.
+// Leave implements api.Service. Nodes of earlier releases call it when they stop, to be removed from the voters. It now
+// does nothing, because stopped nodes remain voters.
 func (n *Node) Leave(context.Context, *api.Leaver) (api.Empty, error) { return api.Empty{}, nil }
 
 // Remove implements api.Service.

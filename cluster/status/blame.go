@@ -6,13 +6,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Blame is the cause to which the failure of a record or microbatch is attributed. It determines which advice is safe:
-// skipping a record that did not cause the failure loses data and fixes nothing.
+// Blame is the presumed cause of the failure of a record or microbatch. It determines whether to suggest skipping the
+// record: if the record is not the cause, skipping it loses data and fixes nothing.
 type Blame string
 
 // The kinds of Blame.
 const (
-	// BlameRecord means that the topology's code fails on the record.
+	// BlameRecord means that the record itself makes the topology fail.
 	BlameRecord Blame = "record"
 	// BlameWorker means that a worker was lost or does not answer. The record is processed when the worker is back.
 	BlameWorker Blame = "worker"
@@ -39,12 +39,14 @@ func (h *Health) blame(f *task.Failure) Blame {
 	return BlameUnknown
 }
 
-// absentWorkers returns h.Missing without the workers that are unresponsive because the module's own code blocks them.
+// absentWorkers returns the workers in h.Missing, except for those that are unresponsive only because the module's own
+// code has blocked one of their threads.
 func (h *Health) absentWorkers() []Missing {
 	return slices.DeleteFunc(slices.Clone(h.Missing), func(m Missing) bool { return h.blocked[m.Worker] })
 }
 
-// Awaited describes the missing workers that BlameWorker failures are waiting for, such as "worker 1 on node2".
+// Awaited names the missing workers, such as "worker 1 on node2". Records that failed with BlameWorker are waiting for
+// these workers to return.
 func (h *Health) Awaited() string {
 	var all []string
 	for _, m := range h.absentWorkers() {

@@ -110,8 +110,8 @@ type Row struct {
 	Workers     int    `json:"workers"`
 	Replication int    `json:"replication_factor"`
 	Instance    uint64 `json:"instance"`
-	// Down is the number of workers that are not running or have restarted recently. Back counts only the restarted
-	// ones.
+	// Down is the number of workers that are not running or have restarted recently. Back is how many of those are back
+	// up after a restart.
 	Down int `json:"down"`
 	Back int `json:"back"`
 	// Unresponsive is the number of workers that are NotResponding. Down does not include them.
@@ -174,7 +174,8 @@ func (e Evidence) Row(m *meta.Module) Row {
 		case !serves(w):
 			r.Down++
 		case !i.Replicated() && damaged(meta.Replica{Worker: w}):
-			// The worker's Reason describes the damage, so do not count the worker as restarted.
+			// A running worker with a Reason normally counts as restarted (see the next case), but here the Reason
+			// describes damaged data.
 		case w.Reason != "":
 			r.Down++
 			r.Back++

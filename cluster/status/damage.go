@@ -27,8 +27,8 @@ func DamagedCopies(m *meta.Module) (count int) {
 	return count
 }
 
-// DamageWarning returns a warning line for a health check if a module has damaged data. If module is "", it checks all
-// modules.
+// DamageWarning returns a warning line for a health check if the named module has damaged data. An empty name selects
+// all modules.
 func DamageWarning(s *meta.State, module string) string {
 	count := 0
 	for name, m := range s.Modules {

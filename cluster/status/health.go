@@ -32,8 +32,8 @@ type Health struct {
 	Missing []Missing `json:"missing"`
 
 	blocked map[int]bool // the workers that reported Busy
-	// These fields are set for a replicated module. leaders holds the report of each worker's leading replica.
-	// queriedWorkers is the cluster state's list of workers at the time of the request.
+	// These fields are set only for a replicated module. The leaders map holds the report of each worker's leading
+	// replica, and queriedWorkers lists the workers as they were recorded when the status was requested.
 	leaders        map[int]*telemetry.Group
 	queriedWorkers []meta.Worker
 }
@@ -94,8 +94,8 @@ type Migration struct {
 	Error  string `json:"error,omitempty"`
 }
 
-// Answers is the timeout for the workers' responses to a status request. It can be short, because the recorded state
-// usually explains a missing response.
+// Answers is how long a status request waits for the workers to answer. It can be short, because the cluster's metadata
+// usually shows why a worker has not answered.
 const Answers = 2 * time.Second
 
 // HealthOf queries a module's running workers. It waits until ctx ends, but no longer than the Answers timeout.
@@ -187,7 +187,7 @@ func noAnswer(began time.Time) string {
 	return fmt.Sprintf("no response within %v", time.Since(began).Round(100*time.Millisecond))
 }
 
-// emptyHealth returns an empty Health with Silent set to why.
+// emptyHealth returns the Health of a module for which no worker has responded, with the given reason.
 func emptyHealth(why string) Health {
 	return Health{
 		Objects: []Object{}, Failing: []Failing{}, Microbatches: []Microbatch{}, Migrations: []Migration{},
@@ -322,7 +322,7 @@ func missing(p *task.Program, workers []meta.Worker, late map[int]bool, began ti
 // maxConcurrentRequests limits the concurrent requests to one module.
 const maxConcurrentRequests = 16
 
-// askAll makes n calls to ask with limited concurrency, and returns the first error.
+// askAll calls ask(0) to ask(n-1) with limited concurrency, and returns the first error.
 func askAll(n int, ask func(i int) error) error {
 	errs, free := make([]error, n), make(chan struct{}, maxConcurrentRequests)
 	var asking sync.WaitGroup

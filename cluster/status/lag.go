@@ -29,8 +29,8 @@ type Depots interface {
 	Partitions(ctx context.Context, module, depot string) ([]engine.Partition, error)
 }
 
-// LagsOf returns a Lag for each depot that a topology reads, except for tick depots. It takes the lag from the reports
-// of the module's workers, and makes a request only for the end offsets of mirrored depots.
+// LagsOf returns a Lag for each depot that a topology reads, except for tick depots. The lags come from the given
+// worker reports. For a mirror of another module's depot, LagsOf also requests the depot's end offsets from c.
 func LagsOf(ctx context.Context, c Depots, p *task.Program, reports []telemetry.Worker) []Lag {
 	measured, progress := progressOf(reports)
 	ends := map[int][]engine.Partition{} // the offsets of mirrored depots, keyed by index in p.Depots

@@ -6,14 +6,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Describe returns a phrase that names an operation and who started it. The phrase includes the module name if module
-// is not empty.
+// Describe returns a phrase that names an operation and who started it, such as "update Todo by alice". The module name
+// may be empty.
 func Describe(o meta.Operation, module string) string {
 	if repair, node, ok := strings.Cut(o.What, " on node "); ok && strings.HasPrefix(repair, "replace the damaged ") {
 		if module != "" {
 			repair += " of " + module
 		}
-		// Label the repair as automatic instead of naming o.By, which only reported the damage.
+		// Nobody requested this repair (o.By only reported the damage), so label it as automatic.
 		return repair + " on " + node + " (automatic)"
 	}
 	return strings.TrimSpace(o.What+" "+module) + " by " + o.By

@@ -14,13 +14,14 @@ import (
 type Record struct {
 	Offset int64
 	Value  any
-	// Dropped is set if a migration has dropped the record. Why is the error if the migration function fails on it.
+	// Dropped is set if a depot migration has dropped the record. The Why field holds the error if the migration
+	// function failed on the record.
 	Dropped bool
 	Why     string
 }
 
-// Records reads the records of a partition with from ≤ offset < to. If a migration fails on one record, the others
-// are still returned.
+// Records reads the records of a partition in the offset range [from, to). If a migration fails on one record, the
+// others are still returned.
 func Records(
 	ctx context.Context, c *client.Opened, module, depot string, partition int, from, to int64,
 ) ([]Record, error) {

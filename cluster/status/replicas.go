@@ -163,9 +163,9 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 	return g
 }
 
-// followerCondition returns the condition of a replica other than the leader. seen is the leader's report about the
-// replica, or nil. That report is more current than the recorded state: the leader notices a failed replica within a
-// second, but the conductors take several seconds.
+// followerCondition returns the condition of a replica other than the leader. The seen argument is the leader's report
+// about the replica, or nil. That report is more current than the metadata, because a leader notices a failed replica
+// within a second, whereas the conductors take several seconds.
 func (e Evidence) followerCondition(r meta.Replica, seen *telemetry.Follower) Condition {
 	switch {
 	case r.Damaged:
@@ -176,7 +176,8 @@ func (e Evidence) followerCondition(r meta.Replica, seen *telemetry.Follower) Co
 		return Condition(r.State)
 	case seen == nil && r.Joining, seen != nil && !seen.Voter:
 		return Joining
-	// The recorded state may be stale: the replica is still listed as leading, or the conductors have no leader.
+	// No leader has reported on this replica, and the metadata may be stale: either it still lists this follower as
+	// leading, or the conductors have no leader to update it.
 	case seen == nil && (r.Leads.Term > 0 || e.NoLeader):
 		return Unknown
 	case seen == nil || seen.InSync():
@@ -271,8 +272,8 @@ func Advice(groups []Group) (out []string) {
 			}
 		}
 		add(g.irreparable)
-		// Mention the remedies for permanent loss, unless all failed replicas are damaged and g.irreparable already
-		// gives advice.
+		// If the group has no quorum, explain what to do if its failed replicas never return. Skip this if they are all
+		// damaged and g.irreparable already explains what to do.
 		if stalled && (g.irreparable == "" || slices.ContainsFunc(g.Replicas, func(r Replica) bool {
 			return r.Failed() && r.Condition != Damaged
 		})) {
@@ -282,7 +283,8 @@ func Advice(groups []Group) (out []string) {
 	return append(out, impairmentAdvice(impaired)...)
 }
 
-// advice returns the operator's next step for a replica, or "". stalled is true if the replica's group has no quorum.
+// advice returns the operator's next step for a replica, or "". The argument is true if the replica's group has no
+// quorum.
 func (r Replica) advice(stalled bool) string {
 	switch lost := r.Condition == Condition(meta.Lost); {
 	case lost && stalled:
@@ -302,7 +304,7 @@ func (r Replica) advice(stalled bool) string {
 	case r.Condition == Condition(meta.Down):
 		return fmt.Sprintf("Node %s keeps trying to restart its replica. See the worker's log on that node.", r.Node)
 	case r.Condition == Unreachable && len(r.impairment.CutFrom) > 0:
-		// impairmentAdvice already covers the cut link.
+		// Give no advice about a cut link here, because impairmentAdvice does.
 	case r.Condition == Unreachable, r.Condition == NotResponding:
 		return fmt.Sprintf("Check that node %s is running and that the other nodes can reach it.", r.Node)
 	case r.Condition == Joining && !stalled:

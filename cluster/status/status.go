@@ -24,8 +24,8 @@ func Rows(seen *api.Seen) []Row {
 	return rows
 }
 
-// Ready returns an error unless the module has a worker that is available and not impaired. If module is "", Ready
-// succeeds if any module has such a worker, or if no module should be running.
+// Ready returns an error unless the named module has a worker that is available and not impaired. An empty name checks
+// the whole cluster, which is ready if any module is ready, or if no module is expected to be running.
 //
 // The readiness check is served without authentication, so the error does not reveal module names or whether a module
 // exists.
@@ -78,7 +78,8 @@ type Module struct {
 	Health
 }
 
-// Known returns a module's status from the recorded state alone. The module must exist.
+// Known returns the part of a module's status that is known from the cluster's metadata, without querying the workers.
+// The module must exist.
 func Known(seen *api.Seen, name string) Module {
 	m := seen.State.Modules[name]
 	out := Module{
@@ -93,7 +94,7 @@ func Known(seen *api.Seen, name string) Module {
 	return out
 }
 
-// Ask adds the reports of the module's workers to m.
+// Ask queries the module's workers, and updates m with their responses.
 func (m *Module) Ask(ctx context.Context, c *client.Opened, recorded *meta.Module) {
 	m.Health = HealthOf(ctx, c, recorded)
 	m.Row = m.Evidence(recorded, m.NoLeader).Row(recorded)

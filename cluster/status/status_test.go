@@ -18,8 +18,8 @@ func worker(state meta.WorkerState, why string) meta.Worker {
 	return meta.Worker{Node: "node1", State: state, Reason: why}
 }
 
-// TestCondition checks how a module's condition is derived from its workers, and that the derived conditions do not
-// change the values of the JSON field "state".
+// TestCondition checks how a module's Condition is derived from its workers. It also checks that conditions such as
+// "degraded" do not appear in the JSON field "state".
 func TestCondition(t *testing.T) {
 	runs, lost, back := worker(meta.Serving, ""), worker(meta.Lost, "gone"), worker(meta.Serving, "crashed")
 	frozen, starts := worker(meta.Serving, supervisor.Unresponsive+" for 5s"), worker(meta.Starting, "")

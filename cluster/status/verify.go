@@ -52,8 +52,8 @@ type VerifiedCopy struct {
 	state meta.WorkerState
 }
 
-// Verify checks the files of all copies of a module's data, and compares the replicas. The workers are checked one at a
-// time, because the check is not throttled.
+// Verify checks the files of all copies of a module's data, and compares the replicas. A check reads the disk at full
+// speed, so Verify limits the load by checking one worker at a time.
 func Verify(ctx context.Context, c *client.Opened, name string) (Verification, error) {
 	v := Verification{Module: name}
 	i, err := runningInstance(ctx, c, name)

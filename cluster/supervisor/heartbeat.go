@@ -26,8 +26,8 @@ func newHeartbeat() *heartbeat { return &heartbeat{pings: make(chan struct{}, 1)
 
 // watch probes a process until it exits or is asked to stop, and returns true if the process has to be killed.
 //
-// It counts missed probes instead of elapsed time, so that suspending the whole machine counts as only one missed
-// probe. Probing starts with the first "pong", so a worker that does not support heartbeats is never probed.
+// watch counts missed probes instead of elapsed time, so that suspending the whole machine counts as only one miss. A
+// worker announces that it supports heartbeats by printing a first "pong", and is not probed before that.
 func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (kill bool) {
 	cfg := &w.s.cfg
 	limit := max(2, int(cfg.FreezeLimit/cfg.Heartbeat))
@@ -42,7 +42,7 @@ func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (ki
 		case <-ended:
 			return false
 		case <-w.leave:
-			// Stop probing. A shutdown has its own timeout, Config.Patience.
+			// The worker has been asked to stop, so stop probing it. A shutdown has its own timeout, Config.Patience.
 			return false
 		case <-next.C:
 		}

@@ -23,8 +23,8 @@ type logFile struct {
 	file *os.File // nil if the log file cannot be written
 	size int64
 	tail []byte // the last lines
-	// panicLine is the "panic:" or "fatal error:" line. It is saved separately, because the stack trace that follows
-	// would push it out of tail.
+	// panicLine is the worker's "panic:" or "fatal error:" line. It is saved separately, because the stack trace that
+	// follows would push it out of the tail buffer.
 	panicLine string
 	line      []byte // the current incomplete line
 	// midLine is set if the file ends in an incomplete line, which already has its timestamp.
@@ -112,7 +112,8 @@ func escape(b, text []byte) []byte {
 	return b
 }
 
-// writeLine writes a complete line to the file. Unlike Write, it does not remember the line as a possible exit reason.
+// writeLine appends a complete line to the log file. Unlike Write, it bypasses the buffer of recent output, from which
+// the reason for a worker's exit is taken.
 func (l *logFile) writeLine(line string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -138,7 +139,8 @@ func (l *logFile) scanForPanic(p []byte) {
 	}
 }
 
-// note writes a line from the supervisor itself, and forgets the output of the previous process.
+// note writes a message from the supervisor to the worker's log. It also clears the buffered output, so that an earlier
+// process's output is not reported as the next exit reason.
 func (l *logFile) note(format string, args ...any) {
 	l.mu.Lock()
 	l.panicLine, l.tail, l.line = "", nil, nil

@@ -12,8 +12,8 @@ import (
 // maxLineBytes is the length to which Lines truncates each line.
 const maxLineBytes = 1000
 
-// Lines returns the last lines of a worker's log that contain find, ignoring case, up to the given limit. It also
-// searches the rotated file.
+// Lines searches a worker's log, including the rotated file, for a substring, ignoring case. It returns the last
+// matching lines, up to the given number.
 func Lines(path, find string, most int) ([]string, error) {
 	find = strings.ToLower(find)
 	var out []string // newest first

@@ -12,9 +12,9 @@ import (
 // RunOnce buffers at most this many bytes of standard output and standard error, respectively.
 const longestResponse, longestOutput = 16 << 20, 64 << 10
 
-// RunOnce runs a command in the environment of a worker, with input on its standard input. It looks for a line of
-// standard output that contains prefix, and returns the text after the prefix. It also returns the process's other
-// output, with secrets removed. If there is no such line, the error explains why.
+// RunOnce runs a command to completion in a worker's environment, and passes it the given standard input. The command
+// responds by printing a line that contains the given prefix. RunOnce returns the text after the prefix, and all other
+// output with secrets removed. It fails if the command prints no response.
 func (s *Supervisor) RunOnce(
 	ctx context.Context, command []string, input []byte, prefix string,
 ) (response []byte, output string, err error) {

@@ -36,7 +36,8 @@ type Spec struct {
 	// Successor is set if this worker replaces an older worker. It must wait for the "run" command before it takes over
 	// the data.
 	Successor bool `json:"successor,omitempty"`
-	// Before is the instance whose data a successor copies, or nil if the data is already in Dir.
+	// The Before field identifies the module instance from which this worker copies its data during scaling. It is nil
+	// if the data is already in Dir.
 	Before *Before `json:"before,omitempty"`
 	// Listen is the address to listen on. Port 0 selects a free port.
 	Listen string `json:"listen"`
@@ -56,7 +57,7 @@ type Spec struct {
 	Heartbeat bool `json:"heartbeat,omitempty"`
 }
 
-// Before describes the instance that a scaling operation replaces.
+// Before describes a module instance as it was before a scaling operation.
 type Before struct {
 	Instance uint64 `json:"instance"`
 	Threads  int    `json:"threads"`
@@ -71,7 +72,7 @@ type Want struct {
 	Command func(ctx context.Context) ([]string, error)
 	// Log is the path of the worker's log file.
 	Log string
-	// Run allows a worker with Spec.Successor to open the data.
+	// Run allows a worker that replaces an older one (Spec.Successor) to take over the data.
 	Run bool
 	// Leave asks the worker to shut down gracefully.
 	Leave bool
@@ -97,8 +98,8 @@ type Status struct {
 	Reason  string
 	Refuses bool // the worker is Down because it reported that it cannot run
 	PID     int
-	// Led is the last term in which the replica's process was the leader. Leads and Damaged are the replica's most
-	// recently reported leadership and damage status.
+	// Led is the last Raft term in which this replica's process was the leader. Leads is the leadership status that the
+	// replica last reported, and Damaged is set if it reported damaged data.
 	Led     uint64
 	Leads   meta.Leadership
 	Damaged bool
@@ -114,7 +115,7 @@ type Process struct {
 	PID         int
 	Incarnation uint64
 	Began       time.Time
-	// Ended is when the process exited, or nil if it is running. Why is the reason for the exit.
+	// Ended is when the process exited, or nil if it is running. The Why field holds the reason for the exit.
 	Ended *time.Time
 	Why   string
 }
@@ -211,7 +212,8 @@ func (s *Supervisor) Set(wants []Want) {
 		w, old := s.workers[k]
 		if old && w.stopped && isClosed(w.leave) && !want.Leave && !want.End { // a stopped worker is needed again
 			old = false
-			// Reuse the previous source. The caller omits the source if it believes that the worker is still running.
+			// Reuse the module's source code from the previous run. The caller of Set omits the source code if it
+			// believes that the worker is still running.
 			if want.Spec.Source == nil {
 				want.Spec.Source = w.want.Spec.Source
 			}
@@ -237,8 +239,8 @@ func (s *Supervisor) Set(wants []Want) {
 			w.signal(w.leave)
 		}
 		if !old {
-			// Start the goroutine after issuing the commands above, so that it launches no process if the worker is
-			// already meant to stop.
+			// Start the worker's goroutine only after the signals above, so that no process is launched for a worker
+			// that has already been asked to stop.
 			s.running.Go(w.run)
 		}
 	}

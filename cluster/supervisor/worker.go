@@ -24,11 +24,12 @@ type worker struct {
 	status     Status // guarded by Supervisor.mu, as is the next field
 	stopped    bool   // the worker has stopped permanently
 	exitReason string // the exit reason, if the shutdown was not clean
-	// crashes counts recent crashes, and is reset once a process has stayed up for a while. fault is the reason for the
-	// last crash.
+	// The crashes field counts recent crashes, and is reset once a process has stayed up for a while. The fault field
+	// holds the reason for the last crash.
 	crashes int
 	fault   string
-	// starts counts all processes of the worker, and processes lists the most recent ones.
+	// The starts field counts how often the worker's process has been started. The processes field describes the most
+	// recent of those runs.
 	starts    int
 	processes []Process
 	// exitKeyword is the status keyword with which the last process reported an error: "failed", "stopped" or
@@ -44,8 +45,8 @@ type worker struct {
 	// warnings limits the rate at which the worker's warnings are copied to the node's log.
 	warnings RateLimit
 
-	// Each of these channels represents one command, which signal issues by closing the channel. To send "leave alone",
-	// close w.alone before w.leave.
+	// Each of these channels represents a command for the worker, and is closed (by w.signal) to issue that command. To
+	// send the "leave alone" command, close w.alone and then w.leave.
 	mayRun, alone, leave, hurry, kill chan struct{}
 }
 
@@ -373,7 +374,8 @@ func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (faile
 func (w *worker) noteHealth(h meta.Health) {
 	switch h.Reason = w.s.secrets.String(h.Reason); {
 	case h.Damaged && w.want.Spec.Replica == 0:
-		// Record the reason without setting Damaged, because an unreplicated worker cannot be replaced.
+		// The Damaged flag causes a replica to be replaced. An unreplicated worker has no other copy, so clear the flag
+		// and report only the reason.
 		w.logger().Error("the only copy of a worker's data is damaged", "reason", h.Reason, "hint", meta.NoUndamagedCopy)
 		h = meta.Health{Reason: fmt.Sprintf("%s: %s. %s", meta.DataDamaged, h.Reason, meta.NoUndamagedCopy)}
 	case h.Damaged:

@@ -133,8 +133,9 @@ func (p Point) Load() Load {
 	return l.waited()
 }
 
-// usage returns the mean memory and disk usage in bytes, for workers and followers combined. The followers' means use a
-// separate interval length, because followers keep reporting while their worker has no leader.
+// usage returns the mean memory and disk usage in bytes, for workers and their follower replicas combined. A point
+// stores a separate interval length for the followers, because they keep reporting during an election, when the worker
+// does not.
 func (t *pointReader) usage() (memory, disk float64) {
 	memory, disk = t.mean(), t.mean()
 	t.time()
@@ -149,12 +150,12 @@ func (p Point) Summary() Summary {
 	return s
 }
 
-// loadFollowers and summaryFollowers are the indexes of the first follower value in a Load point and a Summary point,
-// respectively.
+// A Point ends with the usage of follower replicas. loadFollowers and summaryFollowers are the indexes at which that
+// part begins in a Load point and in a Summary point.
 const loadFollowers, summaryFollowers = 8 + len(task.Histogram{}.Counts), 8
 
-// During returns the points that a follower contributes to the series of its module and of its node, for an interval of
-// length d. inModule and onNode are the numbers of followers that report to these series.
+// During converts a follower's usage during an interval of length d into points for two time series: its module's and
+// its node's. inModule and onNode are the total numbers of followers in that module and on that node.
 func (u Usage) During(d time.Duration, inModule, onNode int) map[Key]Point {
 	ms := d.Milliseconds()
 	point := func(at, followers int) Point {
@@ -200,7 +201,8 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 	if ms <= 0 || w.Threads == nil {
 		return nil
 	}
-	// Divide the interval's length by the number of workers, so that summing all workers' points gives the true length.
+	// The points of all workers are added up, including their interval lengths. Give each worker an equal part of the
+	// length, so that the sum is the true length.
 	part := max(1, ms/int64(max(1, w.Workers)))
 	now, was := w.Sum(), before.Sum()
 	load := func(ms int64, whole int64) Point {

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// maxTasksWithMetrics limits the number of series that Prometheus has to keep in memory. A module with more tasks
-// exports no per-task metrics.
+// maxTasksWithMetrics is the largest task count for which a module exports per-task metrics. It limits the number of
+// series that Prometheus has to keep in memory.
 const maxTasksWithMetrics = 256
 
 // Metrics returns a Prometheus handler for the metrics of a node, its process and its workers.
@@ -24,7 +24,7 @@ func Metrics(node func(ctx context.Context) Node, workers func(ctx context.Conte
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		asked := prometheus.NewRegistry()
 		described := make(chan Node, 1)
-		// Call node and workers concurrently, so that their timeouts do not add up.
+		// Collect the node's and the workers' metrics concurrently, so that their timeouts do not add up.
 		go func() { described <- node(r.Context()) }()
 		measured, n := workers(r.Context()), <-described
 		for i := range n.Replication {

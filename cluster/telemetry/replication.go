@@ -87,8 +87,8 @@ func gauges(out chan<- prometheus.Metric, module string) func(d *prometheus.Desc
 	}
 }
 
-// addLagging adds a worker to r.UnderReplicated if its leader reports too few in-sync followers. The recorded state
-// does not reveal followers that are running but lagging.
+// addLagging adds a worker to r.UnderReplicated if its leader reports too few in-sync followers. That list initially
+// comes from the cluster's metadata, which does not show whether a running follower is lagging.
 func (r *Replication) addLagging(leaders []Worker) {
 	for _, w := range leaders {
 		if w.Module == r.Module && w.Group != nil && w.Group.working() < r.Factor &&

@@ -28,7 +28,7 @@ func Latest(told []Traced) []trace.Trace {
 	return out
 }
 
-// A Way is the trace of one record, merged from all workers.
+// A Way is the path that one record took through a module: the record's traces from all workers, merged into one.
 type Way struct {
 	trace.Record
 	// Steps are in chronological order, by the clock of the worker where the record was appended.

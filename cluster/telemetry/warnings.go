@@ -32,8 +32,8 @@ const (
 	minHotShare      = 0.1                   // minimum share of the total for a hot spot
 )
 
-// Uneven detects a hot spot. If one element of parts is much larger than the others, it returns that element's index
-// and its fraction of the total. Otherwise the index is -1.
+// Uneven detects a hot spot. If one of the given values is much larger than the others, Uneven returns that value's
+// index and its fraction of the total. Otherwise the index is -1.
 func Uneven[N int64 | float64](parts []N) (at int, share float64) {
 	if len(parts) < 2 {
 		return -1, 0
@@ -56,12 +56,13 @@ func Uneven[N int64 | float64](parts []N) (at int, share float64) {
 // Change is a pair of consecutive reports from a worker. Before is nil for the first report.
 type Change struct{ Now, Before *Worker }
 
-// recentUptime is the uptime up to which a process's cumulative counters are taken to reflect its current behavior.
+// recentUptime is the maximum uptime of a process that counts as recently started. The cumulative counters of such a
+// process describe its current behavior, even without an earlier report to subtract.
 const recentUptime = 20 * time.Second
 
-// withBaseline returns the pair of reports from which warnings are derived. If a long-running worker has no previous
-// report, its counters may reflect old problems, so withBaseline uses the current report as the baseline. In that case
-// known is false, and only gauges such as the backlog are meaningful.
+// withBaseline returns the two reports whose difference is used to derive warnings. For a long-running worker without a
+// previous report, it uses the current report as the baseline too, so that old problems cause no warnings. The second
+// result is then false: rates are unknown, and only gauges such as the backlog are meaningful.
 func (c Change) withBaseline() (_ Change, known bool) {
 	if c.Before != nil || c.Now.Up <= recentUptime {
 		return c, true
@@ -157,9 +158,8 @@ func describeBlocked(t task.Stats) string {
 	return fmt.Sprintf("%s and is blocking its task thread (%s)", what, where)
 }
 
-// busiest returns the task that has far more events and far more run time than the others, and its share of the run
-// time. It returns -1 if there is no such task. Events are checked too, because a single slow event does not indicate
-// skew.
+// busiest returns a module's hot task and that task's share of the run time, or -1 if no task is hot. A hot task has
+// far more run time than the others, and also far more events, because a single slow event does not indicate skew.
 func busiest(of []Change, ran Point) (at int, share float64) {
 	var events Point
 	for _, c := range of {
@@ -183,8 +183,8 @@ func (w Work) rate() float64 { return float64(w.Records) / max(1e-9, w.Time.Seco
 
 func (w Work) lagging() bool { return w.Behind >= 100 && w.Behind >= w.rate()*maxBacklogTime.Seconds() }
 
-// topologyProblem describes a topology's problems, or returns "". known indicates whether w's throughput figures are
-// valid.
+// topologyProblem describes a topology's problems, or returns "". The last argument is false if w's throughput figures
+// are unknown.
 func topologyProblem(w Work, kind string, known bool) string {
 	var out []string
 	switch {

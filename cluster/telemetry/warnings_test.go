@@ -66,7 +66,8 @@ func TestTroubles(t *testing.T) {
 	}
 }
 
-// TestTroublesOfSome checks that a worker's figures are not extrapolated to a second worker that is down.
+// TestTroublesOfSome checks the warnings when only one of two workers reports. That worker's count of failing records
+// must not be extrapolated to the other worker.
 func TestTroublesOfSome(t *testing.T) {
 	w := sampleReport(10)
 	w.Threads[0].Topologies[0].Failing = 2
@@ -103,8 +104,8 @@ func TestTroublesOfLongAgo(t *testing.T) {
 	}
 }
 
-// TestUneven checks the thresholds for a hot task. With few tasks, the task needs half of the total load. With many
-// tasks, its load must be far above the mean. With thousands, it also needs a minimum share of the total.
+// TestUneven checks when a task counts as hot. Among few tasks, it must carry half of the total load. Among many, its
+// load must be far above the mean. Among thousands, it must also carry a minimum share of the total.
 func TestUneven(t *testing.T) {
 	for _, c := range []struct {
 		parts int

@@ -25,7 +25,7 @@ type Worker struct {
 	Disk   int64 `json:"disk"`
 	// MemoryBudget is the worker's memory budget in bytes. Workers of older releases have none, and report 0.
 	MemoryBudget int64 `json:"memory_budget,omitempty"`
-	// Depots and Topologies give the names for the parallel slices in each task.Stats.
+	// Depots and Topologies name the entries of the Depots and Topologies slices in each task.Stats, index by index.
 	Depots     []string     `json:"depots"`
 	Topologies []Topology   `json:"topologies"`
 	Threads    []task.Stats `json:"threads"`

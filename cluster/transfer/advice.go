@@ -20,8 +20,9 @@ var (
 )
 
 var (
-	// firstField matches the first field of a row, its separator, and the start of the second field. A field in
-	// brackets must look like a name, so that malformed JSON is not mistaken for a CSV row.
+	// firstField recognizes a CSV row. It matches the first field, the separator, and the start of the second field. A
+	// field in brackets or braces matches only if it looks like a name, such as [id], so that malformed JSON is not
+	// mistaken for CSV.
 	firstField = regexp.MustCompile(`^(?:"(?:[^"\\\r\n]|"")*"|[\[{]\pL[\pL\d _.-]*[\]}]|` +
 		`(?:[^"\[{,;\t|\r\n][^,;\t|\r\n]*)?) *([,;\t|])\s*\S`)
 	separators = map[byte]struct{ name, flags string }{
@@ -55,8 +56,8 @@ func (r *Reader) convertWith(flags string) string {
 // arrayKey matches the key of an object's first array.
 var arrayKey = regexp.MustCompile(`^\{(?:[^{}\[\]]|\{[^{}\[\]]*\})*?"([A-Za-z_]\w*)"\s*:\s*\[`)
 
-// splitAdvice returns advice on how to import the parts of a record that is too large. text is the beginning of the
-// record.
+// splitAdvice returns advice on how to split a record that is too large to import. The argument is the beginning of the
+// record's JSON text.
 func splitAdvice(text []byte) string {
 	m := arrayKey.FindSubmatch(text[:min(len(text), bufferSize)])
 	switch {

@@ -27,8 +27,9 @@ func encodeRecord(b []byte, v any) []byte {
 	return Encode(b, v)
 }
 
-// maxJSONDepth is the nesting depth at which encode writes the rest of a value as one tagged string (see appendExact).
-// A Set takes two JSON levels, so the JSON of a valid value could otherwise exceed value.MaxDepth.
+// maxJSONDepth is the nesting depth beyond which a value is encoded as a single tagged string (see appendExact).
+// Without this limit, the JSON of a valid value could be nested more deeply than value.MaxDepth, because each Set takes
+// two JSON levels.
 const maxJSONDepth = value.MaxDepth - 8
 
 func encode(b []byte, v any, depth int) []byte {

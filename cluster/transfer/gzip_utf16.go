@@ -59,8 +59,8 @@ func (z gzipReader) Read(b []byte) (int, error) {
 }
 
 // UTF8 returns a reader that converts JSON text from UTF-16 to UTF-8, if necessary. A byte order mark is converted, not
-// removed. If there is none, UTF8 detects UTF-16 by the zero byte in the first character, which is always ASCII in
-// JSON. subject names the input in error messages.
+// removed. Without a mark, UTF-16 is recognized by the zero byte in the first character, which is always ASCII in JSON.
+// The subject argument names the input in error messages.
 func UTF8(in io.Reader, subject string) (io.Reader, error) {
 	r := bufio.NewReader(in)
 	b, err := r.Peek(2)

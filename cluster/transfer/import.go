@@ -7,8 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Report is the result of an import. Its ranges hold line numbers, or element numbers if the input is an array. A range
-// may include blank lines. Records outside Stored and Unknown were not stored by this import.
+// Report is the result of an import. Its Ranges fields hold line numbers, which may include blank lines, or element
+// numbers if the input is an array. A record that is in neither the Stored nor the Unknown ranges was not stored by
+// this import.
 type Report struct {
 	// Records is the number of records in Stored.
 	Records int64  `json:"records"`
@@ -28,8 +29,8 @@ type Report struct {
 	Complete bool `json:"complete"`
 }
 
-// Import appends the records of r. It stops at the first record that fails, and returns that record's error together
-// with the report. progress is called with the number of stored records, and may be nil.
+// Import appends the records of r to a depot. It stops at the first record that fails, and returns that record's error
+// together with the report. The progress callback, which may be nil, receives the number of stored records.
 func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, progress func(int64)) (Report, error) {
 	var report Report
 	var failure error
@@ -37,8 +38,9 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 	d.KeepGoing = false
 	complete := d.Send(ctx, r.Next, func(o *Outcome) {
 		stored, known := o.Stored()
-		// note adds the current record to the given ranges if its second argument is true. If the previous record was
-		// added too, the blank lines between the two are included, which keeps the range contiguous.
+		// The note function adds the current record to a set of ranges if the given condition holds. If the previous
+		// record is in the same set, the blank lines between the two records are added too, so that they form one
+		// range.
 		note := func(in *Ranges, is bool, was *bool) {
 			if is {
 				in.add(o.At, *was && !o.afterSkip)

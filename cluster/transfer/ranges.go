@@ -46,8 +46,8 @@ func Union(sets ...Ranges) Ranges {
 	return out
 }
 
-// add appends r, which must not start before the last range in rs. If bridge is true, add also fills the gap between
-// the last range and r.
+// add appends r, which must not start before the last range in rs. If the bridge argument is true, the last range is
+// extended to include r, even across a gap.
 func (rs *Ranges) add(r Range, bridge bool) {
 	if last := len(*rs) - 1; last >= 0 && (bridge || r.From <= (*rs)[last].To+1) {
 		(*rs)[last].To = max((*rs)[last].To, r.To)

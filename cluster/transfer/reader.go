@@ -53,8 +53,8 @@ type Reader struct {
 	NoTags bool
 	// MaxValues limits the number of keys and values in a record, to bound memory use. 0 means no limit.
 	MaxValues int
-	// TrustLines disables MaxValues after the first record of a Lines input. The limit guards against importing one
-	// huge document by mistake, and a second record rules that out.
+	// TrustLines applies MaxValues only to the first record of an input in the Lines format. That is enough to catch
+	// the mistake of importing one huge JSON document as a single record.
 	TrustLines bool
 	// MaxMemory limits the estimated memory, in bytes, for decoding and sending one record. 0 means no limit.
 	MaxMemory int64
@@ -66,8 +66,8 @@ type Reader struct {
 	begun, done bool
 }
 
-// NewReader detects the input's compression, encoding and, for Auto, its format. The Reader omits the lines or elements
-// in skip.
+// NewReader detects the input's compression and encoding, and also its format if Auto is given. The skip argument lists
+// the lines or array elements to omit.
 func NewReader(in io.Reader, format Format, skip Ranges) (*Reader, error) {
 	var filters []string
 	in, err := decompress(in)
@@ -122,7 +122,7 @@ func detect(s *scanner) (Format, error) {
 		return Lines, nil
 	}
 	line, column := s.line, s.column
-	// A CSV header whose first column is in brackets, such as [id].
+	// The apparent array may be the first column of a CSV header, such as "[id],name".
 	if s.finishLine(value.Quoted); firstField.Match(s.text) {
 		return Lines, nil
 	}

@@ -34,11 +34,12 @@ type scanner struct {
 	last         byte
 	// err is the error that ended the input, which may be io.EOF.
 	err error
-	// text is the most recent value, and end is its last line.
+	// The text field holds the JSON of the most recently scanned value. The end field is the number of that value's
+	// last line.
 	text []byte
 	end  int64
-	// unclosed is set if the text field holds one line with an unclosed bracket, and the next line starts another
-	// value.
+	// unclosed is set if the most recently scanned value is a single line that lacks a closing bracket, and the next
+	// line starts a new value.
 	unclosed bool
 	// maxValues and maxMemory are copied from the Reader.
 	maxValues int
@@ -101,7 +102,7 @@ func (s *scanner) skipSpace() (c byte, ok bool) {
 	}
 }
 
-// finishLine consumes the rest of the line, and appends at most keep bytes of it to s.text.
+// finishLine consumes the rest of the line, and appends it to s.text, up to the given number of bytes.
 func (s *scanner) finishLine(keep int) {
 	for c, ok := s.peek(); ok && !isNewline(c); c, ok = s.peek() {
 		if keep > 0 {

@@ -56,11 +56,11 @@ func (o *Outcome) Stored() (stored, known bool) {
 	return task.AppendOutcome(o.Err)
 }
 
-// Send appends each record that next returns, and passes the outcomes to report in the same order. After a failure or a
-// cancellation, Send stops sending but still reports the records in flight, so every sent record is reported. Send
+// Send appends records to the depot. It gets each record by calling next(), and calls report() with each outcome, in
+// the same order. After a failure or a cancellation, Send stops sending, but still reports the records in flight. It
 // returns true if it reached the end of the records.
 //
-// The next function runs in a goroutine of its own. It may block, and may still be running when Send returns.
+// Send calls next() in a separate goroutine. That call may block, and may still be running when Send returns.
 func (d Depot) Send(ctx context.Context, next func() (Record, bool), report func(*Outcome)) (complete bool) {
 	w := &window{flights: make(chan *flight, windowRecords)}
 	w.changed.L = &w.mu
@@ -117,8 +117,8 @@ func (d Depot) feed(w *window, next func() (Record, bool)) {
 // A flight is one append whose outcome has not been reported yet.
 type flight struct {
 	record Record
-	// started is closed when Client.Append has returned and either pending or err is set. This can take a long time,
-	// because Client.Append blocks while the module has no workers.
+	// started is closed when Client.Append has returned and its results are in the two fields below. This can take a
+	// long time, because Client.Append blocks while the module has no workers.
 	started chan struct{}
 	pending engine.Pending
 	err     error
@@ -158,7 +158,7 @@ type window struct {
 	closed, complete bool
 }
 
-// admit waits for space and queues a flight. It returns false if the window is closed.
+// admit waits until the window has space, and then queues an append. It returns false if the window is closed.
 func (w *window) admit(f *flight) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -180,7 +180,7 @@ func (w *window) release(f *flight) {
 	w.changed.Signal()
 }
 
-// close stops admitting flights. Only the first call has an effect.
+// close makes the window refuse further appends. Only the first call has an effect.
 func (w *window) close(complete bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

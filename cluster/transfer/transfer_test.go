@@ -326,7 +326,8 @@ func TestWindow(t *testing.T) {
 	}
 }
 
-// trimmed is a client that simulates depots trimmed up to the offset start. Real trimming would take minutes.
+// trimmed is a client that pretends that all records before a given offset were trimmed from the depots. Real trimming
+// would take minutes.
 type trimmed struct {
 	transfer.Client
 	start int64

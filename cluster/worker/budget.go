@@ -53,7 +53,7 @@ func (b Budget) limit(cfg *engine.Config, threads int) {
 // inbox returns how many bytes of client requests may be queued for each thread, given the number of threads.
 func (b Budget) inbox(threads int) int { return max(b.share(16)/threads, 1<<20) }
 
-// results returns the memory for the results of selects and depot reads.
+// results returns the memory limits for the results of selects and depot reads.
 func (b Budget) results() *task.Results {
 	r := &task.Results{Largest: link.Longest, Others: b.share(16)}
 	if b.Bytes() < DefaultBudget.Bytes() {

@@ -6,16 +6,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 )
 
-// Fencing protects a worker from a peer's deposed leader, which may still be running and sending messages. For example,
-// a late message from the deposed leader's microbatch runner could make a task discard a microbatch that the peer's new
-// leader has committed.
+// Fencing makes a worker ignore messages from the deposed leader of another worker (a peer). The deposed leader may
+// still be running. Without fencing, one of its late messages could, for example, make a task discard a microbatch that
+// the peer's new leader has committed.
 //
 // Before a worker accepts a link from a peer, it stores the peer's incarnation number in the worker's own replicated
 // state. That number is called the fence. From then on, the worker and all later leaders of its replica group ignore
 // messages from lower incarnations of the peer.
 
-// admit raises the peer's fence to the given incarnation. It returns an error if the incarnation is below the current
-// fence.
+// admit accepts an incarnation of the peer, and makes it the peer's fence: messages from older incarnations are ignored
+// from then on. It returns an error if a newer incarnation has already been admitted.
 func (p *peer) admit(incarnation uint64) error {
 	term, name := p.w.cfg.Term, fmt.Sprint("fence ", p.i)
 	if term == nil || !fencesPeers {
@@ -36,7 +36,8 @@ func (p *peer) admit(incarnation uint64) error {
 	return err
 }
 
-// fencedHandler handles a link from another worker. It drops messages from an incarnation below the fence.
+// fencedHandler handles a link from another worker. It drops the link's messages once a newer incarnation of that
+// worker has been admitted (see peer.admit).
 type fencedHandler struct {
 	caller
 	p           *peer

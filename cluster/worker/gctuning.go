@@ -9,7 +9,8 @@ import (
 
 const (
 	// headroom is how much a small heap may grow between garbage collections. With the default GOGC, a busy worker
-	// would collect many times per second, and each time rescan the module's code, which is most of its live heap.
+	// would collect many times per second, and each collection would rescan the loaded module, which makes up most of
+	// the live heap.
 	headroom = 48 << 20
 	// leastHeadroom is how much the heap may grow even if that exceeds the budget.
 	leastHeadroom = 16 << 20
@@ -77,8 +78,8 @@ func (h heap) gcPercent() int {
 }
 
 // memoryLimit returns the memory limit for the Go runtime, which is normally the budget. If the live data nearly fills
-// the budget, it returns a higher limit to keep the collector from running continuously. The extra space grows with the
-// cost of a collection.
+// the budget, the limit is raised above it to keep the garbage collector from running continuously. The more expensive
+// a collection is, the further the limit is raised.
 func (h heap) memoryLimit(budget uint64) uint64 {
 	needed := h.live + h.overhead + max(leastHeadroom, h.scanned/2, h.live/32)
 	needed += needed / 32 // add 3%, because the runtime aims that far below its limit

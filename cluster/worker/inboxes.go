@@ -10,13 +10,13 @@ import (
 // requestBytes is the approximate memory overhead of a decoded request, beyond its encoded size.
 const requestBytes = 256
 
-// inbox applies backpressure to the clients of one thread. It occasionally queues a marker message among the requests.
-// When the thread reaches a marker, all earlier requests count as handled, so the thread needs no per-request
-// accounting.
+// inbox limits the bytes of client requests that are queued for one task thread. To track the thread's progress without
+// per-request accounting, it occasionally queues a marker message. When the thread reaches a marker, all earlier
+// requests count as handled.
 type inbox struct {
 	limit int64
-	// received is the total size of all requests received, in bytes. handled is the part of that total that the thread
-	// has handled.
+	// These counters are the total sizes, in bytes, of the requests that were received and of those that the thread has
+	// handled.
 	received, handled atomic.Int64
 
 	mu       sync.Mutex

@@ -31,7 +31,8 @@ type mirrorRecord struct {
 // otherModules gives a worker access to other modules. It implements engine.Elsewhere.
 type otherModules struct {
 	w *Worker
-	// launching is set while the mirrorRecord is being written or replayed.
+	// launching is set during the module's launch. At that time, the responses of mirrored modules are saved in the
+	// mirrorRecord, or replayed from it.
 	launching atomic.Bool
 	replays   bool
 

@@ -33,8 +33,8 @@ type peer struct {
 
 // send sends a message to the peer. It returns an error only if the message is too long.
 //
-// If the link has closed, send drops the message silently, because an error would fail the affected records. Those
-// records are retried instead when handleLost runs for the closed link.
+// If the link has closed, send drops the message without an error, because an error would make the affected records
+// fail. handleLost later reports the closed link to the tasks, which then retry those records.
 func (p *peer) send(b []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -51,7 +51,7 @@ func (p *peer) send(b []byte) error {
 	return nil
 }
 
-// move reconnects to the peer if its process has changed.
+// move records the peer's current location, and reconnects if the peer now runs in a different process.
 func (p *peer) move(to client.Worker) {
 	p.mu.Lock()
 	if to == p.at {
@@ -87,7 +87,8 @@ func (p *peer) handleLost(why error) {
 	p.w.notifyPeerLost()
 }
 
-// Receive implements link.Handler. It does nothing, because the peer responds over the link that the peer has dialed.
+// Receive implements link.Handler. It does nothing, because this link is used only for sending. The peer responds over
+// a separate link.
 func (p *peer) Receive(*link.Link, [][]byte) {}
 
 // refusedRedialDelay is the pause before redialing a peer after a refused link. Refusals occur when a different worker

@@ -73,11 +73,12 @@ func (r *requests) sendParts(to task.Reply) task.SendParts {
 }
 
 const (
-	// fewBytes is the amount of undelivered result data that does not count against the budget.
+	// fewBytes is how much result data may remain undelivered to a client without counting against the worker's memory
+	// budget.
 	fewBytes = 256 << 10
-	// These timeouts keep one slow client from blocking the selects of other clients, which wait for memory while a
-	// large result is being delivered. The wait ends after stalledClient without progress, or after slowClient in
-	// total, even though the worker then exceeds its budget.
+	// While a large result is being delivered to one client, the selects of other clients wait for memory. These
+	// timeouts limit that wait: stalledClient applies if the delivery makes no progress, and slowClient to the whole
+	// delivery. After a timeout the other selects proceed, even if the worker then exceeds its memory budget.
 	stalledClient, slowClient = 2 * time.Second, 10 * time.Second
 )
 

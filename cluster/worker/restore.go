@@ -40,7 +40,7 @@ func Restore(ctx context.Context, cfg Config, prepared func()) error {
 
 func (cfg Config) restored(ctx context.Context) (bool, error) {
 	if cfg.Term != nil {
-		// A replica group is filled only once, so there is no earlier attempt to consider.
+		// A replicated worker gets only one attempt at a restore, so no earlier process can have completed it.
 		return false, nil
 	}
 	db, err := cfg.OpenStore(ctx)

@@ -168,7 +168,7 @@ func (w *Worker) handOver(ctx context.Context) error {
 // emptyStore returns the store that a copy is written to. The caller closes it.
 func (cfg Config) emptyStore() (*storage.DB, error) {
 	if cfg.Term != nil {
-		// A replica group is filled only once, so its store has no data from an earlier attempt.
+		// A replicated worker gets only one attempt at a copy, so there is no leftover data to remove.
 		return cfg.Term.Store, nil
 	}
 	if err := os.RemoveAll(cfg.Dir); err != nil { // remove the data of an earlier attempt
@@ -177,7 +177,8 @@ func (cfg Config) emptyStore() (*storage.DB, error) {
 	return storage.Open(cfg.Memory.storeOptions(cfg.Dir))
 }
 
-// Before describes the old instance, from which a scaling operation copies the data.
+// Before describes a module instance as it was before a scaling operation. The new workers copy their data from that
+// instance.
 type Before struct {
 	Instance         uint64
 	Threads, Workers int
@@ -186,8 +187,9 @@ type Before struct {
 // connectTimeout is the timeout for connecting to an old worker.
 const connectTimeout = 10 * time.Second
 
-// Fetch copies the data of this worker's tasks from the previous instance. It calls caught once the existing data has
-// been copied and verified. It then keeps applying new writes, and returns when the old workers have stopped.
+// Fetch copies the data of this worker's tasks from the module's previous instance. It runs the callback once the
+// existing data has been copied and verified. It then keeps applying new writes, and returns when the old workers have
+// stopped.
 func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, from Before, caught func()) error {
 	wanted := map[int][]int{} // the tasks to fetch from each old worker
 	before := placement.Layout{Tasks: tasks, Threads: from.Threads, Workers: from.Workers}

@@ -26,8 +26,9 @@ type Term struct {
 	Group func() *telemetry.Group
 }
 
-// Seal is a key for Term.Number. It is set to the new instance's number when a scaling operation has copied the group's
-// data. While it is set, a new leader must not serve, because its writes would be missing from the copy.
+// Seal is the Term.Number key that marks a replica group whose data a scaling operation has copied. The value is the
+// number of the instance that received the copy. A new leader of a sealed group must not serve, because its writes
+// would be missing from the copy.
 const Seal = "seal"
 
 // Number returns the number stored under name in the group's replicated state, or 0 if there is none.
@@ -49,9 +50,9 @@ func (t *Term) set(name string, val []byte) error {
 	return t.Store.Apply(b)
 }
 
-// optionsName is the key of the dynamic options in the group's replicated state. A new leader reads them from there,
-// because the copy that it gets from the conductors may be stale: an option reaches the tasks before the conductors,
-// and the leader's node may be partitioned from the conductors.
+// optionsName is the key of the module's dynamic options in the group's replicated state. A new leader reads the
+// options from there, because the conductors' copy may be stale or unreachable: a changed option reaches the tasks
+// before it reaches the conductors.
 const optionsName = "options"
 
 // loadOptions returns the options that were set while this instance ran.

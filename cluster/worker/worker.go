@@ -50,8 +50,8 @@ type Config struct {
 	Failed func(task.FailedAttempt)
 	// SaveMetadata is optional. The worker calls it once with the result of Worker.ModuleMetadata.
 	SaveMetadata func(ctx context.Context, kept []byte) error
-	// Expose makes a host reachable at the worker's address. Passing nil removes the host. Only Restore uses this
-	// function.
+	// Expose makes a link.Host accept the connections to the worker's address, until it is called again with nil. Only
+	// Restore uses this function.
 	Expose func(*link.Host)
 }
 
@@ -414,9 +414,9 @@ func (w *Worker) pause() {
 	}
 }
 
-// notifyPeerLost notifies all tasks of the module that messages to a peer may have been lost. Tasks on other workers
-// are included, because this worker may have forwarded their events to the peer after their own workers had already
-// handled the peer's crash.
+// notifyPeerLost notifies all tasks of the module that messages to a peer may have been lost. It includes the tasks of
+// other workers, although those workers detect the peer's crash themselves. This worker may have forwarded their events
+// to the peer after they had already handled the crash.
 func (w *Worker) notifyPeerLost() {
 	for t := range w.part.Program.Tasks {
 		w.part.Deliver(&task.Broken{Task: t})
@@ -428,8 +428,9 @@ func (w *Worker) ModuleMetadata(ctx context.Context) ([]byte, error) {
 	return w.engine.ModuleMetadata(ctx, w.module)
 }
 
-// Leave stops the worker after finishing its in-flight events. Pending requests are redirected to its successor. alone
-// indicates that the module's other workers keep running. If Leave returns sched.ErrEndless, the process must exit.
+// Leave stops the worker after finishing its in-flight events. Pending requests are redirected to its successor. The
+// alone argument is true if the module's other workers keep running. If Leave returns sched.ErrEndless, the process
+// must exit.
 func (w *Worker) Leave(ctx context.Context, alone bool) error {
 	w.endBackpressure()
 	w.mu.Lock()

@@ -45,14 +45,15 @@ func (f *Feed) Begun() bool { return !f.at.IsZero() }
 // that every interval gets exactly one report from each node even if the nodes' clocks differ slightly.
 func (f *Feed) Wait(now time.Time) time.Duration {
 	wait := f.Every - (time.Duration(now.UnixNano())+f.Every/2)%f.Every
-	// If the timer fired slightly early by the wall clock, do not report a second time in the same interval.
+	// If the timer fired slightly early, the computed wait ends in the interval that was just reported. Wait for the
+	// next interval instead.
 	if f.Begun() && now.Add(wait).Sub(f.at) < f.Every/10 {
 		wait += f.Every
 	}
 	return wait
 }
 
-// Follower is the usage of a follower on this node.
+// Follower is the memory and disk usage of a follower replica on this node.
 type Follower struct {
 	telemetry.Usage
 	// InModule is the total number of running followers in this module, across all nodes.
@@ -91,9 +92,9 @@ func (f *Feed) carryForward(w telemetry.Worker, since time.Duration) (key worker
 // maxSeriesPerReport is the maximum number of series in one report record.
 const maxSeriesPerReport = 1_000
 
-// Report takes the workers' current metrics and returns the changes since the last call, as records for the monitoring
-// module. If a worker has been running for long when it is first seen, its metrics serve only as a baseline for the
-// next call.
+// Report takes the workers' cumulative metrics and returns the changes since the last call, as records for the
+// monitoring module. A newly seen worker that has been up for more than two intervals is left out until the next call,
+// because its counters include older activity.
 func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Follower) []any {
 	since := f.Every
 	if f.Begun() {
@@ -131,7 +132,8 @@ func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Fo
 			sums[key] = sums[key].Plus(p)
 		}
 	}
-	// Set the node's interval length once instead of summing it, because the node's workers run concurrently.
+	// Element 0 of a point is the length of its interval. The loop above added it up for all of the node's workers, but
+	// they run concurrently, so use the longest interval instead.
 	if p := sums[telemetry.OfNode(f.Node)]; p != nil {
 		p[0] = cmp.Or(took, since).Milliseconds()
 	}

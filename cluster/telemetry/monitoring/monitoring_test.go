@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// TestReport checks that a report covers the time since the previous report. A new process's activity counts from its
-// start, but a long-running process's activity counts only from its first report.
+// TestReport checks that a report covers the time since the previous report. When a worker is first seen, its earlier
+// activity must be counted only if the worker has just started.
 func TestReport(t *testing.T) {
 	f := Feed{Node: "node1", Every: 10 * time.Second}
 	now := time.Now()
@@ -68,7 +68,8 @@ func TestSilentWorker(t *testing.T) {
 	for i, c := range []struct {
 		silent   bool
 		appended int64
-		// want is the total kB of both workers, followed by the number of records on the unreliable worker.
+		// want has two numbers: the memory of both workers in kB, and the record count of the worker that sometimes
+		// does not respond.
 		want string
 	}{
 		{false, 0, "300, 0"}, {false, 10, "300, 10"}, {true, 0, "300, 0"}, {true, 0, "300, 0"}, {false, 50, "300, 40"},

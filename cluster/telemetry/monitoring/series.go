@@ -84,8 +84,8 @@ func SummaryOf(ctx context.Context, c engine.Client, module string, w Window) (S
 	})
 }
 
-// Share is the fraction of an interval that a task spent running. Mean and Most are the mean and the maximum over all
-// tasks.
+// Share describes how busy a module's tasks were, as the fraction of an interval that each task spent running. Mean is
+// the average over all tasks, and Most is the maximum.
 type Share struct {
 	At   time.Time `json:"at"`
 	Mean float64   `json:"mean"`
@@ -160,7 +160,8 @@ func SharesOf(ctx context.Context, c engine.Client, module string, w Window) (Sh
 	return out, err
 }
 
-// series reads a series. convert reports whether a point has enough data to be included.
+// series reads a time series from the monitoring module, and converts each point with the given function. Points for
+// which that function returns false are omitted.
 func series[P any](
 	ctx context.Context, c engine.Client, of telemetry.Key, w Window, convert func(a timedPoint) (P, bool),
 ) (Series[P], error) {

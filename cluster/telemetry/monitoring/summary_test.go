@@ -11,7 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// oneRing is a fake monitoring module that stores a single resolution, and sums all reports into its latest point.
+// oneRing is a fake monitoring module with a single ring buffer, and thus a single time resolution. It sums all reports
+// into its latest point.
 type oneRing struct {
 	engine.Client
 	width   time.Duration

@@ -35,7 +35,7 @@ var Windows = []Window{
 	Recent,
 }
 
-// Recent is the shortest window. It has one point per report.
+// Recent is the shortest window: the last five minutes, with one point for each 10-second reporting interval.
 var Recent = Window{"5m", "5 minutes", 10 * time.Second, 30, 1}
 
 // recentByMinute replaces Recent if the deployed module is from an earlier release, which stores at most one point per

@@ -44,8 +44,8 @@ type Exporter struct {
 // ErrProtocol means that the configured OTLP protocol is not supported.
 var ErrProtocol = errors.New("traces can be exported only over HTTP")
 
-// Start returns an Exporter, or nil if the environment configures no collector. The Exporter calls report for each
-// export error that differs from the previous error.
+// Start returns an Exporter, or nil if the environment configures no collector. Export errors are passed to the
+// callback, except for immediate repetitions.
 func Start(ctx context.Context, of Source, report func(error)) (*Exporter, error) {
 	if !configured() {
 		return nil, nil
@@ -71,7 +71,8 @@ func Start(ctx context.Context, of Source, report func(error)) (*Exporter, error
 	about = resource.NewWithAttributes(about.SchemaURL(), validAttributes(about.Attributes())...)
 	otel.SetErrorHandler(&dedupHandler{report: report})
 	e := &Exporter{of: of, provider: sdk.NewTracerProvider(sdk.WithBatcher(out), sdk.WithResource(about),
-		// Export every span, because records are already sampled when they are appended to the depot.
+		// Do not sample spans here. The decision whether to trace a record was already made when it was appended to the
+		// depot.
 		sdk.WithSampler(sdk.AlwaysSample()),
 		sdk.WithIDGenerator(contextIDs{}))}
 	e.tracer = e.provider.Tracer("github.com/ramaworkshop/ramaworkshop")
@@ -137,8 +138,8 @@ func spanID(n uint64) (id api.SpanID) {
 	return id
 }
 
-// idOf derives a record's trace ID, which is the same on all workers and unique across records and clusters. module
-// is the Source.ID of the record's module.
+// idOf derives a record's trace ID, which is the same on all workers and unique across records and clusters. The first
+// argument is the Source.ID of the module that stores the record.
 func (of Source) idOf(module uint32, r trace.Record) (id api.TraceID) {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d %d %d %s", of.Cluster, module, r.Partition, r.Offset, r.Depot))
 	copy(id[:], sum[:])

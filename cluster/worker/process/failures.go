@@ -82,7 +82,8 @@ func (l *failureLog) add(f task.FailedAttempt) {
 	}
 }
 
-// allow applies the rate limit to a failure. id is the same for all failures of a record with the same error.
+// allow applies the rate limit to a failure. The id argument identifies the record and its error, so that repeated
+// failures can be recognized.
 func (l *failureLog) allow(f task.FailedAttempt, id string) (ok bool, suppressed int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -6,11 +6,11 @@ import (
 	"strconv"
 )
 
-// listen listens on the first free port in the inclusive range ports, using the host from address. If ports is zero, it
-// listens on address itself.
+// listen opens a TCP listener on the first free port of an inclusive range, on the host of the given address. If the
+// range is the zero value, the address is used as it is.
 func listen(address string, ports [2]int) (net.Listener, error) {
 	l, err := net.Listen("tcp", address)
-	// Return an error at once, because it means that the host is unusable, whichever port is tried.
+	// If listening failed, the host is unusable, so do not try the ports in the range.
 	if err != nil || ports == [2]int{} {
 		return l, err
 	}

@@ -28,12 +28,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A Loader loads the module that is declared in the named package-level variable of source. The module's output is
-// written to log.
+// A Loader loads a module from its packed source code, given the name of the package-level variable that declares the
+// module. The writer receives the module's output.
 type Loader func(source []byte, variable string, d ramabridge.Deployment, log io.Writer) (*engine.Module, error)
 
-// Main is the main function of a worker process. in and out carry the protocol that package supervisor describes, and
-// log receives all other output.
+// Main is the main function of a worker process. The in and out arguments connect it to its supervisor (see package
+// supervisor for the protocol). All other output goes to the log argument.
 func Main(ctx context.Context, load Loader, in io.Reader, out, log io.Writer) error {
 	lines := bufio.NewReader(in)
 	first, err := lines.ReadBytes('\n')
@@ -89,7 +89,8 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	if err := json.Unmarshal(p.spec.Args, &p.args); err != nil {
 		return fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 	}
-	if p.spec.Before != nil && p.args.After == nil { // the copied data cannot be read without its metadata
+	// Scaling copies the old workers' data, which cannot be read without the module's metadata in args.After.
+	if p.spec.Before != nil && p.args.After == nil {
 		return errors.New("the request to scale the module does not include the module's metadata: retry the command")
 	}
 	deployment := ramabridge.Deployment{Settings: p.spec.Settings, Node: p.spec.NodeName}
@@ -262,7 +263,7 @@ func reportHealth(out io.Writer, h meta.Health) {
 	fmt.Fprintf(out, "health %s\n", b)
 }
 
-// listen opens the worker's port and passes incoming connections to server, until stop is called.
+// listen opens the worker's port, and passes incoming connections to the server until the returned function is called.
 func (p *process) listen(server link.Server) (address net.Addr, stop func(), err error) {
 	l, err := listen(p.spec.Listen, p.spec.Ports)
 	if err != nil {

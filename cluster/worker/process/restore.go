@@ -13,8 +13,8 @@ import (
 // restores reports whether the worker's instance gets its data from a backup.
 func (p *process) restores() bool { return p.args.Restore != 0 && p.args.Restore == p.spec.Instance }
 
-// restore receives the backup data for an unreplicated worker. start is false if the restore failed or the supervisor
-// asked the worker to stop.
+// restore receives the backup data for an unreplicated worker, and reports whether the worker should start. It returns
+// false if the restore failed or the supervisor asked the worker to stop.
 func (p *process) restore(ctx context.Context, cfg worker.Config, out io.Writer) (start bool, err error) {
 	server := &link.Switch{Guest: client.WorkerID(cfg.Instance, cfg.Worker)}
 	address, stop, err := p.listen(server)

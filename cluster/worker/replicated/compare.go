@@ -34,10 +34,11 @@ const (
 
 var checkpointKey = storage.GroupKey("checkpoint")
 
-// checkpoint is the value stored under checkpointKey. After a failover, the new leader resumes the background
-// comparison at From.
+// A checkpoint is a replicated write, stored under checkpointKey, that marks the log position at which the replicas
+// compare one key range. After a failover, the new leader resumes the comparison at the key in the From field.
 type checkpoint struct {
-	// ID identifies the part that begins at the key From. It is 0 if no digest is needed.
+	// ID identifies the comparison of the key range whose first key is in the From field. It is 0 if the checkpoint
+	// requests no comparison.
 	ID   uint64 `json:"id,omitempty"`
 	From []byte `json:"from,omitempty"`
 	// Diverged lists the replicas that must stop because their data differs from the majority's.
@@ -46,8 +47,8 @@ type checkpoint struct {
 
 // compareState holds a replica's state for the comparison of data.
 type compareState struct {
-	// partMu ensures that only one part is compared at a time. The leader holds it from committing a checkpoint until
-	// it has received the digests.
+	// partMu ensures that the replicas compare only one key range (part) at a time. The leader holds it from committing
+	// the range's checkpoint until it has received the replicas' digests.
 	partMu sync.Mutex
 	// undecided is set on the leader if the replicas differed in the last comparison and no majority of them agreed.
 	undecided atomic.Bool
@@ -66,9 +67,10 @@ func (r *Replica) lastCheckpoint() (c checkpoint, err error) {
 	return c, err
 }
 
-// onCheckpoint is called after the store has applied a checkpoint and before it applies any later entry. It opens the
-// snapshot from which the digest is computed. If that fails, the leader gets no digest from this replica. onCheckpoint
-// also stops the replica if the checkpoint lists it as diverged.
+// onCheckpoint opens the store snapshot from which this replica computes its digest for a comparison. If that fails,
+// the leader gets no digest from this replica. It also stops the replica if the checkpoint lists it as diverged.
+//
+// It is called after the store has applied a checkpoint, and before any later log entry.
 func (r *Replica) onCheckpoint() {
 	c, err := r.lastCheckpoint()
 	if slices.Contains(c.Diverged, r.cfg.ID) {
@@ -90,7 +92,8 @@ func (r *Replica) onCheckpoint() {
 	time.AfterFunc(checkpointLimit, func() { r.dropExport(c.ID) })
 }
 
-// dropExport closes the export of a checkpoint. An id of 0 matches any checkpoint.
+// dropExport closes the store snapshot that was opened for the checkpoint with the given ID. An ID of 0 matches any
+// checkpoint.
 func (r *Replica) dropExport(id uint64) {
 	r.exporting.Lock()
 	defer r.exporting.Unlock()
@@ -159,8 +162,8 @@ func (l *leader) compareInBackground(ctx context.Context) {
 		})
 		l.recordComparison(l.term, c)
 		if c.Error == "" && last.From == nil && len(c.Compared) == len(g.Replicas) {
-			// Remember the log index that the comparison's own checkpoints account for. If the log still ends there at
-			// the next pass, no data has changed.
+			// The comparison itself has written parts+1 log entries. Remember where the log ends if nothing else was
+			// written, so that the next pass can be skipped in that case.
 			compared = before + parts + 1
 		}
 	}

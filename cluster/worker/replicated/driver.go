@@ -13,8 +13,8 @@ import (
 // jobs.
 type driver struct {
 	began time.Time
-	// send transmits a Raft message, and returns false if the message was dropped. fail is called with the error that
-	// stops the Node. Neither function may block.
+	// The send function transmits a Raft message, and returns false if the message was dropped. The fail function
+	// receives the error that stops the Node. Neither may block.
 	send  func(replica.Message) bool
 	fail  func(error)
 	wake  [2]chan struct{}

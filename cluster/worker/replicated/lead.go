@@ -17,9 +17,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
-// These are keys for worker.Term.Number, which reads a number from the group's replicated state.
+// These keys name numbers that are stored in the replica group's replicated state (see worker.Term.Number).
 const (
-	// lastInstance is the key for the number of the newest module instance that has run a leader of this group.
+	// lastInstance is the key for the number of the newest module instance that has used this group's data.
 	lastInstance = "instance"
 	// fillState is the key for the progress of Config.Fill. Its value is fillBegun or fillDone, or 0 if the group's
 	// data does not come from Config.Fill.
@@ -71,7 +71,8 @@ type leader struct {
 	reported  meta.Leadership
 }
 
-// report passes the leader's progress to Config.Leads. If state is "", the last reported state is kept.
+// report calls Config.Leads if the leader's status has changed. An empty argument keeps the worker state that was last
+// reported.
 func (l *leader) report(state meta.WorkerState) {
 	l.reporting.Lock()
 	defer l.reporting.Unlock()
@@ -97,8 +98,8 @@ func (l *leader) run() error {
 
 	l.report(meta.Starting)
 	defer l.cfg.Leads(meta.Leadership{})
-	// Use the term's context instead of ctx, so that an impaired leader can still hand over during a shutdown.
-	// Otherwise the shutdown would wait for stalled work.
+	// Use the term's context, because ctx is canceled when a shutdown begins. An impaired leader must still be able to
+	// hand over then, or the shutdown would wait for stalled work.
 	go l.handOverWhenImpaired(l.term.alive)
 	if err := l.prepare(ctx); err != nil {
 		return err
@@ -186,9 +187,9 @@ func (l *leader) fill(ctx context.Context) error {
 	}
 }
 
-// unseal blocks while the group is sealed, which means that a scaling operation has copied its data (see worker.Seal).
-// If that operation fails, unseal removes the seal and returns. If the operation succeeds, this replica is stopped
-// instead.
+// unseal keeps a new leader from serving while the group is sealed, that is, after a scaling operation has copied the
+// group's data (see worker.Seal). If the scaling fails, unseal removes the seal and returns. If the scaling succeeds,
+// unseal blocks until this replica is stopped.
 func (l *leader) unseal(ctx context.Context) error {
 	successor, err := l.config.Term.Number(worker.Seal)
 	for err == nil && successor != 0 {

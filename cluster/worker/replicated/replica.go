@@ -74,9 +74,9 @@ type Replica struct {
 	driver    *driver
 	transport *transport
 	server    link.Switch
-	reset     meta.Reset // the reset that Start applied
+	reset     meta.Reset // the request to rebuild the group that Start applied, if any
 
-	// alive is canceled when the replica fails or is closed. leadCtx is derived from alive, and is also canceled by
+	// The alive context is canceled when the replica fails or is closed. leadCtx is canceled then too, and also by
 	// Leave.
 	alive, leadCtx context.Context
 	fail           context.CancelCauseFunc
@@ -161,8 +161,8 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	return r, nil
 }
 
-// claim checks that the store belongs to this replica and has not lost data. opened is the last incarnation that is
-// known to have opened the store, or 0 for a new replica.
+// claim checks that the store belongs to this replica and has not lost data. The argument is the last process
+// incarnation that is known to have opened the store, or 0 for a new replica.
 func (r *Replica) claim(opened uint64) error {
 	dir := r.cfg.Worker.Dir
 	id, err := replica.StoredID(r.db)
@@ -276,8 +276,8 @@ const (
 
 // Leave finishes the work in progress and closes the replica. If it returns sched.ErrEndless, the process must exit.
 //
-// If alone is true, the other replicas keep running, and a leader transfers its leadership to one of them. Otherwise
-// the whole group is stopping, and a follower waits for the leader to finish, because the leader needs a quorum until
+// The alone argument is true if only this replica is stopping. If it is the leader, it then transfers the leadership.
+// If the whole group is stopping, a follower waits for the leader to finish, because the leader needs a quorum until
 // then.
 func (r *Replica) Leave(ctx context.Context, alone bool) error {
 	r.driver.do(func(n *replica.Node, _ int64) { n.Retire() })

@@ -91,8 +91,8 @@ func (o *outgoing) dial() {
 	o.link = o.t.host.Dial(o.address, client.ReplicaID(cfg.Worker.Instance, cfg.Worker.Worker, o.replica), hello, o)
 }
 
-// Receive implements link.Handler. It does nothing, because the other replica responds over the links that it has
-// dialed.
+// Receive implements link.Handler. It does nothing, because this link is used only for sending. The other replica
+// responds over separate links.
 func (*outgoing) Receive(*link.Link, [][]byte) {}
 
 // Gone implements link.Handler.
