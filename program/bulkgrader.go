@@ -80,7 +80,8 @@ func (g *BulkGrader) Grade(
 		return nil, err
 	}
 	timedOut := len(v.Checks) > 0 && v.Checks[0].Code == string(sandbox.Deadline)
-	// The child may have exited because of an earlier file, so retry in a new child.
+	// The child process has exited unexpectedly. A file that it graded earlier may be the cause, so grade this file
+	// again in a new child.
 	if reused && g.child == nil && !timedOut {
 		return g.Grade(ctx, e, file, o)
 	}

@@ -73,8 +73,8 @@ func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Re
 	return result
 }
 
-// launchError returns a module's launch error if that error caused a check to fail. The result alone does not reveal a
-// launch error, because graders choose the names of their checks freely.
+// launchError determines whether a grader's check failed because a module could not be launched. It launches each
+// module in the file, and returns the launch error if the text of a finding contains that error.
 func launchError(ctx context.Context, p *interp.Program, file exercises.File, result grade.Result) error {
 	parsed, err := parser.ParseFile(token.NewFileSet(), file.Name, file.Text, parser.SkipObjectResolution)
 	if err != nil {

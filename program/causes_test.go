@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// variant is a modified solution of an exercise. If the fields "code" and "says" are empty, the variant must pass.
+// A variant is a modified solution of an exercise, with the finding that it should get. If it specifies no finding code
+// and no message, it must pass.
 type variant struct {
 	exercise, name string
 	imports        string   // import paths, separated by spaces

@@ -22,8 +22,8 @@ type ClojureLine = clojure.Line
 
 // Translation is a program in the syntax of Rama's Clojure API.
 type Translation struct {
-	// Lines is the translation. It is empty if the program has Mistakes. It is also empty if there is nothing to
-	// translate, in which case Note says so.
+	// Lines holds the Clojure code. It is empty if the program has errors, which the Mistakes field lists. It is also
+	// empty if there is nothing to translate, which the Note field explains.
 	Lines    []ClojureLine
 	Mistakes []dataflow.Mistake
 	Note     string
@@ -41,8 +41,8 @@ func (t *Translation) String() string {
 // translateTimeout is the time limit for initializing a program's package variables and calling its module functions.
 const translateTimeout = time.Minute
 
-// Clojure translates the modules, RamaFns and RamaOps of a package. For a package without any, it translates the
-// package-level paths and schemas. It does not run Main.
+// Clojure translates the modules, RamaFns and RamaOps of a Go package to Clojure. If the package has none of these, it
+// translates the package-level paths and schemas. It does not run Main.
 func Clojure(ctx context.Context, files []exercises.File) (*Translation, error) {
 	if strangers := exercises.Strangers(files[0].Name, files[0].Text, files[1:]); len(strangers) > 0 {
 		return &Translation{Mistakes: strangers}, nil
@@ -75,7 +75,7 @@ func Clojure(ctx context.Context, files []exercises.File) (*Translation, error) 
 	}
 }
 
-// clojureJob does the work of Clojure in a child process. Its result is a Translation.
+// clojureJob is the part of the [Clojure] function that runs in the child process. Its result is a Translation.
 func clojureJob(_ context.Context, req []byte, l *sandbox.Link) error {
 	own, err := decode[ownFiles](req)
 	if err != nil {

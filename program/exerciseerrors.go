@@ -18,7 +18,8 @@ func CodeMistakes(e *exercises.Exercise) (solution, grader []dataflow.Mistake) {
 		Own: []exercises.File{{Name: ownFile, Text: e.Solution}}, Grader: e.GraderFor(e.Solution),
 	}
 	files, o := r.files()
-	// Clear Required, so that errors in the grader are reported at their positions in the grader.
+	// Report the grader's errors at their own positions. With the Required option set, a name that the grader cannot
+	// find would be reported as missing from the solution.
 	o.Required = nil
 	_, problems := interp.Check(files, o)
 	own, syntax := ownFiles(r.Own), isSyntax(problems)
@@ -33,7 +34,8 @@ func CodeMistakes(e *exercises.Exercise) (solution, grader []dataflow.Mistake) {
 	case !syntax && !declares(r.Own, func(ast.Decl) bool { return true }):
 		return []dataflow.Mistake{{At: ownFile + ":1:1", Text: "the solution declares nothing for the grader to check; " +
 			"make sure the file was saved completely"}}, nil
-	case len(solution) > 0 && !syntax: // errors in the solution cause follow-on errors in the grader
+	// Report only the solution's errors, because they cause follow-on errors in the grader.
+	case len(solution) > 0 && !syntax:
 		return solution, nil
 	case !syntax && !declares(r.Grader, isGrade):
 		return nil, []dataflow.Mistake{{At: at + ":1:1", Text: "missing func Grade(t *grade.T), which checks an answer; " +

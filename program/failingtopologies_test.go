@@ -76,8 +76,8 @@ var runModes = []struct {
 	{"compiled", RunOptions{}, RunNative},
 }
 
-// TestHindered checks that every execution mode reports a failing topology, even if the program never sees the failure
-// or never exits.
+// TestHindered checks that every execution mode reports a failing ("hindered") topology. This must work even if the
+// program never receives the error or never exits.
 func TestHindered(t *testing.T) {
 	for _, c := range []struct {
 		name, key, depot, end string
@@ -150,7 +150,7 @@ func TestHindered(t *testing.T) {
 // TestNotHinderedByFaults checks that an injected fault causes a retry, and is not reported as a failing topology.
 func TestNotHinderedByFaults(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
-	// A crash can also hit the thread that is answering MicrobatchInfo, so the program retries that call.
+	// Make the program retry MicrobatchInfo after an error, because an injected crash can make that call fail too.
 	text := strings.NewReplacer("KEY", "String", "DEPOT", "*streamed", "err != nil || END",
 		"err == nil && info.Failed == 0").Replace(pages)
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
@@ -168,7 +168,7 @@ func TestNotHinderedByFaults(t *testing.T) {
 	}
 }
 
-// TestHinderedAndReturned checks that a failure that Main returns is reported only once.
+// TestHinderedAndReturned checks that a topology's failure is not reported twice when Main also returns it as an error.
 func TestHinderedAndReturned(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
 	text := strings.NewReplacer("KEY", "Long", "DEPOT", "*streamed", "END", "info.Records == 0",

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// TestGraderReportsProgressOnlyOfSearches checks that a fault search reports progress at least once, even if it is
-// shorter than the reporting interval.
+// TestGraderReportsProgressOnlyOfSearches checks that grading reports progress only for exercises that run a fault
+// search. Even a very short search must report once.
 func TestGraderReportsProgressOnlyOfSearches(t *testing.T) {
 	g := grader(t)
 	for id, searches := range map[string]bool{"create-user": true, "library": true, "arithmetic": false} {

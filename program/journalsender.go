@@ -11,16 +11,16 @@ import (
 )
 
 const (
-	// fullFrame is the buffer size in bytes at which entries are sent. Batching pays off because
-	// even a small frame costs a few microseconds.
+	// fullFrame is the number of buffered bytes at which journal entries are sent to the parent process. Entries are
+	// batched because sending even a small frame takes a few microseconds.
 	fullFrame = 64 << 10
 	// sendEvery is the longest time that an entry stays buffered. It limits how much of the journal
 	// is lost when the program is killed.
 	sendEvery = 20 * time.Millisecond
 )
 
-// sender streams journal entries to the parent. The child does not need to store them, and the
-// journal survives if the child is killed.
+// sender streams journal entries from the child process that runs a program to its parent. The journal therefore takes
+// no memory in the child, and survives if the child is killed.
 type sender struct {
 	l *sandbox.Link
 
@@ -97,7 +97,7 @@ func sendEntries(l *sandbox.Link, es []*journal.Entry) error {
 	return s.flush()
 }
 
-// received collects the journal entries from a child.
+// The received type collects the journal entries that a child process has sent.
 type received struct {
 	dec     journal.Decoder
 	entries []*journal.Entry

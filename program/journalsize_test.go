@@ -94,8 +94,8 @@ func TestJournalOfAGrowingList(t *testing.T) {
 	}
 }
 
-// TestJournalOfLargeRecords checks that megabyte-sized records are journaled in full up to the limit and truncated
-// after it. The run still succeeds.
+// TestJournalOfLargeRecords checks that a run with many megabyte-sized records succeeds. The journal must keep whole
+// records until it reaches its size limit, and truncate later ones.
 func TestJournalOfLargeRecords(t *testing.T) {
 	out, _ := runMain(t, `LocalTransform("$$p", Key("a"), TermVal("*i"))`,
 		`appends(60, func(i int) any { return fmt.Sprint(i, strings.Repeat("x", 1_000_000)) })`, 5*time.Minute)

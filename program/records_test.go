@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// unmentioned is a program that never uses its package-level type Tile, like a program that only reads stored records.
-// It creates a Tile record from a local type with the same name, whose unexported field is dropped.
+// unmentioned is a program that declares a type Tile but never refers to it, as a program that only reads stored
+// records might. To obtain a Tile record, it uses a local type with the same name.
 const unmentioned = `package main
 
 import (

@@ -14,8 +14,8 @@ import (
 // minimizeTimeout is the time limit for minimizing the faults of a failing run.
 const minimizeTimeout = 5 * time.Second
 
-// histories runs the program with successive seeds until a run fails. It returns a note about the runs, and the error
-// of the failed run.
+// histories simulates the program repeatedly, with a new seed for each run (or "history"), until a run fails or all
+// requested runs are done. It returns a note about the runs, and the error of any failed run.
 func (s *simulator) histories(ctx context.Context, faults []sched.Fault) (note string, err error) {
 	var plan *sched.Plan
 	for s.Past.Done < s.Histories {
@@ -58,8 +58,8 @@ func (s *simulator) reproduce(
 ) (note string, _ error) {
 	needed := sched.ReproducingFaults(s.minimizeFaults(ctx, seed, happened), requested)
 	if len(needed) == len(happened) && s.simulate(ctx, seed, sched.NewPlan(seed, needed), false) == nil {
-		// Fall back to the requested faults, because the explicit list did not reproduce the failure. That can happen
-		// because the length of a delay depends on earlier random choices.
+		// Replaying the recorded faults did not reproduce the failure, so use the faults as the user requested them. A
+		// replay can differ because the length of a delay depends on earlier random choices.
 		needed = requested
 	}
 	nth := fmt.Sprintf("Simulated run %d of %d", s.Past.Done+1, s.Histories)
@@ -70,7 +70,8 @@ func (s *simulator) reproduce(
 		"run only if a single goroutine uses the cluster.", err
 }
 
-// again returns the command-line flags that reproduce a simulated run.
+// The again function returns the command-line flags that reproduce a simulated run. The flag --faults is included only
+// if the last argument is true.
 func again(seed uint64, faults string, some bool) string {
 	if !some {
 		return fmt.Sprintf("--seed %d", seed)
@@ -149,8 +150,8 @@ func describeInjected(plan *sched.Plan, faults []sched.Fault) string {
 	return s
 }
 
-// minimizeFaults minimizes the faults of a failing run. It removes chunks of decreasing size as
-// long as the run still fails.
+// minimizeFaults searches for a small subset of the injected faults that still makes the run fail. It tries to remove
+// large groups of faults first, and then smaller ones.
 func (s *simulator) minimizeFaults(ctx context.Context, seed uint64, faults []sched.Fault) []sched.Fault {
 	end := time.Now().Add(minimizeTimeout)
 	if limit, ok := ctx.Deadline(); ok { // leave time for the final run
@@ -165,8 +166,8 @@ func (s *simulator) minimizeFaults(ctx context.Context, seed uint64, faults []sc
 	})
 }
 
-// faultSummary describes faults for use in a sentence. It truncates a long list, so use sched.FaultWords to build a
-// command line.
+// faultSummary describes faults for use in a sentence. It truncates a long list, so the result is unsuitable for a
+// command line; use sched.FaultWords for that.
 func faultSummary(faults []sched.Fault) string {
 	if len(faults) == 0 {
 		return "none"

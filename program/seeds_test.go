@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestLimitOfHistories checks that the time limit applies to each simulated run separately.
+// TestLimitOfHistories checks that the time limit applies separately to each simulated run (or "history").
 func TestLimitOfHistories(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")
@@ -38,8 +38,8 @@ func TestLimitOfHistories(t *testing.T) {
 	}
 }
 
-// TestPausesOfHistories checks that polling with sleeps does not slow down a simulated run, because simulated time
-// advances with each response.
+// TestPausesOfHistories checks that a simulated run finishes quickly even if the program sleeps between polls. This
+// relies on simulated time advancing with each response to a poll.
 func TestPausesOfHistories(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
 	const text = `package main
@@ -86,8 +86,8 @@ func Main(context.Context) error {
 	}
 }
 
-// TestHistoryThatDoesNotRepeat checks that a failure that cannot be reproduced is reported with its original error.
-// This program fails only until a certain time.
+// TestHistoryThatDoesNotRepeat checks that a simulated run's error is reported even if repeating the run does not
+// reproduce it. To cause that, the test program stops failing after a certain time.
 func TestHistoryThatDoesNotRepeat(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")

@@ -25,8 +25,8 @@ type SessionOptions struct {
 	Stdout, Stderr io.Writer
 	// Files are the source files whose declarations are in scope.
 	Files []exercises.File
-	// Cluster is the address that the variable c connects to. If it is empty, c is an in-process
-	// cluster.
+	// Cluster is the address of the cluster that the REPL's predefined variable c connects to. If it is empty, c is an
+	// in-process cluster.
 	Cluster string
 	// Show is called with the value of each expression.
 	Show func(Shown)
@@ -44,8 +44,9 @@ type Session struct {
 	definitions   map[int]interp.Definition // the definitions that the child has reported
 	pendingOutput []sandbox.Frame           // output received during a completion request
 	n             int
-	inputName     string            // the name of the running input
-	inputs        map[string]string // maps the file name in an input's positions to the input's text
+	inputName     string // the name of the running input
+	// inputs holds the text of each REPL input, keyed by the pseudo file name that source positions use for it.
+	inputs map[string]string
 }
 
 // Answer is the result of running an input.
@@ -55,7 +56,7 @@ type Answer struct {
 	Warnings []dataflow.Mistake
 	// Notes are other messages, mainly about declarations that were removed.
 	Notes []string
-	// Changed and Removed list the names that reloading the files redefined or deleted.
+	// These fields list the names that were redefined or deleted when the session's files were reloaded.
 	Changed, Removed []string
 }
 
@@ -80,7 +81,7 @@ func NewSession(ctx context.Context, o SessionOptions) (*Session, *Answer, error
 	return s, a, nil
 }
 
-// sessionMB is the memory limit of a session. It is higher than a program's, because a session
+// sessionMB is the memory limit of a REPL session. It is higher than the limit for running a program, because a session
 // retains all code that it has run.
 const sessionMB = 2 * memoryMB
 
@@ -110,7 +111,8 @@ func (s *Session) Run(ctx context.Context, text string) (*Answer, error) {
 	return s.request(ctx, name, frameTyped, sessionInput{name, text})
 }
 
-// Typed returns the text of an earlier input. name is the file name that appears in the input's source positions.
+// Typed returns the text that the user typed for an earlier input. The argument is the pseudo file name that source
+// positions use for that input.
 func (s *Session) Typed(name string) (text string, ok bool) {
 	text, ok = s.inputs[name]
 	return text, ok
@@ -136,7 +138,8 @@ func (s *Session) request(ctx context.Context, name string, kind byte, what any)
 		return nil, err
 	}
 	s.inputName = name
-	// If sending fails, a panic in a goroutine has killed the child since the last input. Start a new child.
+	// A failed send means that the child process has died since the last input, for example from a panic in a
+	// goroutine. Start a new child.
 	if err := s.run.Send(kind, b); err != nil {
 		return s.restart(s.run.Wait())
 	}
@@ -230,9 +233,9 @@ func (s *Session) applyChanges(c *sessionChanges) {
 	}
 }
 
-// restorable determines what survives a restart of the child. It returns the definitions that a new child can restore,
-// in order, and the names of the variables that would be lost. The last result is true if variables in the session's
-// files would also lose their values.
+// restorable determines which parts of the session survive a restart of the child process. It returns the definitions
+// that can be restored, in order, and the names of the prompt's variables, which would be lost. The boolean is true if
+// variables in the session's files would also lose their values.
 func (s *Session) restorable() (ds []interp.Definition, variables []string, changeable bool) {
 	for _, n := range slices.Sorted(maps.Keys(s.definitions)) {
 		switch d := s.definitions[n]; {

@@ -76,8 +76,8 @@ func (p *prompt) runIn(ctx context.Context, text string) string {
 	return p.String()
 }
 
-// runUntilItPrints interrupts an input shortly after its first output, when it has reached the next
-// statement.
+// runUntilItPrints runs an input, and interrupts it shortly after its first output. The delay lets the code reach the
+// statement that follows the print.
 func (p *prompt) runUntilItPrints(text string) string {
 	p.t.Helper()
 	ctx, stop := context.WithCancel(p.t.Context())

@@ -24,7 +24,7 @@ type sessionRequest struct {
 	Definitions []interp.Definition
 }
 
-// sessionInput is an input to run. Name is the file name for its positions.
+// sessionInput is one REPL input to run. Name is the pseudo file name that its source positions use.
 type sessionInput struct{ Name, Text string }
 
 // completionRequest holds an input, and the offset at which the name to be completed ends.
@@ -48,8 +48,9 @@ type Shown struct {
 	Errors []dataflow.Mistake
 }
 
-// sessionChanges lists the definitions added and removed since the last report. The parent keeps
-// them in order to restore a new child. If All is set, New replaces all earlier definitions.
+// sessionChanges lists the REPL definitions that were added and removed since the child process last reported. The
+// parent tracks the definitions so that it can restore them after a restart of the child. If the All field is true, the
+// New field replaces all earlier definitions.
 type sessionChanges struct {
 	New  []interp.Definition
 	Gone []int
@@ -62,7 +63,7 @@ type sessionResult struct {
 	Warnings []dataflow.Mistake
 	Notes    []string
 	Changes  *sessionChanges // nil if no definition changed
-	// Changed and Removed list the names that reloading the files redefined or deleted.
+	// These fields list the names that were redefined or deleted when the session's files were reloaded.
 	Changed, Removed []string
 }
 
@@ -186,14 +187,15 @@ func (s *sessionChild) begin(ctx context.Context, r sessionRequest) error {
 	return sendResult(s.l, out)
 }
 
-// set assigns to a prompt variable, unless it was redeclared with an incompatible type.
+// set assigns a value to a predefined REPL variable, unless the user has redeclared the variable with an incompatible
+// type.
 func (s *sessionChild) set(name string, v any) {
 	if at, ok := s.Variable(name); ok && v != nil && reflect.TypeOf(v).AssignableTo(at.Type()) {
 		at.Set(reflect.ValueOf(v))
 	}
 }
 
-// renew replaces the prompt's ctx if it has been canceled.
+// renew gives the REPL's predefined ctx variable a new context if the previous one has been canceled.
 func (s *sessionChild) renew(ctx context.Context) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -311,8 +313,8 @@ func (s *sessionChild) sendResult(ctx context.Context, out sessionResult, proble
 	return sendResult(s.l, out)
 }
 
-// worthShowing drops a trailing nil error from a call's results. If the error is not nil, it
-// returns only the error.
+// worthShowing selects which results of a call the REPL prints. If the last result is a non-nil error, only that error
+// is printed. A nil error is omitted.
 func worthShowing(vs []reflect.Value) []reflect.Value {
 	last := len(vs) - 1
 	switch {

@@ -8,9 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// sessionJournal holds the journal of the last input, and the state before that input. A read-only input extends the
-// journal instead of replacing it. A user can therefore check the result of an append and still step through the
-// append.
+// sessionJournal holds the recording of the last REPL input for the stepper, and the state before that input. Each
+// input starts a new recording, unless it only reads data. A user can therefore check the result of an append and still
+// step through the append.
 type sessionJournal struct {
 	rec *journal.Recorder
 
@@ -74,7 +74,7 @@ func (s *sessionJournal) state() *journal.Fold {
 	return f
 }
 
-// settle makes the final state of this journal the initial state of the next.
+// settle prepares for a new recording. The state after the current entries becomes the initial state.
 func (s *sessionJournal) settle() {
 	for _, e := range s.entries {
 		s.before.Apply(e)
@@ -106,8 +106,8 @@ type journalHeader struct {
 	More            int
 }
 
-// send sends the journal to the parent. Entries are renumbered from 1, and references to earlier
-// entries become negative.
+// send sends the journal to the parent process. It renumbers the entries to start at 1. A reference to an entry of an
+// earlier REPL input gets a negative ID.
 func (s *sessionJournal) send(l *sandbox.Link) error {
 	s.mu.Lock()
 	head := journalHeader{Name: s.name, Entries: len(s.entries), More: s.omitted}
@@ -123,7 +123,8 @@ func (s *sessionJournal) send(l *sandbox.Link) error {
 		return err
 	}
 	shifted := make([]*journal.Entry, 0, len(es)+len(before))
-	// Put the input's own entries first, so that they have priority if the size limit is reached.
+	// Send the entries of the REPL input before those that describe the initial state, so that the input has priority
+	// if the size limit is reached.
 	for _, e := range append(es, before...) {
 		other := *e
 		for _, id := range []*int64{&other.ID, &other.Event, &other.Cause} {

@@ -14,8 +14,8 @@ import (
 type Steps struct {
 	// Text is the source text of the input.
 	Text string
-	// Before holds the entries that rebuild the state as it was before the input. Entries holds the journal from the
-	// input onward.
+	// The Before field holds the journal entries that rebuild the state preceding the input. The Entries field holds
+	// the journal from the input onward.
 	Before, Entries []*journal.Entry
 	// Source is the file or input that most entries refer to.
 	Source exercises.File

@@ -27,8 +27,8 @@ func whatItWaitsFor(end sandbox.Outcome) string {
 // topologyFails is appended to the timeout message if a topology was failing.
 const topologyFails = "; a topology is failing, so the program may be waiting for a result that will never arrive"
 
-// whereTopologiesFail returns the timeout message for a program with failing topologies. It omits the general advice,
-// because the program is probably polling a PState that those topologies should write.
+// whereTopologiesFail returns the timeout message for a program with failing topologies. It drops the default advice to
+// look for an infinite loop, because the program is probably waiting for data that those topologies should write.
 func whereTopologiesFail(end sandbox.Outcome) string {
 	said, _, _ := strings.Cut(end.Message, "; look for ")
 	return said + topologyFails

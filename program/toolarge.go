@@ -12,8 +12,9 @@ import (
 // million numbers, can exhaust the memory limit by themselves.
 const largeFile = 1 << 20
 
-// whileLoading explains the outcome of a program that stopped before its package variables were initialized. If no
-// statement ran or the file is large, the message blames the file's size instead of a loop.
+// whileLoading corrects the message for a program that ran out of time or memory while it was being loaded. The default
+// message suggests looking for a loop. If no statement has run yet or the source file is large, the new message blames
+// the file's size.
 func whileLoading(o sandbox.Outcome, name string, size int, limit time.Duration) sandbox.Outcome {
 	if o.Pos != "" && size < largeFile {
 		return o

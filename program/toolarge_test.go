@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// TestWhileLoading checks that the message does not suggest looking for a loop if a program stops before any of its
-// statements has run.
+// TestWhileLoading checks the message for a program that exceeds a limit before any statement has run. The usual advice
+// to look for an infinite loop would be wrong, and must not appear.
 func TestWhileLoading(t *testing.T) {
 	const loop = "look for an infinite loop"
 	for _, c := range []struct {

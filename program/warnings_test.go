@@ -39,10 +39,11 @@ func gradeHere(t *testing.T, e *exercises.Exercise, file []byte) (grade.Result, 
 	return r, out
 }
 
-// TestNoSlipsInSolutions checks that correct answers produce no warnings, so that learners can trust a warning.
+// TestNoSlipsInSolutions checks that correct answers produce no warnings about likely mistakes ("slips").
 func TestNoSlipsInSolutions(t *testing.T) {
 	for _, e := range exercises.All().Exercises {
-		if e.Commands != "" { // they need a cluster
+		// Skip the exercises that need a cluster.
+		if e.Commands != "" {
 			continue
 		}
 		files := append([]exercises.Answer{{Name: "solution", Text: e.Solution}}, e.Right()...)
@@ -54,8 +55,8 @@ func TestNoSlipsInSolutions(t *testing.T) {
 	}
 }
 
-// TestSlipIsTheFinding omits the * from a variable's name. It checks that the finding starts with the resulting warning
-// and its position.
+// TestSlipIsTheFinding makes a small slip in a solution: it omits the * from a variable's name, which causes a warning.
+// The grader's finding must start with that warning and its position.
 func TestSlipIsTheFinding(t *testing.T) {
 	e := exercises.All().Find("mend-the-counts")
 	for _, with := range []string{`HashPartition("k1")`, `HashPartition("k2")`} {

@@ -19,7 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
-// unhandled returns a warning if no topology has a branch for a record, and "" otherwise.
+// unhandled returns a warning if none of the depot's topologies handles records of this type. Otherwise it returns "".
 func unhandled(p *task.Program, depot string, record any) string {
 	types := p.Unhandled(depot, record)
 	if types == nil {
@@ -144,7 +144,8 @@ func failedAppend(err error, sent bool, module ...string) error {
 	f := client.FailedAppend(err, sent)
 	text := strings.Replace(f.Error, err.Error(), errorText(err), 1)
 	switch {
-	// The input is invalid or the cluster is unreachable. The error already says what to do.
+	// The record was never sent, because the input is invalid or the cluster is unreachable. Use the original error,
+	// which already says what to do.
 	case !sent:
 		f.Error = err.Error()
 		return &failure{err, exitUsage, f}

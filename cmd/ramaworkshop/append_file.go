@@ -125,8 +125,8 @@ func (f *importFlags) prepare(cmd *cobra.Command, module, depot string, job *imp
 		return err
 	}
 	job.reader.NoTags, job.reader.MaxValues = f.noTags, f.maxValues
-	// Relax the default --max-values limit for JSON Lines. The limit exists only to prevent a whole JSON document from
-	// being read as one record.
+	// Relax the default of --max-values, which limits the size of a record, for JSON Lines input. The limit only guards
+	// against importing one huge JSON document as a single record by mistake.
 	if !cmd.Flags().Changed("max-values") {
 		job.reader.TrustLines = true
 		if format == transfer.Lines || linesName.MatchString(f.file) {
@@ -196,8 +196,8 @@ func (f *importFlags) run(cmd *cobra.Command, module, depot string) error {
 	return err
 }
 
-// resume returns a command line that repeats this import, but omits the lines or array elements listed in skip. If
-// liftLimit is true, the command also turns off --max-values.
+// resume returns a command line that continues this import. The skip argument lists the lines or array elements to
+// leave out. If liftLimit is true, the command also turns off --max-values.
 func (f *importFlags) resume(
 	cmd *cobra.Command, module, depot string, format transfer.Format, skip transfer.Ranges, liftLimit bool,
 ) string {
@@ -218,8 +218,8 @@ func (f *importFlags) resume(
 	if f.noTags {
 		words = append(words, "--no-tags")
 	}
-	// Name the format explicitly. If the user edits the input, another format could be detected, which would change
-	// what --skip counts.
+	// Pass --format explicitly, because the format determines whether --skip counts lines or array elements. Automatic
+	// detection might choose a different format after the user has edited the input.
 	if len(skip) > 0 || cmd.Flags().Changed("format") {
 		words = append(words, "--format", string(format))
 	}
@@ -265,7 +265,8 @@ func saveReport(text string) (file string, err error) {
 	return f.Name(), errors.Join(err, f.Close())
 }
 
-// report returns the text and the exit status of an import that stopped early. The resume command is never abbreviated.
+// report returns the message and the exit status for an import that stopped early. The list callback formats, and may
+// abbreviate, the ranges of records in the message. The suggested command to resume the import is always complete.
 func (f *importFlags) report(
 	err error, out importResult, module string, skipped transfer.Ranges, list func(transfer.Ranges) string,
 ) (text string, code int) {

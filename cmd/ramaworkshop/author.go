@@ -39,8 +39,8 @@ func newCourse(f *flags) *cobra.Command {
 			}
 			match := workshop.MatchOutline
 			if dir == "" {
-				// Use a stricter match for the default folder. Its name is derived only from the name of SOURCE, so the
-				// folder may belong to a different course with the same name.
+				// The default folder is named after the course's source, so it may already hold a different course with
+				// the same name. To detect that, also compare the exercises' start files.
 				match = workshop.MatchStarts
 				usual, err := workshop.DefaultDir()
 				if err != nil {

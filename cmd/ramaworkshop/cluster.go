@@ -87,7 +87,7 @@ func (f *flags) local() (*local.Cluster, error) {
 	return c, err
 }
 
-// nodeCommand returns a command that takes a node's name as its argument and calls do with it. On success, the command
+// nodeCommand returns a command that takes a node's name and passes it to the given callback. On success, the command
 // prints successFormat, formatted with the node's name.
 func (f *flags) nodeCommand(name, short, long string, do func(*local.Cluster, context.Context, string) error,
 	successFormat string) *cobra.Command {

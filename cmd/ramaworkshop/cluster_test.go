@@ -29,8 +29,8 @@ type learner struct {
 	env   []string     // additional environment variables for the learner's commands
 }
 
-// newLearner returns a learner with a new folder. A guard process removes the folder's cluster when the guard's
-// standard input is closed. That happens at the end of the test, and also if the test process is killed.
+// newLearner returns a learner with a new workshop folder. It also starts a cleanup process, which deletes the folder's
+// cluster when its own standard input is closed. The cluster is therefore deleted even if the test process is killed.
 func newLearner(t *testing.T) *learner {
 	l := &learner{T: t, dir: filepath.Join(t.TempDir(), "workshop")}
 	guard := exec.Command("sh", "-c", `read line; exec ramaworkshop --dir "$0" cluster down`, l.dir)
@@ -165,7 +165,8 @@ func TestClusterUpDown(t *testing.T) {
 // TestClusterStop checks that a stopped cluster restarts with its nodes, its modules and their data, even if one of the
 // nodes was paused.
 func TestClusterStop(t *testing.T) {
-	suite.OnlyLong(t) // .ci/run also runs this test
+	// Skip this test in the default suite. CI still runs it (see .ci/run).
+	suite.OnlyLong(t)
 	t.Parallel()
 	l := newLearner(t)
 	l.sees("!has no cluster", "cluster", "stop")
@@ -286,7 +287,8 @@ func TestClusterFaults(t *testing.T) {
 	l.sees("processed", "append", "Words", "*words", `"hello"`)
 	l.sees("2", "select", "Words", "$$counts", `Key("hello")`)
 
-	// Temporarily move away the data directory of node1's workers.
+	// Check that scaling fails while the workers' data directory is missing, and that the module recovers once the
+	// directory is restored.
 	modules := filepath.Join(l.dir, ".cluster", "node1", "modules")
 	l.sees("Killed node1", "cluster", "kill", "node1")
 	if err := os.Rename(modules, modules+"-away"); err != nil {
@@ -315,8 +317,10 @@ func TestClusterFaults(t *testing.T) {
 	l.sees("Paused node1", "cluster", "pause", "node1")
 	pids := l.pids()
 
-	// Check that a node reports an error if its data directory is a regular file. It is safe for this cluster to use
-	// the default ports, because no other parallel test uses them.
+	// Check that a node fails to start if its data directory has been replaced with a regular file.
+	//
+	// Parallel tests normally reserve their ports. The node added here can use the default ports, because no other
+	// parallel test does.
 	l.sees("Nodes started: node2.", "cluster", "up", "--nodes", "2")
 	l.sees("Killed node2", "cluster", "kill", "node2")
 	data := filepath.Join(l.dir, ".cluster", "node2")
@@ -331,7 +335,8 @@ func TestClusterFaults(t *testing.T) {
 
 // TestClusterLostWorker checks that the workers on the other nodes still report their data when a node is down.
 func TestClusterLostWorker(t *testing.T) {
-	suite.OnlyLong(t) // .ci/run also runs this test
+	// Skip this test in the default suite. CI still runs it (see .ci/run).
+	suite.OnlyLong(t)
 	t.Parallel()
 	l := newLearner(t)
 	// Use three nodes. With two, the surviving node would have no quorum to declare the other node lost.
@@ -390,8 +395,7 @@ func TestClusterPartition(t *testing.T) {
 	until("it knows that, too", "alive alive alive with a leader", "--cluster", address)
 }
 
-// removeLive removes a directory while a running node may still be creating files in it, such as the file of the disk
-// probe.
+// removeLive removes a directory of a running node. It retries, because the node may create files there at any time.
 func removeLive(t *testing.T, dir string) {
 	t.Helper()
 	suite.Eventually(t, dir+" is removed", func() bool { return os.RemoveAll(dir) == nil })

@@ -32,7 +32,8 @@ func (r *targetFlags) add(cmd *cobra.Command) {
 		"directory with the client certificate, if the nodes use TLS (default: RAMAWORKSHOP_TLS_DIR)")
 }
 
-// selects the cluster that a command connects to. It returns the first address that is available from these sources:
+// chooseCluster selects the cluster that a command connects to. It returns the first address that is available from
+// these sources:
 //
 //  1. flag, the value of --cluster;
 //  2. the workshop folder's cluster, if --dir names the folder;
@@ -73,7 +74,8 @@ func clusterAround(path string) string {
 	}
 	address, err := c.Address()
 	if nodes, _ := c.Nodes(); err != nil && len(nodes) > 0 {
-		// Return the first node's address anyway, so that the program reports a connection error.
+		// The cluster exists, but has no usable node. Return the first node's address, so that the program reports a
+		// connection error.
 		return nodes[0].RPC
 	}
 	return address

@@ -18,9 +18,8 @@ import (
 
 // up starts a new cluster of at most five nodes on ports that are reserved for the test.
 //
-// A parallel test must use this method instead of running "cluster up" on an empty folder. That command takes the first
-// free ports, which may belong to another test's cluster that is starting or has a node down. The two clusters would
-// then contact each other's nodes.
+// Parallel tests must use this method to create a cluster. A plain "cluster up" takes the first free ports, which may
+// belong to a stopped or starting node of another test. The two clusters would then contact each other's nodes.
 func (l *learner) up(nodes int) {
 	l.Helper()
 	if _, err := workshop.Open(l.dir); err != nil {

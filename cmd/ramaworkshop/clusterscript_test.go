@@ -80,8 +80,8 @@ func interrupt(t *testing.T, node *served, args ...string) string {
 		if !cmd.ProcessState.Exited() && delay < waitLimit/4 {
 			continue
 		}
-		// Check the duration too. A command that ignores the signal exits with the same status, but only after
-		// shutdownTimeout.
+		// Check that the command exited promptly. The exit status alone proves nothing, because a command that ignores
+		// the signal also exits with 130 after shutdownTimeout.
 		if took := time.Since(begun); cmd.ProcessState.ExitCode() != 130 || took > shutdownTimeout/2 {
 			t.Errorf("it leaves with %v after %v", cmd.ProcessState, took)
 		}
@@ -202,11 +202,11 @@ func eventuallyPrints(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// outrun runs a command that must finish while a module is still sleeping. If the command fails, outrun doubles the
-// sleep and retries.
+// outrun is a script command that runs ramaworkshop in a race against a time.Sleep call in a module's source file. If
+// ramaworkshop fails, outrun doubles the sleep in that file and retries.
 func outrun(ts *testscript.TestScript, _ bool, args []string) {
 	for range 6 {
-		// "Already exists" counts as success: an earlier attempt submitted the launch before it crashed.
+		// Treat "already exists" as success. It means that an earlier attempt did submit the module's launch.
 		if ts.Exec("ramaworkshop", args[1:]...) == nil || strings.Contains(ts.ReadFile("stderr"), "already exists") {
 			return
 		}

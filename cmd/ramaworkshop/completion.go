@@ -34,7 +34,8 @@ func pstates(p *task.Program, _ []string) (out []string) {
 	return out
 }
 
-// schemas offers no completions for a path argument, but makes the shell show the PState's schema.
+// schemas is the completer for a PState path argument. It offers no candidates, and shows the PState's schema as a
+// hint.
 func schemas(p *task.Program, args []string) (out []string) {
 	for _, s := range p.PStates {
 		if s.Name == args[1] && s.Schema != nil {
@@ -65,8 +66,8 @@ func queries(p *task.Program, _ []string) (out []string) {
 	return out
 }
 
-// configurable returns the names of the topologies and depots, which can have options, followed by the names of the
-// module-wide options.
+// configurable returns shell completions for setting an option. They are the names of the module's topologies and
+// depots, followed by the names of the module-wide options.
 func configurable(p *task.Program, _ []string) []string {
 	return slices.Concat(streams(p, nil), microbatches(p, nil), queries(p, nil), depots(p, nil), p.OptionNames(""))
 }

@@ -18,10 +18,10 @@ import (
 // flagValue is a flag's value and its origin.
 type flagValue struct {
 	value string
-	// raw is the text as written, including any quotes and trailing comment. Earlier releases used this text as the
-	// value.
+	// raw is the text as written, including any quotes and trailing comment. It is needed to find data directories
+	// created by earlier releases, which treated all of this text as the path.
 	raw string
-	// from is the origin of the value: FILE:LINE, the name of an environment variable, or the flag.
+	// The from field says where the value was set: FILE:LINE, the name of an environment variable, or the flag.
 	from   string
 	inFile bool
 	// err is why the value cannot be used. It is not reported if the value is overridden.
@@ -129,7 +129,7 @@ func configValue(raw string) (string, error) {
 // the whole list or each item.
 func configList(raw string) (string, error) {
 	value := cutConfigComment(raw)
-	// An IPv6 address also starts with "[", but ends with its port, so it is not mistaken for a list.
+	// Strip the list's brackets. An IPv6 address such as [::1]:80 is not affected, because it does not end with "]".
 	if strings.HasPrefix(value, "[") && strings.HasSuffix(value, "]") {
 		value = value[1 : len(value)-1]
 	}

@@ -56,7 +56,8 @@ func TestDamagedExercises(t *testing.T) {
 			"no-hop.diff (in the patched file, main.go:17:16)", "start solution right/other"},
 	} {
 		t.Run(c.want, func(t *testing.T) {
-			// The default suite runs only the first graded case and the first ungraded case.
+			// The default suite runs only two cases: one in which part of the damaged exercise is still graded, and one
+			// in which none of it is.
 			if graded := c.checked != ""; seen[graded] {
 				suite.OnlyLong(t)
 			} else {
@@ -127,8 +128,8 @@ func checkedDraft(t *testing.T, g exercises.Grader, dir string) string {
 	return out.String()
 }
 
-// TestGoesOnWithDamaged checks that an exercise that continues from a broken solution has no start file until that
-// solution is fixed.
+// TestGoesOnWithDamaged covers an exercise whose start file is the previous exercise's solution. If that solution is
+// broken, the course check must treat the later exercise as having no start file.
 func TestGoesOnWithDamaged(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -142,7 +143,7 @@ func TestGoesOnWithDamaged(t *testing.T) {
 	}
 	g := program.NewGrader()
 	defer g.Close()
-	// Expect a problem, because the second exercise's start file already passes.
+	// A start file must fail its grader. The second exercise's start file passes, so expect the check to report it.
 	if said := checkedDraft(t, g, dir); !strings.Contains(said, "✗ second start") {
 		t.Errorf("the start is right:\n%s", said)
 	}

@@ -50,7 +50,8 @@ func newDeploy(f *flags) *cobra.Command {
 			if l.Replication < 1 {
 				return fmt.Errorf("--replication-factor must be at least 1, but got %d", l.Replication)
 			}
-			// By default, create one worker per replica, so that each node of a replica group can lead a worker.
+			// By default, create as many workers as the replication factor, so that each node with a replica can be the
+			// leader of one worker.
 			if !cmd.Flags().Changed("workers") {
 				l.Workers = max(1, min(l.Threads, l.Replication))
 			}
@@ -208,8 +209,8 @@ func deployed(w io.Writer, m status.Row) error {
 	return err
 }
 
-// printReadings prints which topologies an update removed or added, and what happens to their
-// records.
+// printReadings prints how an update changes which topologies read which depots. For example, it reports that a new
+// topology will skip a depot's existing records.
 func printReadings(w io.Writer, all []deploy.Reading) error {
 	begun := false
 	for _, r := range all {

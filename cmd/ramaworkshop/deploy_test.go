@@ -20,7 +20,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// visits counts page visits. ANSWER is a placeholder for the value that an append returns.
+// visits is the source of a module that counts page visits. Tests replace ANSWER with the value that an append should
+// return.
 const visits = `package visits
 
 import (
@@ -178,9 +179,8 @@ func TestDeploy(t *testing.T) {
 	killWorker(t, first)
 	l.advance(t)
 	l.stop(t)
-	// The count may exceed the number of acknowledged appends for two reasons. First, a failed append may still have
-	// been stored. Second, a record that was in flight when the worker died may be processed twice. That can happen
-	// even to an acknowledged record, because the completion report of its last event can be lost.
+	// Allow the module to count more visits than were acknowledged. A failed append may still have been stored, and a
+	// record that was in flight when the worker died may be processed twice.
 	n := counted(t, c) - before
 	if l.done.Load() == 0 || n < l.done.Load() || n > l.done.Load()+l.failed.Load()+appenders {
 		t.Errorf("%d visits were acknowledged, %d are not known to be, and %d are counted", l.done.Load(), l.failed.Load(), n)

@@ -23,8 +23,8 @@ type deployer struct {
 	*learner
 	folder *workshop.Folder
 	grader *program.Grader
-	// patience is how long to wait for the expected verdict. Replicas may still be recovering after a command has
-	// returned.
+	// patience is how long to retry grading until the expected verdict appears. Retries are needed because replicas may
+	// still be recovering after a command has returned.
 	patience time.Duration
 }
 
@@ -44,8 +44,8 @@ func newDeployer(t *testing.T, chapter string) (d *deployer, all []*exercises.Ex
 	return d, all
 }
 
-// checkExercise checks the verdicts of an exercise. It tries the wrong commands, then the correct commands, and then
-// the other answer files.
+// checkExercise checks that each sample answer of a cluster exercise gets its expected verdict. It tries the wrong
+// command sequences first, then the correct one, and then the other answer files.
 func (d *deployer) checkExercise(e *exercises.Exercise) {
 	d.Helper()
 	for _, w := range e.Wrong() {
@@ -128,7 +128,7 @@ func (d *deployer) runCommands(e *exercises.Exercise, text []byte, commands stri
 // checks that the initial state fails, that wrong commands and wrong files produce the expected findings, and that the
 // solution passes.
 func TestExercisesOnCluster(t *testing.T) {
-	suite.OnlyLong(t) // .ci/run also runs this test
+	suite.OnlyLong(t)
 	d, all := newDeployer(t, "deploy")
 	d.wantFinding("no-cluster", all[0], "without a cluster", all[0].Start, "")
 	for _, e := range all {
@@ -160,14 +160,16 @@ func TestProductionExercisesOnCluster(t *testing.T) {
 	}
 	d.wantFinding("no-cluster", all[0], "without a cluster", all[0].Start, "")
 	for _, e := range all {
-		if e.ID == "diagnose" { // see TestDrillExercisesOnCluster
+		// Skip this exercise, because TestDrillExercisesOnCluster covers it.
+		if e.ID == "diagnose" {
 			continue
 		}
 		d.patience = 0
 		d.wantFinding("*", e, "the answer without the commands", e.Solution, "")
 		d.patience = waitLimit
 		if d.checkExercise(e); t.Failed() {
-			return // each exercise needs the cluster as the previous one left it
+			// Stop here, because each exercise depends on the cluster state that the previous one leaves.
+			return
 		}
 		// Check that the exercise still passes after a restart, which may change the leaders.
 		if e.ID == "kill-the-leader" {
@@ -176,8 +178,8 @@ func TestProductionExercisesOnCluster(t *testing.T) {
 	}
 }
 
-// checkWatcher checks that a watcher of the cluster is notified of an append, even though an append changes neither
-// nodes nor modules.
+// checkWatcher checks that workshop.ClusterChanges reports an append to a depot, and not only changes to nodes and
+// modules.
 func (d *deployer) checkWatcher() {
 	d.Helper()
 	var told atomic.Int64

@@ -213,7 +213,8 @@ func TestKilledAtEachStage(t *testing.T) {
 	}
 }
 
-// restart starts a killed node. The command fails until the old process has released the data directory.
+// restart starts a killed node. It retries, because starting fails until the old process has released the data
+// directory.
 func (x *trial) restart(node int) {
 	x.Helper()
 	suite.Eventually(x.T, "the killed node can be started", func() bool {

@@ -20,7 +20,7 @@ type offsets struct {
 	Partition int   `json:"partition"`
 	Start     int64 `json:"start"`
 	End       int64 `json:"end"`
-	// Silent explains why the range is unknown. It is empty if the range is known.
+	// The Silent field holds the error if the range could not be read.
 	Silent string `json:"silent,omitempty"`
 }
 
@@ -30,7 +30,7 @@ const offsetsTimeout = 5 * time.Second
 // spans holds the offset ranges of all partitions of a depot.
 type spans []offsets
 
-// Lacks implements the partialResult interface.
+// Lacks describes the partitions whose offsets are missing from the result. It implements partialResult.
 func (all spans) Lacks() string {
 	n := 0
 	for _, o := range all {
@@ -67,7 +67,7 @@ type partitionRange struct {
 	fails   int // the number of records so far whose migration failed
 }
 
-// Lacks implements the partialResult interface.
+// Lacks describes the records that are missing because their migration failed. It implements partialResult.
 func (p *partitionRange) Lacks() string {
 	if p.fails == 0 {
 		return ""

@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// where returns the path of the workshop folder that a command uses. In order of precedence, that is --dir, the
-// workshop folder that contains one of args, the workshop folder that contains the working directory, or the default
-// folder.
+// The where method returns the path of the workshop folder that a command uses. It uses --dir if that is set. Otherwise
+// it looks for a workshop folder that contains one of the arguments or the working directory, and finally falls back to
+// the default folder.
 func (f *flags) where(args ...string) (string, error) {
 	if f.dir != "" {
 		return f.dir, nil
@@ -56,7 +56,7 @@ func (f *flags) course() (*workshop.Course, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Print the notes now, because a later command would not repeat most of them.
+	// Print the notices from opening the folder now, because most of them are produced only once.
 	folder.Tell(func(note string) { fmt.Fprintln(os.Stderr, note) })
 	return &workshop.Course{Catalog: folder.Catalog, Chapters: folder.Chapters, Route: folder.Route()}, nil
 }

@@ -29,7 +29,7 @@ const (
 	drillLimit  = 2 * time.Minute
 )
 
-// The faults that a drill can inject. The exercise "diagnose" uses the same names.
+// The faults that a drill (a troubleshooting practice run) can inject. The exercise "diagnose" uses the same names.
 const (
 	poisonRecord     = "poison record"
 	hotPartition     = "hot partition"
@@ -44,7 +44,7 @@ func (s drillSeed) cause() string {
 	return []string{poisonRecord, hotPartition, pausedNode, networkPartition}[s%4]
 }
 
-// place selects one of n locations.
+// place uses the seed to choose one of n possible locations for the fault, such as a node.
 func (s drillSeed) place(n int) int { return int(s/4) % n }
 
 func newClusterDrill(f *flags) *cobra.Command {
@@ -173,8 +173,8 @@ func (d drill) run(ctx context.Context) error {
 	return d.SetDrill(local.Drill{Cause: d.seed.cause(), Where: where, At: time.Now()})
 }
 
-// sendOrders appends the drill's orders, and returns the task that received the most. If the cause is a hot partition
-// or a poison record, the orders themselves produce the fault.
+// sendOrders appends sample orders to the drill's module, and returns the task that received the most. In a drill for a
+// hot partition or a poison record, these orders cause the fault.
 func (d drill) sendOrders(ctx context.Context, address string) (busiest int, err error) {
 	const orders, stores = 400, 100
 	c, err := rama.OpenCluster(ctx, address)
@@ -212,9 +212,10 @@ func (d drill) sendOrders(ctx context.Context, address string) (busiest int, err
 	return slices.Index(sizes, slices.Max(sizes)), nil
 }
 
-// inject pauses or partitions a node if the drill calls for that; sendOrders has already caused the other kinds of
-// fault. It then waits until "status" shows the fault, unless the fault is a hot partition. It returns the location of
-// the fault.
+// inject completes the drill's fault and returns its location. For a node fault, it pauses or partitions a node. The
+// other faults were already caused by sendOrders.
+//
+// Except for a hot partition, inject waits until the status command would show the fault.
 func (d drill) inject(ctx context.Context, nodes []string, busiest int) (where string, err error) {
 	const what = "the fault to take effect"
 	switch where = nodes[d.seed.place(len(nodes))]; d.seed.cause() {

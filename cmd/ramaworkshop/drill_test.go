@@ -20,7 +20,8 @@ func TestDrillExercisesOnCluster(t *testing.T) {
 	d.up(3)
 	d.patience = waitLimit
 	d.wantFinding("no-drill", e, "before a drill", e.Solution, "")
-	d.checkExercise(e) // the exercise's own commands cover the hot partition
+	// This call covers the hot partition fault, which the exercise's own commands inject.
+	d.checkExercise(e)
 	const failing, lost = `\*orders (partition \d) offset`, `on (node\d) is lost`
 	for _, c := range []struct{ seed, cause, symptom, finding, repair string }{
 		{

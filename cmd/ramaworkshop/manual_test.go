@@ -10,7 +10,7 @@ import (
 )
 
 // manualSamples returns the Go samples of the manual. It skips clients.md, program.md and dsl.md, which have their own
-// tests. The samples in the first two need a cluster or the Go compiler.
+// tests.
 func manualSamples(t *testing.T) (samples []string) {
 	t.Helper()
 	pages, err := filepath.Glob("../../docs/*.md")

@@ -77,7 +77,8 @@ func TestManyTasks(t *testing.T) {
 		"/pstates/$$one":           "&#34;alone&#34;",
 		"/workers/0":               "and 2032 more",
 	} {
-		// Mark the request as a refresh with X-Again, so that the server waits longer for the workers.
+		// Send X-Again to mark the request as an automatic page refresh. The server waits longer for the workers on a
+		// refresh than on an initial page load.
 		answer := l.get("/modules/Wide"+path, "X-Again", "1")
 		if !strings.HasPrefix(answer, "200") || !strings.Contains(answer, want) || len(answer) > 150_000 {
 			t.Errorf("%s has %d bytes, and should have %q:\n%.3000s", path, len(answer), want, answer)

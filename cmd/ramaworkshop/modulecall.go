@@ -78,11 +78,12 @@ func targetOf(cmd *cobra.Command) *targetFlags {
 	return &targetFlags{cmd: cmd, cluster: cmd.Flag("cluster").Value.String(), tlsDir: cmd.Flag("tls-dir").Value.String()}
 }
 
-// partialResult is a result that may be incomplete. Lacks describes the missing part, or returns "".
+// partialResult is a command result that may be incomplete. Its Lacks method describes the missing part, or returns ""
+// if nothing is missing.
 type partialResult interface{ Lacks() string }
 
-// unlessInterrupted runs do in a goroutine, and waits until do returns or ctx is done. It is needed because do may
-// block indefinitely, for example on a worker.
+// unlessInterrupted runs a function in a goroutine, and waits until it returns or ctx is done. This lets the user
+// interrupt a call that may block indefinitely, such as a request to an unresponsive worker.
 func unlessInterrupted(ctx context.Context, do func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- do() }()
@@ -164,7 +165,7 @@ func pstateOf(c *client.Opened, module, name string) (*pstate.Schema, error) {
 	return nil, cliargs.PState(name, pstates(p, nil))
 }
 
-// printed formats a value with value.Printable, or with value.JSON for JSON output.
+// The printed type wraps a value for output. It uses value.Printable for text and value.JSON for JSON.
 type printed struct{ v any }
 
 func (p printed) String() string { return value.Printable(p.v) }

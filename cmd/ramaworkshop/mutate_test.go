@@ -7,7 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestCourseMutants checks that the built-in graders reject every mutant that is not recorded as equivalent.
+// TestCourseMutants checks that the built-in graders reject every mutant (an automatically altered solution), except
+// those recorded as equivalent to the original.
 func TestCourseMutants(t *testing.T) {
 	suite.OnlyLong(t)
 	var out strings.Builder

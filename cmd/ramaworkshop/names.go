@@ -61,7 +61,8 @@ func newNames(f *flags) *cobra.Command {
 	return cmd
 }
 
-// namesOf returns the rows of the name tables that match a word. text is "" if there are none.
+// namesOf looks up a word in the tables of equivalent Go, Clojure and Java names. It returns the matching rows, both as
+// text and as tables. The text is empty if nothing matches.
 func namesOf(word string) (text string, tables []lessons.NameTable) {
 	if tables = lessons.FindNames(word); len(tables) == 0 {
 		return "", nil
@@ -69,7 +70,7 @@ func namesOf(word string) (text string, tables []lessons.NameTable) {
 	return lessons.NamesText(tables) + "\n\n" + readMore(word, tables), tables
 }
 
-// readMore lists the lessons that are most relevant to the matches.
+// readMore suggests the lessons that are most relevant to the names in the given tables.
 func readMore(word string, tables []lessons.NameTable) string {
 	var names []string
 	for _, t := range tables {

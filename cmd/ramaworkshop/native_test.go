@@ -20,7 +20,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// nativeShop imports net/http, a third-party library, and a package of its own.
+// nativeShop is the source of a module for "deploy --native". It imports net/http, a third-party library, and a package
+// of its own.
 const nativeShop = `package shop
 
 import (
@@ -92,8 +93,8 @@ func writeFiles(t *testing.T, dir string, files map[string]string) {
 	}
 }
 
-// newNativeApp creates a Go module for an application. Its go.mod and go.sum omit the dependencies that only a worker
-// needs, because "go mod tidy" would remove them.
+// newNativeApp creates the Go module of a sample application. As after "go mod tidy", its go.mod and go.sum omit the
+// dependencies that only the worker binary needs.
 func newNativeApp(t *testing.T) (dir string) {
 	suite.ShareBuildCache(t)
 	// Set the Go cache locations explicitly, because the learner's commands run with a different home directory.
@@ -214,7 +215,7 @@ func TestNative(t *testing.T) {
 	}
 	works("eu")
 
-	// Check that the backup alone suffices for a restore.
+	// Check that the module can be restored from a backup after the nodes' copies of its binary have been deleted.
 	backups := t.TempDir()
 	l.sees("Created backup", "backup", "Shop", "--to", backups)
 	l.sees("Destroyed", "destroy", "Shop")

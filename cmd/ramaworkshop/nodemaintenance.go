@@ -34,15 +34,15 @@ func newNode() *cobra.Command {
 	return cmd
 }
 
-// findNode returns the node with the given name. If a lost voter and its replacement share the
-// name, it returns the running one.
+// findNode returns the node with the given name. If a lost node and its replacement share the name, it returns the one
+// that is running.
 func findNode(ctx context.Context, c *api.Client, name string) (api.Node, error) {
 	nodes, err := c.Nodes(ctx)
 	if err != nil {
 		return api.Node{}, err
 	}
 	var names []string
-	// Take the first match, because a live node is listed before a missing voter with the same name.
+	// Take the first match. If a lost node and its replacement share the name, the live one is listed first.
 	for _, n := range nodes {
 		if n.Name == name {
 			return n, nil
@@ -151,8 +151,8 @@ func newNodeRemove() *cobra.Command {
 	return cmd
 }
 
-// removeNode removes a node and returns the new cluster state. Removing a node a second time is allowed as long as
-// modules still have processes on it.
+// removeNode removes a node from the cluster and returns the new cluster state. It also accepts a node that was already
+// removed, if modules still have processes assigned to that node.
 func removeNode(cmd *cobra.Command, r *targetFlags, name string) (*meta.State, error) {
 	c, err := r.dial()
 	if err != nil {
@@ -178,7 +178,7 @@ func removeNode(cmd *cobra.Command, r *targetFlags, name string) (*meta.State, e
 	return seen.State, nil
 }
 
-// rebuildReplicas replaces a module's replicas on a removed node.
+// rebuildReplicas creates replacements for the replicas that a module had on a removed node.
 func rebuildReplicas(cmd *cobra.Command, r *targetFlags, module, node string) error {
 	opened, err := r.open(cmd.Context())
 	if err != nil {

@@ -30,13 +30,13 @@ func candidatePaths(path, configFile string) []string {
 	return paths
 }
 
-// linkedCandidates handles a configuration file that is a symbolic link. It resolves a relative path against the
-// directory of each target in the chain of links.
+// linkedCandidates returns additional locations that a relative path could mean if the configuration file is a symbolic
+// link. It resolves the path against the directory of each target in the chain of links.
 func linkedCandidates(path, configFile string) (paths []string) {
 	if path == "" || filepath.IsAbs(path) {
 		return nil
 	}
-	// Limit the number of links. They had no cycle when the file was read, but they may have changed since.
+	// Follow at most 40 symbolic links, to guard against a cycle.
 	for range 40 {
 		target, err := os.Readlink(configFile)
 		if err != nil {
@@ -107,12 +107,11 @@ func inputPath(path, configFile string) (string, error) {
 
 // dataDir selects the data directory of the node with the given name.
 //
-// The configured value can refer to several directories, depending on the working directory and on the release that
-// reads it. If one of them contains a node's data, dataDir selects that one. It accepts a new directory only if the
-// value is unambiguous or unset.
+// The configured path can be ambiguous. For example, a relative path could start at the working directory or at the
+// configuration file. If exactly one candidate contains a node's data, dataDir selects it. It accepts a new directory
+// only if the path is unambiguous or unset.
 //
-// dataDir returns a warning if the value is ambiguous, or if the selected directory is not the one that the value
-// normally means.
+// dataDir returns a warning if it had to choose between interpretations of the configured path.
 func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	v := s.values["data"]
 	from, base := cmp.Or(v.from, "--data"), s.base("data")
@@ -144,8 +143,8 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	}
 	linked := linkedCandidates(path, base)
 	found := withData(candidates)
-	// If the configuration file is a symbolic link, also look next to the link's targets. Do so only as a fallback, so
-	// that data in those places cannot conflict with the data found above.
+	// If no data was found and the configuration file is a symbolic link, also look next to the link's targets.
+	// Searching there in every case could find a second directory, and make the choice ambiguous.
 	if len(found) == 0 {
 		found = withData(slices.Concat(linked, linkedCandidates(v.raw, base)))
 	}
@@ -162,7 +161,8 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 			"absolute path, in single quotes if it has special characters", from, found[0]), nil
 	case doubt != nil:
 		return "", "", fmt.Errorf("%s: %w", from, doubt)
-	// Only warn, because the configuration file is allowed to omit the data setting.
+	// The default data directory depends on the working directory. This is a warning and not an error, because the data
+	// setting is optional.
 	case second != "" && v.raw == "":
 		return usual[0], fmt.Sprintf("%s does not set data, so a new, empty data directory is created in the working "+
 			"directory: %q; set data to an absolute path, or the node will not find it if it starts elsewhere", base,
@@ -178,9 +178,9 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	return usual[0], "", nil
 }
 
-// misnamedData looks next to dir for a data directory whose name is dir's name plus quotes or a comment. It returns ""
-// if there is none. Earlier releases created such directories, because they treated quotes and comments in the
-// configuration file as part of the value. The user may have edited that line since.
+// misnamedData returns a sibling of dir that holds node data under a garbled form of dir's name, such as "data #
+// comment" for "data". It returns "" if there is none. Earlier releases created such directories, because they treated
+// quotes and comments in the configuration file as part of the path.
 func misnamedData(dir string) string {
 	entries, _ := os.ReadDir(filepath.Dir(dir)) // the parent need not exist
 	for _, e := range entries {
@@ -192,9 +192,8 @@ func misnamedData(dir string) string {
 	return ""
 }
 
-// checkHostName prevents a node from starting an empty cluster after its host name has changed. It applies to a node
-// that is named after its host and uses the default data directory. It returns an error if dir has no data, but the
-// directory of another node name does.
+// checkHostName prevents a node from starting with empty data after its host has been renamed. By default, the data
+// directory is named after the host. The check fails if that directory has no data, but a sibling directory does.
 func checkHostName(host, dir string) error {
 	if node.HasData(dir) {
 		return nil

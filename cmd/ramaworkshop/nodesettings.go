@@ -89,8 +89,8 @@ func (s nodeSettings) complete(c *node.Config) error {
 	return nil
 }
 
-// base returns the configuration file against which a relative path in the flag is resolved. It returns "" if the value
-// comes from the command line or the environment.
+// base returns the configuration file that a relative path in the given flag may be relative to. It returns "" if the
+// flag was set on the command line or in the environment.
 func (s nodeSettings) base(flag string) string {
 	if v := s.values[flag]; v.inFile || v.raw == "" {
 		return s.file

@@ -101,12 +101,14 @@ func (o *output) open(perm fs.FileMode) (err error) {
 		return err
 	}
 	if m := descriptorLink.FindStringSubmatch(o.target); m != nil {
-		// Ignore an overflow. The resulting number is not an open descriptor, so opening it fails below.
+		// Ignore the error, which can only be an overflow. Atoi then returns a huge descriptor number, which fails to
+		// open below.
 		fd, _ := strconv.Atoi(m[2])
 		switch own := m[1] == "" || m[1] == strconv.Itoa(os.Getpid()); {
 		case !own:
 			o.f, err = os.OpenFile(o.target, os.O_WRONLY|os.O_APPEND, 0)
-		// Use the inherited descriptor. A file opened again by name would not share its offset with the shell.
+		// Write to the descriptor that the shell has passed in. Reopening the file by name would give this process a
+		// separate file offset from the shell's.
 		case fd != 1:
 			o.f, err = inheritedFile(fd, o.name)
 		}
@@ -129,8 +131,8 @@ func (o *output) open(perm fs.FileMode) (err error) {
 	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) {
 		return o.createTemporary(os.TempDir(), 0o600)
 	} else if err == nil {
-		// Keep the permissions regardless of the umask. The error is ignored, because some file systems have no
-		// permissions.
+		// Give the new file the permissions of the file that it replaces, regardless of the umask. Ignore the error,
+		// because some file systems do not support permissions.
 		_ = o.f.Chmod(info.Mode().Perm())
 	}
 	return err

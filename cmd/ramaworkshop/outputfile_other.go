@@ -7,5 +7,5 @@ import (
 	"os"
 )
 
-// inheritedFile is a stub. It is never called on systems that lack paths such as /dev/fd/3.
+// inheritedFile is a stub for systems that have no paths such as /dev/fd/3. It is never called.
 func inheritedFile(int, string) (*os.File, error) { return nil, errors.ErrUnsupported }

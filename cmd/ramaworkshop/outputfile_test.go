@@ -62,8 +62,8 @@ func shopNode(t *testing.T, dir string) string {
 	return env
 }
 
-// TestEveryOutput checks the commands that write output files. It creates its own symbolic links to file descriptors,
-// so that a bug cannot replace the system's /dev/stdout.
+// TestEveryOutput checks the commands that write output files. It uses its own symbolic links in place of /dev/stdout,
+// because a buggy command might replace the link that it writes to.
 func TestEveryOutput(t *testing.T) {
 	t.Parallel()
 	descriptors := "/dev/fd"
@@ -159,8 +159,8 @@ func TestRunThatDoesNotStart(t *testing.T) {
 		if grep -e panic -e divide said; then exit 1; fi`)
 }
 
-// TestImportOfLargeRecords imports large records that each end in a syntax error. The error proves that the whole
-// record was read, and saves the time of decoding it.
+// TestImportOfLargeRecords checks when the --max-values limit lets an import read a large record. To avoid the time
+// that decoding takes, each record ends in a syntax error. Getting that error proves that the whole record was read.
 func TestImportOfLargeRecords(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -95,7 +95,8 @@ func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 	l.sees("Social", "deploy", "--native", "--action", "launch", "--source", repositoryPath(t, "examples/social"),
 		"--threads", "3", "--replication-factor", "3", "--set", "webhook.url="+server.URL, "--set", "fanout.chunk=1")
 
-	// The module's records are idempotent, so an append with an unknown outcome can be repeated.
+	// send appends a record, and retries on failure. A duplicate is harmless, because the module processes its records
+	// idempotently.
 	send := func(depot, format string, args ...any) {
 		t.Helper()
 		var out string
@@ -132,7 +133,8 @@ func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 	post("after")
 	await("in total", delivered, 3*len(authors))
 
-	// Check bob's timeline, because he is in the second chunk of followers to which each post is delivered.
+	// Posts are delivered to followers in chunks. Check bob's timeline, because he is in the second chunk, which shows
+	// that delivery continued past the first.
 	var out string
 	if !eventually(func() bool {
 		out, _ = l.run("query", "Social", "timeline", `"bob"`, "0", "100", "--json", "--dir", l.dir)
@@ -233,6 +235,7 @@ func TestLessonYourRepository(t *testing.T) {
 	}
 	run(`ramaworkshop append Guestbook '*visits' --file saved.jsonl`)
 	l.seesSoon("4", "select", "Guestbook", "$$visits", `Key("alice")`)
-	// Check that the robot's visits were ignored only before the update.
+	// Check that only the robot's visit after the update was counted. Before the update, the module ignored that
+	// visitor.
 	l.seesSoon("1", "select", "Guestbook", "$$visits", `Key("robot")`)
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// TestWorkerIsLost checks that reports include the data of the other workers and state what is missing while a worker
-// is lost.
+// TestWorkerIsLost checks the status reports of a module that has lost one worker. They must include the data of the
+// remaining workers, and state what is missing.
 func TestWorkerIsLost(t *testing.T) {
 	l, _ := withPagesOn(t, "3")
 	const visits = "Visits <b>"
@@ -38,7 +38,8 @@ func TestWorkerIsLost(t *testing.T) {
 	if len(all.Missing) > 0 || len(all.Microbatches) != 1 {
 		t.Fatalf("before, the workers tell %+v", all.Health)
 	}
-	// Pick a worker other than worker 0, which coordinates the microbatches. Also avoid node1, which serves the pages.
+	// Choose a worker whose node will be killed. Avoid worker 0, which coordinates the microbatches, and node1, which
+	// serves the web UI.
 	workers := all.Instances[0].Workers
 	lost := 1 + slices.IndexFunc(workers[1:], func(w meta.Worker) bool { return w.Node != "node1" })
 	l.sees("Killed ", "cluster", "kill", workers[lost].Node)
@@ -72,8 +73,8 @@ var Endless = Module("Endless", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// TestEndlessIsNamed checks that the overview page identifies the code that is blocking a thread. The first response
-// must include it, without help from the refresh script.
+// TestEndlessIsNamed checks that the overview page names the source code that is blocking a task thread indefinitely.
+// This must appear on the initial page load, before any automatic refresh.
 func TestEndlessIsNamed(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)

@@ -17,7 +17,8 @@ import (
 type pathUse struct {
 	// format names the format that the command writes to the path. It is "" if the path's extension does not matter.
 	format string
-	// extensions lists the file extensions that suit this format. Any other extension in otherFormats causes a warning.
+	// extensions lists the file extensions that suit this format. The user is warned about an extension that implies a
+	// different format (see otherFormats).
 	extensions []string
 	// isBackup marks a backup directory.
 	isBackup bool
@@ -87,9 +88,9 @@ func (u pathUse) resolve(path string, warnings io.Writer) (string, error) {
 		return "", fmt.Errorf("a backup is a directory, so it cannot be streamed: specify a directory, or %s for one of "+
 			"that name", localName(path))
 	}
-	// Reject a remote location. Earlier releases treated it as a local file name, so such a file may exist, and can
-	// still be used as input. It is rejected as an output or a backup, because the user would believe that the data is
-	// on another machine.
+	// Reject a path that looks remote, such as host:file, because the user would wrongly believe that the data is on
+	// another machine. The exception is an existing local input file with such a name, which an earlier release may
+	// have written.
 	if err := checkLocal(path); err != nil && (u.format != "" || u.isBackup || !exists(path)) {
 		return "", err
 	}
@@ -130,7 +131,8 @@ func (u pathUse) misleadingExtension(path string) string {
 var (
 	urlSyntax  = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]+://`)
 	hostSyntax = regexp.MustCompile(`^([^/\\@:]+@)?(\w[\w.-]*|\[[0-9A-Fa-f:]+\]):`)
-	// timeInName matches a name such as dump-2026-01-02T10:30.jsonl, in which the first colon is part of a time.
+	// timeInName matches a file name that contains a time, such as dump-2026-01-02T10:30.jsonl. Despite its colon, such
+	// a name is not a remote HOST:PATH location.
 	timeInName = regexp.MustCompile(`^([^:@]*[^\d.:@])?([\d.]*\d{8})?\d?\d:[0-5]\d(\D|$)`)
 )
 

@@ -16,7 +16,8 @@ import (
 // TestOwnProgram checks that the README's example runs as a standalone program when it is set up as
 // docs/modules/program.md describes.
 func TestOwnProgram(t *testing.T) {
-	suite.OnlyLong(t) // .ci/run also runs this test
+	// Skip this test in the default suite. CI still runs it (see .ci/run).
+	suite.OnlyLong(t)
 	t.Parallel()
 	root, err := filepath.Abs("../..")
 	if err != nil {
@@ -67,8 +68,8 @@ func TestOwnProgram(t *testing.T) {
 		switch {
 		case !strings.HasPrefix(line, "go "):
 		case line == "go mod tidy":
-			// "go mod tidy" would download the go.mod files of all indirect dependencies. List the repository's
-			// requirements instead, so that the go command needs only the modules that the repository is built from.
+			// Copy the repository's requirements into the program's go.mod. This replaces "go mod tidy", which would
+			// need the network to download the go.mod files of indirect dependencies.
 			mod, err := modfile.Parse("go.mod", []byte(read("go.mod")), nil)
 			if err != nil {
 				t.Fatal(err)

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// printedText abbreviates a program's output, so that the verdict above it stays on the screen.
+// printedText abbreviates the output of a learner's program. The output is printed after the verdict, and must not
+// scroll the verdict off the screen.
 func printedText(output string) string {
 	const first, last, long = 12, 8, 400
 	lines := strings.Split(strings.TrimRight(output, "\n"), "\n")

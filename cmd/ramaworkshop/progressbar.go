@@ -12,7 +12,8 @@ import (
 // meter is the progress bar of an import or an export.
 type meter struct {
 	records atomic.Int64
-	// done and total may have any unit. If total is 0, there is no bar, only a count.
+	// These fields hold the completed and the total amount of work, in any unit. If the total is 0, only the record
+	// count is shown, without a bar.
 	done, total atomic.Int64
 }
 

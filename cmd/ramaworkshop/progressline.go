@@ -46,7 +46,7 @@ func (p *progressLine) clear() {
 	}
 }
 
-// before returns a writer that clears the line before it writes to w.
+// The before method wraps w in a writer that erases the progress line before each write.
 func (p *progressLine) before(w io.Writer) io.Writer { return belowProgress{w, p} }
 
 type belowProgress struct {

@@ -22,7 +22,8 @@ func commandLine() []string {
 	var walk func(c *cobra.Command)
 	walk = func(c *cobra.Command) {
 		add(append([]any{c.CommandPath()}, fields(c.Use)[1:]...)...)
-		// A command that accepts "ID..." also accepts a single ID, so list both forms.
+		// Record a command that takes "ID..." also as taking "ID", because it remains compatible with a release that
+		// accepted only one ID.
 		if one, many := strings.CutSuffix(c.Use, "..."); many {
 			add(append([]any{c.CommandPath()}, fields(one)[1:]...)...)
 		}

@@ -22,14 +22,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestReleasedClusterStopped opens the data of a cluster whose nodes were stopped one after another, as for a backup.
-// That left node3 as the only Raft voter.
+// TestReleasedClusterStopped checks that this version can open the data of a cluster from an earlier release. That
+// cluster's nodes were shut down one after another, which left node3 as the only Raft voter.
 func TestReleasedClusterStopped(t *testing.T) {
 	t.Parallel()
 	checkReleasedCluster(t, "stopped")
 }
 
-// TestReleasedClusterKilled opens the data of a cluster whose nodes and workers were all killed at the same moment.
+// TestReleasedClusterKilled checks that this version can open the data of a cluster from an earlier release. All of
+// that cluster's processes were killed at the same moment.
 func TestReleasedClusterKilled(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
@@ -130,8 +131,8 @@ func (c *releasedCluster) start(count int, more ...string) {
 	}
 }
 
-// occupy listens on a node's previous address, which forces the node to choose a new port. A node that is started with
-// port 0 would otherwise reuse its previous port. If another process already has the port, the effect is the same.
+// occupy listens on a node's previous address, to keep the node from reusing that port when it restarts. A failure to
+// listen is ignored, because the port is then unavailable to the node as well.
 func occupy(t *testing.T, address string) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {
@@ -245,7 +246,7 @@ func (c *releasedCluster) checkValue(pstate, key string, want any) {
 	}
 }
 
-// checkSent checks that the stream topology has processed payments 1 to last, in order.
+// checkSent checks that the stream topology has processed all payments up to the given number, in order.
 func (c *releasedCluster) checkSent(last int) {
 	c.Helper()
 	sent := map[string][]int{}
@@ -257,7 +258,7 @@ func (c *releasedCluster) checkSent(last int) {
 	}
 }
 
-// checkReceived checks that the microbatch topology has processed each of payments 1 to last exactly once.
+// checkReceived checks that the microbatch topology has processed each payment up to the given number exactly once.
 func (c *releasedCluster) checkReceived(last int) {
 	c.Helper()
 	received := map[string]int{}
@@ -269,7 +270,7 @@ func (c *releasedCluster) checkReceived(last int) {
 	}
 }
 
-// checkDepot checks that the depot's partitions hold payments 1 to last and nothing else.
+// checkDepot checks that the depot holds all payments up to the given number, and nothing else.
 func (c *releasedCluster) checkDepot(last int) {
 	c.Helper()
 	var got, want []payment

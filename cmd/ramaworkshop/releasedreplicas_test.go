@@ -17,8 +17,8 @@ import (
 
 const ledgerSource = releasedData + "second/ledger/ledger.go"
 
-// TestReleasedReplicasKilled opens the data of replicas that were killed. Their latest payments exist only in the
-// write-ahead logs.
+// TestReleasedReplicasKilled checks that this version can open replica data from an earlier release. The replicas were
+// killed, so their latest records exist only in the write-ahead logs.
 func TestReleasedReplicasKilled(t *testing.T) {
 	t.Parallel()
 	checkReleasedReplicas(t, "third/killed")
@@ -30,8 +30,8 @@ func TestReleasedReplicasStopped(t *testing.T) {
 	checkReleasedReplicas(t, "third/stopped")
 }
 
-// checkReleasedReplicas checks a replicated cluster from an earlier release. Every replica must open its own data
-// instead of being replaced.
+// checkReleasedReplicas starts a replicated cluster on data from an earlier release. It checks that every replica opens
+// its existing data, and that none is discarded and rebuilt.
 func checkReleasedReplicas(t *testing.T, archive string) {
 	c := unpackReleased(t, archive)
 	replicas := func() []string {
@@ -81,8 +81,9 @@ func TestReleasedBackupAndExport(t *testing.T) {
 	c.checkDepot(60)
 }
 
-// TestReleasedCompiledModule opens the data of a compiled module. The archive omits the module's executable, which is
-// too large to keep. The rest of the data must open, and an update must supply a new executable.
+// TestReleasedCompiledModule checks that this version can open an earlier release's data for a compiled module. The
+// test archive omits the module's executable because of its size, so the test supplies a new one by updating the
+// module.
 func TestReleasedCompiledModule(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// If a flag is repeated, pflag keeps only the last value, unless the flag is a slice. That is right for most settings.
-// These tables list the exceptions. A key is "FLAG" for all commands, or "COMMAND FLAG" for one command.
+// These tables list the flags that need special handling when they are repeated. By default, pflag keeps only the last
+// value of a flag that is not a slice. A key is "FLAG" for all commands, or "COMMAND FLAG" for one command.
 var (
 	// listFlags maps each flag whose value is a list to the list's separator. Repeating such a flag extends the list.
 	listFlags = map[string]string{"append skip": ",", "run faults": "; ", "step faults": "; "}

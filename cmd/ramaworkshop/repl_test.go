@@ -16,8 +16,8 @@ func TestPromptKeys(t *testing.T) {
 	w.press("x := 20 + 1\r").sees("> x := 20 + 1").press("x * 2\r").sees("42")
 	w.press("fmt.Print(\"run\", \"ning\"); for {}\r").sees("running").press("\x03").sees("Stopped.")
 	w.press("x * 3\r").sees("63")
-	// Delay the output until the channel receive has blocked. The test needs code that cannot be interrupted, and an
-	// earlier interrupt would stop the input between the two statements.
+	// Block on a channel receive, which cannot be interrupted. Print "waiting" after a delay, so that the test does not
+	// press ctrl+c before the receive has begun.
 	w.press("go func() { time.Sleep(time.Second / 2); fmt.Print(\"wait\", \"ing\") }(); <-make(chan int)\r").sees("waiting")
 	w.press("\x03").sees("did not respond to the interrupt").sees("Variables lost: x.")
 	w.press("x\r").sees("x is not declared")

@@ -101,8 +101,8 @@ func (c *replicatedTally) anyNode() *served {
 	return nil
 }
 
-// start starts a node, and waits until it can run workers. It does not wait for the first two nodes, because the
-// cluster forms only when it has three.
+// start starts a node, and waits until it can run workers. For the first two nodes it returns without waiting, because
+// the cluster does not form until three nodes are running.
 func (c *replicatedTally) start(name string) {
 	flags := []string{"--data", filepath.Join(c.data, name), "--bootstrap-expect", "3"}
 	if n := c.anyNode(); n != nil {
@@ -285,8 +285,8 @@ func TestReplicatedMajorityLost(t *testing.T) {
 		t.Fatalf("rebuilding a healthy module: %v: %s", err, out)
 	}
 	c.signal("b", syscall.SIGTERM)
-	// Append records to ensure that node a is up to date. With node b stopped, a write succeeds only if node a has the
-	// worker's whole log.
+	// Bring node "a" up to date by appending records. With node "b" stopped, the quorum must include "a", so an append
+	// succeeds only once "a" has the whole log.
 	for n := range 20 {
 		_, err := c.client.Depot("Tally", "*words").Append(t.Context(), fmt.Sprint("last ", n))
 		c.must(err)

@@ -24,8 +24,8 @@ func (l *learner) http() string {
 	return string(m[len(m)-1][1])
 }
 
-// notes is a module for testing input from other languages: strings that resemble other values, and
-// wrong types.
+// notes is the source of a module for testing REST input, such as values of the wrong type and strings that look like
+// variables.
 const notes = `package notes
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"

@@ -122,8 +122,8 @@ func TestRestoreUnreplicated(t *testing.T) {
 	old.refuses("already exists", "restore", "Tally", "--from", dir)
 	old.signal("a", syscall.SIGTERM)
 
-	// Check that the restore command rejects a damaged backup before it launches the module. Then call Restore
-	// directly, which skips that validation, and check that the launch fails.
+	// Check that the restore command rejects a damaged backup before it launches the module. Then bypass the command's
+	// validation by calling Restore directly, and check that the launch itself fails.
 	c, damaged := emptyNodes(t, 1), filepath.Join(t.TempDir(), "copy")
 	c.must(os.CopyFS(damaged, os.DirFS(dir)))
 	d := backup.At(damaged, "Tally")
@@ -170,7 +170,8 @@ func TestRestoreReplicated(t *testing.T) {
 	before := old.acked.Load()
 	old.backUp("Tally", dir)
 	old.verify()
-	// Check that a backup after a failover transfers nothing, because the new leader produces the same chunks.
+	// Check that backups stay incremental across a failover. If the data is unchanged, a backup from the new leader
+	// must transfer no new bytes.
 	suite.Eventually(t, "a backup of unchanged data transfers nothing", func() bool {
 		return old.backUp("Tally", dir).NewBytes == 0
 	})
@@ -246,7 +247,8 @@ func TestRestoreMirrors(t *testing.T) {
 			launch(fmt.Sprintf(readerSource, kind, binds))
 			tooOld := c.backUp("Words", dir)
 			hello("1")
-			// Retry, because a stream topology stores its progress only after its writes.
+			// Repeat the backup until it shows that the module Reader has read the record. A stream topology stores its
+			// read offset later than its PState writes, so the first backup may miss it.
 			suite.Eventually(t, "the backup has the progress of Reader", func() bool {
 				c.backUp("Reader", dir)
 				b, err := backup.At(dir, "Reader").Manifest("")

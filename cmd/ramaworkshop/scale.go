@@ -27,7 +27,8 @@ func newScale() *cobra.Command {
 				return errors.New(`--module is required; run "ramaworkshop modules" to list the modules`)
 			}
 			for _, n := range []string{"threads", "workers", "replication-factor"} {
-				// Comparing strings is sufficient here, because only "0" and negative numbers sort before "1".
+				// Reject values below 1. The value is compared as a string, which works because only "0" and negative
+				// numbers sort before "1".
 				if f := cmd.Flags().Lookup(n); f.Changed && f.Value.String() < "1" {
 					return fmt.Errorf("--%s must be at least 1; omit it to keep the current value", n)
 				}

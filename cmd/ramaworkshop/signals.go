@@ -12,7 +12,7 @@ import (
 	"github.com/charmbracelet/x/term"
 )
 
-// interrupted is the cause of a context that was canceled by a signal.
+// The interrupted type is the error that context.Cause returns after a signal has canceled the command's context.
 type interrupted struct{ by syscall.Signal }
 
 // Error returns the message that the command prints when it exits.
@@ -26,7 +26,7 @@ func (i interrupted) Error() string {
 // status returns the shell's conventional exit status for the signal.
 func (i interrupted) status() int { return 128 + int(i.by) }
 
-// say prints an error over the ^C that the terminal echoed, and returns the exit status.
+// say prints an error and returns the exit status for the signal. On a terminal, the message overwrites the echoed ^C.
 func (i interrupted) say(what error) int {
 	if term.IsTerminal(os.Stderr.Fd()) {
 		fmt.Fprint(os.Stderr, "\r")
@@ -79,16 +79,16 @@ func (s *signals) listen() {
 	}
 }
 
-// lend starts a program that takes over the terminal. Keyboard signals also reach this process, which ignores them
-// until the caller calls the returned function.
+// lend hands the terminal over to another program, such as an editor, which the callback starts. This process ignores
+// keyboard signals such as ctrl+c until the returned function is called.
 func (s *signals) lend(start func() error) (back func(), err error) {
 	s.lent.Store(true)
 	if err := start(); err != nil {
 		s.lent.Store(false)
 		return nil, err
 	}
-	// Have the kernel discard these signals, so that none is pending when the child exits. Doing
-	// this before start would make the child ignore them too.
+	// Have the kernel discard keyboard signals, so that a ctrl+c meant for the child is not handled here after the
+	// child exits. This must follow the child's start, or the child would inherit the setting.
 	signal.Ignore(os.Interrupt, syscall.SIGQUIT)
 	return func() {
 		s.listen()
@@ -96,7 +96,8 @@ func (s *signals) lend(start func() error) (back func(), err error) {
 	}, nil
 }
 
-// lender returns the lend method of the signal handler in ctx, or nil.
+// lender returns the function that hands the terminal over to another program (see signals.lend). It returns nil if ctx
+// has no signal handler.
 func lender(ctx context.Context) func(start func() error) (back func(), err error) {
 	if s, ok := ctx.Value(signalsKey{}).(*signals); ok {
 		return s.lend
@@ -104,8 +105,8 @@ func lender(ctx context.Context) func(start func() error) (back func(), err erro
 	return nil
 }
 
-// left returns the result of a command that runs until it is interrupted. The result is nil after ctrl+c (SIGINT), and
-// an error after any other signal.
+// The left function returns the final error of a command that runs until it is interrupted. Ctrl+c (SIGINT) is the
+// normal way to leave such a command, and gives nil. Any other signal gives an error.
 func left(ctx context.Context) error {
 	if by, ok := context.Cause(ctx).(interrupted); ok && by.by != syscall.SIGINT {
 		return by

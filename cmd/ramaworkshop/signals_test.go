@@ -97,9 +97,8 @@ func openWindow(t *testing.T, name string, args ...string) *window {
 	return w
 }
 
-// These patterns filter out the sequences of the Kitty keyboard protocol, which the emulator misreads as "restore
-// cursor". Without the filter, each new prompt would erase the screen, and output would be visible only for a moment.
-// Real terminals either implement or ignore these sequences.
+// These patterns filter Kitty keyboard protocol sequences out of the program's output. The test's terminal emulator
+// misreads them as "restore cursor", which would make each new prompt erase the screen.
 var kittyKeyboard, unfinishedSequence = regexp.MustCompile(`\x1b\[[?<=>][0-9;]*u`), regexp.MustCompile(`\x1b(\[[?<=>]?[0-9;]*)?$`)
 
 func (w *window) read() {
@@ -231,7 +230,7 @@ func TestSignals(t *testing.T) {
 			return openWindow(t, "ramaworkshop", "run", file).sees("it runs")
 		},
 	}
-	// The default suite has each state and each signal once; the long suite has all combinations.
+	// The default suite tests each UI state only with the signal listed here. The long suite tests all combinations.
 	quick := map[string]syscall.Signal{
 		"chapters": syscall.SIGINT, "help": syscall.SIGHUP, "editor": syscall.SIGTERM, "Main": syscall.SIGHUP,
 		"run": syscall.SIGTERM,
@@ -239,7 +238,8 @@ func TestSignals(t *testing.T) {
 	for name, open := range states {
 		for _, sig := range []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP} {
 			if name == "editor" && sig == syscall.SIGINT {
-				continue // SIGINT is ctrl+c, which is meant for the editor
+				// Skip this case, because the workshop ignores SIGINT while an editor is running.
+				continue
 			}
 			t.Run(name+"/"+sig.String(), func(t *testing.T) {
 				if sig != quick[name] {
@@ -279,8 +279,8 @@ func TestStopped(t *testing.T) {
 	for range 2 {
 		w.press("\x1a").sees("Stopped").press("clear; echo $((6*7)) > seen; cat seen\r").sees("42").press("fg\r").sees("q quit")
 	}
-	// Poll until the job exits, after which bash prints the exit status. The "wait" builtin is unsuitable, because it
-	// returns early if bash still considers the job stopped.
+	// Suspend the job, kill it, and poll until it has exited. Bash's "wait" builtin cannot replace the polling, because
+	// it returns early for a job that bash still considers suspended.
 	w.press("\x1a").sees("Stopped").press("clear; p=$(jobs -p); kill %1; while kill -0 $p 2>&-; do sleep .1; done\r")
 	w.sees("Exit 143")
 	w.press("stty -a | grep -o ' isig'\r").sees("isig").press("exit\r")

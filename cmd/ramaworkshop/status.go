@@ -36,7 +36,7 @@ func printStatus(w io.Writer, s status.Module) error {
 	fmt.Fprint(w, value.Escape(s.Name+" "+s.Summary()))
 	switch {
 	case s.Reason == "":
-	// Prefix the reason with "Earlier", because here it describes a past event and not the current condition.
+	// The module's condition has changed since the reason was recorded, so introduce the reason with "Earlier".
 	case s.State == meta.Running && s.Condition != status.Condition(s.State):
 		fmt.Fprintf(w, "\nEarlier, %s", hangingIndent(s.Reason))
 	default:

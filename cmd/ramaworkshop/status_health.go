@@ -100,7 +100,7 @@ func printFailing(w io.Writer, records []status.Failing, module string) {
 	}
 	fmt.Fprintln(w)
 	printLine(w, "Failing records: %d%s", n, more)
-	// Sort the most likely culprit first, because the advice below refers to the first record.
+	// Put the record that most likely caused the failure first, because the printed advice refers to the first record.
 	rank := func(f status.Failing) int {
 		switch {
 		case f.Blame == status.BlameRecord:

@@ -51,8 +51,8 @@ func runTorture(t *testing.T, program string, status int, args ...string) (repor
 
 func TestTorture(t *testing.T) {
 	suite.OnlyLong(t)
-	// Request two kills to ensure that every fault occurs. Each round injects each fault once, so the second kill comes
-	// after a complete round.
+	// Run until the second kill, which ensures that every kind of fault occurs. Faults are injected in rounds, with
+	// each kind once per round, so the first round is complete by then.
 	report := runTorture(t, "ramaworkshop", 0, "--kills", "2", "--workloads", "bank,set,register",
 		"--faults", "kill,pause,partition,depose,wipe,restart,replay")
 	if len(report.Faults) != 7 {
@@ -79,7 +79,7 @@ func TestTortureInNamespaces(t *testing.T) {
 	}
 }
 
-// canHangDisks reports whether torture can mount disk images here.
+// canHangDisks reports whether this machine supports the hang-disk fault, which needs to mount disk images.
 func canHangDisks() bool {
 	return (&torture.Options{Rounds: 1, Rate: 1, Faults: []string{"hang-disk"}}).Complete() == nil
 }
@@ -96,9 +96,9 @@ func TestTortureOperationsAndDamage(t *testing.T) {
 	}
 }
 
-// TestTortureCatchesBrokenBuild checks that the torture command detects deliberately introduced bugs. Each build tag
-// removes one safety mechanism. A single build with all the tags is enough, because each fault tests only one
-// mechanism.
+// TestTortureCatchesBrokenBuild checks that the torture command detects deliberately introduced bugs. It builds one
+// binary with build tags that each disable a safety mechanism. Each test case then injects the fault that one of those
+// mechanisms protects against.
 func TestTortureCatchesBrokenBuild(t *testing.T) {
 	suite.OnlyLong(t)
 	cases := []struct {
@@ -109,7 +109,8 @@ func TestTortureCatchesBrokenBuild(t *testing.T) {
 		{"broken_fence", "replay", "set", []string{"unfenced"}, nil},
 		{"broken_readindex", "depose", "set,register", []string{"stale", "nonlinearizable"}, nil},
 		{"broken_copy", "factor", "bulk", []string{"lost"}, []string{"stale"}},
-		// "diverged" can occur when the intact replica follows a leader that lacks committed entries.
+		// Also allow a "diverged" violation. It occurs if an undamaged replica follows a leader that has lost committed
+		// entries.
 		{"broken_logcheck", "flip-log", "set", []string{"lost"}, []string{"stale", "diverged"}},
 	}
 	var tags []string

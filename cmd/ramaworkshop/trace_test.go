@@ -29,7 +29,7 @@ func TestTracePage(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		// Mark the request as a refresh, so that the server waits longer for the workers.
+		// Mark the request as an automatic page refresh, for which the server waits longer for the workers.
 		r.Header.Set("X-Again", "1")
 		answer, err := http.DefaultClient.Do(r)
 		if err != nil {
@@ -69,7 +69,8 @@ func TestTracePage(t *testing.T) {
 	}
 	body := get(way)
 	for end := time.Now().Add(waitLimit); !strings.Contains(body, "total starts processing") && time.Now().Before(end); {
-		time.Sleep(50 * time.Millisecond) // a microbatch waits for more records
+		// Poll, because the microbatch topology does not process the record immediately.
+		time.Sleep(50 * time.Millisecond)
 		body = get(way)
 	}
 	for _, want := range []string{

@@ -160,8 +160,8 @@ func TestImportAndExport(t *testing.T) {
 	}
 	l.shellPrints(report.Resume+" <numbers", 0)
 	l.shellPrints(`ramaworkshop export Ledger '*numbers' | sort >got; test -z "$(uniq -d got)"`, 0)
-	// Compare only if the outcome of every append is known. On a busy machine, the last records may not have been
-	// acknowledged in time.
+	// Compare the stored records with the input, unless the import reported appends with an unknown outcome. That can
+	// happen on a busy machine, if the last acknowledgements arrive too late.
 	if report.Unknown == "" {
 		l.shellPrints(`cmp got numbers`, 0)
 	}

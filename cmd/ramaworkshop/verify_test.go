@@ -39,7 +39,8 @@ func (c *replicatedTally) damageFiles(dir, pattern string) {
 	}
 }
 
-// replaced waits until worker 0 has a newer replica than before, and the old directory is gone.
+// The replaced method waits until a replica of worker 0 has been replaced, and the given directories have been deleted.
+// The first argument is the module's instance from before the replacement.
 func (c *replicatedTally) replaced(before *meta.Instance, dirs ...string) *meta.Instance {
 	c.Helper()
 	i := c.await("the replica is replaced", func(i *meta.Instance) bool {

@@ -34,7 +34,8 @@ var Slow = Module("Slow", func(setup *Setup, _ *Topologies) {
 // TestDeploySaysWhyItWaits makes an update wait for a worker on a dead node. The command must report the cause and the
 // remedy, and must complete when the node returns.
 func TestDeploySaysWhyItWaits(t *testing.T) {
-	suite.OnlyLong(t) // .ci/run also runs this test
+	// Skip this test in the default suite. CI still runs it (see .ci/run).
+	suite.OnlyLong(t)
 	t.Parallel()
 	l := newLearner(t)
 	file := filepath.Join(t.TempDir(), "slow.go")
@@ -48,8 +49,8 @@ func TestDeploySaysWhyItWaits(t *testing.T) {
 	write("0")
 	l.sees("is running", "deploy", "--action", "launch", "--source", file, "--tasks", "4", "--threads", "3", "--workers", "3")
 
-	// The node must be killed while the new workers are starting. If they start too quickly, retry
-	// with a longer delay.
+	// The test must kill the node while the update's new workers are still starting. If it misses that window, retry
+	// with a module that takes twice as long to start.
 	for seconds := 3; ; seconds *= 2 {
 		write(fmt.Sprint(seconds, " * time.Second"))
 		update := exec.CommandContext(t.Context(), "ramaworkshop", "deploy", "--dir", l.dir, "--action", "update",

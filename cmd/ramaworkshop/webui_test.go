@@ -86,7 +86,7 @@ func TestPages(t *testing.T) {
 		if err != nil {
 			t.Fatal(path, err)
 		}
-		// Mark the request as a refresh, so that the server waits longer for the workers.
+		// Mark the request as an automatic page refresh, for which the server waits longer for the workers.
 		r.Header.Set("X-Again", "1")
 		answer, err := http.DefaultClient.Do(r)
 		if err != nil {
@@ -193,8 +193,8 @@ var Early = Module("Early", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// TestLogOfFailedLaunch checks that the entry for a failed launch links to the failed worker's log, even after the
-// module is destroyed. That log is all that remains of the launch.
+// TestLogOfFailedLaunch checks that the web UI's entry for a failed launch links to the failed worker's log, even after
+// the module has been destroyed.
 func TestLogOfFailedLaunch(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
@@ -392,8 +392,8 @@ func TestBrowser(t *testing.T) {
 	}
 }
 
-// TestTabForAWeek checks that the page reports an unreachable node and recovers when the node returns. It also checks
-// that repeated polling leaks no memory in the tab or the node.
+// TestTabForAWeek checks that a page can stay open for a long time. The page must report an unreachable node and
+// recover when the node returns. Its polling must leak no memory in the browser or the node.
 func TestTabForAWeek(t *testing.T) {
 	b := newBrowser(t, 1280)
 	l, site := withPagesOn(t, "2")

@@ -31,8 +31,8 @@ func TestBrowserCharts(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Setenv("TZ", "UTC")
 	l, site := withPages(t)
-	// Wait until the record that withPages appended is processed. Otherwise, pausing the topology could leave it
-	// unprocessed.
+	// Wait until the record that withPages appended has been processed, so that it does not add to the lag after the
+	// topology is paused.
 	l.awaitPage("/", `"Lag"><span>0<`)
 	l.sees("Monitoring is running", "deploy", "--action", "launch", "--system-module", "monitoring", "--tasks", "1")
 	l.sees("", "pause-topology", "Visits <b>", "total")
@@ -79,8 +79,8 @@ func TestBrowserCharts(t *testing.T) {
 	}
 }
 
-// TestFirstPageCountsReplicas checks that the metrics on the overview page include all replicas, even without the
-// monitoring module. When a node is down, they must be marked as lower bounds.
+// TestFirstPageCountsReplicas checks that the metrics on the overview page are totals over all replicas, and do not
+// need the monitoring module. When a node is down, the totals must be marked as lower bounds.
 func TestFirstPageCountsReplicas(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()

@@ -196,8 +196,8 @@ func TestClientFollowsMovedNodes(t *testing.T) {
 	}
 }
 
-// TestQueriesReturnAfterWorkerRestart checks that no query hangs when a worker learns late that another worker has
-// restarted. The test delays that notification by pausing the first worker's node.
+// TestQueriesReturnAfterWorkerRestart checks that no query hangs when worker A learns late that worker B has restarted.
+// The test delays the notification by pausing the node of worker A.
 func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 	c := newTallyCluster(t)
 	for round := range 4 {
@@ -212,7 +212,8 @@ func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 			}
 			return len(nodes) == 3 && len(followers) == 2
 		})
-		// Neither node is n0, to which the client is connected.
+		// Of the two follower nodes, pause the second and kill the worker on the first. This never pauses node n0, to
+		// which the client is connected.
 		paused, killed := c.nodes[followers[1]].cmd.Process, followers[0]
 		was, pid := c.successor(killed, meta.Worker{})
 

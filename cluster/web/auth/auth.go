@@ -33,10 +33,11 @@ func DisplayName(given string) string {
 type Authorizer struct {
 	// Tokens returns the valid tokens, keyed by the hash of each token's secret text.
 	Tokens func(ctx context.Context) (map[string]meta.Token, error)
-	// Cluster returns the cluster's ID. The ID is part of the cookie's name, because two clusters on the same host
-	// would otherwise overwrite each other's cookie.
+	// Cluster returns the cluster's ID, which is used in the name of the sign-in cookie. Without the ID, two clusters
+	// on the same host would overwrite each other's cookie.
 	Cluster func() string
-	// Prefix limits the cookie to a path, so that other applications behind the same proxy do not receive the token.
+	// Prefix is the URL path to which the sign-in cookie is restricted. It keeps the browser from sending the token to
+	// other applications behind the same reverse proxy.
 	Prefix string
 }
 
@@ -102,7 +103,8 @@ func (d *Authorizer) tokenOf(r *http.Request) string {
 	return ""
 }
 
-// Require passes a request to next if its token has the role. Otherwise it calls fail, which works like http.Error.
+// Require returns a handler that passes a request to the next handler only if the request's token has the given role.
+// It rejects other requests by calling the fail function, which works like http.Error.
 func (d *Authorizer) Require(
 	role meta.Role, next http.Handler, fail func(http.ResponseWriter, string, int),
 ) http.Handler {

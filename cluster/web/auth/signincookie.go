@@ -25,7 +25,8 @@ func (d *Authorizer) ClearCookie(w http.ResponseWriter, r *http.Request) {
 func (d *Authorizer) sendCookie(w http.ResponseWriter, r *http.Request, value string, maxAge int) {
 	secure := r.TLS != nil
 	if origin := r.Header.Get("Origin"); origin != "" {
-		// Prefer the Origin header to r.TLS. Behind a proxy, only that header shows whether the browser uses HTTPS.
+		// Use the Origin header to decide whether the browser uses HTTPS. Behind a reverse proxy, r.TLS describes only
+		// the connection from the proxy.
 		secure = strings.HasPrefix(origin, "https://")
 	}
 	http.SetCookie(w, &http.Cookie{

@@ -23,8 +23,8 @@ import (
 // apiTimeout is the timeout for requests to the cluster and its workers.
 const apiTimeout = 5 * time.Second
 
-// Cluster returns the handler for the routes under /api. dial returns a client for the node at an address; the
-// handler does not close it.
+// Cluster returns the handler for the routes under /api, which describe the cluster. The dial function returns a client
+// for the node at an address. The handler does not close these clients.
 func Cluster(
 	open func(ctx context.Context) (*client.Opened, error), dial func(address string) (*api.Client, error),
 ) http.Handler {
@@ -153,8 +153,8 @@ type Worker struct {
 	Node   string           `json:"node"`
 	State  meta.WorkerState `json:"state"`
 	Reason string           `json:"reason,omitempty"`
-	// Replicas describes the worker's replicas, or is nil at replication factor 1. For a replicated worker, Node is the
-	// node of the latest leader.
+	// Replicas describes the worker's replicas, or is nil if the worker is not replicated. If it is set, the Node field
+	// names the node of the most recent leader replica.
 	Replicas *status.Group `json:"replica_group,omitempty"`
 	telemetry.Worker
 }

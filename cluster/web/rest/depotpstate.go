@@ -81,8 +81,8 @@ type PState struct {
 	More       bool      `json:"more"` // true if the partition has more elements than are listed
 }
 
-// Element is an entry of a PState partition. It has no Key if the PState is a single value. Cut is set if the entry
-// was truncated.
+// Element is an entry of a PState partition. Key is unset if the PState holds a single value. The Cut field is true if
+// the entry was truncated.
 type Element struct {
 	Key   any  `json:"key"`
 	Value any  `json:"value"`

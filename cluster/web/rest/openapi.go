@@ -14,7 +14,7 @@ import (
 // operation describes a route for the OpenAPI document.
 type operation struct {
 	id, path, summary string
-	// query has alternating names and descriptions of the query parameters.
+	// query lists the URL query parameters as pairs: name, description, name, description, and so on.
 	query []string
 	// body is the schema of the request body. A route without a body uses GET.
 	body object

@@ -161,7 +161,7 @@ func parseArgs(n *path.Nav, called string, given []any) (err error) {
 			}
 			given = given[:form.Args]
 		}
-	// In Clojure, these navigators take all their keys as a single collection.
+	// Unpack the list, because Clojure's submap and subset take all their keys as one collection argument.
 	case len(given) == 1 && (n.Name == "Submap" || n.Name == "Subset"):
 		if l, ok := given[0].(*value.List); ok {
 			given = value.ElemsOf(l)

@@ -50,8 +50,8 @@ var (
 	navName  = regexp.MustCompile(`[A-Za-z][\w<>=?-]*`)
 )
 
-// loadDictionary builds a dictionary for the given Go names from a section of lessons.NameTables. The name function
-// extracts a name from a Markdown code span.
+// loadDictionary builds a dictionary that translates Clojure and Java names to the given Go names. It reads one section
+// of the tables in the DSL reference. The callback extracts a name from a Markdown code span.
 func loadDictionary(section string, name func(code string) string, ours []string) *dictionary {
 	d := &dictionary{map[string]string{}, map[string]string{}}
 	for _, t := range lessons.NameTables() {

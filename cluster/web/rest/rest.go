@@ -122,7 +122,8 @@ func ask(w http.ResponseWriter, r *http.Request, open func(context.Context) (*cl
 var levels = map[string]task.AckLevel{"": task.FullAck, "ack": task.FullAck, "appendAck": task.AppendAck,
 	"none": task.NoAck}
 
-// appendRequest parses the body of an append request. Error messages show example as a sample of valid data.
+// appendRequest parses the body of an append request. The example argument is a sample of valid data, for use in error
+// messages.
 func appendRequest(body []byte, example string) (json.RawMessage, task.AckLevel, error) {
 	var sent struct {
 		Data     json.RawMessage `json:"data"`
@@ -183,7 +184,7 @@ func appendTo(r *request) (any, error) {
 	return returned, nil
 }
 
-// unhandled returns a warning if no topology has a branch for a record, and "" otherwise.
+// unhandled returns a warning if none of the depot's topologies handles records of this type. Otherwise it returns "".
 func unhandled(p *task.Program, depot string, record any) string {
 	types := p.Unhandled(depot, record)
 	if types == nil {

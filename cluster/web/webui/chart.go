@@ -20,7 +20,7 @@ type charts struct {
 	Window  monitoring.Window
 	Missing bool // true if the monitoring module is not deployed
 	Wrong   string
-	// Coarse is set if the points are further apart than is usual for the window.
+	// Coarse is true if the data has a lower resolution than this time window normally has.
 	Coarse bool
 	now    time.Time // the current time in the viewer's time zone
 }
@@ -41,7 +41,7 @@ func (c charts) Zone() string {
 	return name + " (" + offset + ")"
 }
 
-// change marks a cluster operation, such as an update, that took place within a chart's time window.
+// change is a marker on a chart. It shows when a cluster operation, such as a module update, took place.
 type change struct {
 	operation
 	X float64 // the horizontal position, in percent
@@ -84,14 +84,14 @@ func (a *pageRequest) newCharts() charts {
 // available reports whether the monitoring module can be queried.
 func (c *charts) available() bool { return !c.Missing && c.Wrong == "" }
 
-// measure describes one plot: its title, its unit and its series.
+// A measure describes one plot: its title, its unit and its series.
 type measure[P any] struct {
 	title string
 	unit  unit
 	of    []field[P]
 }
 
-// field describes one series of a plot. The name is empty if the plot has only one series.
+// A field describes one series (one line) of a plot. Its name is empty if the plot has only one series.
 type field[P any] struct {
 	name  string
 	value func(p P) float64
@@ -121,8 +121,8 @@ func draw[P any](
 	if len(c.Plots) == 0 {
 		c.Axis, c.Marks, c.Coarse = shown.axis(), a.marks(a.r.PathValue("module"), shown), shown.width > w.Width()
 	} else if shown.slots != c.Axis.Slots {
-		// Skip this series, because its resolution differs from that of the earlier plots, so it cannot share their
-		// axis. This happens while some series have high-resolution points and others do not.
+		// All plots share one time axis, so skip a series whose resolution differs from that of the plots already
+		// drawn. The resolutions differ when only some of the series have high-resolution points.
 		return
 	}
 	for _, m := range ms {
@@ -138,7 +138,8 @@ func draw[P any](
 		}
 		for i, v := range values {
 			one := series{Name: m.of[i].name, Now: "no data", Values: m.unit.values(v)}
-			// Take the current value from the last two slots, because the last slot may not have any data yet.
+			// Show the value of the latest time slot as the current value. If that slot has no data yet, use the slot
+			// before it.
 			for _, recent := range v[len(v)-2:] {
 				if !math.IsNaN(recent) {
 					one.Now = m.unit.write(recent)
@@ -233,7 +234,8 @@ func (a *pageRequest) appended(c *client.Opened, module, depot string) charts {
 	return out
 }
 
-// skewWarning returns a hot partition warning if one task has a far larger share than the others, and "" otherwise.
+// skewWarning takes each task's share of some load. It returns a warning about a hot partition if one share is far
+// larger than the others, and "" otherwise.
 func skewWarning(parts []float64, what string) string {
 	full, share := telemetry.Uneven(parts)
 	if full < 0 {

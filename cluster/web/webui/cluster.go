@@ -14,7 +14,7 @@ import (
 // maxRows is the maximum number of rows in a list.
 const maxRows = 200
 
-// listed is a list that has been filtered by a search text and truncated to maxRows.
+// The listed type holds the rows of a table, filtered by a search text and truncated to maxRows.
 type listed[R any] struct {
 	Rows  []R
 	Find  string // the filter text
@@ -44,7 +44,8 @@ func matches(text, find string) bool {
 type trouble struct {
 	Module, Topology, Node string // the affected objects
 	What                   string
-	Predicate              bool // true if What must be prefixed with the module's name to form a sentence
+	// Predicate is true if the text in the What field has no subject, so the page must put the module's name before it.
+	Predicate bool
 }
 
 // maxTroubles is the maximum number of problems shown on a page.
@@ -65,9 +66,10 @@ func nodeFailure(s *meta.State, node string) string {
 	return "is not responding: its workers are unavailable until it returns"
 }
 
-// evidence summarizes the responses of a module's workers, as input for the health verdicts of package status. When a
-// page is first rendered, the timeout is so short that a healthy worker may miss it. In that case, the result treats
-// the workers as not queried instead of unresponsive.
+// evidence summarizes the responses of a module's workers, from which package status determines the module's health.
+//
+// The initial load of a page uses a timeout that even a healthy worker may miss. Workers are therefore reported as
+// unresponsive only when the page refreshes itself.
 func (a *pageRequest) evidence(m *meta.Module, asked []worker) status.Evidence {
 	e := status.Evidence{NoLeader: a.seen.Leader == "", Leaders: map[int]*telemetry.Group{}}
 	if m.Now() == nil {
@@ -111,7 +113,7 @@ type nodeBody struct {
 	api.Node
 	Notes   string
 	Running []worker
-	// Followed lists the workers that have a follower on this node.
+	// Followed lists the replicated workers that have a follower replica on this node.
 	Followed []worker
 	Charts   charts
 	Profiles []string

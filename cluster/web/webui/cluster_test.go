@@ -95,8 +95,8 @@ func TestReplicaTables(t *testing.T) {
 	}
 }
 
-// TestNoSkipButtonForLostWorker checks that the topology page offers to skip a record only if that record may have
-// caused the failure.
+// TestNoSkipButtonForLostWorker checks that the topology page has no button to skip a failing record when a lost worker
+// caused the failure. The button appears only if the record itself may be the cause.
 func TestNoSkipButtonForLostWorker(t *testing.T) {
 	p := &task.Program{Streams: []task.Stream{{Topology: task.Topology{Name: "ids"}}}}
 	render := func(blame status.Blame) string {
@@ -115,8 +115,8 @@ func TestNoSkipButtonForLostWorker(t *testing.T) {
 	}
 }
 
-// TestShowWholeEntries checks that a value that a worker has truncated is shown with complete entries and a count, even
-// if the page has very little space.
+// TestShowWholeEntries checks how a page shows a truncated collection. Even in very little space, the text must include
+// a count and must not end in the middle of an entry.
 func TestShowWholeEntries(t *testing.T) {
 	var ids []any
 	for i := range 100 {

@@ -68,8 +68,8 @@ type objectBody struct {
 	// Room is the maximum printed size of each value, in bytes.
 	Room int
 	Bars bars
-	// Uneven and Spread are hot partition warnings. Uneven is based on the new records that each task receives. Spread
-	// is used for an idle depot, and is based on the records that each task stores.
+	// These fields hold warnings about a hot partition. The warning in Uneven is based on recently appended records. If
+	// the depot is idle, the warning in Spread is used instead, which is based on all stored records.
 	Uneven, Spread string
 	Charts         charts
 	Lags           []lag
@@ -165,8 +165,8 @@ func (a *pageRequest) depot() (string, any, error) {
 	}
 	b.Bars = barsOf(drawn, "Records per task", "Task", inRecords)
 	var now []float64
-	// Measure growth only if all partitions have responded. A partition that is missing now would later appear to have
-	// grown suddenly.
+	// Compare the record counts with those of earlier page views only if all partitions have responded. Otherwise a
+	// partition that is missing now would later appear to have grown suddenly.
 	if whole {
 		now = a.watched.grown(fmt.Sprint(p.Name, "/", name), parts)
 	}
@@ -213,8 +213,8 @@ func (a *pageRequest) task() int {
 	return n
 }
 
-// chosen returns the partitions to show in detail. If the request does not select a partition, the result has the first
-// non-empty partitions, and always includes the largest partition.
+// chosen returns the partitions to show in detail. That is the partition that the user has selected, if any. The
+// default is the first few non-empty partitions, plus the largest one.
 func (b *objectBody) chosen(all []partition) []partition {
 	if b.Task >= 0 && b.Task < len(all) {
 		return all[b.Task : b.Task+1]
@@ -282,8 +282,8 @@ func (a *pageRequest) pstate() (string, any, error) {
 		return name, b, err
 	}
 	b.Task = -1
-	// A few keys may be spread over thousands of tasks, so double the batch size until enough non-empty partitions
-	// are found.
+	// Search for non-empty partitions in batches that double in size. Most partitions may be empty, for example if a
+	// PState has few keys and thousands of tasks.
 	for n := maxPartitions; b.Looked < b.All && len(b.Partitions) < maxPartitions; n *= 2 {
 		all, err := look(b.Looked, min(n, b.All-b.Looked))
 		if err != nil {

@@ -39,8 +39,10 @@ func keyOf(s *pstate.Schema, text string) (any, error) {
 }
 
 // pathTo returns a path that reads a preview of the value at a key. For a subindexed structure, the path selects
-// maxElements+1 elements, so that the caller can detect truncation. Such a path fails on a shorter list. For a list,
-// the second result is therefore a fallback path that selects all elements.
+// maxElements+1 elements, so that the caller can detect truncation.
+//
+// Selecting that range from a list fails if the list has fewer elements. For a subindexed list, the second result is
+// therefore a fallback path that selects the whole list.
 func pathTo(s *pstate.Schema, key any) (first, short *path.Compiled, err error) {
 	nav := []path.Nav{{Name: "Must", Args: []any{key}}}
 	at := s.At(key)
@@ -65,7 +67,8 @@ func pathTo(s *pstate.Schema, key any) (first, short *path.Compiled, err error) 
 	return first, short, err
 }
 
-// omitted returns the number of unread elements in the subindexed structure at a key.
+// omitted returns how many elements of the subindexed structure at a key are missing from its preview. The last
+// argument is the number of elements in the preview.
 func (a *pageRequest) omitted(c *client.Opened, module string, s *task.PState, partition int, key any, read int) int {
 	if s.Schema.At(key).NoSize {
 		return value.Uncounted
@@ -86,8 +89,8 @@ func (a *pageRequest) omitted(c *client.Opened, module string, s *task.PState, p
 	return value.Uncounted
 }
 
-// find looks up a key in a PState. It first tries the task that a client would query. It then tries all tasks, because
-// a topology may have written the key to a different task.
+// find looks up a key in a PState. It first tries the task to which clients route that key. If the key is missing
+// there, it tries all tasks, because a topology can write a key on any task.
 func (a *pageRequest) find(c *client.Opened, p *task.Program, s *task.PState, b *objectBody) error {
 	key, err := keyOf(s.Schema, b.Key)
 	if err != nil {

@@ -20,8 +20,8 @@ const (
 	mostSurveyed = 500
 	// mostLookups limits the number of modules whose history or mirror offsets a page fetches concurrently.
 	mostLookups = 8
-	// newWorkerUptime is the uptime up to which a worker counts as newly started. The current rates of such a worker
-	// can be computed from a single report, because its counters started at zero only recently.
+	// newWorkerUptime is how long a worker counts as newly started. Computing a rate normally takes two metrics
+	// reports. For a new worker one report is enough, because its counters started at zero only recently.
 	newWorkerUptime = 20 * time.Second
 )
 
@@ -37,8 +37,8 @@ type readings struct {
 	workers   []worker // the available workers
 	followers []telemetry.Usage
 	troubles  []telemetry.Trouble
-	// lags is set only if the module reads a mirrored depot. The workers cannot compute their lag in such a depot by
-	// themselves.
+	// lags holds the lag of the module's topologies. It is fetched separately, and only if the module reads another
+	// module's depot, because the workers cannot compute their lag in that depot.
 	lags []status.Lag
 }
 
@@ -84,7 +84,8 @@ func (a *pageRequest) survey(modules []*meta.Module) map[string]*readings {
 			})
 		}
 	}
-	found, _ := a.troubles(ws) // the only possible error is from Open, which is tolerated as above
+	// Ignore the error. It means only that Open has failed, in which case the page shows just the metadata.
+	found, _ := a.troubles(ws)
 	for _, t := range found {
 		out[t.Module].troubles = append(out[t.Module].troubles, t)
 	}
@@ -150,8 +151,8 @@ func (r *readings) totals() (t totals) {
 		if w.Before == nil && w.Told.Up > newWorkerUptime {
 			continue
 		}
-		// Set Workers to 1, because the Since method divides the interval by that number. Here, each worker's rates
-		// must be computed over the full interval.
+		// Compute this worker's rates over the full interval between its two reports. The Since method divides the
+		// interval by the Workers field, so set that field to 1.
 		w.Told.Workers = 1
 		s := monitoring.SummaryAt(time.Time{}, w.Told.Since(w.Before, "")[telemetry.OfSummary(w.Told.Module)])
 		t.rated++

@@ -48,7 +48,8 @@ type setting struct {
 	Target, Name, Value, Default, Help string
 }
 
-// target is a group of objects that accept the same options. The name "" stands for the whole module.
+// A target is a group of depots or topologies that accept the same dynamic options. The name "" stands for the whole
+// module.
 type target struct {
 	Names   []string
 	Options []choice
@@ -132,8 +133,8 @@ func (a *pageRequest) module() (string, any, error) {
 	}
 	asking.Wait()
 	if len(b.Busy) > 0 {
-		// The page lists the blocked threads, so remove the reports that are only symptoms of them, such as a running
-		// worker that does not respond.
+		// Remove the problems that are only symptoms of a blocked task thread, such as a running worker that does not
+		// respond. The page already lists the blocked threads themselves.
 		b.Troubles = slices.DeleteFunc(b.Troubles, func(t telemetry.Trouble) bool { return t.Held })
 		b.Missing = slices.DeleteFunc(b.Missing, func(m status.Missing) bool { return !m.Unavailable })
 	}

@@ -19,8 +19,8 @@ const mostModules = 100
 type modulesBody struct {
 	listed[moduleRow]
 	Troubles []trouble
-	// More is the number of problems that are not listed. Unasked is the number of modules whose workers were not
-	// queried.
+	// The More field counts the problems that are not listed. The Unasked field counts the modules whose workers were
+	// not queried.
 	More, Unasked int
 	Latest        []operation
 	NoHistory     bool

@@ -38,8 +38,8 @@ type series struct {
 	// Path is the SVG path of the line or the bars. Dots is the SVG path of the isolated values, which have no neighbor
 	// to connect to.
 	Path, Dots string
-	// Values has the text of each slot, separated by "|". The page's script shows the text of the slot under the mouse
-	// pointer.
+	// Values holds the formatted values of the series, separated by "|". The page's script uses them to show the value
+	// under the mouse pointer.
 	Values string
 }
 
@@ -57,8 +57,8 @@ type tick struct {
 // unit defines how the values of a plot are formatted and how its y axis is scaled.
 type unit struct {
 	write func(v float64) string
-	// minTop is the lowest allowed top of the y axis, which makes negligible values look small. minStep is the minimum
-	// distance between two ticks.
+	// The y axis extends at least to minTop, so that negligible values do not fill the plot. Its ticks are at least
+	// minStep apart.
 	minTop, minStep float64
 	// step returns the distance between the ticks of an axis that runs from 0 to top.
 	step func(top float64) float64
@@ -76,8 +76,8 @@ var (
 // mostSteps is the largest number of intervals on an axis.
 const mostSteps = 4
 
-// roundStep returns the smallest step of the form 1, 2 or 5 times a power of ten that reaches top in at most mostSteps
-// steps.
+// roundStep returns the distance between the ticks of an axis whose maximum is top. The result is the smallest round
+// number (1, 2, 5, 10, 20 and so on) that gives at most mostSteps intervals.
 func roundStep(top float64) float64 {
 	power := math.Pow(10, math.Floor(math.Log10(top/mostSteps)))
 	for _, n := range []float64{1, 2, 5} {
@@ -88,7 +88,8 @@ func roundStep(top float64) float64 {
 	return 10 * power
 }
 
-// binaryStep returns the smallest power of two that reaches top in at most mostSteps steps.
+// binaryStep returns the distance between the ticks of an axis whose maximum is top. The result is the smallest power
+// of two that gives at most mostSteps intervals.
 func binaryStep(top float64) float64 { return math.Exp2(math.Ceil(math.Log2(top / mostSteps))) }
 
 // yAxis returns the top and the ticks of an axis that starts at 0 and includes peak.

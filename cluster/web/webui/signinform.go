@@ -13,8 +13,8 @@ import (
 )
 
 // authorize checks that the request's token has the required role, and records the token. If there is no valid token,
-// it renders the sign-in form instead of redirecting. The browser thus stays at the requested URL, and shows the page
-// once the user has signed in from any tab.
+// it serves the sign-in form at the requested URL. Because the URL does not change, the browser shows the requested
+// page once the user has signed in from any tab.
 func (a *pageRequest) authorize(w http.ResponseWriter, v *view, needs meta.Role) bool {
 	if a.Auth == nil {
 		return true
@@ -33,8 +33,8 @@ func (a *pageRequest) authorize(w http.ResponseWriter, v *view, needs meta.Role)
 		}
 		b := signInBody{Back: back}
 		if len(a.r.Cookies()) > len(a.r.CookiesNamed(zoneCookie)) {
-			// A cookie other than the time zone cookie suggests that the user was signed in. Show why the token was
-			// rejected, because it may just have been revoked.
+			// The user was probably signed in, because the browser sent a cookie besides the time zone cookie. Explain
+			// why the session has ended, for example because the token was revoked.
 			b.Ended = no.Error()
 		}
 		a.askToken(w, no.Code, b)

@@ -46,8 +46,8 @@ type cachedHistory struct {
 	fetched time.Time
 }
 
-// get returns the histories of some modules. If the context ends before the outdated histories have been fetched, get
-// returns the cached ones. The refresh continues in the background, for the next request.
+// get returns the metric histories of the given modules, and refreshes the cache if it is stale. If the context ends
+// first, get returns the stale entries, and the refresh continues in the background.
 func (h *histories) get(
 	ctx context.Context, modules []string, fetch func(ctx context.Context, module string) (history, error),
 ) map[string]history {

@@ -156,8 +156,8 @@ func ago(t time.Time) string {
 // longestShown is the maximum number of bytes of a value that a page shows.
 const longestShown = 2 << 10
 
-// show formats a value in approximately the given number of bytes. It truncates the value before formatting it, instead
-// of cutting the text. This keeps the entries complete and preserves the truncation markers of value.Shortened.
+// show formats a value in approximately the given number of bytes. To shorten a collection, it drops entries before
+// formatting. Cutting the formatted text could split an entry, or lose the markers that indicate omitted data.
 func show(room int, v any) string {
 	for budget := room; ; budget = budget * 3 / 4 {
 		left := budget
@@ -165,7 +165,8 @@ func show(room int, v any) string {
 		if truncateHTML(room, s) == s {
 			return s
 		}
-		// The value cannot be shortened further (a record may have too many fields), so cut the text.
+		// Cut the text as a last resort, because the value itself cannot be shortened further. An example is a record
+		// with very many fields.
 		if budget <= 1 {
 			return truncateHTML(room, s)
 		}

@@ -45,8 +45,8 @@ type span struct {
 	slots int
 }
 
-// spanOf returns the span that ends at the given time, in that time's zone. Its slots are aligned with the points of
-// the monitoring module.
+// spanOf returns the time range of a plot that ends at the given time, in that time's zone. The range is divided into
+// slots of the given width, which line up with the monitoring module's data points.
 func spanOf(now time.Time, lasts, width time.Duration) span {
 	last := time.UnixMilli(now.UnixMilli() / width.Milliseconds() * width.Milliseconds())
 	return span{last.Add(width - lasts).In(now.Location()), width, int(lasts / width)}
@@ -59,7 +59,7 @@ func (s span) percent(t time.Time) float64 {
 	return round(100*float64(t.Sub(s.start))/float64(s.lasts()), 2)
 }
 
-// slotted returns one value for each slot of a span. A slot without a point gets NaN.
+// slotted converts a time series to one value for each time slot of the span. A slot with no data point gets NaN.
 func slotted[P any](s span, points []P, at func(P) time.Time, value func(P) float64) []float64 {
 	out := make([]float64, s.slots)
 	for i := range out {
@@ -85,7 +85,9 @@ func (s span) axis() xAxis {
 		labels[i] = t.Format(layout) + zoneName(t)
 	}
 	out := xAxis{Slots: s.slots, Labels: strings.Join(labels, "|")}
-	step := 15 * time.Minute // every UTC offset is a multiple of 15 minutes
+	// Search for tick positions in steps of 15 minutes. This reaches the full hours of every time zone, because all UTC
+	// offsets are multiples of 15 minutes.
+	step := 15 * time.Minute
 	if s.lasts() < time.Hour {
 		step = time.Minute
 	}

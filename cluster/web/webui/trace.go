@@ -17,7 +17,7 @@ import (
 const traceOption = "depot.trace.one.in"
 
 type tracesBody struct {
-	// Way is the trace of the requested record, or nil on the list page.
+	// The Way field holds the trace of the requested record. It is nil on the page that lists all traces.
 	Way *traceView
 	// Depots lists the depots that can be traced, and Option is the option that enables tracing.
 	Depots []string
@@ -105,7 +105,7 @@ type traceView struct {
 	Steps  []traceStep
 	More   int
 	Lanes  []lane
-	// Follow holds links to the record's traces in the modules that mirror its depot.
+	// The Follow field links to this record's traces in the other modules that read its depot.
 	Follow []relatedRecord
 	picture
 }
@@ -115,7 +115,7 @@ type traceStep struct {
 	After, Took, Stored string
 	Lane                lane
 	What                string
-	// Other is the related record, if the step has one.
+	// The Other field links to the trace of another record that this step refers to. It is nil if there is none.
 	Other *relatedRecord
 	Bad   string
 }

@@ -26,7 +26,7 @@ type mark struct {
 	Kind    string
 }
 
-// flight is the line for a hop between two events. A Lost hop is drawn as a single point.
+// A flight is the chart line for a hop, which is a message from one task to another. A lost hop is drawn as a point.
 type flight struct {
 	X1, X2 percents
 	Y1, Y2 int
@@ -49,8 +49,8 @@ const (
 	timesHigh = 24
 )
 
-// timeline maps times to X coordinates. Long gaps are compressed, because an event takes microseconds, whereas a retry
-// may start a minute later.
+// timeline maps times to X coordinates. It compresses long gaps so that short events stay visible: an event takes
+// microseconds, but its retry may start a minute later.
 type timeline struct {
 	at    []int64
 	place []percents

@@ -11,15 +11,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
-// relatedRecord is a link to the trace of a related record. Module is "" if the record is in the same module. If the
-// trace in another module is unknown, Offset is negative and Link is empty.
+// relatedRecord is a link from one record's trace to the trace of another record. Module is "" if both records are in
+// the same module. If the other trace was not found, Offset is negative and Link is empty.
 type relatedRecord struct {
 	Module string
 	trace.Record
 	Link string
 }
 
-// relatedFinder finds the related records in which a trace continues.
+// relatedFinder finds the traces of other records that a trace should link to, including those in other modules.
 type relatedFinder struct {
 	a      *pageRequest
 	c      *client.Opened

@@ -47,8 +47,8 @@ type Cluster struct {
 }
 
 const (
-	// firstRenderTimeout is how long the initial rendering of a page waits for workers. refreshTimeout is the limit
-	// for the script's refreshes.
+	// These timeouts limit how long a page waits for the workers. The first applies when the page is opened, and the
+	// second when the page refreshes itself.
 	firstRenderTimeout, refreshTimeout = 150 * time.Millisecond, 2 * time.Second
 	// maxFormBytes is the size limit of a submitted form.
 	maxFormBytes = 1 << 20
@@ -76,14 +76,15 @@ type view struct {
 	Title string
 	At    string // the current section: modules, workers, nodes, conductors or operations
 	Node  string
-	// Leader is the lead conductor's node, or "". Alive and Nodes count the live nodes and all nodes.
+	// Leader is the node of the leading conductor, or "" if there is no leader. The two counts are the number of live
+	// nodes and the total number of nodes.
 	Leader       string
 	Alive, Nodes int
 	Module       string // the page's module, or ""
 	// The Who field is the signed-in user's token, or nil if authentication is off.
 	Who *meta.Token
-	// Still disables the page's automatic refresh. It is set on the response to a form submission, because fetching the
-	// same URL again would return a different page.
+	// The Still field disables the page's automatic refresh. It is set on the response to a form submission, because
+	// fetching the same URL again would return a different page.
 	Still bool
 	Body  any
 }

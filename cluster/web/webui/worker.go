@@ -22,9 +22,9 @@ type worker struct {
 	Nth      int
 	meta.Worker
 	Condition status.Condition
-	// Told is the worker's metrics report. Told.Threads is nil if the worker did not respond.
+	// The Told field is the worker's latest metrics report. Its Threads field is nil if the worker did not respond.
 	Told telemetry.Worker
-	// Before is an earlier report, or nil if there is none.
+	// The Before field is an earlier metrics report, from which rates are computed. It is nil if there is none.
 	Before *telemetry.Worker
 	// Busy is the percentage of time that the threads are busy, or "" if it is not known yet.
 	Busy string
@@ -54,7 +54,7 @@ func (w worker) Replicas() replicaTable {
 	return replicasOf(w.Module, []status.Group{*w.Group})
 }
 
-// assess derives the conditions of the worker and its replicas.
+// assess sets the health condition of the worker and of its replicas.
 func (w *worker) assess(e status.Evidence) {
 	w.Condition = e.WorkerOf(w.module, w.instance, w.Nth)
 	if w.instance.Replicated() {
@@ -191,12 +191,13 @@ const maxLogLines = 1000
 // logBody is the log of a worker.
 type logBody struct {
 	worker
-	// The On field holds the worker's process history and log, as fetched from its node. Silent is the error if they
-	// could not be fetched.
+	// The On field holds the worker's process history and log, as fetched from its node. If fetching fails, the Silent
+	// field holds the error.
 	On     *api.Worker
 	Silent string
 	Find   string
-	// Other is the node named in the URL. It is set only on the separate log page, not on the worker's page.
+	// The Other field is the node whose log the URL requests. It is empty when the log is shown as part of the worker's
+	// page.
 	Other string
 }
 
@@ -346,7 +347,8 @@ type reportHistory struct {
 
 // reportPair holds two earlier reports of a worker.
 type reportPair struct {
-	// older and newer were taken one baselineInterval apart. older is nil until the first interval has passed.
+	// These two reports were taken one baselineInterval apart. The older one is nil until the first interval has
+	// passed.
 	older, newer *telemetry.Worker
 	at           time.Time
 }

@@ -44,7 +44,7 @@ type recorder struct {
 	pictures map[string][]byte
 }
 
-// ok records an error, and reports whether the recording can continue.
+// The ok method cancels the recording if err is not nil. It reports whether the recording can continue.
 func (r *recorder) ok(err error) bool {
 	if err != nil {
 		r.cancel(err)

@@ -76,7 +76,8 @@ func (t *terminal) svg(title string) []byte {
 	return append(b.Bytes(), "</svg>\n"...)
 }
 
-// drawRow positions each run of similar cells explicitly, so that columns line up in any font.
+// drawRow writes one terminal row as SVG. It gives each run of cells with the same style an explicit position, so that
+// columns line up in any font.
 func drawRow(b *bytes.Buffer, row []vt10x.Glyph, y int) {
 	for from, to := 0, 0; from < len(row); from = to {
 		first, text := row[from], ""
@@ -108,8 +109,8 @@ func drawRow(b *bytes.Buffer, row []vt10x.Glyph, y int) {
 	b.WriteByte('\n')
 }
 
-// continuesRun reports whether cell c continues the run of cells that starts with first. A run has one style, and
-// consists of ASCII text or of one repeated character.
+// continuesRun reports whether cell c can be drawn in the same run of text as the given first cell. A run has one
+// style, and consists of ASCII text or of one repeated character.
 func continuesRun(first, c vt10x.Glyph) bool {
 	ascii := first.Char > ' ' && max(first.Char, c.Char) <= unicode.MaxASCII
 	return first.FG == c.FG && first.BG == c.BG && first.Mode == c.Mode && (ascii || first.Char == c.Char)

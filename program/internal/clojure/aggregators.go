@@ -22,8 +22,8 @@ func (t *translator) aggregation(leaves []dataflow.Leaf, name string) *form {
 	return f
 }
 
-// template rebuilds the template of a Compound from its leaves. The paths of all the leaves share a prefix of length
-// depth.
+// template reconstructs the nested template of a Compound statement from its leaves, which are aggregators with their
+// paths. The depth argument is the number of leading path steps that all these leaves share.
 func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schema) *form {
 	first := leaves[0]
 	if depth == len(first.Way) {
@@ -33,7 +33,7 @@ func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schem
 		}
 		return t.aggregator(first.Agg, t.arguments(first.Args), newVal)
 	}
-	// Skip NilToVal, which is in the path only to create the list of an L{...} template.
+	// Skip NilToVal, which the user did not write. The DSL adds it to create the list for an L{...} template.
 	if first.Way[depth].Name == "NilToVal" {
 		return t.template(leaves, depth+1, s)
 	}
@@ -56,7 +56,8 @@ func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schem
 	return vector(kids...)
 }
 
-// sameStep reports whether two navigators come from the same entry of a template. Such navigators share one Args slice.
+// sameStep reports whether two navigators were generated from the same entry of a Compound template. It compares
+// addresses, because navigators from the same entry share one Args slice.
 func sameStep(a, b path.Nav) bool { return &a.Args[0] == &b.Args[0] }
 
 func (t *translator) aggregator(a *agg.Agg, args, newVal []*form) *form {

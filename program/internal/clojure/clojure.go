@@ -1,7 +1,7 @@
 // Package clojure prints modules, dataflow, paths and schemas in the syntax of Rama's Clojure API.
 //
-// The output is a reading aid, and has never been run on Rama. It is always valid for Clojure's reader. A Go function
-// becomes a declared placeholder, go-NAME, and a name without a known equivalent becomes no-equivalent/NAME.
+// The output is a reading aid: it is syntactically valid Clojure, but has never been run on Rama. A Go function becomes
+// a declared placeholder, go-NAME, and a name without a known equivalent becomes no-equivalent/NAME.
 //
 // The input is the data that the DSL builds, after it has compiled without errors. Macros and Go loops have therefore
 // been expanded.
@@ -69,7 +69,8 @@ type translator struct {
 // scope is the state of the translation of one top-level form.
 type scope struct {
 	in *engine.Module // the module being translated, or nil outside a module
-	// hoisted collects the local functions that must precede the current statement. It is nil outside dataflow.
+	// hoisted collects the definitions of local functions, which must be printed before the dataflow statement that
+	// uses them. It is nil outside dataflow code.
 	hoisted   *[]*form
 	locals    int // the number of hoisted functions so far
 	generator *generator
@@ -133,8 +134,8 @@ func printed(f *form) []Line {
 
 func (t *translator) emit(f *form) { t.body = append(t.body, section(printed(f))...) }
 
-// define returns the symbol of a top-level definition. On the first call for a key, it chooses an unused symbol and
-// calls emit in a new scope.
+// define returns the Clojure symbol of the top-level definition that the key identifies. On the first call for a key,
+// it chooses an unused symbol, and calls the callback in a new scope to emit the definition.
 func (t *translator) define(key any, name string, emit func(sym *form)) *form {
 	if sym, ok := t.defined[key]; ok {
 		return atom(sym)

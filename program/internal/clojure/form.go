@@ -5,7 +5,7 @@ import (
 	"unicode/utf8"
 )
 
-// width is the column at which the printer breaks forms. It leaves room for a pane's margins in 80 columns.
+// width is the maximum line length of the printed Clojure. With the margins of a UI pane, it fits in 80 columns.
 const width = 71
 
 // layout says how a form is broken into lines.
@@ -58,7 +58,7 @@ func distinct(forms []*form, key func(*form) *form) (out []*form) {
 	return out
 }
 
-// block returns a list that has head on its first line, and an indented body.
+// block returns a Clojure list in block layout: the head forms on the first line, and the body forms indented below.
 func block(head []*form, body ...*form) *form {
 	f := list(head...).add(body...)
 	f.layout, f.head = broken, len(head)
@@ -166,8 +166,8 @@ func (p *printer) sharesLine(before, f *form, closers int) bool {
 		p.column+1+utf8.RuneCountInString(f.flat())+closers <= width && !f.mustBreak()
 }
 
-// longestAlignedName is the maximum length of a function name for which the arguments are aligned under the first
-// argument.
+// longestAlignedName affects calls that span several lines. Their arguments are aligned under the first argument only
+// if the function's name is at most this long.
 const longestAlignedName = 10
 
 // shape lays out a form that spans several lines. It returns the number of children on the first line, and the column

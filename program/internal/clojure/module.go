@@ -103,7 +103,8 @@ func (t *translator) fieldFunction(field string) *form {
 	if key.text[0] == ':' {
 		return key
 	}
-	// Define a top-level function, because Rama accepts only a keyword or a top-level function here.
+	// Define a top-level function, because Rama accepts only a keyword or a top-level function to extract a partition
+	// key.
 	return t.define("field "+field, "partition-key", func(sym *form) {
 		t.emit(block(forms(atom("defn"), sym, vector(atom("data"))), t.operation("Get", forms(atom("data"), key))))
 	})
@@ -209,7 +210,8 @@ func (t *translator) startFrom(s task.Start) *form {
 		from = t.call("OffsetAgo", integer(s.N), atom(":records"))
 	case s.N%day == 0:
 		from = t.call("OffsetAgo", integer(s.N/day), atom(":days"))
-	// Mark the unit as having no equivalent, because Rama's names for units shorter than a day are unconfirmed.
+	// Print the time unit with the no-equivalent marker, because the translator does not know Rama's names for units
+	// shorter than a day.
 	default:
 		from = t.call("OffsetAgo", integer(s.N), t.missing("millis"))
 	}

@@ -10,13 +10,13 @@ import (
 
 // Rama's names come from the Clojure column of the DSL reference, lessons.Reference.
 
-// missingNamespace qualifies a Go name that has no known equivalent in Rama.
+// missingNamespace is the prefix that marks a Go name in the output as having no known equivalent in Rama.
 const missingNamespace = "no-equivalent/"
 
 var token = regexp.MustCompile(`[(\[{]|[)\]}]|[^\s()\[\]{}]+`)
 
-// equivalent returns the Clojure equivalent of a Go name from the DSL reference, or nil if there is none. params maps
-// atoms in that code to the forms that replace them.
+// equivalent looks up a Go name in the DSL reference, and returns the equivalent Clojure code, or nil if there is none.
+// Each atom of that code that is a key in params is replaced with the mapped form.
 func equivalent(goName string, params map[string]*form) *form {
 	e := lessons.EntryOf(goName)
 	if e == nil || e.ClojureCode() == "" {
@@ -55,7 +55,8 @@ func (t *translator) recordUse(goName string) {
 	}
 }
 
-// name returns Rama's name for a Go name: the first symbol or keyword of its equivalent.
+// The name method returns Rama's name for a Go name. That is the first symbol or keyword of the equivalent Clojure code
+// in the DSL reference.
 func (t *translator) name(goName string) *form {
 	f := equivalent(goName, nil)
 	if f == nil {
@@ -72,8 +73,8 @@ func (t *translator) call(goName string, args ...*form) *form {
 	return list(t.name(goName)).add(args...)
 }
 
-// flag returns the map entry for an option without a value. The DSL reference gives such an option as a complete map,
-// such as {:global? true}.
+// flag returns the map entry that turns on a boolean option. It takes the entry from the DSL reference, which lists a
+// map such as {:global? true}.
 func flag(goName string) *form { return group(equivalent(goName, nil).kids...) }
 
 // option returns the map entry of an option that has a value.
@@ -111,7 +112,8 @@ func isReordered(goName string) bool {
 	return f != nil && !f.isAtom()
 }
 
-// parameters returns the parameter names of an operation whose arguments have another order in Clojure.
+// parameters returns an operation's parameter names from the DSL reference. They are needed if Clojure takes the
+// arguments in a different order than Go.
 func parameters(op string) []string { return lessons.EntryOf("ops." + op).Parameters() }
 
 // reservedNames returns the symbols that a definition of the program must not shadow.

@@ -38,8 +38,8 @@ func (t *translator) navigators(navs []path.Nav, s *pstate.Schema) (out []*form)
 	return out
 }
 
-// keyPath returns the navigators for Key or Must. A keyword is a navigator by itself, so (keypath *k :name) is written
-// as (keypath *k) :name.
+// keyPath translates a Key or Must navigator. In Clojure, a keyword is itself a navigator, so the trailing keywords of
+// Key are moved out: (keypath *k :name) becomes (keypath *k) :name.
 func (t *translator) keyPath(name string, keys []*form) []*form {
 	end := len(keys)
 	for name == "Key" && end > 0 && strings.HasPrefix(keys[end-1].text, ":") {

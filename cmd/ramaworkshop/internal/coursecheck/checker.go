@@ -82,8 +82,7 @@ func (d *Checker) Gradable(ids []string) (whole []string) {
 	return whole
 }
 
-// clearDependentStarts clears the start files of the exercises that continue from a broken
-// solution.
+// clearDependentStarts clears the start file of each exercise that starts from the broken exercise's solution.
 func (d *Checker) clearDependentStarts(broken *exercises.Exercise) {
 	for _, e := range d.Catalog.Exercises {
 		if e.Continues == broken.ID && bytes.Equal(e.Start, broken.Solution) {
@@ -92,9 +91,9 @@ func (d *Checker) clearDependentStarts(broken *exercises.Exercise) {
 	}
 }
 
-// place converts a position in an exercise's Go file to a position in the course directory. Shared grader files are
-// located in the chapter's directory. The line number is adjusted, because the author's file has an extra first line
-// that learners and checks do not see.
+// place converts a position in an exercise's Go file, as a learner sees it, to a position in the author's course
+// directory. The line numbers differ, because the author's file has an extra first line. A grader file that exercises
+// share is looked up in the chapter's directory.
 func (d *Checker) place(e *exercises.Exercise, file, at string) string {
 	_, at, _ = strings.Cut(at, ":")
 	line, col, _ := strings.Cut(at, ":")

@@ -49,7 +49,8 @@ func unknownWord(word string) string {
 	return s + "."
 }
 
-// reread reloads the files if they have changed. Otherwise it returns a nil Answer.
+// reread reloads the session's source files if they have changed, and returns the result. It returns nil if they have
+// not changed.
 func (t *evaluator) reread(ctx context.Context) (*program.Answer, error) {
 	if t.Reload == nil {
 		return nil, nil

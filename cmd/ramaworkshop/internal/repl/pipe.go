@@ -38,7 +38,8 @@ func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 			fmt.Fprintln(r.out)
 			continue
 		case next, more := <-come:
-			// A closed channel means that the stepper has consumed the end of the input.
+			// Treat a closed channel as EOF. The stepper reads from the same channel, and may have received the actual
+			// EOF.
 			if l = next; !more {
 				l.err = io.EOF
 			}

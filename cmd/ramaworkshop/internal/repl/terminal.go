@@ -17,7 +17,8 @@ import (
 
 // Options configures a prompt.
 type Options struct {
-	// Cluster is the address to which the variable c connects. If it is empty, c is an in-process cluster.
+	// Cluster is the address of the cluster that the prompt's predefined variable c connects to. If it is empty, c is
+	// an in-process cluster.
 	Cluster string
 	// Files are the source files whose declarations are in scope. Reload reads their current contents, and is nil if
 	// there are no files.
@@ -37,7 +38,8 @@ type Terminal struct {
 	Escape func(io.Writer) io.Writer
 	// Plain disables line editing and styles.
 	Plain bool
-	// Interrupts redirects Ctrl+C to a channel until restore is called. The channel is nil unless interactive is set.
+	// Interrupts redirects Ctrl+C to a channel until the returned function is called. If the interactive argument is
+	// false, the channel is nil.
 	Interrupts func(ctx context.Context, interactive bool) (keys chan os.Signal, restore func(), err error)
 }
 
@@ -99,7 +101,8 @@ func Run(ctx context.Context, t Terminal, o Options) error {
 	return r.runLines(ctx, t.In)
 }
 
-// runInterruptible runs an input, and interrupts it if a signal arrives. It reports whether the input succeeded.
+// runInterruptible evaluates one prompt input, and interrupts the evaluation on Ctrl+C. It reports whether the input
+// succeeded.
 func (r *repl) runInterruptible(ctx context.Context, keys <-chan os.Signal, text string) (ok bool, err error) {
 	running, stop := context.WithCancel(ctx)
 	watched := make(chan struct{})
