@@ -10,7 +10,7 @@ type (
 	Repeat = stepper.Repeat
 )
 
-// Errors that Step returns when the output of a run cannot be predicted.
+// Errors that Step returns when the learner wants to predict a program's output, but there is no output to predict.
 var (
 	// ErrNoPrints means that the run prints nothing.
 	ErrNoPrints = stepper.ErrNoPrints

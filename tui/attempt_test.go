@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// TestOutdatedReadIsIgnored checks that a file read that arrives after a newer read is not graded and does not clear
-// the notice.
+// TestOutdatedReadIsIgnored covers two reads of the learner's file that finish out of order. The older contents must
+// not be graded, and the notice on the screen must stay.
 func TestOutdatedReadIsIgnored(t *testing.T) {
 	const old, current, notice = "package old\n", "package current\n", "Restored your file."
 	h := newHarness(t, 80, 24).open(countsID)

@@ -32,8 +32,8 @@ type ClassOptions struct {
 	Width, Height int
 }
 
-// classPoll is the interval between reads. Polling is necessary because network file systems do not send notifications
-// of remote changes.
+// classPoll is how often the class view rereads the learners' progress files. It polls because network file systems do
+// not send notifications of remote changes.
 const classPoll = 500 * time.Millisecond
 
 // WatchClass shows a class until the user quits or the context ends.
@@ -59,7 +59,7 @@ func WatchClass(ctx context.Context, o ClassOptions) error {
 	}
 }
 
-// classModel is the state of the class view.
+// classModel is the state of the class view, which shows a teacher the progress of all learners.
 type classModel struct {
 	ClassOptions
 	env   environment

@@ -19,9 +19,9 @@ const (
 	classMinWidth, classMinHeight = 50, 14
 	// classSlowRead is how long a read may take before the header warns that the screen is out of date.
 	classSlowRead = 5 * time.Second
-	// classAway is how old a learner's export must be for the learner to be marked as away.
+	// A learner whose exported progress file is older than classAway is marked as away.
 	classAway = 5 * time.Minute
-	// classCell is the width limit of a name, an exercise ID or a finding code.
+	// classCell is the maximum width of a table cell that holds a learner's name, an exercise ID or a finding code.
 	classCell = 24
 )
 
@@ -91,7 +91,7 @@ func classHeights(sections []classSection, h int) []int {
 	return heights
 }
 
-// render draws the title and h rows.
+// render draws the section's title, followed by h rows of its list.
 func (s classSection) render(number, w, h int) []string {
 	title := fmt.Sprintf(" %s %s ", draw.Key.Render(fmt.Sprint(number)), draw.Title.Render(s.title))
 	more := ""
@@ -205,7 +205,8 @@ func groupBars(groups []classGroup, width int) []string {
 	return classTable(rows)
 }
 
-// groupRows returns the bar chart with names. The names wrap if the section is expanded.
+// groupRows draws a bar for each group of learners, followed by their names unless names are hidden. The names wrap
+// onto further lines if the section fills the screen.
 func (m *classModel) groupRows(groups []classGroup) (rows []string) {
 	if m.HideNames {
 		return groupBars(groups, m.Width-classCell-8)
@@ -220,8 +221,8 @@ func (m *classModel) groupRows(groups []classGroup) (rows []string) {
 	return rows
 }
 
-// groupColumns returns the bar chart without names, in columns of at most h rows. Groups that do not fit follow in
-// further rows.
+// groupColumns draws a bar for each group of learners, without their names, in columns of at most h rows. Bars that do
+// not fit in the columns are appended below them.
 func groupColumns(groups []classGroup, w, h int) []string {
 	columns := min((len(groups)+h-1)/h, w/classCell)
 	width := w / columns
@@ -260,8 +261,8 @@ func (m *classModel) stuckRows() []string {
 	return trimRows(classTable(rows))
 }
 
-// findingRows lists the common findings. It omits compile errors, because editors that save automatically produce them
-// all the time.
+// findingRows lists the mistakes that are most common in the class. It omits compile errors, which occur constantly
+// when an editor autosaves unfinished code.
 func (m *classModel) findingRows() []string {
 	var rows [][]string
 	for _, f := range m.class.Findings {

@@ -20,11 +20,12 @@ type translator func(ctx context.Context, files []exercises.File) (*program.Tran
 type clojureView struct {
 	on               bool
 	source, solution *translation
-	// popup is the overlay that shows the solution in Clojure. diff is the overlay that was open before it.
+	// popup is the overlay that shows the solution in Clojure. diff is the Go overlay that popup has replaced.
 	popup, diff *overlay
 }
 
-// translation is a pending or finished translation to Clojure. A finished one has either lines or a problem.
+// translation is a translation of Go source to Clojure. When it finishes, either the lines field or the problem field
+// (an error message) is set.
 type translation struct {
 	of      any // the translated source: a *stepper.SourceFile or an *exercises.Exercise
 	lines   []stepper.TranslatedLine
@@ -54,8 +55,8 @@ func clojureAction() *action {
 	}
 }
 
-// followClojure starts translating the visible code in advance, so that switching to Clojure is immediate. It also
-// shows the solution in the selected language.
+// followClojure keeps the Clojure view in sync with the screen. It translates the visible Go code in advance, so that
+// switching languages is immediate, and it shows an open solution in the selected language.
 func (m *model) followClojure() tea.Cmd {
 	b, v := m.bench, &m.clojure
 	switch {

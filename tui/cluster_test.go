@@ -128,7 +128,8 @@ func (f *fakeCluster) watched() int {
 	return f.watches
 }
 
-// set applies change to the cluster in a new snapshot, taken at second s. Earlier snapshots are not modified.
+// set updates the fake cluster by calling the change function on a copy of the current snapshot. The copy's timestamp
+// is s seconds on the test clock.
 func (f *fakeCluster) set(s int, change func(now *clusterview.Snapshot, words *meta.Module)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -137,7 +138,7 @@ func (f *fakeCluster) set(s int, change func(now *clusterview.Snapshot, words *m
 	f.changed = make(chan struct{})
 }
 
-// nextSnapshot returns a copy of a snapshot with change applied. The original is not modified.
+// nextSnapshot copies a snapshot, calls the change function on the copy, and returns the copy.
 func nextSnapshot(
 	was clusterview.Snapshot, s int, change func(now *clusterview.Snapshot, words *meta.Module),
 ) clusterview.Snapshot {
@@ -242,8 +243,8 @@ func TestClusterObjects(t *testing.T) {
 	f.mu.Lock()
 	f.here = true
 	f.mu.Unlock()
-	// Check the 7 key. In the object view it returns to the overview, and in another pane it restores the cluster
-	// pane's last view.
+	// Check the 7 key. While a depot is displayed, it returns to the cluster overview. From another pane, it opens the
+	// cluster pane as the learner left it.
 	d.press("o").sees("*words of").press("o").sees("*empty of").press("7").sees("● worker 1").press("o").sees("*words of")
 	d.press("1").sees("▸1 Task").press("7").sees("*words of").press("7").sees("● worker 1")
 

@@ -73,7 +73,8 @@ func (m *model) felt(msg pulseMsg) tea.Cmd {
 	return tea.Batch(next, m.findCluster(false), m.gradeAgain(msg.from.of.exercise))
 }
 
-// gradeOnCluster regrades a cluster exercise, whose verdict can change although its file has not.
+// gradeOnCluster regrades e if it is a cluster exercise. The verdict of such an exercise depends on the cluster's
+// state, so it can change without any edit.
 func (m *model) gradeOnCluster(e *exercises.Exercise) tea.Cmd {
 	if !isOnCluster(e) {
 		return nil

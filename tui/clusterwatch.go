@@ -14,7 +14,7 @@ type (
 	// clusterHereMsg reports whether the folder has a cluster. The asked field is set if the learner requested the
 	// pane.
 	clusterHereMsg struct{ here, asked bool }
-	// sightMsg carries a result of a watch: a clusterview.Snapshot or a clusterview.Object.
+	// sightMsg carries new data for the cluster pane: a clusterview.Snapshot or a clusterview.Object.
 	sightMsg struct {
 		from *clusterWatch
 		seen any
@@ -46,8 +46,8 @@ func (m *model) findCluster(asked bool) tea.Cmd {
 	return m.jobs.do(func(context.Context) tea.Msg { return clusterHereMsg{m.cluster.Exists(), asked} })
 }
 
-// foundCluster adds the cluster pane to the workbench. If the cluster is gone, an existing pane stays and says that
-// there is no cluster.
+// foundCluster handles the result of findCluster. If a cluster exists, it adds the cluster pane. It never removes the
+// pane, because the pane itself reports that a cluster is gone.
 func (m *model) foundCluster(msg clusterHereMsg) {
 	m.hasCluster = msg.here
 	b := m.bench

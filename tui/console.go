@@ -10,7 +10,8 @@ type Console interface {
 	Reread(ctx context.Context) error
 	// Complete returns the completions at an offset in text. See PromptOptions.Complete.
 	Complete(text string, at int) (from int, list []Completion)
-	// Steps returns the stepper options for the last call. If there is nothing to step through, reason explains why.
+	// Steps returns the options for opening the most recent call typed at the prompt in the stepper. If there is
+	// nothing to step through, it returns a message for the user in the reason result.
 	Steps() (o StepOptions, reason string, err error)
 	Close() error
 }
@@ -18,7 +19,7 @@ type Console interface {
 // ConsoleOptions configures the prompt pane.
 type ConsoleOptions struct {
 	Open ConsoleOpener
-	// Whole reports whether an input is complete. See PromptOptions.Whole.
+	// Whole reports whether the text is a complete input, or needs more lines. See PromptOptions.Whole.
 	Whole func(text string) bool
 }
 

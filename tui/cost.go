@@ -21,13 +21,14 @@ import (
 // the measurement.
 
 type (
-	// costMsg carries the cost report for save number seq. The report is nil if the answer could not be measured.
+	// costMsg carries the cost report of the learner's answer, or nil if the measurement failed. The seq field
+	// identifies which saved version of the file was measured.
 	costMsg struct {
 		exercise *exercises.Exercise
 		seq      int
 		report   *cost.Report
 	}
-	// costEventMsg carries a recording of the run that produced a note in the cost report.
+	// costEventMsg carries the journal of the run that a note in the cost report refers to, for display in the stepper.
 	costEventMsg struct {
 		exercise *exercises.Exercise
 		seq      int
@@ -49,7 +50,7 @@ func (m *model) measure(e *exercises.Exercise) tea.Cmd {
 	seq, text, o := a.seq, a.done, exercises.Options{Beside: a.beside}
 	return m.jobs.do(func(context.Context) tea.Msg {
 		defer cancel()
-		// Ignore the error, because the verdict is valid without a cost report.
+		// Ignore the error, because the cost report is optional and the answer has already passed.
 		report, _ := e.Cost(ctx, m.grader, text, o)
 		return costMsg{e, seq, report}
 	})
@@ -153,9 +154,9 @@ func (m *model) showCostEvent(msg costEventMsg) {
 	}
 }
 
-// expensiveEntry returns the ID of the first journal entry that the statement at the given source position produced
-// during an event. If there is no such entry, it returns the event's ID. It returns 0 if the event is not in the
-// journal.
+// expensiveEntry locates an expensive statement in the journal, given the ID of the event that ran it and its source
+// position. It returns the ID of the statement's first entry, or else the event's own ID. It returns 0 if the journal
+// does not contain the event.
 func expensiveEntry(entries []*journal.Entry, event int64, at string) int64 {
 	if event < 1 || event > int64(len(entries)) {
 		return 0
@@ -168,8 +169,8 @@ func expensiveEntry(entries []*journal.Entry, event int64, at string) int64 {
 	return event
 }
 
-// CostLines returns a cost report as plain text of at most 76 columns. The position callback formats a statement's
-// source position for display. If statements is set, the table includes the cost of each statement.
+// CostLines returns a cost report as plain text of at most 76 columns. The position callback formats a source position
+// for display. If the statements argument is true, the table also lists the cost of each statement.
 func CostLines(r *cost.Report, position func(at string) string, statements bool) (lines []string) {
 	sentences := func(indent, text string) {
 		for _, l := range draw.Wrap(draw.Sanitize(text), 76-len(indent)) {
@@ -212,7 +213,7 @@ func costCaption(r *cost.Report) string {
 // measure reports the cost of an answer that has just passed.
 func (p *plain) measure(ctx context.Context, e *exercises.Exercise, a *attempt) {
 	if a.status() == grade.Passed {
-		// Ignore the error, because the verdict is valid without a cost report.
+		// Ignore the error, because the cost report is optional and the answer has already passed.
 		a.cost, _ = e.Cost(ctx, p.grader, a.done, exercises.Options{Beside: a.beside})
 	}
 	if a.cost != nil {
@@ -233,7 +234,8 @@ func (p *plain) sayCostNotes(a *attempt) {
 	}
 }
 
-// cost prints the cost report. Given the number of a note, it opens that note's event in the stepper instead.
+// cost implements the "cost" command of plain mode. "cost" prints the cost report, and "cost 2" opens the event that
+// caused the report's second note in the stepper.
 func (p *plain) cost(args []string) error {
 	a := p.attempt
 	if a == nil || a.cost == nil {
@@ -295,7 +297,8 @@ func (p *plain) costEvent(a *attempt, number string) error {
 		p.say("The run is too long to step through.")
 	default:
 		p.record(entries, a.source, "")
-		// Go to the start of the event. Going directly to the expensive entry could print a large value in full.
+		// Stop at the start of the event that contains the expensive statement. Stopping at the statement itself would
+		// print its value, which may be very large.
 		p.travel.GoTo(int(event))
 		p.here()
 		p.say(`The expensive statement is at %s. Type "step" to continue.`, n.At)

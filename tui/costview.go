@@ -106,7 +106,8 @@ func loadLines(r *cost.Report, w int) (lines []string) {
 	return lines
 }
 
-// operationLines lists the counters of an operation, and charts the counters that grow in a larger run.
+// operationLines lists the costs of an operation, such as bytes written. It adds a chart for each cost that increases
+// when the workload is scaled up.
 func operationLines(r *cost.Report, op *cost.Operation, w int) []string {
 	const label, cell = len("bytes written"), len(" reference")
 	head := draw.Title.Render(draw.OneLine(op.Name))
@@ -148,8 +149,8 @@ func operationLines(r *cost.Report, op *cost.Operation, w int) []string {
 	return lines
 }
 
-// growthLines draws a counter as four bars on a common scale. The bars show the answer and the reference solution, each
-// in the base run and in a larger run.
+// growthLines draws four bars that show how one cost counter scales: the learner's answer and the reference solution,
+// each measured in the base run and in a scaled-up run.
 func growthLines(op *cost.Operation, c cost.Counter, run cost.Run, what string, from, to, w int) []string {
 	values := []float64{
 		c.Of(op.In(cost.Base).Counts), c.Of(op.In(run).Counts), c.Of(op.ReferenceIn(cost.Base)), c.Of(op.ReferenceIn(run)),

@@ -22,7 +22,7 @@ func (m *model) openSummary() tea.Cmd {
 	return nil
 }
 
-// summary describes, in Markdown, what the learner has done on the route and what to do next.
+// summary returns the Markdown text of the course's final screen: what the learner has completed, and what to do next.
 func (c *course) summary(p *progress) string {
 	skipped := make([]int, len(c.chapters))
 	var firstSkipped string

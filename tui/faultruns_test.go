@@ -94,8 +94,8 @@ func movesOptions(t *testing.T) StepOptions {
 	}
 }
 
-// TestFutures checks that injecting a fault shows the original run and the rerun side by side, and that the user can
-// step through either run.
+// TestFutures checks the side-by-side comparison of a program's two "futures": its original run, and a rerun with an
+// injected fault. The user must be able to step through either run.
 func TestFutures(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		w, h := size[0], size[1]
@@ -124,7 +124,8 @@ func TestFaultsAddUp(t *testing.T) {
 	d.press("tab", "s").sees("This is the original run.").press("F").sees("Already injected").press("f").sees("If task")
 }
 
-// TestAlign checks that entries with the same cause share a row, and every entry of both runs appears exactly once.
+// TestAlign checks the rows of the side-by-side view of two runs. Every journal entry must appear exactly once, and two
+// entries in the same row must be of the same kind.
 func TestAlign(t *testing.T) {
 	was, err := movesRun(t.Context(), "")
 	if err != nil {
@@ -210,8 +211,8 @@ func TestPlainFutures(t *testing.T) {
 	}
 }
 
-// TestComparisonOfTruncatedJournals checks that, if the journals are truncated, the comparison says nothing about the
-// final state.
+// TestComparisonOfTruncatedJournals compares two runs whose journals stop early. The comparison must not describe the
+// final state, which was not recorded.
 func TestComparisonOfTruncatedJournals(t *testing.T) {
 	was, err := movesRun(context.Background(), "")
 	if err != nil {

@@ -27,7 +27,7 @@ const filePollInterval = 500 * time.Millisecond
 // resavedMsg reports that the files of the recorded run have changed.
 type resavedMsg []exercises.File
 
-// next returns a command that waits until the files on disk differ from the known versions.
+// next returns a command that waits until the source files on disk differ from the given contents.
 func (v versions) next(j *jobs, known []exercises.File) tea.Cmd {
 	if v.read == nil {
 		return nil
@@ -52,7 +52,8 @@ func (v versions) stale() bool {
 	return v.saved != nil && !slices.EqualFunc(v.saved, v.ran, exercises.File.Equal)
 }
 
-// root returns the original workbench if b is a stepper that was opened from the prompt. Otherwise it returns b.
+// root returns the workbench on which the user started. That is b itself, unless b was opened to step through a call
+// typed at the prompt.
 func (b *bench) root() *bench {
 	for b.from != nil {
 		b = b.from
@@ -65,7 +66,8 @@ func (m *model) resaved(files resavedMsg) tea.Cmd {
 	b := m.bench.root()
 	b.versions.saved = files
 	switch say := b.source.Name + " has " + m.staleSays() + "."; {
-	// Show no notice while the run is hidden. Its title will report the change later.
+	// Skip the notice if the outdated run is not on the screen. When the user returns to the run, its title shows that
+	// the file has changed.
 	case b != m.bench || m.prompts:
 	case b.versions.stale():
 		m.notice = say
@@ -75,8 +77,7 @@ func (m *model) resaved(files resavedMsg) tea.Cmd {
 	return b.versions.next(m.jobs, files)
 }
 
-// staleSays returns the part of the notice that follows the file name. It says that the file has changed, and how to
-// rerun it.
+// staleSays returns the end of the notice "main.go has changed ...", including the keys that rerun the file.
 func (m *model) staleSays() string {
 	how := "press x to rerun"
 	if m.predicting() {
@@ -85,7 +86,7 @@ func (m *model) staleSays() string {
 	return "changed since this run · " + how
 }
 
-// anewReason returns why the file cannot be rerun, or "".
+// anewReason returns a message that explains why runAnew cannot rerun the program, or "" if it can.
 func (m *model) anewReason() string {
 	if m.bench.again == nil {
 		return "This program cannot be rerun from here."

@@ -60,8 +60,8 @@ func TestSavedWhileStepping(t *testing.T) {
 	}
 }
 
-// TestJournalPlaces checks that the output view shows the last lines printed up to the current entry, and the entry
-// list keeps its position.
+// TestJournalPlaces checks the scroll positions of the Journal pane's two views. The output view must end at the most
+// recently printed line, and the list of entries must keep its position when the user switches views.
 func TestJournalPlaces(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
@@ -93,7 +93,8 @@ func TestTaskNumbers(t *testing.T) {
 	}
 }
 
-// TestScrolledLanes checks that the G key selects the last lane and scrolls to it.
+// TestScrolledLanes checks that the G key scrolls the Partitions pane to the row (lane) of the last task, and selects
+// it.
 func TestScrolledLanes(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
@@ -122,8 +123,8 @@ func TestSuspendEverywhere(t *testing.T) {
 	}
 }
 
-// TestNoRowOfTheEntry checks that a pane without a row for the current entry marks no row until the learner selects
-// one.
+// TestNoRowOfTheEntry covers journal entries that belong to no task, such as a launch. At such an entry, the Partitions
+// pane must mark no task until the learner selects one.
 func TestNoRowOfTheEntry(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)

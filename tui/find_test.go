@@ -23,7 +23,8 @@ func TestFind(t *testing.T) {
 	if h.lesson.lesson.ID != "hops" {
 		t.Errorf("opened %s", h.lesson.lesson.ID)
 	}
-	// Check that a search for a Rama API name opens the Names page if no lesson or task contains the name.
+	// Search for a name from Rama's API that occurs in no lesson or exercise. The search must fall back to the API
+	// reference (the Names page).
 	newHarness(t, 80, 24).press("/").typed("retryNone").has("but a name in Rama's API does").press("enter").has("NoRetry")
 	newHarness(t, 80, 24).press("/").typed("qqq").has("No matches for “qqq”").press("enter", "esc").has("1 Overview")
 }
@@ -45,7 +46,7 @@ func TestNames(t *testing.T) {
 	}
 }
 
-// TestWhole checks that the enter key shows the content that a pane has truncated.
+// TestWhole checks that the enter key shows the whole of a pane's truncated content.
 func TestWhole(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.save(countsID, solution(h))
@@ -72,8 +73,8 @@ func TestLessonAndBack(t *testing.T) {
 	h.press("l", "b").has("1 Overview")
 }
 
-// TestSearchAndBack checks that leaving a search of all lessons returns to the lesson where it started, and from there
-// to the exercise.
+// TestSearchAndBack opens a lesson from an exercise, and then searches all lessons. Going back must return first to
+// that lesson and then to the exercise.
 func TestSearchAndBack(t *testing.T) {
 	for _, c := range []struct{ keys, back []string }{
 		{[]string{"tab"}, []string{"esc"}}, {[]string{"tab", "enter"}, []string{"esc"}},
@@ -126,8 +127,8 @@ func TestCheckShowsVerdict(t *testing.T) {
 	}
 }
 
-// TestFindInLesson checks that a search in a lesson steps through all matches, including those that span lines. After
-// the search, the n key must open the next lesson again.
+// TestFindInLesson checks that the n key visits every search match in a lesson, including matches that span lines. When
+// the search ends, n must regain its usual meaning, "next lesson".
 func TestFindInLesson(t *testing.T) {
 	h := newHarness(t, 80, 24).press("enter")
 	title := h.lesson.lesson.Title

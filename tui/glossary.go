@@ -27,7 +27,7 @@ func glossaryAction() *action {
 	}
 }
 
-// termBranch is the row for a term, with the start of its definition.
+// termBranch is a glossary row. It shows a term and the start of its definition.
 type termBranch struct{ lessons.Term }
 
 // Label implements valueview.Labeler.
@@ -55,7 +55,8 @@ func (b lessonBranch) Label() string {
 		draw.Muted.Render(" to open")
 }
 
-// glossary lists the terms on the screen, followed by all others in alphabetical order.
+// glossary builds the glossary. The given terms, which occur on the current screen, come first. All other terms follow
+// in alphabetical order.
 func (m *model) glossary(here []lessons.Term) *valueview.Outline {
 	md := &markdown.Renderer{Backticks: m.set.plainCode}
 	branchOf := func(t lessons.Term) valueview.Branch {

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// searchingGrader is a grader that reports progress, and then waits on its finish channel.
+// searchingGrader simulates a long fault search. It reports progress, and then blocks on its finish channel.
 type searchingGrader struct {
 	exercises.Grader
 	finish chan struct{}

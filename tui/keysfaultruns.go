@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// faultChoices lists the faults that can be injected, with their keys.
+// faultChoices lists the entries of the fault menu: each kind of fault, and the keyboard key that injects it.
 var faultChoices = []struct {
 	kind       sched.FaultKind
 	key, does  string
@@ -42,7 +42,8 @@ func faultKeys() []*action {
 	}}
 	for _, c := range faultChoices {
 		short := string(c.kind)
-		// Leave it to the fault menu to list replica faults, because they apply only to some runs.
+		// Omit replica faults from the footer's key hints, because they apply only to replicated modules. The fault
+		// menu lists them when they apply.
 		if c.kind.NeedsReplicas() {
 			short = ""
 		}
@@ -88,7 +89,8 @@ func faultKeys() []*action {
 	})
 }
 
-// futuresKeys returns the actions of the view that compares two runs.
+// futuresKeys returns the key bindings of the view that compares a program's two "futures": its runs with and without a
+// fault.
 func futuresKeys() []*action {
 	seek := func(d int, none string) func(m *model) tea.Cmd {
 		return func(m *model) tea.Cmd {
@@ -128,7 +130,7 @@ func futuresKeys() []*action {
 	}
 }
 
-// faultReason returns why no fault can be injected, or "".
+// faultReason returns a message that explains why fault injection is unavailable, or "" if it is available.
 func (m *model) faultReason() string {
 	b := m.bench
 	switch {
@@ -189,11 +191,11 @@ func (m *model) faultLines(w int) []string {
 	return lines
 }
 
-// futureMsg carries the result of a rerun.
+// futureMsg carries the result of rerunning the program as a simulation, usually with an injected fault.
 type futureMsg struct {
 	seq int
-	// comparison compares the original run with the rerun. It is nil if the rerun only repeated a real run as a
-	// simulation, without a fault. The next two fields then hold the rerun and the position at which to open it.
+	// The comparison field pairs the original run with the rerun. It is nil if no fault was injected. In that case, the
+	// next two fields hold the rerun and the position at which the stepper should open it.
 	comparison *stepper.FaultRuns
 	ran        Ran
 	at         int
@@ -235,7 +237,7 @@ func (b *bench) run() Ran {
 	return Ran{Output: b.output, Journal: b.travel.All, Again: b.again, Repeat: b.repeat}
 }
 
-// showFuture shows the result of a rerun.
+// showFuture handles a futureMsg by showing the result of the simulated rerun.
 func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	b := m.bench
 	if b == nil || b.main == 0 || b.main != msg.seq {
@@ -277,7 +279,7 @@ func (m *model) layFutures() {
 	m.lay(&overlay{kind: onFutures, title: "Compare runs", wide: true, both: stepper.NewFaultRunsView(m.bench.futures)})
 }
 
-// stepFuture opens the selected run of the comparison in the stepper.
+// stepFuture closes the comparison of the runs with and without a fault, and opens the selected run in the stepper.
 func (m *model) stepFuture() {
 	v := m.over.both
 	m.over = nil

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// wholeAction returns the action that opens the focused pane's selected row in a detailed outline.
+// wholeAction returns the key binding that shows the whole contents of the selected row, as an expandable outline.
 func wholeAction() *action {
 	return &action{
 		id: "whole", keys: []string{"enter"}, in: onPartitions | onPStates | onJournal | onCluster,
@@ -102,8 +102,8 @@ func (m *model) searching() tea.Cmd {
 	return func() tea.Msg { return searchMsg{s} }
 }
 
-// selectionOutline returns a title and an outline builder for the focused pane's selected row. The builder is nil if
-// there is nothing to open. The outline is built lazily, because the footer calls this method for every frame.
+// selectionOutline returns a title, and a function that builds the detail view of the selected row. The function is nil
+// if there is nothing to open. Building is deferred because the footer calls selectionOutline for every frame.
 func (m *model) selectionOutline() (title string, of func() *valueview.Outline) {
 	b := m.bench
 	mod, here := b.travel.Module(""), b.travel.Current()

@@ -16,7 +16,8 @@ const (
 	elsewhere // in a separate window
 )
 
-// sideOf chooses where to open the editor, so that this program keeps its minimum size.
+// sideOf chooses where the terminal multiplexer should open the editor. It splits the window only if the workshop's
+// half would still have the minimum size.
 func sideOf(w, h int) side {
 	switch {
 	case w > 2*minWidth:
@@ -41,7 +42,8 @@ var besides = map[string]map[side][]string{
 
 // openBeside opens the editor in a new pane or window of the terminal multiplexer.
 func (e editor) openBeside(ctx context.Context, file string, line int, where side) tea.Msg {
-	// Check the command first. If it failed in the new pane, the pane would close before the user could read the error.
+	// Validate the editor command before opening a pane. If the command failed there, the pane would close before the
+	// user could read the error.
 	if _, wrong := e.command(file, line); wrong != "" {
 		return noticeMsg(wrong)
 	}

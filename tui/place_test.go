@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// TestLookingAheadKeepsThePlace checks that the suggested next item changes when the learner works on another lesson,
-// but not when they only browse.
+// TestLookingAheadKeepsThePlace checks that merely browsing a later lesson does not change the item that the course
+// suggests next. Working on that lesson does change it.
 func TestLookingAheadKeepsThePlace(t *testing.T) {
 	next := func(h *harness) string { return h.course.items[h.course.next(h.progress)].id() }
 	h := newHarness(t, 80, 24)
@@ -62,7 +62,8 @@ func TestAddAndRemoveMain(t *testing.T) {
 	h.press("x").has("run 2")
 }
 
-// TestPassBehindAnOverlay checks that the notice of a passed exercise names keys that work in the open overlay.
+// TestPassBehindAnOverlay passes an exercise while a hint or the help screen is open. The "passed" notice must name
+// keys that work on that screen.
 func TestPassBehindAnOverlay(t *testing.T) {
 	for _, c := range []struct{ key, say string }{{"h", "✓ passed. Press n to continue."}, {"?", "✓ passed. Press esc to close this view. Press n to continue."}} {
 		h := newHarness(t, 80, 24).open(countsID).press(c.key)
@@ -89,8 +90,8 @@ func twoLaunches() []*journal.Entry {
 	return r.Entries()
 }
 
-// TestGradedRunStartsAtFirstLaunch checks that the panes start at the grader's first launch, and that the m key cycles
-// through the launches.
+// TestGradedRunStartsAtFirstLaunch covers a grader that launches the learner's module twice. The stepper must show the
+// first launch initially, and the m key must cycle through the launches.
 func TestGradedRunStartsAtFirstLaunch(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	v := &exercises.Verdict{Journal: twoLaunches()}

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// maxListed limits the PState locations and the entries that are listed when two runs differ.
+// maxListed limits how many differing PState locations and journal entries are printed when two runs are compared.
 const maxListed = 8
 
 // fault injects a fault at the current entry and prints the outcome.
@@ -131,7 +131,8 @@ func (p *plain) printComparison(f *stepper.FaultRuns) {
 	p.say(`Type "future" to step through the new run (%s). To reproduce that run: %s`, f.Label(), f.Command)
 }
 
-// The future command switches to the other of the two compared runs, at the point where they diverge.
+// The "future" command toggles between the original run and the run with the injected fault. It goes to the position
+// where they diverge.
 func (p *plain) future([]string) error {
 	if p.futures == nil {
 		p.say(`There is no other run to switch to. Type "fault" to inject a fault first.`)

@@ -72,8 +72,8 @@ const (
 // flyMsg triggers the next animation frame.
 type flyMsg struct{ seq int }
 
-// fly runs after each update, and animates the messages sent since the previous position. A key
-// press cancels the animation.
+// fly starts the animation of messages between tasks if the stepper has moved forward. It is called after every update.
+// A key press cancels a running animation.
 func (m *model) fly(msg tea.Msg) tea.Cmd {
 	b := m.bench
 	if b == nil {

@@ -77,7 +77,7 @@ func TestMessageAnimation(t *testing.T) {
 		t.Error("a key does not end the flight")
 	}
 
-	// The eight messages are animated together, except for the message that stays on its task.
+	// Of the broadcast's eight messages, seven are animated. The eighth goes to the sending task itself.
 	h.press("right", "$")
 	if f.Len() != 7 {
 		t.Errorf("%d fly", f.Len())

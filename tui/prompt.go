@@ -20,7 +20,7 @@ import (
 
 // PromptOptions configures a Prompt. Fields that also exist in Options have the same meaning.
 type PromptOptions struct {
-	// Whole reports whether an input is complete. If it is not, enter starts a continuation line.
+	// Whole reports whether the text is a complete input. If it is not, the enter key starts a continuation line.
 	Whole func(text string) bool
 	// Complete returns the completions that can replace text[from:at]. It may block briefly. If it
 	// is nil, completion is disabled.
@@ -118,7 +118,7 @@ type promptEditor struct {
 	ctx        context.Context
 }
 
-// offer is a list of completions.
+// offer is the list of tab completions that the prompt offers for the word at the cursor.
 type offer struct {
 	text     string // the input before completion
 	from, at int
@@ -202,7 +202,8 @@ func (m *promptEditor) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	return m, cmd
 }
 
-// press handles the prompt's own keys. known is false for any other key, which is left to the text area.
+// press handles the keys that have a special meaning at the prompt. For any other key it returns false, and the caller
+// passes the key to the text area.
 func (m *promptEditor) press(name string) (cmd tea.Cmd, known bool) {
 	text := m.area.Value()
 	switch name {
@@ -250,8 +251,8 @@ func (m *promptEditor) press(name string) (cmd tea.Cmd, known bool) {
 	return nil, false
 }
 
-// browseHistory moves through the history by step, visiting only the inputs that start with the
-// draft.
+// browseHistory replaces the input with an older (step = 1) or newer (step = -1) entry of the history. It visits only
+// entries that start with the text that the user had typed.
 func (m *promptEditor) browseHistory(step int) bool {
 	if m.back == 0 {
 		m.draft = m.area.Value()
@@ -337,7 +338,7 @@ func (m *promptEditor) tab(next bool) (tea.Cmd, bool) {
 	}, true
 }
 
-// take shows the completions and inserts their common prefix.
+// take handles newly computed completions: it displays them, and inserts their common prefix into the input.
 func (m *promptEditor) take(o *offer) {
 	if len(o.list) == 0 {
 		m.hint = "no completions"
@@ -355,7 +356,7 @@ func (m *promptEditor) take(o *offer) {
 	}
 }
 
-// complete replaces the partial word with name.
+// complete replaces the partially typed word with the given completion.
 func (m *promptEditor) complete(name string) {
 	o := m.offer
 	m.put(o.text[:o.from]+name+o.text[o.at:], o.from+len(name))

@@ -71,8 +71,8 @@ func startPrompt(t *testing.T, w, h int, typed ...string) (d *driver, got *[]str
 	return d, got
 }
 
-// keyboardless strips the sequences for enhanced keyboard modes, which the emulator mistakes for
-// cursor movement.
+// keyboardless is a writer that removes the escape sequences for enhanced keyboard modes. The tests' terminal emulator
+// would mistake them for cursor movement.
 type keyboardless struct{ w io.Writer }
 
 var aboutKeys = regexp.MustCompile(`\x1b\[[<>?=][0-9;]*u`)

@@ -30,7 +30,7 @@ func namesAction() *action {
 	}
 }
 
-// openNames opens the Names page as an overlay, filtered by word.
+// openNames opens the table that maps Go DSL names to Rama's names, filtered by the given search word.
 func (m *model) openNames(word string) {
 	m.lay(&overlay{kind: onNames, wide: true})
 	md := &markdown.Renderer{Backticks: m.set.plainCode, Wide: true}
@@ -50,7 +50,8 @@ func (m *model) openNames(word string) {
 	m.over.find(word)
 }
 
-// namesWith returns the rows that match word. It also accepts a partial word, for use while typing.
+// namesWith searches the tables that map Go DSL names to Rama's names. A partial word also matches, so that results
+// appear while the user types.
 func namesWith(word string) []lessons.NameTable {
 	word = strings.ToLower(strings.TrimSpace(word))
 	if word == "" {

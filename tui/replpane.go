@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// replPane is the workbench's prompt, in which the open file's declarations are in scope. It is drawn over the other
-// panes. Running code continues when the pane is closed.
+// replPane is an interactive Go prompt in which the open file's declarations are in scope. It is drawn over the other
+// panes. Closing it does not stop code that is still running.
 type replPane struct {
 	*draft
 	file string
@@ -45,7 +45,7 @@ const (
 // replMsg reports that a prompt's transcript has changed.
 type replMsg struct{ of *replPane }
 
-// stepsMsg carries the journal of the last call.
+// stepsMsg carries the journal of the most recent call typed at the prompt, for display in the stepper.
 type stepsMsg struct {
 	of  *replPane
 	o   StepOptions
@@ -56,7 +56,7 @@ type stepsMsg struct {
 // atPrompt reports whether the prompt is open.
 func (m *model) atPrompt() bool { return m.screen == benchScreen && m.prompts && m.repl != nil }
 
-// openRepl shows the prompt of the file that is open.
+// openRepl opens the prompt pane, with the current file's declarations in scope.
 func (m *model) openRepl() tea.Cmd {
 	if m.bench.from != nil {
 		m.backToPrompt()
@@ -157,7 +157,7 @@ func (m *model) listen(r *replPane) tea.Cmd {
 	})
 }
 
-// The heard method applies an update from the prompt.
+// The heard method handles a message from the prompt's background goroutine, such as new output.
 func (m *model) heard(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case replMsg:
@@ -166,7 +166,8 @@ func (m *model) heard(msg tea.Msg) tea.Cmd {
 		}
 		r := msg.of
 		r.said.mu.Lock()
-		// Load the saved history only for the first prompt. Loading it again would duplicate inputs in m.texts.
+		// Load the saved input history only once. Later prompts share m.texts, so loading it again would create
+		// duplicates.
 		if r.said.typed != nil && !m.recalls {
 			m.recalls, m.texts = true, append(r.said.typed, m.texts...)
 			r.write.o.Typed = m.texts
@@ -185,7 +186,7 @@ func (m *model) heard(msg tea.Msg) tea.Cmd {
 	return nil
 }
 
-// reread reloads the saved file into an exercise's prompt.
+// reread makes the prompt reload an exercise's file after the learner has saved it.
 func (m *model) reread(e *exercises.Exercise) tea.Cmd {
 	r := m.repl
 	if r == nil || r.ctx.Err() != nil || r.file != m.shop.f.File(e) {
@@ -264,7 +265,7 @@ func (m *model) enterRepl() tea.Cmd {
 	})
 }
 
-// stepRepl requests the journal of the last call.
+// stepRepl requests the journal of the most recent call typed at the prompt, in order to open it in the stepper.
 func (m *model) stepRepl() tea.Cmd {
 	r := m.repl
 	if r.said.isRunning() {
@@ -276,7 +277,7 @@ func (m *model) stepRepl() tea.Cmd {
 	})
 }
 
-// showSteps opens the last call in a stepper, which returns to the prompt when it is closed.
+// showSteps opens the most recent call typed at the prompt in a stepper. Closing that stepper returns to the prompt.
 func (m *model) showSteps(msg stepsMsg) {
 	switch {
 	case msg.of != m.repl || !m.atPrompt():
@@ -306,7 +307,7 @@ func (m *model) backToPrompt() {
 	m.bench, m.prompts = m.bench.from, true
 }
 
-// minPromptWidth is the minimum width of a prompt that is shown beside the first column.
+// minPromptWidth is the width that the prompt needs in order to leave the leftmost pane visible beside it.
 const minPromptWidth = 60
 
 // replRect returns the area of the prompt, which normally covers all panes. The first pane stays visible if it has the

@@ -101,8 +101,8 @@ func TestPromptPane(t *testing.T) {
 	}
 }
 
-// TestPromptRestoresInput checks that the draft and the history are restored when the prompt reopens, even if it has
-// exited or was used for another file in the meantime.
+// TestPromptRestoresInput checks that reopening the prompt restores the unsubmitted input and the history. This must
+// work even after the prompt has exited, or has been used with another file.
 func TestPromptRestoresInput(t *testing.T) {
 	t.Parallel()
 	d := start(t, 80, 24, func(o *Options) { o.Console = fakeConsoles() }).open(countsID)
@@ -124,7 +124,8 @@ func TestPromptLongLine(t *testing.T) {
 	d.press("tr", "tab").sees("> tree").press("ctrl+c", "esc", "q").wait()
 }
 
-// TestErrorLines checks that an error is shown in full, next to its position if it fits.
+// TestErrorLines checks that the prompt never truncates an error message, and prints it next to the error's source
+// position if there is space.
 func TestErrorLines(t *testing.T) {
 	t.Parallel()
 	advice := "there is no such name here, and these are the names that there are"

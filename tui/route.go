@@ -28,7 +28,8 @@ func (m *model) nextRoute() tea.Cmd {
 	})
 }
 
-// route chooses the named route, or lists the routes.
+// route implements the "route" command of plain mode. It selects the named route through the course, or lists the
+// routes if no name is given.
 func (p *plain) route(args []string) error {
 	if len(args) > 0 {
 		p.change(func(f *workshop.Folder) error { return f.SetRoute(args[0]) },

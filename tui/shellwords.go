@@ -15,8 +15,8 @@ func installed(command string) bool {
 	return err == nil
 }
 
-// commandWords splits a command from an environment variable by shell rules, as git does. Unlike a shell, it accepts an
-// unquoted program path that contains spaces, optionally followed by options, because such settings are common.
+// commandWords splits the value of a variable such as $EDITOR into a program and its arguments, by shell rules. It also
+// accepts an unquoted program path that contains spaces, because such settings are common.
 func commandWords(command string, env environment) []string {
 	command = strings.TrimSpace(command)
 	if command == "" {

@@ -8,7 +8,8 @@ import (
 	"charm.land/bubbletea/v2"
 )
 
-// skipReason returns why no record can be skipped, or "".
+// skipReason returns a message that explains why the action "skip the failing record" is unavailable, or "" if it is
+// available.
 func (m *model) skipReason() string {
 	b := m.bench
 	_, fails := b.travel.FailingRecord()
@@ -27,7 +28,8 @@ func (m *model) skipReason() string {
 	return "Skipping a record requires a rerun, and this program cannot be rerun."
 }
 
-// skipRecord reruns the program, skipping the currently failing record at its first failure.
+// skipRecord reruns the program so that the topology skips the failing record after its first failure, without retrying
+// it.
 func (m *model) skipRecord() tea.Cmd {
 	b := m.bench
 	f, _ := b.travel.FailingRecord()

@@ -13,11 +13,11 @@ import (
 	"github.com/charmbracelet/x/term"
 )
 
-// This file hands the terminal to an editor or the shell. In the meantime, Bubble Tea's event loop is blocked and
-// cannot be stopped normally. If the workshop must exit, the event loop's goroutine therefore exits inside the blocking
-// call, without reclaiming the terminal.
+// This file hands the terminal to an editor or the shell. Bubble Tea's event loop is blocked until the terminal is
+// returned, so it cannot handle a request to quit. If the workshop must exit during that time, the blocking call ends
+// the loop's goroutine with runtime.Goexit, and leaves the terminal alone.
 
-// The lending type holds the state that is kept while another program has the terminal.
+// The lending type holds the workshop's state while it lends the terminal to an editor or the shell.
 type lending struct {
 	ctx   context.Context // canceled when the program must exit
 	tty   any             // the input; nil for standard input
@@ -31,15 +31,16 @@ func (l *lending) given() {
 	}
 }
 
-// The mended method restores the saved terminal state, because a killed program leaves its own settings behind.
+// The mended method restores the terminal settings that were saved before the editor started. An editor that is killed
+// cannot restore them itself.
 func (l *lending) mended() {
 	if l.state != nil {
 		_ = term.Restore(fileOf(l.tty, os.Stdin).Fd(), l.state)
 	}
 }
 
-// starter starts a program that takes over the terminal. The workshop leaves keyboard signals, such as ctrl+c, to that
-// program until the returned function is called.
+// starter is a hook for starting a program, such as an editor, that takes over the terminal. Until the returned
+// function is called, the workshop does not react to keyboard signals such as ctrl+c, which are meant for that program.
 type starter func(start func() error) (back func(), err error)
 
 // edit runs the learner's editor in the terminal. The done callback returns the message to send when the editor exits.
@@ -51,8 +52,8 @@ func (m *model) edit(file string, line int, done func(wrong string) tea.Msg) tea
 	e := &editorExec{Cmd: cmd, lending: lending{ctx: m.jobs.ctx, tty: m.set.tty}, start: m.set.lend}
 	return tea.Exec(e, func(err error) tea.Msg {
 		if e.back != nil {
-			// Resume signal handling now that the terminal has been reclaimed. Before this point, ctrl+c still sends a
-			// signal.
+			// Resume signal handling only now that the workshop has the terminal again. Any earlier, a ctrl+c meant for
+			// the editor would have interrupted the workshop.
 			e.back()
 		}
 		var stopped *exec.ExitError
@@ -68,9 +69,8 @@ func (m *model) edit(file string, line int, done func(wrong string) tea.Msg) tea
 
 // editorExec is a tea.ExecCommand that runs the editor.
 //
-// It lasts at least minEditorTime, to avoid a race in Bubble Tea, which stops its frame ticker asynchronously when it
-// releases the terminal. If the command returned at once, the ticker could be stopped after the terminal had been
-// reclaimed.
+// Run takes at least minEditorTime, to avoid a race in Bubble Tea. Bubble Tea stops its redraw ticker asynchronously
+// before the command, and restarts it afterwards. After a very short command, the stop could come after the restart.
 type editorExec struct {
 	*exec.Cmd
 	lending
@@ -78,8 +78,7 @@ type editorExec struct {
 	back  func()
 }
 
-// interruptedShell is the exit status of a shell script after ctrl+c. Other programs are killed by the signal instead
-// of exiting with a status.
+// interruptedShell is the exit status of an editor that is a shell script and was interrupted by ctrl+c (128 + SIGINT).
 const interruptedShell = 130
 
 const minEditorTime = 100 * time.Millisecond

@@ -11,28 +11,29 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// askToEnd sends SIGTERM to the editor. If this process leads its process group, as under a shell with job control, it
-// signals the whole group to include the editor's children. Otherwise it signals only the editor, because the group may
-// contain this process's parent.
+// askToEnd sends SIGTERM to the editor. If the workshop leads its own process group, it signals the whole group, which
+// includes the editor's children. It never signals a group that it does not lead, because that group may contain the
+// workshop's parent.
 func askToEnd(editor *os.Process) {
 	if unix.Getpgrp() != os.Getpid() {
 		_ = editor.Signal(syscall.SIGTERM)
 		return
 	}
-	// Ignore the signal in this process, which is part of the group but is already exiting.
+	// The SIGTERM below goes to the whole process group, including the workshop itself. Ignore it here, because the
+	// workshop is already shutting down.
 	signal.Ignore(syscall.SIGTERM)
 	_ = unix.Kill(0, syscall.SIGTERM)
 }
 
-// hasShell reports whether a shell can resume the program after it is suspended. It returns false if the program is in
-// the session leader's process group. No shell created that group, so the kernel does not suspend it.
+// hasShell reports whether the workshop was started by a shell with job control, which can suspend and resume it. Such
+// a shell puts each job in its own process group, separate from the session leader's.
 func hasShell() bool {
 	session, err := unix.Getsid(0)
 	return err == nil && session != unix.Getpgrp()
 }
 
-// stop suspends the process group, and returns when it is in the foreground again. It returns false
-// if the program must exit instead.
+// stop suspends the workshop's process group, and blocks until the group is in the foreground again. It returns false
+// if the workshop was told to exit in the meantime.
 func (p *pausing) stop() bool {
 	goOn := make(chan os.Signal, 1)
 	signal.Notify(goOn, syscall.SIGCONT)

@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
 
-// TestTaskNamesTheFolder checks that commands in a task use the actual path of the workshop folder, quoted for a shell.
+// TestTaskNamesTheFolder checks that the shell commands in an exercise's instructions use the actual path of the
+// workshop folder, properly quoted.
 func TestTaskNamesTheFolder(t *testing.T) {
 	env := environment{"HOME=/home/ann"}
 	for dir, want := range map[string]string{
@@ -30,8 +31,8 @@ func TestTaskNamesTheFolder(t *testing.T) {
 	}
 }
 
-// TestTasksFitTheirPane checks that, in a multi-pane layout, the code in every task fits its pane without losing any
-// words.
+// TestTasksFitTheirPane checks that the code samples in every exercise's instructions wrap to fit the Task pane of a
+// multi-pane layout, without losing any words.
 func TestTasksFitTheirPane(t *testing.T) {
 	words := func(s string) string {
 		s = strings.NewReplacer("\\\n", " ", "//", " ").Replace(s)

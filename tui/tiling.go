@@ -15,7 +15,7 @@ type tiling struct {
 	share   int  // the first part's share of the space, in percent
 }
 
-// tabs returns a box with the panes from first to last. Taking a range keeps the tabs in numeric order.
+// tabs returns a box that has one tab for each pane ID in the given inclusive range.
 func tabs(first, last paneID) (t tiling) {
 	for id := first; id <= last; id++ {
 		t.tabs = append(t.tabs, id)
@@ -37,8 +37,9 @@ func stacked(share int, top, bottom tiling) tiling {
 // over the others.
 func (a arrangement) stepping() bool { return a.asking || slices.Contains(stepPanes, a.focus) }
 
-// tiling chooses the boxes for a window of w by h cells. While the learner reads, the Task pane gets a whole column.
-// While the learner steps, the Partitions pane gets the full width, because a single record needs most of it.
+// tiling chooses the layout for a window of w by h cells. While the learner reads the instructions, the Task pane gets
+// a whole column. While the learner steps through a run, the Partitions pane gets the full width, because records are
+// wide.
 func (a arrangement) tiling(w, h int) tiling {
 	short := h < stackedHeight
 	data, source := tabs(pstatesPane, journalPane), tabs(sourcePane, costPane)
@@ -115,8 +116,8 @@ func (a arrangement) topHeight(t tiling, h int) int {
 	return max(minBoxHeight, min(n, h-minBoxHeight))
 }
 
-// place picks the visible tab of a box. This is normally the tab that was focused last. While the learner steps through
-// a run, the stepper's panes take precedence.
+// place chooses which pane to show among those that share one box as tabs. It normally chooses the most recently
+// focused pane, but prefers the stepper's panes while the learner steps through a run.
 func (a arrangement) place(group []paneID) placed {
 	rank := func(id paneID) int {
 		if id == a.focus || a.stepping() && slices.Contains(stepPanes, id) {

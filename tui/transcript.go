@@ -20,7 +20,7 @@ type replTranscript struct {
 	typed []string      // the input history; nil once the model has taken it
 }
 
-// A transcriptItem value is an item of the transcript, with its rows cached for one width.
+// transcriptItem is one input or output in the prompt's transcript. It caches its rendered rows for one width.
 type transcriptItem struct {
 	Said
 	w    int
@@ -28,8 +28,8 @@ type transcriptItem struct {
 }
 
 const (
-	// keptParts limits the number of items in a transcript. An input prints at most a megabyte,
-	// which is split into items of printedLines lines.
+	// keptParts is the maximum number of items that a transcript keeps. Program output, at most a megabyte per input,
+	// is split into items of printedLines lines each.
 	keptParts    = 500
 	printedLines = 40
 	// Display limits for long inputs, long lines and large values.
@@ -41,7 +41,7 @@ const (
 
 func newReplTranscript() *replTranscript { return &replTranscript{news: make(chan struct{}, 1)} }
 
-// say adds an item.
+// say appends an input or output to the transcript.
 func (t *replTranscript) say(s Said) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -110,8 +110,8 @@ func (t *replTranscript) clear() {
 	t.parts = nil
 }
 
-// view returns the h visible rows when the transcript is scrolled up by offset rows. It also returns the offset,
-// clamped to the length of the transcript.
+// view returns the h visible rows of the transcript. The offset argument is the number of rows scrolled up from the
+// end. The second result is that offset, limited to the transcript's length.
 func (t *replTranscript) view(w, h, offset int) (rows []string, clamped int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -222,8 +222,8 @@ func errorLines(text string, w int) (out []string) {
 	return out
 }
 
-// caretLines draws a line with a caret under the given cell. The message follows the caret if it fits, and otherwise
-// goes below it.
+// caretLines draws a source line with a caret (^) under the given column. The error message goes to the right of the
+// caret if it fits, and otherwise on the next line.
 func caretLines(l string, at int, wrong string, w int) []string {
 	if at >= w {
 		from := at - w/2

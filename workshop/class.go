@@ -10,21 +10,21 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// Class summarizes the exported progress of a group. Its strings come from the learners' files, and must be escaped
-// before they are printed.
+// Class summarizes the progress files that a group of learners have exported. Its strings come from those files, and
+// must be escaped before they are printed.
 type Class struct {
 	// Learners lists the stuck learners first, starting with the one who has been stuck longest. The other learners
 	// follow in course order.
 	Learners []*Learner `json:"learners"`
-	// Findings counts the latest findings (failed checks) of the learners' unpassed exercises, most common first.
+	// Findings lists the checks that learners are currently failing, with the most common first.
 	Findings []CommonFinding `json:"findings"`
 	Skipped  []SkippedFile   `json:"skipped"`
-	// Unreadable is set if no learner was found and a requested path could not be read, so that the state of the class
-	// is unknown. It holds the reason for the read failure. The path is also listed in Skipped.
+	// Unreadable distinguishes a read failure from an empty class. It holds the error if no learner was found and one
+	// of the requested paths could not be read. That path is also listed in Skipped.
 	Unreadable string `json:"-"`
 }
 
-// Learner is the latest export of one learner.
+// Learner is one learner's progress, as of the most recent file that the learner exported.
 type Learner struct {
 	// Name is the learner's name, or the name of the file if the export contains none.
 	Name       string     `json:"name"`
@@ -43,14 +43,14 @@ type Learner struct {
 	folded string  // the normalized name, or "" if the learner gave none
 }
 
-// CommonFinding is a finding and the number of learners who have it.
+// CommonFinding is a failed check, and the number of learners who currently fail it.
 type CommonFinding struct {
 	Exercise string `json:"exercise"`
 	Finding
 	Learners int `json:"learners"`
 }
 
-// SkippedFile is a file that is not a usable export.
+// SkippedFile is a file that could not be read as a learner's exported progress.
 type SkippedFile struct {
 	File   string `json:"file"`
 	Reason string `json:"reason"`
@@ -74,7 +74,7 @@ func (c *Class) HideNames() {
 	}
 }
 
-// summarize sets Learners and Findings from all usable exports.
+// summarize fills in c.Learners and c.Findings from the learners' exported progress.
 func (c *Class) summarize(all []*Learner, catalog *exercises.Catalog) {
 	c.keepLatest(all)
 	order := func(l *Learner) int {
@@ -98,7 +98,8 @@ func newLearner(file string, x *export, catalog *exercises.Catalog, stuckAfter t
 		Name: cmp.Or(strings.TrimSpace(x.Name), strings.TrimSuffix(filepath.Base(file), ".json")), File: file,
 		ExportedAt: x.ExportedAt, Route: x.Route, Current: x.Current, export: x, folded: foldName(x.Name),
 	}
-	// Compute the position for an export from an earlier release, which has neither field.
+	// Files exported by earlier releases record neither their time nor the current exercise. Derive the current
+	// exercise from their progress records.
 	if x.ExportedAt == nil && x.Current == nil {
 		l.Current = x.position(catalog, nil)
 	}
@@ -116,7 +117,7 @@ func newLearner(file string, x *export, catalog *exercises.Catalog, stuckAfter t
 	return l
 }
 
-// keepLatest sets Learners to the latest of each learner's exports.
+// keepLatest fills in c.Learners. If a learner has exported several progress files, it keeps only the most recent.
 func (c *Class) keepLatest(all []*Learner) {
 	// The amount of work done breaks ties between exports that were written in the same second.
 	work := func(l *Learner) int {
@@ -144,8 +145,8 @@ func (c *Class) keepLatest(all []*Learner) {
 	}
 }
 
-// sameAs reports whether two exports come from the same learner. Names alone cannot decide this, because two learners
-// can share a name. Folder IDs alone cannot either, because a class can start from copies of one folder.
+// sameAs reports whether two progress exports come from the same learner. It considers both the name and the workshop
+// folder's ID, because neither is unique: learners can share a name, or start from copies of one folder.
 func (l *Learner) sameAs(other *Learner) bool {
 	a, b := l.export, other.export
 	sameFolder := a.FolderID == b.FolderID && (a.ShareID == b.ShareID || a.ShareID == "" || b.ShareID == "")
@@ -155,8 +156,8 @@ func (l *Learner) sameAs(other *Learner) bool {
 	if l.folded != other.folded {
 		return false
 	}
-	// Recognize a learner who has moved to another machine by the times at which exercises were passed. Importing the
-	// progress preserves those times.
+	// A learner who moves to another machine gets a new folder ID, but the imported progress keeps its timestamps. If
+	// both exports passed an exercise at the same instant, treat them as the same learner.
 	for id := range a.Exercises {
 		if x, y := a.Record(id).PassedAt, b.Record(id).PassedAt; x != nil && y != nil && x.Equal(*y) {
 			return true

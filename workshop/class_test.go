@@ -32,7 +32,8 @@ func readClass(t *testing.T, files map[string]string) *workshop.Class {
 	return workshop.ReadClass(exercises.All(), []string{dir, dir}, 10*time.Minute)
 }
 
-// exportOf returns an export written at the given minute past 10:00. Its exercise fib has been failing since 10:00.
+// exportOf returns the JSON of a progress export that was written at the given minute past 10:00. The learner has been
+// failing the exercise "fib" since 10:00.
 func exportOf(name, folder string, minute int, records string) string {
 	return fmt.Sprintf(`{"version": 1, "exercises": {%s}, "name": %q, "folder_id": %q,
 		"exported_at": "2026-01-05T10:%02d:00Z", "current": {"exercise": "fib", "chapter": "dataflow", "attempts": 1,

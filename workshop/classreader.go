@@ -18,7 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
-// maxExport is the size limit of an export. An export of the whole course is smaller than 200 kB.
+// maxExport is the maximum size of an exported progress file. Progress for the whole course takes less than 200 kB.
 const maxExport = 1 << 20
 
 // ClassReader reads the exports of a class repeatedly, and parses only the files that have changed. It is not safe for
@@ -36,8 +36,8 @@ type ClassReader struct {
 type cachedExport struct {
 	export *export
 	info   fs.FileInfo
-	// recheck is the time at which to read the file once more even if it looks unchanged. It is zero after that read.
-	// The extra read is needed because, with coarse timestamps, two quick changes can have the same modification time.
+	// recheck schedules one extra read of the file, even if it looks unchanged: with coarse timestamps, two quick
+	// writes can have the same modification time. It is zero once that read is done.
 	recheck time.Time
 }
 

@@ -16,7 +16,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// clusterPoll is the interval for polling the cluster. Polling is necessary because appends cannot be watched.
+// clusterPoll is the interval for polling the cluster. Polling is necessary because the cluster sends no notification
+// when a record is appended to a depot.
 const clusterPoll = time.Second
 
 // ClusterChanges signals changes to a workshop folder's cluster: its nodes, modules, workers and

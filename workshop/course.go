@@ -64,7 +64,8 @@ func ReadDraft(source string) (*Course, error) {
 	return c, nil
 }
 
-// flaw returns the first error that affects learners. It ignores errors in the sample answers under wrong/ and right/.
+// flaw returns the first mistake in the course's files that would affect learners. It ignores mistakes in the author's
+// test answers (wrong/ and right/).
 func (c *Course) flaw(source string) error {
 	flaws := slices.Clone(c.Flaws)
 	for _, e := range c.Catalog.Exercises {
@@ -96,7 +97,8 @@ func readSource(source string) (*Course, error) {
 	for _, f := range z.File {
 		f.Name = strings.ReplaceAll(f.Name, `\`, "/")
 	}
-	// Remove any entry for the root itself, such as "./" or "/". archive/zip accepts these only as prefixes of names.
+	// Remove any archive entry for the root directory itself ("./" or "/"), which archive/zip's file system cannot
+	// handle.
 	z.File = slices.DeleteFunc(z.File, func(f *zip.File) bool { return path.Clean("/"+f.Name) == "/" })
 	files, err := fs.Sub(z, archiveRoot(courseFS{z}))
 	if err != nil {
@@ -124,7 +126,7 @@ func archiveRoot(files fs.FS) string {
 
 func readCourse(source string, files fs.FS) (*Course, error) {
 	top, err := fs.ReadDir(courseFS{files}, ".")
-	// Descend into a single top-level directory, which means that the course's directory itself was archived.
+	// If the only top-level entry is a directory that is not a chapter, it wraps the whole course. Use it as the root.
 	if err == nil && len(top) == 1 && top[0].IsDir() && !isChapter(files, top[0].Name()) {
 		files, err = fs.Sub(files, top[0].Name())
 	}
@@ -178,8 +180,8 @@ func (a courseFS) ReadFile(name string) ([]byte, error) {
 	return b, err
 }
 
-// Take creates a workshop folder for a course, or updates an existing folder to the course's latest version. Each
-// course has its own folder and progress.
+// Take enrols the learner in the course at the given source: it creates a workshop folder in dir, or updates an
+// existing one to the course's latest version. Each course needs its own folder.
 func Take(dir, source string) (*Folder, error) { return TakeMatching(dir, source, MatchOutline) }
 
 // TakeMatching is Take with a choice of how closely the course must match the one in an existing folder.
@@ -205,8 +207,9 @@ func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	}
 	var notes []string
 	if !isNew && (!exists(f.state(handedOutFile)) || !exists(f.state(placesFile))) {
-		// Open the folder before replacing its course, so that Open creates the missing state files from the old
-		// course. Ignore a failure, because the old course may no longer be readable.
+		// The folder lacks the state files that describe its current course, and they are needed to recognize a new
+		// version of that course. Open creates them. Ignore a failure, because the current course may no longer be
+		// readable.
 		if old, err := Open(dir); err == nil {
 			notes = old.Notes
 		}

@@ -9,17 +9,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// Match selects how similar a course must be to a folder's current course to count as a new version of it. The contents
-// are compared because courses have no identifier, and unrelated courses can share a name and exercise IDs.
+// Match selects the rule for deciding whether a course is a new version of the one installed in a workshop folder. The
+// rules compare contents, because courses have no unique identifier.
 type Match int
 
 const (
-	// MatchStarts requires that most of the folder's exercises are in the course with the same start file. If a start
-	// file is the unedited template, the exercise's chapter must match too. An archive from the same path as the
-	// installed course only needs to satisfy MatchOutline.
+	// MatchStarts requires that most installed exercises have the same start file in the new course. A start file that
+	// is just the authoring template counts only if the chapter is also the same. If the new course comes from the same
+	// path as the installed one, MatchOutline applies instead.
 	MatchStarts Match = iota
-	// MatchOutline requires that most of the folder's exercises are in the course with the same start file or in the
-	// same chapter.
+	// MatchOutline requires that most installed exercises exist in the new course, each with either the same start file
+	// or the same chapter.
 	MatchOutline
 	// MatchAny accepts every course.
 	MatchAny
@@ -39,7 +39,8 @@ func (e *OtherCourseError) Error() string {
 	return fmt.Sprintf("%s already contains a course%s, and the exercises of %s are different", e.Dir, from, e.Source)
 }
 
-// checkSameCourse returns an OtherCourseError unless c, read from source, is a version of the folder's course.
+// checkSameCourse returns an OtherCourseError unless c is a version of the course that is installed in the folder. The
+// source argument is the path that c was read from.
 func (f *Folder) checkSameCourse(c *Course, source string, match Match) error {
 	b, err := f.Kept(courseFolder)
 	linked := err == nil
@@ -48,8 +49,7 @@ func (f *Folder) checkSameCourse(c *Course, source string, match Match) error {
 	}
 	installed := strings.TrimSpace(string(b))
 	samePath := sameFile(installed, source)
-	// Skip the check if the folder already links to this directory, because every command reads the course from it
-	// anyway.
+	// No check is needed if the workshop folder already reads its course directly from this source directory.
 	if match == MatchAny || linked && samePath {
 		return nil
 	}

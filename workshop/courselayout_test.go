@@ -197,8 +197,8 @@ func TestWorkFollowsExercise(t *testing.T) {
 	}
 }
 
-// TestWorkInTwoPlaces checks that the learner is notified of files that an earlier release left in a renamed chapter,
-// and that the learner's own backup is not touched.
+// TestWorkInTwoPlaces covers an exercise that has files in two chapter directories. The learner must be notified of the
+// copy that is not graded, and that copy must never be moved or changed.
 func TestWorkInTwoPlaces(t *testing.T) {
 	f, err := workshop.Take(t.TempDir(), courseWith(t, "01-new/01-a"))
 	succeeds(t, err)

@@ -25,7 +25,8 @@ type export struct {
 	FolderID   string     `json:"folder_id,omitempty"`
 	ExportedAt *time.Time `json:"exported_at,omitempty"`
 	Route      string     `json:"route,omitempty"`
-	// ShareID distinguishes the exports of copies of the same folder. It is set while the progress is shared.
+	// ShareID tells apart learners who started from copies of one workshop folder, and so have the same FolderID. It is
+	// set only while progress sharing is on.
 	ShareID string `json:"share_id,omitempty"`
 	// Current is the exercise that the learner is working on. It is omitted if no exercise is left.
 	Current *Position `json:"current,omitempty"`
@@ -40,8 +41,8 @@ type Position struct {
 	// DifferentAttempts is the number of distinct, compiling versions of the answer since the learner last made
 	// progress. See Plateau.
 	DifferentAttempts int `json:"different_attempts"`
-	// Since is when the current period without progress began. It is the latest of the exercise's first failed verdict,
-	// the last progress on the exercise, and the learner's last pass. It is nil if the exercise has not failed.
+	// Since is when the learner last made progress, either on this exercise or by passing another. It is never earlier
+	// than this exercise's first failed verdict, and is nil if there has been none.
 	Since   *time.Time `json:"since,omitempty"`
 	Finding *Finding   `json:"finding,omitempty"`
 }
@@ -68,8 +69,8 @@ func (r *Record) finding() *Finding {
 	return nil
 }
 
-// position returns the learner's current exercise. This is the unfinished exercise that they have worked on since they
-// last passed one. If there is none, it is the next exercise after the one passed last.
+// position returns the learner's current exercise: the unfinished exercise that they worked on most recently. If they
+// have passed an exercise since then, it is the next unfinished exercise after the passed one.
 func (p *Progress) position(c *exercises.Catalog, route *lessons.Route) *Position {
 	var passed, at *exercises.Exercise
 	var passedAt time.Time
@@ -110,7 +111,8 @@ func (f *Folder) SetName(name string) error {
 	return f.changeSettings(func(s *settings) { s.Name = name })
 }
 
-// CheckReplaceable returns an error if the file contains anything other than an earlier export.
+// CheckReplaceable keeps a progress export from overwriting an unrelated file. It returns an error if the file contains
+// anything other than an earlier export.
 func CheckReplaceable(file string) error {
 	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
 		var old Progress
@@ -128,11 +130,11 @@ func CheckReplaceable(file string) error {
 	return nil
 }
 
-// CheckOwner returns an error if file is another learner's export, that is, if both its name and its folder ID differ.
-// If only the folder ID differs, the file may come from the same learner's other machine, so CheckOwner only adds a
-// note.
+// CheckOwner keeps a progress export from overwriting another learner's. It returns an error if the existing file
+// records a different learner name and a different folder ID. If only the folder ID differs, it merely warns, because
+// one learner may use two machines.
 func (f *Folder) CheckOwner(file string) error {
-	s, _ := f.settings() // if the file is damaged, Open has already reported it
+	s, _ := f.settings() // Open has already reported a damaged settings file
 	old, err := readExport(file, f.Catalog)
 	switch {
 	case err != nil || old.FolderID == "" || old.FolderID == s.FolderID:
@@ -167,7 +169,7 @@ func (f *Folder) Export() ([]byte, error) {
 	if err != nil && !notWritable(err) { // a read-only folder is exported without an ID
 		return nil, err
 	}
-	s, _ := f.settings() // if the file is damaged, Open has already reported it
+	s, _ := f.settings() // Open has already reported a damaged settings file
 	return f.encodeExport(p, s)
 }
 
@@ -182,8 +184,8 @@ func (f *Folder) encodeExport(p *Progress, s settings) ([]byte, error) {
 		out.Route = route.ID
 	}
 	for _, r := range p.Exercises {
-		// Clear the fields that refer to saved file versions, because the importing machine does not have those
-		// versions.
+		// Omit the fields that refer to this folder's history of the learner's files, because that history is not
+		// exported.
 		r.Undo, r.Redo, r.Graded, r.Plateau = nil, nil, "", nil
 	}
 	b, err := json.MarshalIndent(out, "", "  ")

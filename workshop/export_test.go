@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// OnlyTold disables polling, so that only file system notifications detect saves.
+// OnlyTold disables polling during a test, so that the watcher detects a save only when the file system notifies it.
 func OnlyTold(t *testing.T) {
 	before := poll
 	poll = 24 * time.Hour

@@ -9,9 +9,9 @@ import (
 	"strings"
 )
 
-// language returns the Go version for the folder's go.mod. This is normally the version that the workshop supports, so
-// that editors accept the same code as the workshop. If the installed Go is older, language returns its version,
-// because an older go command would reject the module.
+// language returns the Go language version to write in the folder's go.mod. It is the lower of two versions: the one
+// that the workshop supports, and the one installed on this machine. Editors then accept no newer syntax than the
+// workshop does, and the installed go command accepts the module.
 func (f *Folder) language() string {
 	tags := build.Default.ReleaseTags
 	here := tags[len(tags)-1]
@@ -21,9 +21,9 @@ func (f *Folder) language() string {
 	return strings.TrimPrefix(here, "go")
 }
 
-// installedGo returns the version of the go command, or "" if Go is not installed. It reads the toolchain's VERSION
-// file if possible, because running the command would dominate the time to open the folder. A version manager's shim
-// has no such file and must be run.
+// installedGo returns the version of the go command, or "" if Go is not installed. Running the command is slow, so
+// installedGo prefers to read the toolchain's VERSION file. It runs the command only if that fails, as it does with a
+// version manager's wrapper script.
 func (f *Folder) installedGo() string {
 	path, err := exec.LookPath("go")
 	if err != nil {

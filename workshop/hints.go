@@ -29,8 +29,8 @@ func (f *Folder) NextHint(e *exercises.Exercise) (hint string, n int, err error)
 	return e.Hints[seen[len(seen)-1]], len(seen), nil
 }
 
-// SeenHints returns the indexes of the hints that the learner has seen, in the order in which they were shown. A record
-// from an earlier release has only a count, which stands for the first hints in file order.
+// SeenHints returns the indexes of the hints that the learner has seen, in the order in which they were shown. Earlier
+// releases stored only a count n, which is taken to mean the first n hints.
 func (r *Record) SeenHints(e *exercises.Exercise) []int {
 	var seen []int
 	add := func(i int) {

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// steps performs a learner's actions in order. Its arguments are pairs: an action, and the contents that the file must
-// have afterward.
+// steps performs a learner's actions, such as "reset" and "undo", on an exercise. Each action in the list is followed
+// by the contents that the exercise's file must have afterward.
 func steps(t *testing.T, f *workshop.Folder, e *exercises.Exercise, all ...string) {
 	t.Helper()
 	for i := 0; i < len(all); i += 2 {

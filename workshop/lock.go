@@ -9,8 +9,8 @@ import (
 	"github.com/rogpeppe/go-internal/lockedfile"
 )
 
-// lockTime is the timeout for acquiring the folder's lock. Changes take milliseconds, so a process
-// that holds the lock this long has been suspended.
+// lockTime is the timeout for acquiring the folder's lock. The lock is normally held for milliseconds, so a timeout
+// suggests that its holder has been suspended.
 const lockTime = 20 * time.Second
 
 // The locked method calls the given function while holding the folder's lock, which excludes other processes and

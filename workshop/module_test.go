@@ -29,8 +29,8 @@ func goTool(dir, command string, packages ...string) (string, error) {
 	return string(out), err
 }
 
-// begin replaces each start file that contains only imports with the solution. Go would otherwise report those imports
-// as unused.
+// begin prepares the folder for go vet. Some exercises start with a file that has only imports, which vet would report
+// as unused, so begin replaces those files with their solutions.
 func begin(t *testing.T, f *workshop.Folder) {
 	t.Helper()
 	for _, e := range f.Catalog.Exercises {
@@ -85,7 +85,8 @@ func main() {
 	}
 }
 
-// TestEditorMarks checks that editor tools report an invalid partitioner or option at its position.
+// TestEditorMarks checks that the DSL stubs let an editor flag an invalid partitioner or option at the right source
+// position.
 func TestEditorMarks(t *testing.T) {
 	dir := t.TempDir()
 	begin(t, open(t, dir))
@@ -151,8 +152,8 @@ replace (
 )
 `
 
-// TestModuleOfEarlierVersions checks that, in a go.mod from an earlier release, only the workshop's own lines are
-// updated.
+// TestModuleOfEarlierVersions opens a folder whose go.mod was written by an earlier release. The generated lines must
+// be updated, and all other lines preserved.
 func TestModuleOfEarlierVersions(t *testing.T) {
 	here := "go " + regexp.MustCompile(`1\.\d+`).FindString(runtime.Version())
 	without := func(text string, parts ...string) string {
@@ -193,7 +194,8 @@ func TestModuleOfEarlierVersions(t *testing.T) {
 
 const own = "github.com/ramaworkshop/ramaworkshop/"
 
-// TestHoverTexts checks that the hover text of every name starts with that name and describes it.
+// TestHoverTexts checks the doc comments that editors show for the DSL. Each must start with the name of its
+// declaration, and describe it.
 func TestHoverTexts(t *testing.T) {
 	for pkg, keep := range map[string][]string{
 		"rama": nil, "rama/ops": {own + "rama"}, "rama/aggs": {own + "rama"}, "exercises/grade": {own + "rama"},

@@ -98,9 +98,8 @@ func (f *Folder) SetPlace(item string) error {
 	return f.Keep(placeName, append(b, '\n'))
 }
 
-// NextLesson returns the lesson to read next, or nil if no exercise is left. This is normally the lesson of the next
-// exercise. If lessons without exercises precede it on the route, NextLesson returns those first, unless the learner
-// has already moved past them.
+// NextLesson returns the lesson to read next, or nil if no exercise is left. This is the lesson of the next exercise,
+// unless the learner has yet to finish the reading-only lessons that directly precede it.
 func (f *Folder) NextLesson(p *Progress) *lessons.Lesson {
 	next, route, place := f.Next(p), f.Route(), f.Place()
 	if next == nil {

@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// Around returns the workshop folder that contains or equals path, or "".
+// Around returns the workshop folder that encloses the given path, which may be the folder itself. It returns "" if
+// there is none.
 func Around(path string) string {
 	abs, err := filepath.Abs(fromVerdict(path))
 	if err != nil {
@@ -42,8 +43,8 @@ func resolved(path string) string {
 // positionSuffix matches the :line:column suffix of a position.
 var positionSuffix = regexp.MustCompile(`(:\d+){1,2}$`)
 
-// fromVerdict converts a position from a verdict to a path. It removes :line:column and normalizes
-// backslashes.
+// fromVerdict converts a source position copied from a verdict, such as "fib/main.go:3:1", to a file path. It also
+// normalizes backslashes.
 func fromVerdict(path string) string {
 	return filepath.FromSlash(strings.ReplaceAll(positionSuffix.ReplaceAllString(path, ""), `\`, "/"))
 }

@@ -24,8 +24,8 @@ func (f *Folder) program(e *exercises.Exercise) (program, error) {
 	return readProgram(f.File(e))
 }
 
-// readProgram reads a program without a size limit, so that a file too large to grade can still be
-// saved.
+// readProgram reads the files of a learner's answer. Unlike grading, it has no size limit, so that even an oversized
+// answer can be backed up.
 func readProgram(path string) (program, error) {
 	main, err := os.ReadFile(path)
 	if err != nil {

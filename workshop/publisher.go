@@ -9,13 +9,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// heartbeat is the interval at which a running process exports the progress again. This retries failed exports. It also
-// keeps the export's timestamp current, so the class view can use the learner's own clock to measure how long they have
-// been stuck.
+// heartbeat is how often shared progress is exported again even if it has not changed. This retries a failed export. It
+// also refreshes the export's timestamp, from which the class view computes how long the learner has been stuck.
 const heartbeat = time.Minute
 
-// publisher is the state of a folder's background export. At most one goroutine exports at a time. It holds no lock
-// while it accesses the shared directory, so a directory that hangs blocks nothing else.
+// publisher exports a learner's progress to the shared directory, using at most one background goroutine. That
+// goroutine holds no lock while it writes, so an unresponsive network drive blocks nothing else.
 type publisher struct {
 	write func(name string, b []byte, perm fs.FileMode) error // replaces durable.WriteFile in tests
 
@@ -49,7 +48,7 @@ func (f *Folder) Publish() {
 	}
 }
 
-// next reports whether another export is due. If not, the goroutine must exit.
+// next reports whether another export has been requested. If not, the background goroutine that calls it must exit.
 func (p *publisher) next() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -61,10 +60,10 @@ func (p *publisher) next() bool {
 	return due
 }
 
-// publishOnce exports the progress, and reports whether the progress changed during the export. If so, the caller must
-// export again, because this stale export may have overwritten a newer export from another process.
+// publishOnce writes the progress to the shared directory. It returns true if the progress changed in the meantime. The
+// caller must then call it again, because it may have overwritten another process's newer export.
 func (f *Folder) publishOnce() (stale bool) {
-	s, _ := f.settings() // if the file is damaged, Open has already reported it
+	s, _ := f.settings() // Open has already reported a damaged settings file
 	if s.Share.Dir == "" {
 		return false
 	}
@@ -73,7 +72,8 @@ func (f *Folder) publishOnce() (stale bool) {
 	err := f.writeShared(s)
 	watchdog.Stop()
 	if now, _ := f.settings(); now.Share != s.Share {
-		// Remove the file, because this export may have recreated it after sharing was stopped or redirected.
+		// Sharing was stopped or moved to another directory during this export. Remove the file that the export may
+		// have just recreated.
 		_ = f.removeShared(s.Share)
 		return true
 	}

@@ -19,7 +19,7 @@ func signed(text []byte) []byte {
 	return fmt.Appendf(slices.Clone(text), "%s%s -->\n", readmeMark, digest(text))
 }
 
-// readme returns the README.md of an exercise: the task, without the hints.
+// readme returns the README.md of an exercise, which contains its instructions but not its hints.
 func (f *Folder) readme(e *exercises.Exercise) []byte {
 	text := fmt.Appendf(nil, "%s\n\n---\n\nYour file is `main.go`. Run these commands in this directory:\n\n```text\n",
 		e.TaskIn(cliargs.Quote(f.Dir)))
@@ -33,8 +33,8 @@ func (f *Folder) readme(e *exercises.Exercise) []byte {
 	return signed(append(text, "ramaworkshop check\nramaworkshop hint\n```\n\n"...))
 }
 
-// writeReadmes creates or updates the README.md of each exercise. It never replaces a file that the learner wrote or
-// edited. Failures are ignored: the task is also available in the UI, and a read-only folder must still open.
+// writeReadmes creates or updates the README.md of each exercise, unless the learner wrote or edited that file. It
+// ignores failures, because the UI shows the same instructions and a read-only folder must still open.
 func (f *Folder) writeReadmes() {
 	for _, e := range f.Catalog.Exercises {
 		path, text := filepath.Join(filepath.Dir(f.File(e)), "README.md"), f.readme(e)

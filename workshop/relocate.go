@@ -68,8 +68,8 @@ func (f *Folder) exerciseDirs() (map[string][]string, error) {
 	return found, err
 }
 
-// relocate moves the learner's files for each exercise to the exercise's current chapter. It never replaces a file. If
-// an exercise has files in two places, relocate adds a note that names the files that are not graded.
+// relocate moves the learner's files after a course update has moved an exercise to another chapter. It never
+// overwrites a file. If both chapters contain the exercise, it adds a note that says which copy is not graded.
 func (f *Folder) relocate() error {
 	found, err := f.exerciseDirs()
 	if err != nil {
@@ -84,8 +84,8 @@ func (f *Folder) relocate() error {
 			continue
 		}
 		for _, old := range found[e.ID] {
-			// Skip the exercise's current chapter. If its previous chapter is recorded, also skip every other
-			// directory, because those are copies that the learner made.
+			// Leave this directory alone if it is already the right chapter. Also leave it if the exercise is known to
+			// have been in a different chapter, because it is then a copy that the learner made.
 			if old == now || known && lessons.Name(old) != was {
 				continue
 			}

@@ -10,10 +10,11 @@ import (
 	"slices"
 )
 
-// A Typed value is the REPL input history of a workshop folder. No history is kept outside a workshop folder.
+// Typed is the history of the inputs typed at the REPL. It is stored in the workshop folder, so a REPL outside such a
+// folder keeps none.
 type Typed struct{ path string }
 
-// historySize is the number of inputs to keep. The history is trimmed to this size when it reaches twice the size.
+// historySize is the number of REPL inputs to keep. The history may grow to twice this size before it is trimmed.
 const historySize = 1000
 
 // TypedIn returns the history of a workshop folder. If dir is "", the history stores nothing.

@@ -12,8 +12,8 @@ import (
 // SaveResult records a verdict as Folder.Graded does, and also stores the verdict's checks. NextHint uses the checks to
 // choose a hint, and an export reports the first failed check.
 func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Result, beside ...exercises.File) error {
-	// Report a sharing failure through the f.tell callback. The terminal UI sets no callback, and calls ShareWarning
-	// itself.
+	// Warn the learner if progress sharing has started to fail. In the terminal UI, f.tell is nil, because the UI calls
+	// ShareWarning itself.
 	if f.tell != nil {
 		if warning := f.ShareWarning(); warning != "" {
 			f.tell(warning)
@@ -54,8 +54,8 @@ func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Res
 // maxFinding is the length limit, in characters, of a finding in the progress file.
 const maxFinding = 300
 
-// summarize reduces checks for storage. It keeps each check's name, status and code, and the start of the first
-// finding.
+// summarize shortens a verdict's checks for the progress file. It keeps each check's name, status and finding code. Of
+// the messages, it keeps only the start of the first failure's.
 func summarize(checks []grade.Check) []grade.Check {
 	var out []grade.Check
 	first := slices.IndexFunc(checks, failed)

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// settings holds a folder's classroom options. They have their own file, because earlier releases would drop them when
-// rewriting the progress file.
+// settings holds a folder's classroom options. They are not stored in the progress file, because earlier releases drop
+// unknown fields when they rewrite that file.
 type settings struct {
 	Route string `json:"route,omitempty"`
 	// Held lists the exercises whose solutions are hidden from the learner.
@@ -43,7 +43,7 @@ func (f *Folder) settings() (s settings, err error) {
 	return s, nil
 }
 
-// checkSettings leaves a note if the settings cannot be read.
+// checkSettings adds a warning for the learner if the settings file cannot be read.
 func (f *Folder) checkSettings() {
 	if _, err := f.settings(); err != nil {
 		f.note(fmt.Sprintf("%s could not be read, so the whole course is listed and no solutions are held back: %v. "+
@@ -71,7 +71,7 @@ func (f *Folder) Routes() []*lessons.Route {
 
 // Route returns the chosen route, or nil for the whole course.
 func (f *Folder) Route() *lessons.Route {
-	s, _ := f.settings() // if the file is damaged, Open has already reported it
+	s, _ := f.settings() // Open has already reported a damaged settings file
 	for _, r := range f.Routes() {
 		if r.ID == s.Route && r.ID != lessons.FullRoute {
 			return r
@@ -95,8 +95,8 @@ func (f *Folder) SetRoute(id string) error {
 	return fmt.Errorf("unknown route %q; the routes are: %s", id, strings.Join(ids, ", "))
 }
 
-// HoldSolutions hides the solutions of exercises, or releases them if hold is false. This is a classroom convention,
-// not access control: learners can release the solutions themselves.
+// HoldSolutions hides the solutions of the given exercises, or releases them if the second argument is false. It is not
+// access control: learners can release the solutions themselves.
 func (f *Folder) HoldSolutions(es []*exercises.Exercise, hold bool) error {
 	return f.changeSettings(func(s *settings) {
 		for _, e := range es {
@@ -109,7 +109,7 @@ func (f *Folder) HoldSolutions(es []*exercises.Exercise, hold bool) error {
 
 // Held returns the IDs of the exercises whose solutions are hidden. Passing an exercise releases its solution.
 func (f *Folder) Held(p *Progress) []string {
-	s, _ := f.settings() // if the file is damaged, Open has already reported it
+	s, _ := f.settings() // Open has already reported a damaged settings file
 	return slices.DeleteFunc(s.Held, func(id string) bool { return p.Record(id).PassedAt != nil })
 }
 

@@ -39,7 +39,8 @@ func (f *Folder) sharedFile(t shareTarget) string {
 	return filepath.Join(t.Dir, "learner-"+f.shareID(t)+".json")
 }
 
-// Sharing describes the continuous export of a folder. It is the zero value if sharing is off.
+// Sharing is the status of progress sharing, which keeps a copy of the learner's progress in a directory that the
+// teacher reads. It is the zero value if sharing is off.
 type Sharing struct {
 	File string `json:"file"`
 	Name string `json:"name,omitempty"`
@@ -49,7 +50,7 @@ type Sharing struct {
 
 // Sharing returns the state of sharing. It does not access the shared directory.
 func (f *Folder) Sharing() Sharing {
-	s, _ := f.settings() // if the file is damaged, Open has already reported it
+	s, _ := f.settings() // Open has already reported a damaged settings file
 	if s.Share.Dir == "" {
 		return Sharing{}
 	}
@@ -82,7 +83,7 @@ func (f *Folder) Share(dir string) error {
 	if err != nil {
 		return err
 	}
-	s, _ := f.settings() // if the file is damaged, Open has already reported it
+	s, _ := f.settings() // Open has already reported a damaged settings file
 	previous := s.Share
 	s.Share, s.FolderID = shareTarget{dir, rand.Text()}, cmp.Or(s.FolderID, rand.Text())
 	if err := withShareTimeout(func() error { return f.writeShared(s) }); err != nil {
@@ -115,7 +116,8 @@ func (f *Folder) removeShared(t shareTarget) error {
 	err := withShareTimeout(func() error {
 		err := os.Remove(f.sharedFile(t))
 		if errors.Is(err, fs.ErrNotExist) {
-			// A missing directory is an error, because the file may still exist on a drive that is not mounted.
+			// The shared file was not found. Count that as success only if its directory exists, because otherwise the
+			// file may still be on an unmounted drive.
 			_, err = os.Stat(t.Dir)
 		}
 		return err
@@ -143,7 +145,8 @@ func withShareTimeout(do func() error) error {
 	}
 }
 
-// shareProblem describes an export error for the learner. It omits the name of the temporary file.
+// shareProblem turns an error from writing the shared progress file into a short message for the learner, without the
+// name of the temporary file that was being written.
 func shareProblem(err error) string {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -156,7 +159,8 @@ func shareProblem(err error) string {
 	return cmp.Or(errors.Unwrap(err), err).Error()
 }
 
-// setShareProblem records the outcome of an export. It ignores its own errors, which must not interrupt the learner.
+// setShareProblem records whether the latest export to the shared directory failed, and why. A failure to record this
+// is ignored, so that it does not interrupt the learner.
 func (f *Folder) setShareProblem(err error) {
 	if err != nil {
 		_ = os.WriteFile(f.state(shareProblemFile), []byte(shareProblem(err)), 0o644)

@@ -43,8 +43,8 @@ func newSharer(t testing.TB) sharer {
 
 func (s sharer) flush() { s.FlushSharing(suite.Patience) }
 
-// fail records a failed verdict for the exercise fib. The verdict has the given number of passed checks, and a finding
-// that quotes the source.
+// fail records a failed verdict for the exercise "fib". The verdict has the given number of passed checks, and one
+// failed check whose message quotes the learner's source.
 func (s sharer) fail(source, code string, passed int) {
 	r := grade.Result{Status: grade.NotYet}
 	for i := range passed {
@@ -133,7 +133,8 @@ func TestHangingDirectoryDelaysNoVerdict(t *testing.T) {
 		start := time.Now()
 		s.fail("a", "first", 0)
 		<-blocked
-		// The fake clock advances only while goroutines are blocked, so elapsed time means that a call waited.
+		// Check that recording a verdict does not wait for the hung directory. The fake clock advances only while
+		// goroutines are blocked, so any elapsed time means that it waited.
 		if s.fail("b", "second", 0); time.Since(start) > 0 {
 			t.Error("a verdict waited for the directory")
 		}
@@ -249,8 +250,8 @@ func TestNextLessonFollowsTheRoute(t *testing.T) {
 	next("recursion")
 }
 
-// BenchmarkSaveResult measures the overhead of sharing. Between a save and its verdict, only SaveResult is affected by
-// sharing.
+// BenchmarkSaveResult measures how much progress sharing delays a verdict. SaveResult is the only step of grading that
+// sharing affects.
 func BenchmarkSaveResult(b *testing.B) {
 	for _, mode := range []string{"off", "on", "hanging"} {
 		b.Run("sharing="+mode, func(b *testing.B) {

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// startDigests maps each exercise to the digests of all start files that this folder has had for it. The current digest
-// is last. A learner's file that matches any of them has not been edited.
+// startDigests maps each exercise ID to the digests of every version of its start file that the learner has received,
+// with the current version last. A learner's file that matches any of them has not been edited.
 type startDigests map[string][]string
 
 const handedOutFile = "handed-out.json"
@@ -27,7 +27,7 @@ func digest(text []byte) string {
 }
 
 // readStartDigests reads the stored digests of the start files. If they are missing or damaged, it returns an empty
-// map, so unrecognized files count as edited.
+// map. That is safe, because a file without a matching digest counts as edited and is never replaced.
 func (f *Folder) readStartDigests() startDigests {
 	h := startDigests{}
 	if b, err := f.Kept(handedOutFile); err != nil || json.Unmarshal(b, &h) != nil || h == nil {

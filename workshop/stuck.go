@@ -12,7 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// StuckAttempts is the number of distinct attempts after which a learner counts as stuck in half the usual time.
+// A learner counts as stuck after a period without progress. StuckAttempts is the number of distinct failed attempts at
+// which that period is halved.
 const StuckAttempts = 6
 
 // CompileFinding is the finding code of a file that does not compile.

@@ -43,7 +43,7 @@ func OpenBoard(ctx context.Context, dir string) (*Board, error) {
 // Close stops the backend.
 func (b *Board) Close() error { return b.cluster.Close() }
 
-// Game sets the factor by which a game's points are multiplied in future plays.
+// Game registers a game with its multiplier, which applies to the points of all future plays of that game.
 func (b *Board) Game(ctx context.Context, g Game) error {
 	_, err := b.games.Append(ctx, g)
 	return err
@@ -59,7 +59,7 @@ func (b *Board) Play(ctx context.Context, p Play) error {
 	return err
 }
 
-// Counted waits until all stored plays have been processed.
+// Counted waits until every stored play has been counted in its player's total.
 func (b *Board) Counted(ctx context.Context) error {
 	info, err := b.plays.Info(ctx)
 	if err != nil {

@@ -46,8 +46,8 @@ func TestSimBoard(t *testing.T) { simtest.Each(t, board) }
 // again in the next attempt.
 func TestLateBatch(t *testing.T) { simtest.One(t, 454, board) }
 
-// TestRunnerStartsWhileApplying replays the seed of a past bug: the microbatch runner restarted while it was applying a
-// microbatch, and missed new records that a task had reported only to the previous runner.
+// TestRunnerStartsWhileApplying checks that no record is missed when the microbatch runner restarts while a microbatch
+// is being applied. With this seed, a task reports its new records to the runner that is then replaced.
 func TestRunnerStartsWhileApplying(t *testing.T) { simtest.One(t, 19122189, board) }
 
 func board(t *testing.T, seed int64, sim *sched.Sim) {

@@ -19,7 +19,7 @@ type (
 	}
 )
 
-// kept is the number of top players that each partition stores.
+// Each partition keeps a ranking of at most this many top players.
 const kept = 100
 
 // ranking sorts by descending total and keeps one entry per player.

@@ -98,8 +98,8 @@ func declarePosts(setup *Setup, mb *MicrobatchTopology, announce func(post strin
 
 // declareTimelines returns a macro that delivers a post to the timelines of its author and the author's followers.
 //
-// One microbatch delivers a post to one chunk of followers, and schedules the rest. An author with a million followers
-// therefore does not delay everybody else's posts.
+// Each microbatch delivers a post to a limited number of followers, and leaves the rest to later microbatches. An
+// author with a million followers therefore does not delay everybody else's posts.
 func declareTimelines(setup *Setup, mb *MicrobatchTopology) (deliver func(ref *Expr) Stmt) {
 	length, chunk := positive(setup, "timeline.length", 800), positive(setup, "fanout.chunk", 1000)
 	timelines := helpers.DeclareBoundedSets("$$timelines", mb, String, ClassOf(postRef{}), length)
@@ -130,8 +130,8 @@ func declareTimelines(setup *Setup, mb *MicrobatchTopology) (deliver func(ref *E
 	}
 }
 
-// declareTimelineQuery declares timeline(user, cursor, n), which returns a Page. It reads the references on the user's
-// task, and then all posts in parallel on their authors' tasks.
+// declareTimelineQuery declares the query timeline(user, cursor, n), which returns a Page. A timeline stores only
+// references to posts, so the query then fetches the posts in parallel from their authors' tasks.
 func declareTimelineQuery(topologies *Topologies) {
 	topologies.Query("timeline", In("*user", "*cursor", "*n"), "*page",
 		HashPartition("*user"),

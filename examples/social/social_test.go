@@ -18,7 +18,7 @@ import (
 
 type settings = map[string]string
 
-// network is a running module. Its methods retry the calls that a fault interrupts.
+// network is a social network under test. Its methods retry any call that an injected fault interrupts.
 type network struct {
 	t *testing.T
 	Client
@@ -234,7 +234,8 @@ func postUnderFaults(t *testing.T, seed int64, sim *sched.Sim, l Launch) {
 	}
 }
 
-// TestRerunOfFollows checks that the last Follow or Unfollow still wins when a rerun fault processes the records again.
+// TestRerunOfFollows checks that a user's most recent Follow or Unfollow stays in effect when an injected fault makes
+// the topology process the records a second time.
 func TestRerunOfFollows(t *testing.T) {
 	_, err := ExploreFaults(t.Context(), "rerun", 1, func(ctx context.Context, r *FaultRun) error {
 		c := Client{r.NewCluster()}

@@ -10,8 +10,9 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// rerunOutcomes runs the commands once for each possible rerun fault, and returns the distinct values that path selects
-// from the given to-do list. It also checks that, in every run, the list's owners match the users' profiles.
+// rerunOutcomes returns the different results that the commands can have when a fault makes the topology process
+// records again. It tries every placement of the fault, and reads each result from the to-do list with the given path.
+// It also checks that the list's owners always match the users' profiles.
 func rerunOutcomes(t *testing.T, faults string, list UUIDValue, commands []any, path ...Nav) []string {
 	t.Helper()
 	outcomes := map[string]bool{}

@@ -58,7 +58,7 @@ func Execute(ctx context.Context, c *rama.Cluster, tx any) (n int64, err error) 
 	return n, err
 }
 
-// Audit checks the specification's consistency conditions 1 to 4 in every district.
+// Audit checks that every district satisfies consistency conditions 1 to 4 of the TPC-C specification.
 func Audit(ctx context.Context, c *rama.Cluster, s Scale) error {
 	for i := range s.Warehouses * districts {
 		w := i/districts + 1

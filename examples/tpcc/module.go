@@ -19,7 +19,7 @@ func withAddress(columns ...string) []string {
 	return append(columns, "street1", "street2", "city", "state", "zip")
 }
 
-// Tables are the nine tables of the specification.
+// Tables are the nine tables of the TPC-C specification.
 var Tables = []Table{
 	{"items", []string{"image", "price"}, []string{"name", "data"}},
 	{"warehouses", []string{"tax", "ytd"}, withAddress("name")},
@@ -124,12 +124,12 @@ func linesOf(fromOrder, toOrder any) Nav {
 
 func add(column string, n any) []Nav { return Path(Key(column), Term(ops.Plus, n)) }
 
-// lastStep is the step of a transaction that produces its result.
+// lastStep is the number of a transaction's final step, which produces the transaction's result.
 const lastStep = linesStride
 
-// The once macro makes a step of a transaction idempotent. Each task stores the last step that it has run for each
-// terminal, in the same event as the step's writes. The body must bind *result, which a retry of the last step returns
-// again.
+// The once macro makes a transaction step idempotent. The task records each terminal's latest step, in the same event
+// as that step's writes, and skips a step that has already run. The body must bind *result, which is stored so that a
+// retry of the final step can return it.
 func once(step any, body ...Stmt) Stmt {
 	return Do(
 		ops.Plus(ops.Times("*sequence", lastStep), step).Out("*step"),
@@ -143,7 +143,7 @@ func once(step any, body ...Stmt) Stmt {
 	)
 }
 
-// findCustomer binds *id. Of the customers with one last name, it selects the middle one in order of first names.
+// findCustomer binds *id to *customer or, if that is 0, to the median (by first name) of the customers with *lastName.
 func findCustomer(district string) Stmt {
 	return If(ops.IsZero("*customer"),
 		LocalSelect("$$byName", Key(district, "*lastName")).Out("*ids"),
@@ -175,8 +175,8 @@ func takeStock(more ...[]Nav) Stmt {
 		Path(Key("quantity"), Term(restock, "*quantity")), add("ytd", "*quantity"), add("orders", 1))...))
 }
 
-// newOrder validates the items, deducts the items that other warehouses supply from their stock, and then does
-// everything else in one event.
+// newOrder handles a NewOrder. It validates the items and updates the stock of any remote warehouses. It then makes all
+// changes to the ordering warehouse in a single event.
 func newOrder() Stmt {
 	line := Keys("*number", "*item", "*supplier", "*quantity")
 	return Do(
@@ -228,7 +228,7 @@ func newOrder() Stmt {
 	)
 }
 
-// notePayment prepends a payment to the data of a customer with bad credit.
+// notePayment prepends a payment's details to a customer's data column. It is used for customers with bad credit.
 func notePayment(data string, customer, customerDistrict, district, amount int64) string {
 	data = fmt.Sprintf("%d %d %d %d %s", customer, customerDistrict, district, amount, data)
 	return data[:min(len(data), 500)]

@@ -11,7 +11,7 @@ import (
 // Scale is the size of the database. Customers is the number of customers, and of initial orders, in each district.
 type Scale struct{ Warehouses, Items, Customers int64 }
 
-// Full returns the scale that the specification requires.
+// Full returns the database size that the TPC-C specification requires for the given number of warehouses.
 func Full(warehouses int64) Scale { return Scale{warehouses, 100_000, 3000} }
 
 const districts = 10 // in each warehouse
@@ -23,7 +23,7 @@ type random struct{ *rand.Rand }
 
 func (r random) between(low, high int64) int64 { return low + r.Int64N(high-low+1) }
 
-// skewed is the specification's NURand, with the constant c.
+// skewed returns a non-uniform random number from low to high. It is the NURand function of the TPC-C specification.
 func (r random) skewed(a, c, low, high int64) int64 {
 	return ((r.between(0, a)|r.between(low, high))+c)%(high-low+1) + low
 }
@@ -77,7 +77,7 @@ func (s Scale) Population() iter.Seq[Rows] {
 	}
 }
 
-// populator groups consecutive rows of one table and owner.
+// populator collects generated rows into batches. All rows of a batch have the same table and owner.
 type populator struct {
 	Scale
 	random

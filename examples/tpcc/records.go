@@ -1,7 +1,7 @@
 package tpcc
 
-// Amounts are in cents, and rates in hundredths of a percent. A district's ID is 100 times its warehouse plus its
-// number. An order line's ID is 16 times its order plus its number.
+// Strides for composite IDs: district ID = warehouse*100 + district number, and order line ID = order*16 + line number.
+// In the records below, amounts are in cents, and rates are in hundredths of a percent.
 const (
 	districtsStride = 100
 	linesStride     = 16

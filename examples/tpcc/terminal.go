@@ -44,7 +44,7 @@ func (t *Terminal) Next() any {
 
 func (t *Terminal) district(w int64) int64 { return w*districtsStride + t.r.between(1, districts) }
 
-// remote returns another warehouse with the given probability, and otherwise the terminal's own.
+// remote picks a warehouse: a remote one in the given percentage of calls, and otherwise the terminal's own.
 func (t *Terminal) remote(percent int) int64 {
 	if n := t.scale.Warehouses; n > 1 && t.r.IntN(100) < percent {
 		return (t.warehouse+t.r.Int64N(n-1))%n + 1
@@ -61,7 +61,7 @@ func (t *Terminal) customer() (id int64, name string) {
 	return t.customerID(), ""
 }
 
-// lines returns the lines of an order. They are sorted, so that a database with row locks cannot deadlock.
+// lines generates an order's lines. They are sorted so that a database that locks rows in line order cannot deadlock.
 func (t *Terminal) lines() []Line {
 	lines := make([]Line, t.r.between(5, 15))
 	for i := range lines {

@@ -38,7 +38,7 @@ func sampleActivity(ctx context.Context, c *client.Opened, s *meta.State) (_ *Ac
 	return a, complete
 }
 
-// meter is the latest sample of a worker.
+// meter holds a worker's most recently sampled counters, and the throughput computed from them.
 type meter struct {
 	incarnation uint64
 	silent      bool
@@ -77,7 +77,8 @@ func (ms *meters) add(a *Activity) {
 				now.processed, now.queued = now.processed+sum.Records, now.queued+sum.Behind
 			}
 		}
-		// Compare only samples from the same incarnation of the worker, because a restart resets the counters.
+		// Compute a rate only if the worker has not restarted between the two samples, because a restart resets its
+		// counters.
 		if was, ok := ms.workers[key]; ok && !was.silent && was.incarnation == now.incarnation && now.up > was.up {
 			now.rate, now.hasRate = float64(max(0, now.processed-was.processed))/(now.up-was.up).Seconds(), true
 		}
@@ -103,8 +104,8 @@ func (ms *meters) lookup(i *meta.Instance, n int) (meter, bool) {
 	return m, true
 }
 
-// refine updates e with the latest activity samples of a replicated module. The samples are more recent than the health
-// report that e is based on.
+// refine updates the health evidence for a replicated module with the latest activity samples, which are more recent.
+// They show which workers respond, and the state of each worker's replicas.
 func (ms *meters) refine(e status.Evidence, m *meta.Module) status.Evidence {
 	i := m.Now()
 	if i == nil || !i.Replicated() || ms.last == nil {

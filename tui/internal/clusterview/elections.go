@@ -13,15 +13,15 @@ import (
 // electedFor is how long the picture highlights a new leader.
 const electedFor = 5 * time.Second
 
-// justElected reports whether worker n got its leader in the last few seconds.
+// justElected reports whether the replicas of worker n elected a leader in the last few seconds.
 func (v *View) justElected(i *meta.Instance, n int) bool {
 	return slices.ContainsFunc(v.events, func(e Event) bool {
 		return e.elected == workerKey{i.Number, n} && v.Snapshot.At.Sub(e.at) < electedFor
 	})
 }
 
-// groupChanges returns the replication events between two recorded states of an instance of m. It ignores the leaders'
-// live reports, so that a briefly lagging follower does not appear in the history.
+// groupChanges compares two states of a module instance, and returns events for changes in its replica groups, such as
+// elections. It uses only the cluster's metadata, so a follower that lags briefly produces no event.
 func groupChanges(m *meta.Module, was, now *meta.Instance, at time.Time) (out []Event) {
 	add := func(bad bool, format string, args ...any) {
 		out = append(out, Event{at: at, Text: escapeText(fmt.Sprintf(format, args...)), bad: bad})
@@ -59,8 +59,8 @@ func groupChanges(m *meta.Module, was, now *meta.Instance, at time.Time) (out []
 	// Add elections last, so that they appear at the top of the history, which lists the newest event first.
 	for n, g := range after {
 		who, last := fmt.Sprintf("worker %d of %s", n, m.Name), was.Workers[n]
-		// The previous leader stepped down voluntarily if it is now a healthy follower. A failed or partitioned replica
-		// could not have reported that state.
+		// Distinguish a voluntary handover from a failover. If the previous leader is now a healthy follower, it has
+		// neither crashed nor been partitioned, so it must have stepped down.
 		steppedDown := slices.ContainsFunc(g.Replicas, func(r status.Replica) bool {
 			return r.Node == last.Node && r.Condition == status.Follower && r.Reason == ""
 		})

@@ -22,7 +22,8 @@ const healthInterval = 2 * time.Second
 // A sampler collects one sample from the workers in cluster state s. It also reports whether all workers responded.
 type sampler[S any] func(ctx context.Context, c *client.Opened, s *meta.State) (sample S, complete bool)
 
-// poll sends samples to out until ctx is cancelled. The samples are at least pause apart.
+// poll samples the cluster repeatedly, and sends the results to the out channel until ctx is cancelled. The pause
+// argument is the minimum interval between samples.
 func poll[S any](ctx context.Context, address string, pause time.Duration, sample sampler[S], out chan<- S) {
 	for ctx.Err() == nil {
 		// Ignore the error: watchNode already reports why a node does not respond.
@@ -51,8 +52,8 @@ func pollConnected[S any](
 		}
 		s, complete := sample(ctx, c, seen.State)
 		wait := pause
-		// Back off after slow responses, to limit the load on the cluster. Do not back off after a timeout, because
-		// waiting for an unresponsive worker causes no load.
+		// Wait longer after a slow sample, to limit the load on the cluster. An incomplete sample does not count: it
+		// was slow because a worker timed out, which causes no load.
 		if complete {
 			wait = max(wait, 10*time.Since(began))
 		}
@@ -128,7 +129,8 @@ func describeProblems(m *meta.Module, h status.Health) []string {
 		add("topology status is unknown: %s", h.Silent)
 	}
 	for _, w := range h.Missing {
-		// Report only workers that appear to be serving. Any other worker's row already shows its problem.
+		// Report an unresponsive worker only if the metadata lists it as serving. Otherwise, the worker's own row
+		// already shows that something is wrong.
 		if w.State == meta.Serving && !w.Unavailable {
 			add("%v", w)
 		}

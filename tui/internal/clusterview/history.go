@@ -21,7 +21,8 @@ type Event struct {
 	elected workerKey
 }
 
-// maxEvents limits the number of events that the view keeps in addition to the cluster's operations log.
+// maxEvents limits the stored events that the view derives by comparing snapshots. Entries of the cluster's operations
+// log do not count toward the limit.
 const maxEvents = 200
 
 // workerKey identifies a worker within a cluster.
@@ -72,8 +73,8 @@ func diffSnapshots(was, now Snapshot, failedWorkers map[workerKey]bool) []Event 
 			for n, w := range i.Workers {
 				before := old.Workers[n]
 				key, who := workerKey{i.Number, n}, fmt.Sprintf("worker %d of %s", n, m.Name)
-				// Compare incarnations to detect a worker that has both exited and restarted since the previous
-				// snapshot.
+				// A worker may exit and restart between two snapshots. Detect this by its incarnation number, which
+				// changes on each start.
 				restarted := w.Incarnation != before.Incarnation && before.State == meta.Serving
 				if ended := restarted || w.State == meta.Down && before.State != w.State; ended {
 					failedWorkers[key] = true
@@ -121,8 +122,8 @@ func operations(s *meta.State) []Event {
 		if o.Requested() {
 			came = "requested"
 		} else if o.Ended != nil {
-			// Show the duration only if it is positive. The start and end times can come from the clocks of different
-			// nodes.
+			// Show the duration only if it is positive. Clock skew can make it negative, because different nodes may
+			// record the start and the end.
 			came = "done"
 			if took := o.Ended.Sub(o.At).Round(time.Millisecond); took > 0 {
 				came = "took " + took.String()

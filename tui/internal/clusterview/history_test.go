@@ -55,7 +55,8 @@ func healthy() Snapshot {
 	return Snapshot{At: tuitest.Clock(0), Nodes: nodes, State: state}
 }
 
-// nextSnapshot returns a copy of a snapshot, taken at second s, to which change has been applied.
+// nextSnapshot copies a snapshot, calls the change function on the copy, and returns the copy. Its timestamp is s
+// seconds on the test clock.
 func nextSnapshot(was Snapshot, s int, change func(now *Snapshot, words *meta.Module)) Snapshot {
 	now := Snapshot{At: tuitest.Clock(s), Nodes: append([]api.Node{}, was.Nodes...)}
 	now.State = tuitest.NextState(was.State)

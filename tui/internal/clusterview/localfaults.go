@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// addLocal updates the snapshot with the state of the node processes on this machine. The cluster's own view is less
-// accurate: it takes several seconds to detect a killed node, and cannot distinguish it from a partitioned node.
+// addLocal corrects the snapshot with the state of the node processes on this machine. Without this information, a
+// killed node would appear alive for several seconds, and would then look the same as a partitioned node.
 func (s *Snapshot) addLocal(nodes []*local.Node) {
 	var exited []string
 	for _, n := range nodes {

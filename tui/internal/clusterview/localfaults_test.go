@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// TestLocalFaults checks that the pane shows a fault of the lead conductor's node before the other nodes have detected
-// it.
+// TestLocalFaults kills or partitions the lead conductor's node. The pane must show the fault even before the rest of
+// the cluster has detected it.
 func TestLocalFaults(t *testing.T) {
 	for _, c := range []struct {
 		nodes       []*local.Node

@@ -44,7 +44,7 @@ func (v *View) moduleRows(w int, level detail) (rows []string) {
 		return append(append(rows, "", "No modules are running. To launch one, run:", ""),
 			commandLines("ramaworkshop deploy --action launch --source FILE.go", w)...)
 	}
-	// Modules that need attention come first, because the pane may be too small for all.
+	// List modules that need attention first, so that they stay visible if the pane is too small for every module.
 	serving, failing := partition(ailing, allRun)
 	for at, m := range slices.Concat(failing, serving, healthy) {
 		if level == everyWorker || level == nothingCut || at > 0 && (level != briefly || at <= len(ailing)) {
@@ -178,8 +178,8 @@ func (v *View) instanceRows(m *meta.Module, i *meta.Instance, e status.Evidence,
 	return rows
 }
 
-// workerRows appends facts and threads to a worker's row. Items that do not fit go on additional rows, or are omitted
-// if brief is set.
+// workerRows appends a worker's details and its list of threads to the given row. Text that does not fit goes on
+// additional rows, or is dropped if the brief argument is true.
 func workerRows(row string, facts, threads []string, brief bool, w int) []string {
 	var below []string
 	gap := "  "

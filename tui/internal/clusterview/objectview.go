@@ -44,8 +44,8 @@ type Partition struct {
 	pstate.Preview
 }
 
-// NextObject selects the next depot or PState. It selects the overview instead if the current object is the last one or
-// has not been sampled yet.
+// NextObject advances the pane to the next depot or PState. It returns to the cluster overview after the last one, or
+// if the current one is still loading.
 func (v *View) NextObject() {
 	switch {
 	case v.ObjectNumber == 0:
@@ -53,8 +53,8 @@ func (v *View) NextObject() {
 	case v.Object == nil || v.Object.Nth+1 >= v.Object.Of:
 		v.ObjectNumber = 0
 	default:
-		// Count from the object's latest index, because the list of objects may have changed. Nth is 0-based, and
-		// ObjectNumber is 1-based.
+		// Add 1 to advance, and 1 to convert the 0-based Nth to a 1-based number. Start from Nth because the current
+		// object's position changes when the list of objects does.
 		v.ObjectNumber = v.Object.Nth + 2
 	}
 	v.Top = 0
@@ -67,7 +67,7 @@ func (v *View) ShowOverview() {
 	}
 }
 
-// objectKeyHint is the key hint of the object view.
+// objectKeyHint lists the keys that are available while a depot or PState is displayed.
 const objectKeyHint = "o next, 7 back to nodes"
 
 // render draws the object.
@@ -210,7 +210,8 @@ func (p *Partition) head(task int) string {
 	return head
 }
 
-// rows formats up to limit of a depot partition's latest records, or of a PState partition's first elements.
+// rows formats the latest records of a depot partition, or the first elements of a PState partition. The limit argument
+// applies only to PState elements.
 func (p *Partition) rows(single bool, limit int) (rows []string, more bool) {
 	for i, r := range slices.Backward(p.Records) {
 		rows = append(rows, fmt.Sprintf("#%d %s", p.End-int64(len(p.Records)-i), valueview.Format(r)))
@@ -256,7 +257,7 @@ func (p *Partition) failureLines(w int) []string {
 	return lines
 }
 
-// Unabridged draws everything that was read from the object, for a width of w cells.
+// Unabridged draws the entire sample of the depot or PState, in lines of w cells.
 func (o *Object) Unabridged(w int) []string {
 	var lines []string
 	for task, p := range o.Partitions {

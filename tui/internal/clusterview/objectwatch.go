@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Limits on the sample of an object.
+// Limits and timeouts for sampling the contents of a depot or PState.
 const (
 	maxPartitions   = 64
 	maxRecords      = 5   // the latest records of a depot partition
@@ -75,7 +75,7 @@ func (f Local) follow(ctx context.Context, n int, tell func(Object)) error {
 	for {
 		began := time.Now()
 		o, err := l.sample(ctx)
-		// If the module list is still pending or there are no objects, check that a node is still reachable.
+		// A pending or empty module list may mean that the cluster is down, so check that a node is still reachable.
 		if err == nil && (l.names.pending != nil || o.Err == errNoObject) {
 			_, err = f.address()
 		}

@@ -22,7 +22,7 @@ type process struct {
 	module string // the module's name, escaped for display
 	worker int
 	sign   sign
-	// note is the throughput, lag or condition of the process. The role is drawn before the note if there is space.
+	// note is the throughput, lag or condition of the process. The role, such as leader, precedes it if there is space.
 	role, note string
 }
 
@@ -36,7 +36,7 @@ type box struct {
 // partitioned is the box.State of a node that is running but cannot reach the other nodes.
 const partitioned = "partitioned"
 
-// boxes returns the nodes with their processes, in an order that does not depend on their health.
+// boxes returns a box for each node, with the node's processes. The order does not change when a node fails.
 func (v *View) boxes() []box {
 	nodes := status.Nodes(v.Snapshot.Nodes)
 	on := map[string][]process{}
@@ -104,7 +104,8 @@ func (v *View) replica(m *meta.Module, i *meta.Instance, g status.Group, r statu
 	return p
 }
 
-// picture draws the nodes in the most detailed form that fits in w by h cells. If no form fits, it uses the shortest.
+// picture draws a diagram of the nodes at the highest level of detail that fits in w by h cells. If none fits, it uses
+// the most compact level.
 func (v *View) picture(w, h int) (lines []string) {
 	const fewNodes = 6
 	all := v.boxes()
@@ -159,8 +160,8 @@ func partition[E any](all []E, first func(E) bool) (yes, no []E) {
 	return yes, no
 }
 
-// grid draws boxes side by side, in as many rows as needed. narrowest is the minimum width of a box, unless the pane
-// itself is narrower. The content function draws the inside of a box.
+// grid draws boxes side by side, in as many rows as needed. The narrowest argument is the minimum width of a box,
+// unless the pane itself is narrower. The content callback draws the inside of a box.
 func grid(boxes []box, narrowest, w int, content func(b box, w int) []string) (lines []string) {
 	const widest = 48
 	if len(boxes) == 0 {
@@ -279,7 +280,7 @@ func byModule(b box, w int) (lines []string) {
 	return lines
 }
 
-// byRole draws one line that counts the processes.
+// byRole draws one line with the number of a node's processes in each role, such as "1★ 2○".
 func byRole(b box, _ int) []string { return []string{tally(b)} }
 
 // tally counts the processes of some nodes by their glyph, such as "1★ 2○". Failures come first.
@@ -300,7 +301,7 @@ func tally(boxes ...box) string {
 	return strings.Join(parts, " ")
 }
 
-// summarizeNodes draws the live nodes as a single count, and each other node individually.
+// summarizeNodes draws a compact list of nodes. Live nodes are only counted, and all other nodes are listed by name.
 func summarizeNodes(boxes []box, w int) []string {
 	alive, others := partition(boxes, func(b box) bool { return b.State == "alive" })
 	if len(alive) == 0 {

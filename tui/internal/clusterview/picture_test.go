@@ -113,8 +113,8 @@ func TestElections(t *testing.T) {
 		"◌ Words/0 no quorum")
 }
 
-// TestMeters checks that a rate requires two samples from the same incarnation of a worker, and that the backlog is
-// shown as a lower bound while a worker is unresponsive.
+// TestMeters checks a module's throughput and backlog. Throughput must appear only after two samples with no worker
+// restart between them. While a worker is unresponsive, the backlog must be shown as a lower bound.
 func TestMeters(t *testing.T) {
 	m, ms := replicated(3, 1).State.Modules["Words"], meters{}
 	want := func(a *Activity, want string) {

@@ -12,10 +12,10 @@ const workerRuns = status.Condition(meta.Serving)
 
 const leaderGlyph, followerGlyph = "★", "○"
 
-// glyphs lists the glyphs of all signs, the most urgent first.
+// glyphs lists the symbols for the conditions of workers and replicas, the most urgent first.
 var glyphs = []string{"✗", isolated.glyph, "?", "!", draw.BusyGlyph, leaderGlyph, "●", followerGlyph, "□"}
 
-// sign is the glyph and style of a condition.
+// sign is the symbol and colour that represent a condition of a worker or replica.
 type sign struct {
 	glyph string
 	style lipgloss.Style

@@ -17,7 +17,7 @@ type View struct {
 	draw.Scroll
 	// Snapshot is the latest snapshot, or nil before the first.
 	Snapshot *Snapshot
-	// id identifies the cluster that the events belong to. It changes if the cluster is recreated.
+	// id is the ID of the cluster whose history is in the events field. A recreated cluster has a new ID.
 	id     string
 	events []Event
 
@@ -58,14 +58,15 @@ func (v *View) health(m *meta.Module) (status.Health, bool) {
 	return status.Health{}, false
 }
 
-// evidence returns live observations of a module's workers, which supplement their state in the metadata.
+// evidence returns what polling has revealed about a module's workers. It supplements the worker states in the
+// cluster's metadata.
 func (v *View) evidence(m *meta.Module) status.Evidence {
 	var known *status.Health
 	if h, ok := v.health(m); ok {
 		known = &h
 	}
-	// Treat the recorded worker states as stale if there is no lead conductor to update them. Make an exception while
-	// the conductors are electing a leader, because an election is short.
+	// Only the lead conductor updates the worker states in the metadata, so they are stale while there is no leader. Do
+	// not mark them as stale during an election, which is brief.
 	stale := status.Nodes(v.Snapshot.Nodes).NoLeader() && !v.Snapshot.conductorsElecting()
 	return v.meters.refine(known.Evidence(m, stale), m)
 }
@@ -96,7 +97,7 @@ func (v *View) Render(w, h int, where string) []string {
 	case v.Snapshot.State == nil:
 		return v.Visible(v.goneLines(v.Snapshot.Err, where, w), w, h)
 	}
-	// Give the picture a fixed share of the pane, so that its layout does not change when the text below it grows.
+	// Give the node diagram a fixed share of the pane, so that its layout does not change when the text below it grows.
 	picture := v.picture(w, h*3/5)
 	happened := v.History()
 	// heightLeft returns the height that remains after showing the given number of recent events.

@@ -46,7 +46,8 @@ type Snapshot struct {
 	Partitioned []string
 }
 
-// ErrNoCluster means that the workshop folder has no cluster. A View shows how to start one instead of this error.
+// ErrNoCluster means that the workshop folder has no cluster. For this error, a View shows instructions for starting a
+// cluster.
 var ErrNoCluster = errors.New("the workshop folder no longer has a cluster")
 
 // Local is the Cluster that "ramaworkshop cluster up" starts in a workshop folder.
@@ -68,8 +69,10 @@ func (f Local) Exists() bool {
 
 const (
 	reconnectDelay = 500 * time.Millisecond // the delay before reconnecting
-	nodesInterval  = time.Second            // membership is polled, as it can change without a new state version
-	nodeTimeout    = 3 * time.Second        // how long to wait for a node before trying another
+	// nodesInterval is how often the list of nodes is polled. The list can change without any change to the watched
+	// metadata.
+	nodesInterval = time.Second
+	nodeTimeout   = 3 * time.Second // how long to wait for a node before trying another
 )
 
 // Watch implements Cluster.
@@ -77,7 +80,8 @@ func (f Local) Watch(ctx context.Context, tell func(Snapshot)) {
 	for ctx.Err() == nil {
 		answered := false
 		err := f.watchAny(ctx, func(s Snapshot) { answered = true; tell(s) })
-		// Report the error only if this attempt produced no snapshot. Otherwise, try another node first.
+		// Report the error only if the cluster never responded in this attempt. If a working connection was lost,
+		// reconnect silently, because another node may still respond.
 		if !answered && ctx.Err() == nil {
 			tell(Snapshot{At: time.Now(), Err: err})
 		}
@@ -200,11 +204,11 @@ func watchNode(
 	}
 }
 
-// refreshObservations fetches the node's current view of the state version in prev. It returns prev itself if the
-// request fails, if the version has changed, or if nothing differs.
+// refreshObservations polls a node for changes in worker states that did not increase the metadata's version. It
+// returns prev, the previous result, if nothing has changed, the request fails, or the version has increased.
 //
-// This polling is necessary because a node's view can change without a new version. While the cluster has no leader,
-// the node adds its own observations of workers that stop and restart. Shortly after an election, it drops them again.
+// Such changes occur while the cluster has no leader: a node then overlays the metadata with its own observations of
+// workers that stop and restart. It removes this overlay shortly after a leader is elected.
 func refreshObservations(ctx context.Context, node *api.Client, prev *api.Seen) *api.Seen {
 	seen, err := node.StateNow(ctx, api.StateQuery{Log: true})
 	if err != nil || seen.State.Version != prev.State.Version || reflect.DeepEqual(seen, prev) {

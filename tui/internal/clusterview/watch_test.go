@@ -67,7 +67,8 @@ func TestWatchNode(t *testing.T) {
 	}
 }
 
-// leaderlessNode is a node of a cluster without a leader: its state changes, but the version does not.
+// leaderlessNode simulates a node in a cluster without a leader. The state that it reports can change while the state's
+// version number stays the same.
 type leaderlessNode struct {
 	fakeNode
 	seen atomic.Pointer[api.Seen]
@@ -86,15 +87,17 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	watchUnversionedChange(t, false, 0)
 }
 
-// TestWatchNodeDropsObservations checks that the watch notices when a node drops its own observations of workers. A
-// node does so shortly after an election, without changing the state version.
+// TestWatchNodeDropsObservations covers the end of a period without a leader, during which a node adds its own
+// observations of workers to the metadata. The watch must notice when the node removes them, although the metadata's
+// version does not change.
 func TestWatchNodeDropsObservations(t *testing.T) {
 	t.Parallel()
 	watchUnversionedChange(t, true, 1)
 }
 
-// watchUnversionedChange checks that a watch notices a state change that keeps the same version. The arguments set
-// whether the node is the leader, and its initial api.Seen.Observed.
+// watchUnversionedChange checks that a watch notices a change in a fake node's state even if the version number stays
+// the same. The leads argument makes that node the leader, and the observations argument is its initial
+// api.Seen.Observed.
 func watchUnversionedChange(t *testing.T, leads bool, observations uint32) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

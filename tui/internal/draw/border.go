@@ -20,7 +20,8 @@ func PaneBorder(focused bool) BoxBorder {
 // Rule returns w cells of the top edge.
 func (b BoxBorder) Rule(w int) string { return b.style.Render(Repeat(b.glyphs.Top, w)) }
 
-// Around puts the border around lines of w-2 cells, with a styled title in the top edge.
+// Around draws the border around the given lines, with a title in the top edge. The result is w cells wide, so each
+// line must be w-2 cells wide.
 func (b BoxBorder) Around(title string, lines []string, w int) []string {
 	g, side := b.glyphs, b.style.Render(b.glyphs.Left)
 	title = Truncate(title, w-2)

@@ -6,7 +6,8 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// TestTextStaysInPlace checks that horizontal scrolling moves only the blocks that are too wide.
+// TestTextStaysInPlace checks that horizontal scrolling moves only blocks that are too wide for the pane, such as
+// diagrams. Paragraphs that fit must not move.
 func TestTextStaysInPlace(t *testing.T) {
 	s := Scroll{Left: 4}
 	got := s.VisibleText([]string{"some text", "", "a picture ", "that is too wide for it", "", "more text"}, 10, 6)

@@ -13,8 +13,8 @@ type Selection struct {
 	Row int
 	// Focused reports whether the pane has the focus. Only a focused pane marks its selection.
 	Focused bool
-	// userSelected is set if the user selected the row. Until then, only the current entry's row is marked, because a
-	// mark on another row would suggest that the entry affected that row.
+	// userSelected reports whether the user has moved the selection. If not, the selection is not drawn, because its
+	// marker would suggest that the current journal entry affected that row.
 	userSelected bool
 	entryRow     int // the row of the current entry, or -1
 
@@ -31,7 +31,7 @@ func (p *Selection) Move(d int) {
 }
 
 // Follow updates the selection for journal position n, and scrolls the selected row into view. entryRow is the row of
-// the current entry, or -1. The pane has total rows, of which h are visible.
+// the current journal entry, or -1. The total and h arguments are the numbers of all rows and of visible rows.
 func (p *Selection) Follow(s *Scroll, n, entryRow, total, h int) {
 	p.entryRow = entryRow
 	if p.at != n+1 {
@@ -48,8 +48,8 @@ func (p *Selection) Follow(s *Scroll, n, entryRow, total, h int) {
 	}
 }
 
-// Mark marks the selection in the visible rows, which start at row top. entryRow is the row of the current entry. It is
-// marked with EntryGlyph if a different row is selected.
+// Mark adds the selection marker to the visible rows. The top argument is the index of the first visible row. If the
+// user has selected a row other than entryRow (the row of the current journal entry), entryRow gets EntryGlyph.
 func (p *Selection) Mark(rows []string, top, entryRow int) []string {
 	if !p.Focused || !p.userSelected || p.Row == entryRow {
 		return rows

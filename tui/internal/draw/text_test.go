@@ -20,7 +20,7 @@ func TestClean(t *testing.T) {
 	}
 }
 
-// TestAtMost checks that truncated text ends with an ellipsis.
+// TestAtMost checks that TruncateLines keeps at most n lines, and ends truncated text with an ellipsis.
 func TestAtMost(t *testing.T) {
 	lines := []string{"one two", "three", "four"}
 	for n, want := range map[int]string{0: "", 1: "one two…", 2: "one two|three …", 3: "one two|three|four"} {

@@ -22,7 +22,7 @@ type Theme [256]string // SGR colour parameters, indexed by ink
 // a fallback if no theme is applied.
 type ink = ansi.IndexedColor
 
-// pigment defines how the colour of an ink is computed.
+// pigment defines how a placeholder colour (an ink) is converted to an actual terminal colour.
 type pigment struct {
 	hue, chroma float64 // in Oklch, with hue in degrees
 	contrast    float64 // minimum contrast with the background
@@ -58,8 +58,8 @@ func NewTheme(p colorprofile.Profile, ground color.Color) *Theme {
 	return t
 }
 
-// mark returns the background colour of highlighted lines, and its SGR parameters. This colour should differ only
-// slightly from the normal background. If the profile has no such colour, mark returns the normal background.
+// mark returns the background colour for highlighted lines, and its SGR parameters. It is a slight tint of the
+// terminal's background, or the background itself if the terminal cannot display such a tint.
 func mark(ground colorful.Color, p colorprofile.Profile) (under colorful.Color, params string) {
 	c := p.Convert(withContrast(pigments[inkMarked], ground, pigments[inkMarked].contrast))
 	under, _ = colorful.MakeColor(c)
@@ -70,8 +70,7 @@ func mark(ground colorful.Color, p colorprofile.Profile) (under colorful.Color, 
 	return under, parameters(48, c)
 }
 
-// paramsOn returns the SGR parameters for a text colour that is legible on the given background, and therefore on any
-// background that gives more contrast.
+// paramsOn returns the SGR parameters for a shade of this colour that is legible on the given background.
 func (g pigment) paramsOn(ground colorful.Color, p colorprofile.Profile) string {
 	least := min(g.contrast, maxContrast(ground))
 	want := least
@@ -79,7 +78,8 @@ func (g pigment) paramsOn(ground colorful.Color, p colorprofile.Profile) string 
 		// Add contrast, because light text on a dark background looks thinner.
 		want = min(1.5*least, maxContrast(ground))
 	}
-	// Raise the target until the result is legible, because rounding to 256 colours can reduce the contrast.
+	// Rounding to a 256-colour palette can reduce the contrast, so keep raising the target contrast until the rounded
+	// colour is legible.
 	for ; ; want *= 1.05 {
 		c := p.Convert(withContrast(g, ground, want))
 		if got, _ := colorful.MakeColor(c); contrast(got, ground) >= least-0.01 || want > 21 {

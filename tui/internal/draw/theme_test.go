@@ -13,8 +13,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// selected returns the colour that SGR parameters select. Faint text is blended halfway into the
-// background.
+// selected converts SGR parameters to the colour that a terminal would display. It approximates faint text as halfway
+// between the text colour and the background.
 func selected(t fataler, params string, ground colorful.Color) colorful.Color {
 	white, black := colorful.Color{R: 1, G: 1, B: 1}, colorful.Color{}
 	text := black
@@ -95,7 +95,8 @@ func TestContrast(t *testing.T) {
 	})
 }
 
-// TestKeyColorsDiffer checks that the first key colours are distinct from each other and from the semantic colours.
+// TestKeyColorsDiffer checks the colours that identify data keys. The first few must differ visibly from each other,
+// and from colours that have a fixed meaning.
 func TestKeyColorsDiffer(t *testing.T) {
 	for _, hex := range []string{"#000000", "#1e1e1e", "#ffffff", "#fdf6e3"} {
 		ground, _ := colorful.Hex(hex)
@@ -114,7 +115,7 @@ func TestKeyColorsDiffer(t *testing.T) {
 	}
 }
 
-// TestThemeDraws checks that Apply replaces inks and nothing else.
+// TestThemeDraws checks that Apply replaces the placeholder colours (inks), and leaves everything else unchanged.
 func TestThemeDraws(t *testing.T) {
 	th := NewTheme(colorprofile.ANSI, nil)
 	for in, want := range map[string]string{

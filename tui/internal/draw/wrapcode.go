@@ -29,8 +29,8 @@ func WrapCode(text string, w int, isGo bool) string {
 	return strings.Join(out, "\n")
 }
 
-// isDiagram reports whether text contains box-drawing characters or has at least three columns. Wrapping would destroy
-// the layout of such text.
+// isDiagram reports whether text looks like a diagram or a table, whose layout wrapping would destroy. The signs are
+// box-drawing characters, or at least three space-separated columns.
 func isDiagram(text string) bool {
 	return BoxDrawing.MatchString(text) || len(threeColumns.FindAllString(text, 2)) == 2
 }

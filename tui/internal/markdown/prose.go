@@ -19,9 +19,10 @@ import (
 
 var markdownParser = goldmark.New(goldmark.WithExtensions(extension.Table)).Parser()
 
-// prose renders paragraphs, headings, tables and block quotes that goldmark has parsed. It is used instead of a library
-// such as Glamour, which would initialize highlighters for 250 languages at every start of the program and its child
-// processes.
+// prose renders paragraphs, headings, tables and block quotes that goldmark has parsed.
+//
+// A rendering library such as Glamour is not used, because it would initialize highlighters for 250 languages whenever
+// the program or one of its child processes starts.
 type prose struct {
 	src   []byte
 	marks bool // if set, code spans keep their backticks

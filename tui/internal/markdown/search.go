@@ -28,7 +28,8 @@ type Occurrence []span
 // span is a range of cells within one line.
 type span struct{ line, from, to int }
 
-// Find searches lines that were rendered for width w. It does nothing if the last search had the same width.
+// Find looks for the search phrase in lines that were rendered at width w. It caches the matches until the width
+// changes.
 func (m *Search) Find(lines []string, w int) {
 	if m.w == w || m.Word == "" {
 		return
@@ -43,7 +44,8 @@ func (m *Search) Find(lines []string, w int) {
 	}
 	text, word := strings.ToLower(flat.String()), strings.ToLower(m.Word)
 	if len(text) != flat.Len() {
-		// Fall back to a case-sensitive search, because lower-casing changes the byte length of some letters.
+		// Lower-casing has changed the text's length in bytes, so the offsets of matches would be wrong. Fall back to a
+		// case-sensitive search.
 		text, word = flat.String(), m.Word
 	}
 	for at := 0; ; {
@@ -57,8 +59,8 @@ func (m *Search) Find(lines []string, w int) {
 	m.at = max(0, min(m.at, len(m.Matches)-1))
 }
 
-// placesOf maps a byte range of the joined lines back to ranges of the individual lines. starts has
-// the offset of each line.
+// placesOf converts a match's byte range in the concatenated text to a range within each line. starts[i] is the offset
+// of line i in the concatenated text.
 func placesOf(texts []string, starts []int, from, to int) Occurrence {
 	var out Occurrence
 	i, found := slices.BinarySearch(starts, from)

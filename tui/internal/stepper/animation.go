@@ -23,7 +23,7 @@ type Animation struct {
 	sent          []animatedMessage
 }
 
-// A animatedMessage value is one message of an animation.
+// animatedMessage is a message that the animation moves from one task's row to another's.
 type animatedMessage struct {
 	entry    *journal.Entry
 	from, to int
@@ -35,8 +35,9 @@ func (f *Animation) Running() bool { return f.frame < f.frames }
 // Len returns the number of messages in the animation.
 func (f *Animation) Len() int { return len(f.sent) }
 
-// Follow records the position of t. It cancels the running animation if the position has changed or cancel is set. It
-// returns the previous position, and whether the move was a forward step short enough to animate.
+// Follow records the stepper's current position. It stops the running animation if the position has changed, or if the
+// cancel argument is true. It returns the previous position, and whether the move was a forward step that is short
+// enough to animate.
 func (f *Animation) Follow(t *Travel, cancel bool) (from int, forward bool) {
 	from, same := f.at, f.of == t
 	f.of, f.at = t, t.Pos
@@ -78,8 +79,8 @@ func (f *Animation) has(e *journal.Entry) bool {
 	return false
 }
 
-// messagesSent returns the messages sent between tasks in a range of positions, limited to the latest
-// mostFlying.
+// messagesSent returns the messages that tasks sent to each other between two journal positions. If there are too many
+// to animate, it returns the most recent ones.
 func (t *Travel) messagesSent(from, to int) []animatedMessage {
 	var out []animatedMessage
 	for n := to; n > from && len(out) < mostFlying; n-- {
@@ -95,7 +96,8 @@ func (t *Travel) messagesSent(from, to int) []animatedMessage {
 	return out
 }
 
-// The over method returns, for each visible lane, the message that is currently passing it, or nil.
+// The over method takes the tasks of the visible rows. For each row, it returns the message that is moving over that
+// row in the current frame, or nil.
 func (f *Animation) over(lanes []int) []*animatedMessage {
 	out := make([]*animatedMessage, len(lanes))
 	if !f.Running() {

@@ -9,7 +9,8 @@ import (
 
 // This file draws the activity charts and the progress bar of a run.
 
-// rate is the data of one chart: the frequency of one kind of entry over the whole run, with a value for each cell.
+// rate is the data of one activity chart. Each cell of the chart counts the journal entries of one kind, such as
+// writes, in one part of the run.
 type rate struct {
 	kind  journal.Kind
 	cells []int
@@ -36,7 +37,8 @@ const (
 	smoothingWindow   = 16
 )
 
-// The curved method reports whether a run is long enough for a chart of w cells.
+// The curved method reports whether activity curves of w cells can be drawn. The run must have enough entries, and must
+// not be hidden for a prediction.
 func (t *Travel) curved(w int) bool { return !t.Covered && w > 0 && len(t.All) >= minEntriesPerCell*w }
 
 func newRates(t *Travel, w int) rates {

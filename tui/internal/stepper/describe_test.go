@@ -21,7 +21,8 @@ func TestDescribe(t *testing.T) {
 	if got := (Describer{}).hop(h); got != `HashPartition *k1 = "a" → task 11` {
 		t.Errorf("got %q", got)
 	}
-	// Check that no variable is named if two variables have the key's value.
+	// A hop's description normally names the variable that holds the partition key. Check that it names none if two
+	// variables hold that value.
 	h.Vals[1], h.To = "a", 3
 	if got := (Describer{}).hop(h); got != `HashPartition "a" → task 3 (same task)` {
 		t.Errorf("got %q", got)
@@ -69,8 +70,8 @@ func TestChangedWithin(t *testing.T) {
 	}
 }
 
-// TestEventsOfQueries checks that query events are labelled as queries even after hops, and that a description starts
-// with the event's cause, so that the cause is not truncated.
+// TestEventsOfQueries checks that the events of a query are labelled as query events, even after a hop. Each
+// description must start with the event's cause, because narrow panes truncate the end.
 func TestEventsOfQueries(t *testing.T) {
 	t.Parallel()
 	s := Entries(tuitest.Journal(2,

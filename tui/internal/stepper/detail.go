@@ -11,7 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// This file builds the outlines that the enter key opens for the selected partition, PState value or journal entry.
+// This file builds the expandable detail views (outlines) of a partition, a PState value and a journal entry. The enter
+// key opens them.
 
 // taskBranch is the heading for a task's data.
 type taskBranch struct {
@@ -67,7 +68,7 @@ func PartitionsOutline(s Describer, m *journal.Module, selected int) *valueview.
 	return o
 }
 
-// SelectedTask returns the task of the selected lane, or -1 if the row represents several tasks.
+// SelectedTask returns the task of the selected row, or -1 if that row represents several tasks.
 func (v *PartitionsView) SelectedTask() int {
 	if v.Selection.Row < len(v.lanes) {
 		return max(-1, v.lanes[v.Selection.Row])

@@ -6,9 +6,9 @@
 // in both directions, and the contents at a position do not depend on how it was reached. Journal entries are never
 // modified.
 //
-// Two features build on this. A [Prediction] hides the later entries while the user predicts the program's output.
-// [FaultRuns] compares a run with a rerun that has an injected fault; it matches their entries by cause, because a
-// fault shifts their positions.
+// Two features build on [Travel]. A [Prediction] hides the later entries while the user predicts the program's output.
+// [FaultRuns] compares a run with a rerun that has an injected fault. It pairs the entries of the two runs by cause,
+// because the fault shifts their positions.
 //
 // The package handles no keys, starts no goroutines and has no timers. Package tui does all of that, and uses the same
 // descriptions of entries in plain mode.

@@ -17,7 +17,8 @@ const (
 	Faulty          // with the fault
 )
 
-// FaultRuns compares a run with a rerun that has one more fault. Its arrays are indexed by Original and Faulty.
+// FaultRuns compares a run with a rerun in which an additional fault is injected. Its two-element arrays are indexed by
+// the constants Original and Faulty.
 type FaultRuns struct {
 	fault sched.Fault
 	// Fork is the position after which the runs diverge.
@@ -28,7 +29,7 @@ type FaultRuns struct {
 	Journals [2]Entries
 	// Command is the shell command that reproduces the run with the fault.
 	Command string
-	// Rows aligns the entries of the two runs.
+	// Rows lists the rows of the side-by-side view, which pair corresponding entries of the two runs.
 	Rows []AlignedRow
 	hit  *journal.Entry // the append entry of the record that the fault affected, or nil
 	// Differences lists the locations at which the final PStates differ.
@@ -58,8 +59,8 @@ func NewFaultRuns(original, rerun Ran, f sched.Fault, at int) *FaultRuns {
 	return fs
 }
 
-// trimUnpairedRows drops trailing entries that only one run has. They may be missing from the other run only because
-// its journal is truncated.
+// trimUnpairedRows is used when a journal is truncated. It drops the trailing entries that only one run has, because
+// the other run may have done the same work without recording it.
 func (f *FaultRuns) trimUnpairedRows() {
 	n := len(f.Rows)
 	for n > 0 && (f.Rows[n-1].Pos[Original] == 0 || f.Rows[n-1].Pos[Faulty] == 0) {
@@ -105,8 +106,8 @@ func (f *FaultRuns) compareEnds() {
 	}
 }
 
-// nearestFirst sorts the differences so that the locations written by the affected record come
-// first.
+// nearestFirst sorts the PState differences so that those closest to the fault come first: the locations that were
+// written while processing the record that the fault affected.
 func (f *FaultRuns) nearestFirst() {
 	type at struct {
 		pstate, path string

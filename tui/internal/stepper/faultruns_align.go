@@ -46,8 +46,8 @@ func (c *causeIndex) of(id int64) cause {
 	return c.names[id-1]
 }
 
-// hashEntry computes an entry's cause hash. The inputs are the parent entry's hash, the fields that do not depend on
-// scheduling order, and the number of identical earlier entries.
+// hashEntry computes a hash that identifies the same journal entry in different runs. It combines the hash of the
+// entry's cause, the fields that do not depend on scheduling, and the number of identical earlier entries.
 func (c *causeIndex) hashEntry(e *journal.Entry) cause {
 	from := c.of(e.Event)
 	at := recordLocation{e.Module, int64(e.Partition), e.Offset}
@@ -135,8 +135,8 @@ func align(original, rerun Entries) []AlignedRow {
 			rows[i].differs = original.Describe(original[i]) != rerun.Describe(rerun[j-1])
 		}
 	}
-	// Collect the entries that exist only in the second run. The map key is the first-run position to insert them
-	// after.
+	// Collect the entries that only the rerun has. Group them by the position in the original run after which they will
+	// be shown.
 	insertAfter := map[int][]int{}
 	last := 0
 	for j := 1; j <= len(rerun); j++ {
@@ -163,8 +163,8 @@ func align(original, rerun Entries) []AlignedRow {
 	return out
 }
 
-// MatchPosition returns the position in s that corresponds to position n in another run of the same program. If entry n
-// has no counterpart in s, MatchPosition tries the entries before it.
+// MatchPosition converts position n in another run of the same program to the corresponding position in s. If entry n
+// has no counterpart in s, it uses the nearest earlier entry that has one.
 func (s Entries) MatchPosition(other Entries, n int) int {
 	at := make(map[cause]int, len(s))
 	for i, name := range s.causeHashes() {

@@ -72,7 +72,8 @@ func (f *FaultRuns) describeOutcome() []string {
 			out = append(out, s)
 		}
 	}
-	// Report a new failure first. The program stopped early, which explains missing work better than the fault does.
+	// If the fault made the program fail, say so first. The PStates may then differ merely because the program stopped
+	// early.
 	if is != "" && was == "" {
 		said := " the program fails: " + draw.Truncate(draw.FirstLine(is), maxErrorWidth) +
 			draw.FullStop(draw.FirstLine(is))
@@ -94,7 +95,8 @@ func (f *FaultRuns) describeOutcome() []string {
 	return out
 }
 
-// describeDeduplication returns a sentence if a duplicated message was discarded, and otherwise "".
+// describeDeduplication returns an explanation if the fault duplicated a message and a microbatch discarded the copy.
+// Otherwise it returns "".
 func (f *FaultRuns) describeDeduplication() string {
 	s := f.Journals[Faulty]
 	for _, e := range s {
@@ -159,7 +161,8 @@ func (f *FaultRuns) describeFinalState(diffPrefix, samePrefix string) string {
 	return s
 }
 
-// describeRecord describes what happened to the affected record, and why an attempt failed.
+// describeRecord describes what happened to the depot record that the fault affected. If processing of the record
+// failed, the second result is the reason.
 func (f *FaultRuns) describeRecord() (said, why string) {
 	if f.fault.Kind == sched.Rerun {
 		return "Rama can process a finished record again after a failover, because it saves a stream's progress " +

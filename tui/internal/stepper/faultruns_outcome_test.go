@@ -64,8 +64,8 @@ func countsRun(t *testing.T, micro bool, faults string) Ran {
 	return Ran{Journal: j.Entries(), Repeat: r}
 }
 
-// TestOutcomeNamesTheCause checks that the outcome explains two special cases: a program that does less work because it
-// stops early, and a microbatch that ignores a duplicate message.
+// TestOutcomeNamesTheCause checks that the summary of a fault explains its result. For example, it must say that the
+// program failed because an append returned an error, or that a microbatch dropped a duplicate message.
 func TestOutcomeNamesTheCause(t *testing.T) {
 	for _, c := range []struct {
 		micro bool

@@ -23,8 +23,8 @@ type FaultRunsView struct {
 	highest int // the highest task number
 }
 
-// foldedRow is one row of the journal section. If count exceeds 1, it represents that many collapsed rows in which the
-// two runs are identical.
+// foldedRow is one screen row in the comparison of two journals. If its count is greater than 1, it stands for that
+// many consecutive entries that are identical in both runs.
 type foldedRow struct {
 	row   int
 	count int
@@ -75,7 +75,7 @@ func (v *FaultRunsView) fold() {
 	}
 }
 
-// Select sets Side and Single, and keeps the cursor at the same point of the run.
+// Select chooses one of the two runs, and whether to show it alone. The cursor stays at the same point of the journal.
 func (v *FaultRunsView) Select(side int, alone bool) {
 	if side == v.Side && alone == v.Single {
 		return
@@ -99,7 +99,7 @@ func (v *FaultRunsView) Select(side int, alone bool) {
 // finalStateRows returns the height of the final-state section: a heading, the listed differences and a summary row.
 func (v *FaultRunsView) finalStateRows() int { return 1 + min(len(v.Differences), maxDifferences) + 1 }
 
-// count returns the total number of rows: the final state, a heading and the journal.
+// count returns the number of rows in the view: the final-state section, the journal's heading, and the journal's rows.
 func (v *FaultRunsView) count() int { return v.finalStateRows() + 1 + len(v.folds) }
 
 // Move moves the cursor down by d rows, or up if d is negative.
@@ -222,7 +222,7 @@ func (v *FaultRunsView) finalStateSummary() string {
 	return more + "Identical in both runs: " + strings.Join(v.SamePStates, ", ")
 }
 
-// placeRow draws the final values of both runs at one location.
+// placeRow draws one PState location with its final value in each run.
 func (v *FaultRunsView) placeRow(p Difference, w int, both, here bool) string {
 	name := p.PState
 	if p.Path != "" {

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// loads counts the work of each task up to a position. It is updated incrementally, so one step
-// takes constant time.
+// loads counts each task's work from the start of the journal to the current position. The counts are updated
+// incrementally, so one step takes constant time.
 type loads struct {
 	story Entries
 	at    int
@@ -38,7 +38,8 @@ type route struct {
 	of             []*keyLoad
 }
 
-// keyLoad counts the events that a route sends for one key. key is nil if the route uses no key.
+// keyLoad counts the events that one partitioner or depot sends for one partitioning key. The key field is nil if the
+// partitioning uses no key.
 type keyLoad struct {
 	route *route
 	key   any
@@ -46,7 +47,8 @@ type keyLoad struct {
 	n     int
 }
 
-// newLoads determines the route of each event in s. The earlier entries supply the launches that precede s.
+// newLoads prepares the load counters for the entries in s, by finding the partitioner or depot that sent each event.
+// The first argument holds the entries before s, and is searched only for module launches and updates.
 func newLoads(earlier, s Entries) *loads {
 	l := &loads{story: s, of: make([]*Load, len(s)), came: make([]*keyLoad, len(s))}
 	type place struct {
@@ -168,7 +170,7 @@ func (l *Load) most() int {
 // minEvents is the number of events required before an imbalance is reported.
 const minEvents = 20
 
-// busiest returns the task with the most events, or -1 if the imbalance could be random.
+// busiest returns the task that is overloaded with events, or -1 if the load is even enough to be explained by chance.
 func (l *Load) busiest() int {
 	if l == nil || l.all < minEvents || len(l.events) < 2 {
 		return -1
@@ -181,9 +183,9 @@ func (l *Load) busiest() int {
 	}
 	all, even := float64(l.all), float64(l.all)/float64(len(l.events))
 	most := float64(l.events[at])
-	// A task counts as overloaded if it exceeds two thresholds. The first is twice the mean load or, with few tasks,
-	// halfway between the mean and the total. The second rules out chance: four standard deviations above the mean,
-	// plus a margin for runs in which most tasks are idle.
+	// The busiest task is overloaded only if its load is both large and statistically significant. Large means twice
+	// the mean, or halfway between the mean and the total if that is less. Significant means four standard deviations
+	// above the mean, plus four events as a margin for very small means.
 	if most < min(2*even, (even+all)/2) || most < even+4*math.Sqrt(even)+4 {
 		return -1
 	}
@@ -191,7 +193,8 @@ func (l *Load) busiest() int {
 }
 
 // DescribeSkew names a task that has run far more events than the others, and the likely cause. It returns "" if the
-// load is even or l is nil. The name callback may be nil; see PartitionsView.KeyName.
+// load is even or l is nil. The optional callback returns the name of a partitioner's key variable; see
+// PartitionsView.KeyName.
 func (l *Load) DescribeSkew(name func(at string) string) string {
 	task := l.busiest()
 	if task < 0 {
@@ -217,7 +220,7 @@ func (l *Load) DescribeSkew(name func(at string) string) string {
 	return s
 }
 
-// explainSkew explains why the route sends so many events to a task.
+// explainSkew explains why this partitioner or depot sends so many events to the given task.
 func (w *route) explainSkew(task int, name func(at string) string) string {
 	most, there := w.of[0], 0
 	for _, k := range w.of {
@@ -249,7 +252,7 @@ func (w *route) explainSkew(task int, name func(at string) string) string {
 	return strconv.Itoa(there) + " of the " + strconv.Itoa(w.keys) + " values of " + key + " map to that task"
 }
 
-// keyName describes what the route partitions by.
+// keyName describes the key that this partitioner or depot partitions by.
 func (w *route) keyName(name func(at string) string) string {
 	if w.depot != "" {
 		return w.why + " of " + w.depot
@@ -282,8 +285,8 @@ func shareOf(n, all int) string {
 	return strconv.Itoa(n*100/all) + "% of all"
 }
 
-// KeyName returns the only variable of the statement at a source position, such as the key of a HashPartition. It
-// returns "" if the statement has no variable or several.
+// KeyName returns the name of a partitioner's key variable, such as "*user" for HashPartition("*user"), given the
+// statement's source position. It returns "" unless the statement has exactly one variable.
 func (s *SourceFile) KeyName(at string) string {
 	name := ""
 	for _, n := range s.names(at) {

@@ -16,7 +16,8 @@ import (
 
 const gaugeWidth = 6
 
-// The fills function draws the non-empty gauges in at most maxLines lines.
+// The fills function draws a progress gauge for each microbatch, and a fill gauge for each join or group that has
+// buffered rows. It uses at most maxLines lines.
 func fills(m *journal.Module, w, maxLines int) []string {
 	var out []string
 	for _, name := range slices.Sorted(maps.Keys(m.Batches)) {

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// Each task is drawn as a row, called a lane. The gutter, between the task numbers and the queues,
-// shows messages between lanes.
+// The Partitions pane draws each task as a row, called a lane. Messages between tasks are drawn as arrows in the
+// gutter, a narrow column to the right of the task numbers.
 
 // crossing is a message between tasks, or the messages that one statement sends to several tasks.
 type crossing struct {
@@ -52,8 +52,8 @@ func (s Entries) sender(e *journal.Entry) int {
 	return cause.Task
 }
 
-// sentWith returns the hops directly before e that come from the same statement and event. There can be several because
-// a statement such as AllPartition sends a hop to every task.
+// sentWith returns the earlier hops that were sent together with hop e, by the same statement in the same event. For
+// example, AllPartition sends a hop to every task.
 func (s Entries) sentWith(e *journal.Entry) []*journal.Entry {
 	var out []*journal.Entry
 	of := func(h *journal.Entry) [4]any { return [4]any{h.Event, h.Task, h.At, h.Why} }
@@ -89,8 +89,8 @@ func shownTasks(m *journal.Module, t *Travel, together bool) []int {
 	return out
 }
 
-// inView returns the h visible lanes, starting at top. If the sender or a receiver of c is out of view, its lane
-// replaces a lane at the top or bottom edge.
+// inView returns the tasks of the h visible rows, starting at the scroll offset top. It keeps the ends of message c on
+// the screen: a sender or receiver that is scrolled out of view replaces a row at the upper or lower edge.
 func inView(lanes []int, top, h int, c crossing) []int {
 	seen := slices.Clone(lanes[top:min(top+h, len(lanes))])
 	if len(seen) == len(lanes) || len(seen) < 4 {
@@ -118,8 +118,8 @@ func inView(lanes []int, top, h int, c crossing) []int {
 	return seen
 }
 
-// gutter draws the arrows of a crossing to the right of the task numbers, from the sender to each
-// receiver.
+// gutter draws the arrows of a message, from the sending task's row to each receiving task's row. They appear to the
+// right of the task numbers.
 func gutter(lanes []int, c crossing) []string {
 	out := make([]string, len(lanes))
 	from := slices.Index(lanes, c.from)

@@ -28,11 +28,11 @@ type recordSummary struct {
 	written []int // the tasks on which the record caused writes, in order; at most listedTasks+1
 }
 
-// listedTasks is the maximum number of destination tasks listed for a record.
+// listedTasks limits how many of the tasks that a record wrote to are listed next to the record.
 const listedTasks = 3
 
-// Summarize makes the pane show a summary of the run up to the position, until the next call of ShowCurrent. It has no
-// effect if the module has no records.
+// Summarize switches the pane to a summary of the run so far, until the next call of ShowCurrent. It has no effect if
+// the module has no records.
 func (v *PartitionsView) Summarize(t *Travel) {
 	m := t.Module("")
 	if m == nil {
@@ -82,8 +82,8 @@ func (v *PartitionsView) Totals() string {
 		plural.Count(s.writes, "write")
 }
 
-// The processed method reports whether the summary has any hops or writes. A summary without them shows only the
-// depots' partitions.
+// The processed method reports whether any record has caused a hop or a write. If not, the pane draws the depots'
+// partitions in place of the summary table.
 func (s *summary) processed() bool { return s != nil && s.hops+s.writes > 0 }
 
 // render draws the header and a row for each lane.
@@ -146,8 +146,8 @@ func (r *recordSummary) destinations() string {
 	return draw.Arrow.Render(" ▶ " + strings.Join(tasks, ","))
 }
 
-// PartitionsHeight returns the number of lines that the Partitions pane can use, or 0 if there is no limit. It is the
-// same at every position, so that the panes do not move while the user steps.
+// PartitionsHeight returns the most lines that the Partitions pane needs for this run, or 0 if there is no upper bound.
+// The result does not depend on the current position, so the layout is stable while the user steps.
 func (t *Travel) PartitionsHeight() int {
 	const header, spreadAndCharts = 1, 6
 	if t.kinds[journal.Replica] || t.kinds[journal.Phase] || t.kinds[journal.Fail] {

@@ -37,8 +37,8 @@ func TestSummary(t *testing.T) {
 	}
 }
 
-// TestLanesWithoutEvents checks that records take over the space of unused columns (queue, load and empty depots) in a
-// run without events. Older records must be omitted rather than truncated.
+// TestLanesWithoutEvents covers a run that only appends records. The Partitions pane must hide its unused columns, and
+// give their space to the records. An old record that does not fit must be omitted entirely.
 func TestLanesWithoutEvents(t *testing.T) {
 	t.Parallel()
 	run := tuitest.Clicks(1, 9)

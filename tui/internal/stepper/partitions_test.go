@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// TestTail checks that the latest record's status and the marker for older records stay visible when the value does not
-// fit.
+// TestTail checks how the last records of a depot partition are shortened in a narrow column. The newest record's
+// status and the marker for older records must stay visible.
 func TestTail(t *testing.T) {
 	one := journal.Record{Entry: 1, Offset: 0, Value: "abcdefghijklmnop", Done: true}
 	two := journal.Record{Entry: 2, Offset: 1, Value: "abcdefghijklmnop", Failed: "no"}
@@ -66,7 +66,7 @@ func TestPartitionRows(t *testing.T) {
 	}
 }
 
-// TestGutter checks that the gutter connects the sender to every receiver, passing the lanes in between.
+// TestGutter checks the arrows that connect the row of a message's sender to the rows of all its receivers.
 func TestGutter(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -89,7 +89,7 @@ func TestGutter(t *testing.T) {
 	}
 }
 
-// TestFarLanes checks that the destination of a message is visible even if its lane is out of view.
+// TestFarLanes checks that the task that receives a message is shown even if its row is outside the scrolled range.
 func TestFarLanes(t *testing.T) {
 	t.Parallel()
 	all := make([]int, 5000)
@@ -111,7 +111,7 @@ func TestFarLanes(t *testing.T) {
 	}
 }
 
-// TestFills checks that the gauges of phases, joins and groups fill and empty as the run advances.
+// TestFills checks that the gauges for microbatch progress and for buffered rows fill and empty as the run advances.
 func TestFills(t *testing.T) {
 	t.Parallel()
 	phase := func(why string) journal.Entry {
@@ -148,7 +148,7 @@ func TestFills(t *testing.T) {
 	}
 }
 
-// TestVisibleLanes checks that a lane that is scrolled out of view is drawn only if a message goes to it.
+// TestVisibleLanes checks that a task outside the scrolled range is drawn only while a message is being sent to it.
 func TestVisibleLanes(t *testing.T) {
 	t.Parallel()
 	tr := NewTravel(tuitest.Clicks(64, 64))

@@ -14,8 +14,8 @@ import (
 
 // This file shows the values that each navigator of a path visited.
 
-// stepsOf returns the steps of the path that produced an entry. If a path produced several writes
-// or bindings, only the first entry stores the steps.
+// stepsOf returns the per-navigator trace of the path that produced a journal entry. It may have to search backward,
+// because when one path produces several entries, only the first stores the trace.
 func (s Entries) stepsOf(e *journal.Entry) []path.Step {
 	if e == nil {
 		return nil
@@ -60,8 +60,8 @@ func (b stepBranch) is(names ...string) bool {
 	return slices.ContainsFunc(names, func(n string) bool { return strings.HasPrefix(name, n) })
 }
 
-// describe summarizes what the navigator did, such as "2 of 5 match". It omits the number of visited values if
-// the listed values make it obvious.
+// describe summarizes what the navigator did, such as "2 of 5 match". It omits a count that is obvious from the values
+// printed next to the summary.
 func (b stepBranch) describe() string {
 	switch {
 	case b.Visited == 0:
@@ -83,7 +83,7 @@ func (b stepBranch) several() string {
 	return plural.Count(b.Visited, "value")
 }
 
-// formatVisited formats the first few values that the navigator visited. They are shown after the text from describe.
+// formatVisited formats the first few values that the navigator visited.
 func (b stepBranch) formatVisited(keys *valueview.KeyColors) string {
 	if b.Visited == 0 || b.Nav == "None" {
 		return ""

@@ -52,8 +52,8 @@ func TestPStateRows(t *testing.T) {
 	}
 }
 
-// TestTightPStates checks that, if the trees of all tasks do not fit, each task except the current one is collapsed to
-// one row.
+// TestTightPStates checks the PStates pane when it is too short for all partitions. Every task except the current one
+// must collapse to a single row.
 func TestTightPStates(t *testing.T) {
 	t.Parallel()
 	r := journal.NewRecorder(0, nil)

@@ -82,9 +82,9 @@ func DescribeReplicaState(s journal.ReplicaState) string {
 		s.Commit)
 }
 
-// logEntries draws up to n entries from the end of a replica's log as index:term, for example "14:2 15:3". It starts at
-// the same index for every replica of the group, so that their entries line up. If the log ends before that index, it
-// draws only the last entry.
+// logEntries draws the last entries of a replica's Raft log as index:term pairs, such as "14:2 15:3". To make the
+// replicas line up, it shows the last n indexes of the longest log in the group. A replica that has none of those
+// indexes shows only its own last entry.
 func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) string {
 	end := s.Last
 	for _, other := range group {
@@ -108,8 +108,8 @@ const (
 	widestReplicas = 78 // the word "replica"
 )
 
-// replicaTable draws the replicas of a module in at most h lines. If some workers do not fit, it scrolls to the current
-// entry's worker, which is always shown.
+// replicaTable draws the replicas of a module's workers in at most h lines. If they do not all fit, it keeps the worker
+// of the current journal entry visible.
 func replicaTable(t *Travel, m *journal.Module, w, h int) []string {
 	groups := m.Groups()
 	if len(groups) == 0 {

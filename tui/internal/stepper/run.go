@@ -95,7 +95,7 @@ func (r *Repeat) FaultAt(s Entries, e *journal.Entry, kind sched.FaultKind) (f s
 		case id < c.From || id > c.To || !c.Allows(kind):
 		case !kind.AfterWrite():
 			return sched.Fault{Kind: kind, Task: sched.AnyTask, N: c.N}, true
-		// Prefer the entry's own task, because a thread may have written to several tasks.
+		// One write of a thread can cover several of its tasks. Among those, prefer the task of the selected entry.
 		case !ok || c.Task == e.Task:
 			f, ok = sched.Fault{Kind: kind, Task: c.Task, N: c.N}, true
 		}

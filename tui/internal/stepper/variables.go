@@ -16,7 +16,7 @@ type variables struct {
 	lines map[int][]string // the distinct variables that each line uses
 }
 
-// maxTracedHops is the maximum number of hops through which an event is traced back.
+// maxTracedHops limits how many hops back the Source pane looks for the lines that led to the current event.
 const maxTracedHops = 16
 
 // variables returns the variables of the current event.
@@ -31,7 +31,8 @@ func (t *Travel) variables(s *SourceFile) variables {
 		event = e.ID
 	}
 	for n := 0; event > 0 && n <= maxTracedHops; n++ {
-		// Take values only from the current event, because a variable survives a hop only if the hop carries it.
+		// Earlier events contribute source lines but no values, because a hop may have dropped their variables. Only
+		// the current event (n == 0) contributes values.
 		now := n == 0
 		for id := before - 1; id > event; id-- {
 			if b := t.Visible.ByID(id); b != nil && b.Event == event {
@@ -54,7 +55,7 @@ func (t *Travel) variables(s *SourceFile) variables {
 	return h
 }
 
-// addEntry processes one entry of the event. Entries must be passed newest first.
+// addEntry records the variables that one journal entry uses or binds. Entries must be passed newest first.
 func (h *variables) addEntry(e *journal.Entry, s *SourceFile, now bool) {
 	if e.Kind == journal.Bind && now {
 		h.setValues(e.Names, e.Vals)
@@ -64,7 +65,8 @@ func (h *variables) addEntry(e *journal.Entry, s *SourceFile, now bool) {
 		return
 	}
 	h.use(line, s.namesOnLine(line))
-	// Also add the variables that the entry binds, because a multi-line statement may name them on a later line.
+	// Also attribute the entry's output variables to this line. In a multi-line statement, their names may not appear
+	// on the first line.
 	if e.Kind == journal.Bind {
 		h.use(line, e.Names)
 	}
@@ -92,7 +94,8 @@ func (s *SourceFile) filterLines(line int) []int {
 		switch l := s.raw[i]; {
 		case strings.TrimSpace(l) == "":
 			continue
-		// Accept a Filter on the next line at any indentation, because it may be the first statement of a Source.
+		// Accept a Filter on the very next line even if its indentation differs. This happens when the Filter is the
+		// first statement inside a Source.
 		case i == line && strings.HasPrefix(strings.TrimSpace(l), "Filter("):
 			in, filter = depth(l), true
 		case depth(l) < in:
@@ -130,7 +133,8 @@ func (h *variables) setValues(names []string, vals []any) {
 // maxValueWidth is the maximum width of a value shown next to its line.
 const maxValueWidth = 30
 
-// The beside method formats a line's variables with their values. It omits those that do not fit in w cells.
+// The beside method formats the variable values that are displayed beside a source line. It omits variables that do not
+// fit in w cells.
 func (h *variables) beside(line, w int, keys *valueview.KeyColors) string {
 	s := ""
 	for _, n := range h.lines[line] {

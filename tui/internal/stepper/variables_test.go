@@ -40,8 +40,8 @@ func heldRun() []*journal.Entry {
 	return es
 }
 
-// TestVariableValues checks that a source line shows the values of its variables after it has run, for as long as the
-// event has those variables.
+// TestVariableValues checks that variable values appear next to a source line once the line has run, and disappear when
+// the event no longer has those variables.
 func TestVariableValues(t *testing.T) {
 	tr, src := NewTravel(heldRun()), NewSourceFile("a.go", heldText)
 	for _, c := range []struct {

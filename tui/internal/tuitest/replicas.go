@@ -24,7 +24,7 @@ func Replicate(i *meta.Instance, nodes, firstNode int) {
 	}
 }
 
-// Elect makes the replica at an index the leader of worker n.
+// Elect makes the replica with the given index the leader of worker n.
 func Elect(i *meta.Instance, n, replica int, term uint64) {
 	r := &i.Replicas[n][replica]
 	r.Leads = meta.Leadership{Term: term, State: meta.Serving}

@@ -18,20 +18,21 @@ import (
 // nil *KeyColors formats values without colour.
 type KeyColors struct {
 	nth map[any]int // maps identity(key) to the key's index in order of appearance
-	// names holds the variables and fields that have contained a key. The number 3 can be a key in
-	// one place and a count in another, so numbers are coloured only when they are used as keys or
-	// have one of these names.
+	// names is the set of variable and field names that have held a partitioning key. It helps to decide whether to
+	// colour a number: 3 may be a key in one variable and an unrelated count in another.
 	names map[string]bool
 	large bool // set if any key is a collection
 }
 
-// composite is the encoding of a collection, which stands in for the collection as a Go map key.
+// composite is an encoded collection. Unlike the collection itself, it can be compared by value as a key of a Go map.
 type composite string
 
-// maxCompositeSize is the size limit for tracking a collection as a key. It applies to the formatted size.
+// maxCompositeSize limits which collections get a colour when they are used as partitioning keys. It applies to the
+// size of the formatted collection.
 const maxCompositeSize = 1 << 10
 
-// identity converts a value to a Go map key. It returns nil for values that are not tracked.
+// identity converts a Rama value to a comparable Go value, for looking up its colour. It returns nil for values that
+// never get a colour.
 func identity(v any) any {
 	switch v := v.(type) {
 	case string, int64, float64, bool, uuid.UUID:
@@ -91,8 +92,8 @@ func (k *KeyColors) add(v any) {
 	}
 }
 
-// namesOf returns the variables and fields whose value equals the entry's key. If restrict is set, it returns only
-// names that are also in candidates.
+// namesOf returns the names of the variables and fields that hold the entry's partitioning key. If the restrict
+// argument is true, only the given candidate names are considered.
 func namesOf(e *journal.Entry, candidates []string, restrict bool) []string {
 	if restrict && len(candidates) == 0 {
 		return nil
@@ -125,8 +126,7 @@ func namesOf(e *journal.Entry, candidates []string, restrict bool) []string {
 	return out
 }
 
-// trimSigil strips the sigil from a variable name, so that it matches the field that the variable
-// came from.
+// trimSigil removes the prefix of a variable name, so that the variable "*user" matches the field "user".
 func trimSigil(name string) string { return strings.TrimLeft(name, "*%$") }
 
 // These patterns find the keys in the text of a client's path. The leading key determines the
@@ -151,7 +151,7 @@ func literal(s string) any {
 	return nil
 }
 
-// Style returns the style of v, and whether v is a key of the run.
+// Style returns the colour of v, and reports whether the run uses v as a partitioning key.
 func (k *KeyColors) Style(v any) (lipgloss.Style, bool) {
 	if k == nil || len(k.nth) == 0 || !k.large && !IsLeaf(v) {
 		return lipgloss.Style{}, false
@@ -174,8 +174,8 @@ func (k *KeyColors) FormatKey(v any) string {
 // Format is like the function Format, but colours the keys within v.
 func (k *KeyColors) Format(v any) string { return k.FormatNamed("", v) }
 
-// FormatNamed is like Format for the value of a variable or field. Numbers and booleans are coloured only if that name
-// has held a key.
+// FormatNamed formats the value of the named variable or field, and colours the partitioning keys in it. A number or
+// boolean may equal a key by coincidence, so it is coloured only if this variable or field is known to hold keys.
 func (k *KeyColors) FormatNamed(name string, v any) string {
 	if k == nil || len(k.nth) == 0 {
 		return Format(v)

@@ -42,7 +42,7 @@ type branchRow struct {
 	depth int
 }
 
-// initialRows limits the number of rows after the initial expansion.
+// initialRows is the number of rows at which a newly opened outline stops expanding branches automatically.
 const initialRows = 300
 
 // lay lays out the rows for a width of w cells.
@@ -105,8 +105,8 @@ func (o *Outline) add(bs []Branch, depth int) {
 	}
 }
 
-// autoExpand expands, breadth-first, the branches that do not fit on one row, until there are initialRows rows. Roots
-// that the caller has marked as expanded come first.
+// autoExpand expands the branches that are too long for one row, breadth-first, until the outline has initialRows rows.
+// It starts with the roots that the caller has marked as expanded.
 func (o *Outline) autoExpand() {
 	var next, later []branchRow
 	for i := range o.Roots[:min(len(o.Roots), initialRows)] {
@@ -233,7 +233,8 @@ func (o *Outline) reveal(way []*Branch) {
 	}
 }
 
-// selectLineWith moves the cursor to the line that contains word, if the selected row is a long string.
+// selectLineWith applies when the selected row is a long string. It expands the string into lines, and moves the cursor
+// to the line that contains the given word.
 func (o *Outline) selectLineWith(word string) {
 	if o.Cursor >= len(o.Rows) || !o.Rows[o.Cursor].isText() || !o.CanExpand() {
 		return
@@ -289,7 +290,7 @@ func (o *Outline) end(row int) int {
 	return len(o.Rows)
 }
 
-// line draws a row without the cursor.
+// line draws a row, except for the selection marker.
 func (r branchRow) line(w int, keys *KeyColors) string {
 	lead, cells := draw.Spaces(2*r.depth), contentWidth(w, r.depth)
 	text := r.label(keys)

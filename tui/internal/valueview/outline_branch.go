@@ -18,7 +18,7 @@ type Branch struct {
 	subs     []Branch // the children, which are computed on first use
 }
 
-// Types of Branch.Key other than map keys.
+// Special types for Branch.Key. A Key of any other type is displayed as a map key.
 type (
 	// Caption is a key that is shown verbatim. A branch with a Caption and no value is a line of text.
 	Caption string
@@ -27,25 +27,27 @@ type (
 	Index int
 	// Labeler is a key that formats itself.
 	Labeler interface{ Label() string }
-	// Summarizer is a key that supplies a summary, which is shown while the branch's Group is collapsed.
+	// Summarizer can be implemented by a Branch.Key. Its summary is shown while the branch's Group is collapsed.
 	Summarizer interface{ Summary() string }
 )
 
-// Types of Branch.Value other than data.
+// Special types for Branch.Value. A Value of any other type is displayed as Rama data.
 type (
 	// Group is a branch value that produces the branch's children on demand.
 	Group func() []Branch
-	// Lines is a branch value that produces lines of text for a width of w cells. The branch has no row of its own.
+	// Lines is a Branch.Value that produces text for a width of w cells. The text appears directly, without a heading
+	// row.
 	Lines func(w int) []string
 )
 
-// headless reports whether a branch has no row of its own.
+// headless reports whether a branch is a block of text (Lines), which is shown without a heading row.
 func (b *Branch) headless() bool {
 	_, text := b.Value.(Lines)
 	return text
 }
 
-// LabelOnly reports whether the branch has no value of its own: it is a line of text, a Group or Lines.
+// LabelOnly reports whether the branch has no data value to print after its label. That is true of a bare Caption, a
+// Group and Lines.
 func (b *Branch) LabelOnly() bool {
 	switch b.Value.(type) {
 	case nil:
@@ -57,7 +59,8 @@ func (b *Branch) LabelOnly() bool {
 	return false
 }
 
-// isText reports whether the branch is a leaf value. A leaf that is too long for its row expands into lines of text.
+// isText reports whether the branch holds a scalar, such as a long string. Such a branch expands into lines of text,
+// whereas a collection expands into its elements.
 func (b *Branch) isText() bool {
 	switch b.Value.(type) {
 	case nil, Group, Lines:
@@ -83,7 +86,7 @@ func (b *Branch) label(keys *KeyColors) string {
 	return keys.FormatKey(b.Key) + ": "
 }
 
-// hasKey reports whether key selects the branch.
+// hasKey reports whether the given map key, field name, index or set element identifies this branch within its parent.
 func (b *Branch) hasKey(key any) bool {
 	switch k := b.Key.(type) {
 	case nil:
@@ -136,7 +139,7 @@ func (b *Branch) unfold(w int) {
 	}
 }
 
-// children returns the children for a width of w cells. A string has none.
+// children returns the child branches, with any text wrapped to w cells. A string value has no children.
 func (b *Branch) children(w int) []Branch {
 	if b.subs != nil {
 		return b.subs
@@ -172,7 +175,7 @@ func (b *Branch) children(w int) []Branch {
 	return out
 }
 
-// forgetLines discards text that was wrapped for another width.
+// forgetLines discards the branches' cached wrapped text. It is called when the width changes.
 func forgetLines(bs []Branch) {
 	for i := range bs {
 		if b := &bs[i]; b.headless() || b.isText() {

@@ -30,8 +30,8 @@ type searchLevel struct {
 	next int
 }
 
-// searchPiece is the number of branches searched between two frames. A long string counts as
-// several.
+// searchPiece is the number of branches that are searched between two screen updates. A long string counts as several
+// branches.
 const searchPiece = 20_000
 
 // Find starts a search for a word, ignoring case. A blank word ends the search.
@@ -74,11 +74,11 @@ func (s *Search) Continue() {
 	}
 }
 
-// searchWidth is the wrapping width for text that has not been displayed yet.
+// searchWidth is the width at which the search wraps text that has never been displayed, and so has no width yet.
 const searchWidth = draw.ProseWidth
 
-// matches reports whether word occurs in the branch's label or leaf value. It also returns the cost of the
-// check, which is usually 1.
+// matches reports whether the search word occurs in the branch's label or scalar value. The second result is the work
+// to charge against the searchPiece budget, usually 1.
 func (b *Branch) matches(word string) (has bool, cost int) {
 	name, text := "", ""
 	switch k := b.Key.(type) {
@@ -97,7 +97,8 @@ func (b *Branch) matches(word string) (has bool, cost int) {
 		1 + (len(name)+len(text))/256
 }
 
-// matchesQuoted reports whether word occurs in the key or string value, including the surrounding quotes.
+// matchesQuoted supports search words that include quotation marks. It matches the word against the quoted forms of the
+// branch's key and string value.
 func (b *Branch) matchesQuoted(word string) bool {
 	k, _ := b.Key.(string)
 	v, _ := b.Value.(string)

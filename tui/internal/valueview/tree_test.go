@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// TestShownElements checks that a long collection shows its first, last and written elements in order, with a count of
-// the omitted ones.
+// TestShownElements checks how a long collection is abbreviated. It must show the first elements, the last elements and
+// the element that was just written, in order, and count the rest.
 func TestShownElements(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(0, 60).Draw(t, "n")

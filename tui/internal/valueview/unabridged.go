@@ -20,7 +20,8 @@ type wholeTree struct {
 	rows []string
 }
 
-// draw appends the rows of a value. The first row starts with name, and the following rows start with indent.
+// draw appends the rows of a value. The name argument is the prefix of the first row, and the indent argument is the
+// prefix of the others.
 func (t *wholeTree) draw(name, indent string, v any) {
 	if text := Format(v); draw.Width(name+text) <= t.w {
 		t.rows = append(t.rows, name+text)

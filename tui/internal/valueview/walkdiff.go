@@ -1,8 +1,10 @@
 package valueview
 
-// WalkDiff calls report for each location at which two values differ. It passes the location's keys and both values as
-// formatted text, with "" for a missing value. A collection that exists on only one side is reported as a whole. The
-// exception is a top-level map or record, which is reported entry by entry.
+// WalkDiff calls the report function for each location at which two values differ. It passes the keys that lead to the
+// location, and both values as text, with "" for a missing value.
+//
+// If only one side has a collection, that is reported as a single difference. A top-level map or record, however, is
+// always reported entry by entry.
 func WalkDiff(was, is any, report func(path []string, was, is string)) {
 	walkDiff(report, was, is, nil)
 }
@@ -41,7 +43,7 @@ func walkDiff(report func(path []string, was, is string), was, is any, path []st
 	}
 }
 
-// Present is the value that WalkDiff reports for an element of a set.
+// Present is the text that WalkDiff reports for a set element on the side that contains it. The other side gets "".
 const Present = "present"
 
 // formatPresent formats a value, and returns "" for nil.
