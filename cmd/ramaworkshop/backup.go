@@ -3,14 +3,10 @@ package main
 import (
 	"errors"
 	"fmt"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/backup"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
-	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/internal/bytesize"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
@@ -62,104 +58,5 @@ cluster, unless the module was restored from that cluster's backup.`,
 	cmd.Flags().StringVar(&dir, "to", "", "backup directory; created if it does not exist (required)")
 	cmd.Flags().BoolVar(&shared, "shared", false, "write to the directory even if it has another cluster's backups")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the output as JSON")
-	return cmd
-}
-
-func newRestore() *cobra.Command {
-	r := &targetFlags{}
-	var dir, id string
-	var l deploy.Launched
-	var settings settingFlags
-	var check, asJSON bool
-	cmd := &cobra.Command{
-		Use: "restore MODULE", Short: "Launch a module from a backup", Args: cobra.ExactArgs(1),
-		Long: `Launch a module from a backup, with the code, settings, options and data that it
-had at that time. The cluster must not have a module of that name. The whole
-backup is verified before anything is launched.
-
-The command sends the data to the workers, so it must keep running until the
-module has started.
-
-If the directory has backups of the module from several clusters, and the latest
-one is not the obvious choice, you must select a backup with --id.`,
-		Example: "  ramaworkshop restore Words --from /srv/backups\n" +
-			"  ramaworkshop restore Words --from /srv/backups --check",
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if dir == "" {
-				return errors.New("--from is required: specify the directory that contains the backup")
-			}
-			for _, name := range []string{"threads", "workers", "replication-factor"} {
-				if n, _ := cmd.Flags().GetInt(name); n < 1 && cmd.Flags().Changed(name) {
-					return fmt.Errorf("--%s must be at least 1; omit it to use the value in the backup", name)
-				}
-			}
-			changes, err := settings.changes()
-			if err != nil {
-				return err
-			}
-			d := backup.At(dir, args[0])
-			b, err := d.Manifest(id)
-			if err == nil && id == "" && check {
-				err = d.CheckLatest("")
-			}
-			if err == nil {
-				err = d.Verify(cmd.Context(), b)
-			}
-			if err != nil {
-				return err
-			}
-			out := cmd.OutOrStdout()
-			which := fmt.Sprintf("%s (taken at %s)", b.ID, b.Time.Format(time.RFC3339))
-			switch {
-			case check && asJSON:
-				return printJSON(out, map[string]string{"name": b.Module, "backup": b.ID})
-			case check:
-				_, err = fmt.Fprintf(out, "Backup %s of module %s is intact.\n", which, b.Module)
-				if err == nil && b.Cluster != "" {
-					printLine(out, "It was taken from %s.", b.Describe())
-				}
-				return err
-			}
-			opened, err := r.open(cmd.Context())
-			if err != nil {
-				return err
-			}
-			defer opened.Close()
-			defer sayIfNoLeader(cmd, opened.Node())()
-			c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.downWorkerReporter(cmd)}
-			into, err := c.ID(cmd.Context())
-			if err == nil && id == "" {
-				err = d.CheckLatest(into)
-			}
-			if err != nil {
-				return err
-			}
-			m, err := c.Restore(cmd.Context(), d, b, l, changes)
-			if err != nil {
-				return err
-			}
-			if asJSON {
-				return printJSON(out, struct {
-					status.Row
-					Backup string `json:"backup"`
-				}{status.RowOf(m), b.ID})
-			}
-			fmt.Fprintf(out, "Restored backup %s.\n", which)
-			if b.Cluster != "" && b.Cluster != into {
-				printLine(out, "It was taken from another cluster: %s.", strings.TrimPrefix(b.Describe(), "cluster "))
-			}
-			return deployed(out, status.RowOf(m))
-		},
-	}
-	r.add(cmd)
-	f := cmd.Flags()
-	f.StringVar(&dir, "from", "", "backup directory (required)")
-	f.StringVar(&id, "id", "", "ID of the backup (default: the latest)")
-	f.BoolVar(&check, "check", false, "only verify the backup; needs no cluster")
-	settings.add(cmd)
-	f.IntVar(&l.Threads, "threads", 0, "total number of task threads (default: as in the backup)")
-	f.IntVar(&l.Workers, "workers", 0, "number of workers (default: as in the backup)")
-	f.IntVar(&l.Replication, "replication-factor", 0, "number of replicas of each worker (default: as in the backup)")
-	f.BoolVar(&asJSON, "json", false, "print the output as JSON")
 	return cmd
 }

@@ -2,37 +2,12 @@ package main
 
 import (
 	"fmt"
-	"runtime"
-	"runtime/debug"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/bench"
 )
-
-func newVersion() *cobra.Command {
-	return &cobra.Command{
-		Use: "version", Short: "Print the version", Args: cobra.NoArgs,
-		Long: `Print the version of ramaworkshop, the Go version that it was built with, and
-the platform.`,
-		Example: "  ramaworkshop version",
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			version := "unknown"
-			if bi, ok := debug.ReadBuildInfo(); ok {
-				version = bi.Main.Version
-				for _, s := range bi.Settings {
-					if s.Key == "vcs.revision" {
-						version += " " + s.Value[:min(12, len(s.Value))]
-					}
-				}
-			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "ramaworkshop %s, %s, %s/%s\n",
-				version, runtime.Version(), runtime.GOOS, runtime.GOARCH)
-			return err
-		},
-	}
-}
 
 func newBench() *cobra.Command {
 	asJSON := false

@@ -3,7 +3,6 @@ package rest
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -15,8 +14,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
-	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/monitoring"
-	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
@@ -58,17 +55,6 @@ func Cluster(
 	handle("operations", (*apiRequest).operations)
 	handle("series", (*apiRequest).series)
 	return all.withFallback("/api/")
-}
-
-func codeOf(err error) int {
-	switch {
-	case errors.As(err, new(*badRequest)):
-		return http.StatusBadRequest
-	case errors.Is(err, meta.ErrNotFound), errors.Is(err, engine.ErrModuleNotFound),
-		errors.Is(err, engine.ErrObjectNotFound), errors.Is(err, monitoring.ErrNone):
-		return http.StatusNotFound
-	}
-	return http.StatusServiceUnavailable
 }
 
 // apiRequest is a request to a route under /api.

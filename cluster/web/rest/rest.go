@@ -44,11 +44,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -78,25 +76,6 @@ func New(open func(ctx context.Context) (*client.Opened, error)) http.Handler {
 	handle("query/{name}/invoke", invoke, failedRead)
 	return all.withFallback("/rest/")
 }
-
-// clientErrors lists the engine errors that are caused by an invalid request.
-var clientErrors = []error{
-	engine.ErrModuleNotFound, engine.ErrObjectNotFound, engine.ErrUnroutable, engine.ErrPrivate, engine.ErrDisallowed,
-	value.ErrTooLarge, value.ErrTooDeep,
-}
-
-// isClientError reports whether err means that the request is invalid, rather than that a valid request failed.
-func isClientError(err error) bool {
-	return errors.As(err, new(*badRequest)) || !errors.As(err, new(*afterSendError)) &&
-		slices.ContainsFunc(clientErrors, func(fault error) bool { return errors.Is(err, fault) })
-}
-
-// badRequest marks an error that is caused by an invalid request.
-type badRequest struct{ error }
-
-func (b *badRequest) Unwrap() error { return b.error }
-
-func badf(format string, args ...any) error { return &badRequest{fmt.Errorf(format, args...)} }
 
 // request is a request to a route under /rest, with the module and object named in its URL.
 type request struct {
@@ -194,23 +173,6 @@ func unhandled(p *task.Program, depot string, record any) string {
 		`Name the type with the key "#__record", or use the append command or the Go client`, depot,
 		strings.Join(types, ", "))
 }
-
-// afterSendError wraps the error of an append that failed after its record was sent.
-type afterSendError struct{ error }
-
-func (u *afterSendError) Unwrap() error { return u.error }
-
-// Failed is the response to a failed append.
-type Failed = client.Failed
-
-func failedAppend(err error) any {
-	if isClientError(err) {
-		return Failed{Error: err.Error(), Stored: new(bool)}
-	}
-	return client.FailedAppend(err, errors.As(err, new(*afterSendError)))
-}
-
-func failedRead(err error) any { return problem{err.Error()} }
 
 func selected(r *request) ([]any, error) {
 	p, key, err := readPath(r.body)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"embed"
-	"errors"
 	"fmt"
 	"html/template"
 	"net/http"
@@ -17,7 +16,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/web/auth"
-	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
 // Cluster configures the web UI and gives it access to the cluster.
@@ -173,25 +171,6 @@ func withCaching(next http.Handler) http.Handler {
 	})
 }
 
-var errNoPage = errors.New("page not found")
-
-// problem is the template data of the error page.
-type problem struct {
-	What string
-	Code int
-	Back string // the module to link back to, or ""
-}
-
-// problem returns the error page's data for err.
-func (a *pageRequest) problem(err error) problem {
-	p := problem{What: err.Error(), Code: codeOf(err)}
-	name := a.r.PathValue("module")
-	if a.seen != nil && a.seen.State.Modules[name] != nil && a.r.URL.Path != "/modules/"+name {
-		p.Back = name
-	}
-	return p
-}
-
 // isRefresh reports whether a request is a refresh by the page's script.
 func isRefresh(r *http.Request) bool { return r.Header.Get("X-Again") != "" }
 
@@ -225,17 +204,6 @@ func (c Cluster) show(
 		code, name, v.Title, v.Body = p.Code, "error", http.StatusText(p.Code), p
 	}
 	c.write(w, code, name, v)
-}
-
-func codeOf(err error) int {
-	switch {
-	case errors.Is(err, meta.ErrNotFound), errors.Is(err, engine.ErrModuleNotFound), errors.Is(err, errNoPage),
-		errors.Is(err, engine.ErrObjectNotFound):
-		return http.StatusNotFound
-	case errors.Is(err, errBadRequest):
-		return http.StatusBadRequest
-	}
-	return http.StatusServiceUnavailable
 }
 
 func (c Cluster) write(w http.ResponseWriter, code int, name string, v view) {

@@ -1,7 +1,6 @@
 package webui
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -185,22 +184,6 @@ func (a *pageRequest) allWorkers() (string, any, error) {
 	return "Workers", b, a.fetchMetrics(b.Rows)
 }
 
-// maxLogLines is the maximum number of log lines on a page.
-const maxLogLines = 1000
-
-// logBody is the log of a worker.
-type logBody struct {
-	worker
-	// The On field holds the worker's process history and log, as fetched from its node. If fetching fails, the Silent
-	// field holds the error.
-	On     *api.Worker
-	Silent string
-	Find   string
-	// The Other field is the node whose log the URL requests. It is empty when the log is shown as part of the worker's
-	// page.
-	Other string
-}
-
 type workerBody struct {
 	logBody
 	Of       int // the number of workers in the module
@@ -243,48 +226,6 @@ func (a *pageRequest) worker() (string, any, error) {
 	return fmt.Sprintf("Worker %d of %s", w.Nth, w.Module), b, nil
 }
 
-func (a *pageRequest) logOf(w worker) logBody {
-	b := logBody{worker: w, Find: a.r.FormValue("find")}
-	var err error
-	if b.On, err = a.onNode(w, b.Find); err != nil {
-		b.Silent = err.Error()
-	}
-	return b
-}
-
-// log shows a worker's log on the node named in the URL. It works even if the worker or the module no longer exists.
-func (a *pageRequest) log() (string, any, error) {
-	w := worker{Module: a.r.PathValue("module"), Worker: meta.Worker{Node: a.r.FormValue("node")}}
-	var err error
-	if w.Nth, err = strconv.Atoi(a.r.PathValue("worker")); err != nil || w.Nth < 0 {
-		return "", nil, fmt.Errorf("%w: the worker number must be a non-negative integer", errNoPage)
-	}
-	if _, err := a.nodeNamed(w.Node); errors.Is(err, errNoPage) {
-		return "", nil, err
-	}
-	b := a.logOf(w)
-	b.Other = w.Node
-	return fmt.Sprintf("Log of worker %d of %s", w.Nth, w.Module), b, nil
-}
-
-// onNode fetches a worker's process history and log from its node.
-func (a *pageRequest) onNode(w worker, find string) (*api.Worker, error) {
-	c, err := a.nodeNamed(w.Node)
-	if err != nil {
-		return nil, err
-	}
-	on, err := c.Worker(a.ctx, api.WorkerQuery{
-		Module: w.Module, Instance: w.Instance, Worker: w.Nth, Find: find, Lines: maxLogLines,
-	})
-	if a.ctx.Err() != nil {
-		return nil, errors.New("no response yet")
-	}
-	if err == nil {
-		slices.Reverse(on.Processes) // newest first
-	}
-	return on, err
-}
-
 // nodeNamed returns a client of a node.
 func (a *pageRequest) nodeNamed(name string) (*api.Client, error) {
 	i := slices.IndexFunc(a.nodes, func(n api.Node) bool { return n.Name == name && n.State != "missing" })
@@ -295,48 +236,6 @@ func (a *pageRequest) nodeNamed(name string) (*api.Client, error) {
 		return nil, fmt.Errorf("node %s is not responding", name)
 	}
 	return a.Dial(a.nodes[i].Address)
-}
-
-type conductorsBody struct {
-	Cluster string
-	Rows    []status.Conductor
-	Faults  []string
-	Voters  int
-	Needed  int // the quorum size
-}
-
-// conductorLag describes how far a conductor is behind the most advanced one.
-func conductorLag(c status.Conductor) string {
-	entries := func(n uint64) string {
-		if n == 1 {
-			return "1 entry"
-		}
-		return grouped(int64(n)) + " entries"
-	}
-	text := "up to date"
-	if c.Behind > 0 {
-		text = entries(c.Behind) + " behind"
-	}
-	if n := c.Waits(); n > 0 {
-		text += ", with " + entries(n) + " to apply"
-	}
-	return text
-}
-
-func (a *pageRequest) conductors() (string, any, error) {
-	there := slices.DeleteFunc(slices.Clone(a.nodes), func(n api.Node) bool { return n.State == "left" && !n.Voter })
-	b := conductorsBody{Cluster: a.seen.State.Cluster, Rows: status.Conductors(a.ctx, there, a.Dial)}
-	for _, r := range b.Rows {
-		if r.Progress != nil {
-			b.Voters = max(b.Voters, r.Progress.Members)
-		}
-	}
-	if s := status.Divergence(b.Rows); s != "" {
-		b.Faults = append(b.Faults, s)
-	}
-	b.Faults = append(b.Faults, a.nodes.Problems()...)
-	b.Needed = b.Voters/2 + 1
-	return "Conductors", b, nil
 }
 
 // reportHistory keeps earlier worker reports, so that pages can show current rates.

@@ -1,0 +1,39 @@
+package webui
+
+import (
+	"errors"
+	"net/http"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+)
+
+var errNoPage = errors.New("page not found")
+
+// problem is the template data of the error page.
+type problem struct {
+	What string
+	Code int
+	Back string // the module to link back to, or ""
+}
+
+// problem returns the error page's data for err.
+func (a *pageRequest) problem(err error) problem {
+	p := problem{What: err.Error(), Code: codeOf(err)}
+	name := a.r.PathValue("module")
+	if a.seen != nil && a.seen.State.Modules[name] != nil && a.r.URL.Path != "/modules/"+name {
+		p.Back = name
+	}
+	return p
+}
+
+func codeOf(err error) int {
+	switch {
+	case errors.Is(err, meta.ErrNotFound), errors.Is(err, engine.ErrModuleNotFound), errors.Is(err, errNoPage),
+		errors.Is(err, engine.ErrObjectNotFound):
+		return http.StatusNotFound
+	case errors.Is(err, errBadRequest):
+		return http.StatusBadRequest
+	}
+	return http.StatusServiceUnavailable
+}

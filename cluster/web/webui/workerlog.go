@@ -1,0 +1,69 @@
+package webui
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+)
+
+// maxLogLines is the maximum number of log lines on a page.
+const maxLogLines = 1000
+
+// logBody is the log of a worker.
+type logBody struct {
+	worker
+	// The On field holds the worker's process history and log, as fetched from its node. If fetching fails, the Silent
+	// field holds the error.
+	On     *api.Worker
+	Silent string
+	Find   string
+	// The Other field is the node whose log the URL requests. It is empty when the log is shown as part of the worker's
+	// page.
+	Other string
+}
+
+func (a *pageRequest) logOf(w worker) logBody {
+	b := logBody{worker: w, Find: a.r.FormValue("find")}
+	var err error
+	if b.On, err = a.onNode(w, b.Find); err != nil {
+		b.Silent = err.Error()
+	}
+	return b
+}
+
+// log shows a worker's log on the node named in the URL. It works even if the worker or the module no longer exists.
+func (a *pageRequest) log() (string, any, error) {
+	w := worker{Module: a.r.PathValue("module"), Worker: meta.Worker{Node: a.r.FormValue("node")}}
+	var err error
+	if w.Nth, err = strconv.Atoi(a.r.PathValue("worker")); err != nil || w.Nth < 0 {
+		return "", nil, fmt.Errorf("%w: the worker number must be a non-negative integer", errNoPage)
+	}
+	if _, err := a.nodeNamed(w.Node); errors.Is(err, errNoPage) {
+		return "", nil, err
+	}
+	b := a.logOf(w)
+	b.Other = w.Node
+	return fmt.Sprintf("Log of worker %d of %s", w.Nth, w.Module), b, nil
+}
+
+// onNode fetches a worker's process history and log from its node.
+func (a *pageRequest) onNode(w worker, find string) (*api.Worker, error) {
+	c, err := a.nodeNamed(w.Node)
+	if err != nil {
+		return nil, err
+	}
+	on, err := c.Worker(a.ctx, api.WorkerQuery{
+		Module: w.Module, Instance: w.Instance, Worker: w.Nth, Find: find, Lines: maxLogLines,
+	})
+	if a.ctx.Err() != nil {
+		return nil, errors.New("no response yet")
+	}
+	if err == nil {
+		slices.Reverse(on.Processes) // newest first
+	}
+	return on, err
+}
