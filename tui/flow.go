@@ -7,10 +7,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
-	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // How the learner gets from screen to screen, and what saves and verdicts do to them.
@@ -363,53 +361,5 @@ func told(say string) func(m *model) tea.Cmd {
 func reloaded(e *exercises.Exercise, say string) func(m *model) tea.Cmd {
 	return func(m *model) tea.Cmd {
 		return m.readFile(e, say)
-	}
-}
-
-// nextHint shows one more hint.
-func (m *model) nextHint() tea.Cmd {
-	e := m.bench.exercise
-	return m.change(func(f *workshop.Folder) error {
-		_, _, err := f.NextHint(e)
-		return err
-	}, func(m *model) tea.Cmd {
-		if m.bench == nil || m.bench.exercise != e {
-			return nil
-		}
-		m.lay(hintsOverlay(e, m.progress.seen[e.ID], m.offerSolution(), &markdown.Renderer{Backticks: m.set.plainCode}))
-		m.over.Scroll.Top = far // the latest hint is the last
-		return nil
-	})
-}
-
-// offerSolution says how to see the solution of the open exercise.
-func (m *model) offerSolution() string {
-	if m.progress.holds(m.bench.exercise) {
-		return "The solution is held back."
-	}
-	return "Press s to see the solution."
-}
-
-// solution shows the solution. While there are hints left it asks once.
-func (m *model) solution() tea.Cmd {
-	b := m.bench
-	left := len(b.exercise.Hints) - m.progress.hints[b.exercise.ID]
-	if left > 0 && !b.askedSolution && m.progress.status[b.exercise.ID] != workshop.Passed &&
-		!m.progress.holds(b.exercise) {
-		b.askedSolution = true
-		m.notice = "You have " + plural.Count(left, "hint") + " left. Press h for a hint, or s again to see the solution."
-		return nil
-	}
-	return m.readSolution(b.exercise)
-}
-
-func (m *model) showSolution(msg solutionMsg) {
-	m.update(msg.progress)
-	if msg.err != nil {
-		m.notice = draw.OneLine(msg.err.Error())
-		return
-	}
-	if m.bench != nil && m.bench.exercise == msg.exercise {
-		m.lay(solutionOverlay(msg.exercise, msg.text))
 	}
 }

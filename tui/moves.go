@@ -5,8 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	tea "charm.land/bubbletea/v2"
-
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
@@ -123,40 +121,6 @@ func (m *model) page() int {
 		return max(1, m.h-7)
 	}
 	return max(1, m.focused().h-1)
-}
-
-// play goes through the entries by itself, or stops.
-func (m *model) play() tea.Cmd {
-	b := m.bench
-	if b.playing != 0 {
-		b.playing = 0
-		return nil
-	}
-	if m.set.noMotion {
-		b.goTo(b.travel.Limit)
-		m.notice = "Jumped to the last entry because animation is turned off."
-		return nil
-	}
-	if b.travel.AtEnd() {
-		b.goTo(0)
-	}
-	m.runs++
-	b.playing = m.runs
-	return m.nextTick(m.runs)
-}
-
-// playOn takes the next step.
-func (m *model) playOn(seq int) tea.Cmd {
-	b := m.bench
-	if b == nil || b.playing != seq {
-		return nil
-	}
-	b.goTo(b.travel.Pos + m.pace().entries)
-	if b.travel.AtEnd() {
-		b.playing = 0
-		return nil
-	}
-	return m.nextTick(seq)
 }
 
 // checkReason says why the selected check leads nowhere.

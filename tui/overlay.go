@@ -3,7 +3,6 @@ package tui
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/charmbracelet/x/ansi"
 
@@ -137,63 +136,4 @@ func lay(screen, over []string, r rect) []string {
 		}
 	}
 	return out
-}
-
-// palette is the list of everything that can be done.
-type palette struct {
-	open   bool
-	input  draw.Input
-	cursor int
-	scroll draw.Scroll
-	from   scope // where it was opened
-}
-
-// actions are those that the text lets through, in the order of the table.
-func (p *palette) actions(m *model) []*action {
-	var out []*action
-	want := strings.ToLower(p.input.String())
-	for _, a := range m.keys.in(p.from) {
-		if a.id == "palette" || strings.HasPrefix(a.id, "move.") {
-			continue
-		}
-		if strings.Contains(strings.ToLower(a.id+" "+a.long), want) {
-			out = append(out, a)
-		}
-	}
-	return out
-}
-
-// Render draws the palette and says where it is.
-func (p *palette) Render(m *model, w, h int) ([]string, rect) {
-	r := rect{w: overlayWidth(w), h: max(8, min(h-4, 20))}
-	r.x, r.y = (w-r.w)/2, 1
-	inner, body := r.w-4, r.h-4
-	as := p.actions(m)
-	p.cursor = max(0, min(p.cursor, len(as)-1))
-	p.scroll.Reveal(p.cursor, body)
-	p.scroll.Clamp(len(as), body)
-	lines := []string{p.input.Render("> ", inner), draw.Border.Render(draw.Rule(inner))}
-	if len(as) == 0 {
-		lines = append(lines, "No matching commands.")
-	}
-	for i := p.scroll.Top; i < min(p.scroll.Top+body, len(as)); i++ {
-		lines = append(lines, paletteRow(m, as[i], inner, i == p.cursor))
-	}
-	return draw.Frame("Commands", lines, r.w, r.h), r
-}
-
-func paletteRow(m *model, a *action, w int, here bool) string {
-	mark, text := "  ", a.long
-	if here {
-		mark, text = draw.Current.Render(draw.HereGlyph)+" ", draw.Selected.Render(text)
-	}
-	if why := a.reason(m); why != "" {
-		if !here {
-			text = draw.Muted.Render(text)
-		}
-		if here {
-			text = draw.Truncate(text+draw.Muted.Render(": "+why), w-10)
-		}
-	}
-	return draw.Justify(mark+text, " "+draw.Key.Render(a.labels()), w)
 }

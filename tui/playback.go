@@ -3,7 +3,7 @@ package tui
 import (
 	"time"
 
-	"charm.land/bubbletea/v2"
+	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
@@ -116,4 +116,38 @@ func (m *model) sees(id paneID) bool {
 		}
 	}
 	return false
+}
+
+// play goes through the entries by itself, or stops.
+func (m *model) play() tea.Cmd {
+	b := m.bench
+	if b.playing != 0 {
+		b.playing = 0
+		return nil
+	}
+	if m.set.noMotion {
+		b.goTo(b.travel.Limit)
+		m.notice = "Jumped to the last entry because animation is turned off."
+		return nil
+	}
+	if b.travel.AtEnd() {
+		b.goTo(0)
+	}
+	m.runs++
+	b.playing = m.runs
+	return m.nextTick(m.runs)
+}
+
+// playOn takes the next step.
+func (m *model) playOn(seq int) tea.Cmd {
+	b := m.bench
+	if b == nil || b.playing != seq {
+		return nil
+	}
+	b.goTo(b.travel.Pos + m.pace().entries)
+	if b.travel.AtEnd() {
+		b.playing = 0
+		return nil
+	}
+	return m.nextTick(seq)
 }

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strings"
@@ -145,18 +144,6 @@ func (f *Folder) CheckOwner(file string) error {
 		f.note(fmt.Sprintf("Warning: replacing %s, which was exported from another workshop folder.", value.Escape(file)))
 	}
 	return nil
-}
-
-// ImportFrom reads an export from r and passes it to Import. It rejects an export that is too large.
-func (f *Folder) ImportFrom(r io.Reader) error {
-	b, err := io.ReadAll(io.LimitReader(r, maxExport+1))
-	if err != nil {
-		return err
-	} else if len(b) > maxExport {
-		return fmt.Errorf(`the file is not a progress export, because it exceeds %d MB: specify a file that was written `+
-			`by "ramaworkshop progress export"`, maxExport>>20)
-	}
-	return f.Import(b)
 }
 
 // Export encodes the progress in the format that Import and ReadClass read.

@@ -235,36 +235,3 @@ func (f *Folder) graded(e *exercises.Exercise, p program, s grade.Status, also f
 		})
 	})
 }
-
-// Import adds exported progress to what is here; what is passed in either is passed.
-func (f *Folder) Import(b []byte) error {
-	in, err := parseProgress(b)
-	if err != nil {
-		return fmt.Errorf("the file is not a valid progress export: %w", err)
-	}
-	if in.Version > progressVersion {
-		return errors.New("the file was exported by a newer version of ramaworkshop: use that version to import it")
-	}
-	return f.locked(func() error {
-		p, err := f.progress()
-		if err != nil {
-			return err
-		}
-		for id, r := range in.Exercises {
-			if r == nil {
-				continue
-			}
-			have := p.Record(id)
-			if have.PassedAt == nil || r.PassedAt != nil && r.PassedAt.Before(*have.PassedAt) {
-				have.PassedAt = r.PassedAt
-			}
-			have.Skipped = (have.Skipped || r.Skipped) && have.PassedAt == nil
-			if r.Hints > have.Hints {
-				have.HintOrder = r.HintOrder
-			}
-			have.Attempts, have.Hints = max(have.Attempts, r.Attempts), max(have.Hints, r.Hints)
-			p.Exercises[id] = have
-		}
-		return f.save(p)
-	})
-}

@@ -1,0 +1,44 @@
+package tui
+
+import (
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
+
+// helpOverlay lists the keys of a scope, and what the signs mean.
+func helpOverlay(m *model, s scope) *overlay {
+	return &overlay{kind: onHelp, title: "Keys", text: func(w int) []string {
+		return helpLines(m.keys, s, w)
+	}}
+}
+
+func helpLines(k keymap, s scope, w int) []string {
+	var out []string
+	section := ""
+	for _, a := range k.in(s) {
+		if a.section != section {
+			if section != "" {
+				out = append(out, "")
+			}
+			section = a.section
+			out = append(out, draw.Title.Render(section))
+		}
+		out = append(out, helpLine(a, w)...)
+	}
+	out = append(out, "")
+	out = append(out, draw.Title.Render("Symbols"))
+	for _, st := range statusOrder {
+		sg := statusSign(st)
+		out = append(out, draw.Truncate("  "+sg.style.Render(draw.Fit(sg.glyph, 12))+sg.word, w))
+	}
+	for _, sg := range legend {
+		out = append(out, draw.Truncate("  "+sg.style.Render(draw.Fit(sg.glyph, 12))+sg.word, w))
+	}
+	return append(out, "", draw.Muted.Render("Mouse: click to select, wheel to scroll, shift+drag to select text."))
+}
+
+const helpKeys = 16 // cells for the keys in the help
+
+func helpLine(a *action, w int) []string {
+	lead := "  " + draw.Key.Render(draw.Pad(a.labels(), helpKeys-2)) + "  "
+	return draw.Indent(draw.Wrap(a.long, w-draw.Width(lead)), lead)
+}

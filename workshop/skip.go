@@ -1,0 +1,52 @@
+package workshop
+
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+)
+
+// Skip marks exercises as skipped, except for those that are passed.
+func (f *Folder) Skip(es ...*exercises.Exercise) error { return f.setSkipped(es, nil) }
+
+func (f *Folder) setSkipped(skip, reopen []*exercises.Exercise) error {
+	return f.locked(func() error {
+		p, err := f.progress()
+		if err != nil {
+			return err
+		}
+		for _, e := range skip {
+			r := p.Record(e.ID)
+			r.Skipped, p.Exercises[e.ID] = r.PassedAt == nil, r
+		}
+		for _, e := range reopen {
+			p.Record(e.ID).Skipped = false
+		}
+		return f.save(p)
+	})
+}
+
+// SkipTo moves the learner to the start of a chapter. It skips the exercises of earlier chapters, and reopens the
+// skipped exercises of this chapter and later ones. It returns the chapter's first lesson on the route, or nil.
+func (f *Folder) SkipTo(chapter *lessons.Chapter) (*lessons.Lesson, error) {
+	earlier := f.Chapters[:slices.Index(f.Chapters, chapter)]
+	var skip, reopen []*exercises.Exercise
+	for _, e := range f.Catalog.Exercises {
+		if slices.ContainsFunc(earlier, func(c *lessons.Chapter) bool { return c.ID == e.Chapter }) {
+			skip = append(skip, e)
+		} else {
+			reopen = append(reopen, e)
+		}
+	}
+	if err := f.setSkipped(skip, reopen); err != nil {
+		return nil, err
+	}
+	route := f.Route()
+	for _, l := range chapter.Lessons {
+		if route.HasLesson(chapter.ID, l.ID) {
+			return l, f.SetPlace("lesson:" + l.ID)
+		}
+	}
+	return nil, nil
+}

@@ -1,0 +1,39 @@
+package workshop
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+)
+
+// HoldSolutions hides the solutions of the given exercises, or releases them if the second argument is false. It is not
+// access control: learners can release the solutions themselves.
+func (f *Folder) HoldSolutions(es []*exercises.Exercise, hold bool) error {
+	return f.changeSettings(func(s *settings) {
+		for _, e := range es {
+			if s.Held = slices.DeleteFunc(s.Held, func(id string) bool { return id == e.ID }); hold {
+				s.Held = append(s.Held, e.ID)
+			}
+		}
+	})
+}
+
+// Held returns the IDs of the exercises whose solutions are hidden. Passing an exercise releases its solution.
+func (f *Folder) Held(p *Progress) []string {
+	s, _ := f.settings() // Open has already reported a damaged settings file
+	return slices.DeleteFunc(s.Held, func(id string) bool { return p.Record(id).PassedAt != nil })
+}
+
+// Solution returns the reference solution of an exercise, or an error if it is held back.
+func (f *Folder) Solution(e *exercises.Exercise) ([]byte, error) {
+	p, err := f.Progress()
+	if err != nil {
+		return nil, err
+	}
+	if slices.Contains(f.Held(p), e.ID) {
+		return nil, fmt.Errorf("the solution of %s is held back until you pass the exercise or your teacher releases it",
+			e.ID)
+	}
+	return e.Solution, nil
+}
