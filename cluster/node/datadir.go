@@ -9,7 +9,6 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"time"
 
@@ -225,33 +224,4 @@ func (f *dataDir) advanceCounter(incarnation uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.counter = max(f.counter, incarnation&counterMask)
-}
-
-// maxLogFiles is how many of the newest worker logs are kept. Logs are not deleted with their module, because the logs
-// of failed and destroyed modules remain useful.
-const maxLogFiles = 200
-
-func (f *dataDir) keepLogs(most int) error {
-	dir := filepath.Join(f.dir, "logs")
-	entries, err := os.ReadDir(dir)
-	if errors.Is(err, os.ErrNotExist) {
-		return nil
-	}
-	if err != nil || len(entries) <= most {
-		return err
-	}
-	var files []string
-	changed := map[string]time.Time{}
-	for _, e := range entries {
-		name := filepath.Join(dir, e.Name())
-		files = append(files, name)
-		if st, err := e.Info(); err == nil {
-			changed[name] = st.ModTime()
-		}
-	}
-	slices.SortFunc(files, func(a, b string) int { return changed[b].Compare(changed[a]) })
-	for _, name := range files[most:] {
-		err = errors.Join(err, os.Remove(name))
-	}
-	return err
 }

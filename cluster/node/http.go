@@ -9,7 +9,6 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"net/netip"
 	"strings"
 	"time"
 
@@ -140,54 +139,4 @@ func refuseRequest(w http.ResponseWriter, r *http.Request, message string, statu
 		return
 	}
 	http.Error(w, message, status)
-}
-
-// checkOrigin rejects requests with a foreign Host or Origin, to prevent DNS rebinding and cross-site requests.
-func (n *Node) checkOrigin(via proxy, next http.Handler) http.Handler {
-	scheme := "http"
-	if n.web != nil {
-		scheme = "https"
-	}
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		why := n.hostRejection(hostOf(r.Host))
-		if why != "" && !via.hasHost(hostOf(r.Host)) {
-			refuseRequest(w, r, why+via.advice(), http.StatusForbidden)
-			return
-		}
-		from := r.Header.Get("Origin")
-		if own := why == "" && from == scheme+"://"+r.Host; from != "" && !own {
-			if !via.hasOrigin(from, scheme, r) {
-				refuseRequest(w, r, "cross-origin requests are not allowed"+via.advice(), http.StatusForbidden)
-				return
-			}
-			r = r.WithContext(r.Context())
-			// Set Host to match Origin, so that the request also passes the web UI's cross-origin check.
-			_, r.Host, _ = strings.Cut(from, "://")
-		}
-		next.ServeHTTP(w, r)
-	})
-}
-
-// hostRejection returns the reason for rejecting a Host header, or "" if the host is allowed. With TLS, any IP address
-// is allowed, because only names are subject to DNS rebinding.
-func (n *Node) hostRejection(host string) string {
-	local, err := isLocal(net.JoinHostPort(host, "0"))
-	if local && err == nil {
-		return ""
-	}
-	if n.web == nil {
-		return "host not allowed: this node accepts only requests addressed to localhost"
-	}
-	if _, err := netip.ParseAddr(host); err == nil || n.web.Certificates[0].Leaf.VerifyHostname(host) == nil {
-		return ""
-	}
-	return `host not allowed: use the node's IP address or a name in its certificate. To add a name, run "ramaworkshop ` +
-		`tls init --host NAME"`
-}
-
-func hostOf(hostport string) string {
-	if host, _, err := net.SplitHostPort(hostport); err == nil {
-		return host
-	}
-	return strings.Trim(hostport, "[]")
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
@@ -167,83 +166,6 @@ func (t *maintainer) recordClusterID() error {
 	}
 	t.members.setTag(tagCluster, now)
 	return nil
-}
-
-// bootstrap bootstraps a cluster once enough conductors are running and none belongs to a cluster. The conductor whose
-// name sorts first does this, after the others have promised to join its cluster (see Vouch).
-func (t *maintainer) bootstrap(ctx context.Context, c *conductor.Conductor) {
-	if t.data.identity().Cluster != "" {
-		return
-	}
-	var all []member
-	for _, m := range t.members.all() {
-		if m.Cluster != "" && m.alive() {
-			return // a cluster already exists, and its leader will add this node
-		}
-		if m.conducts() && m.alive() {
-			all = append(all, m)
-		}
-	}
-	if t.waitingSince.IsZero() {
-		t.waitingSince = time.Now()
-	}
-	alone := t.cfg.Expect == 1 && len(t.cfg.Join) > 0
-	if alone || len(all) < t.cfg.Expect {
-		if !t.waitLogged && time.Since(t.waitingSince) > 5*time.Second {
-			t.waitLogged = true
-			t.log.Warn("waiting to bootstrap or join a cluster", "conductors found", len(all), "needed", t.cfg.Expect,
-				"hint", "all conductors that bootstrap a cluster must have the same --bootstrap-expect value; to bootstrap a "+
-					"single-node cluster, omit --join")
-		}
-		return
-	}
-	began := time.Now()
-	founders := all[:t.cfg.Expect]
-	me := api.Founder{ID: t.data.identity().ID, Name: t.cfg.Name}
-	if founders[0].ID != me.ID {
-		return
-	}
-	var members []meta.Member
-	for _, f := range founders {
-		v, err := t.ask(ctx, f, &me)
-		if err != nil || !v.Free {
-			t.log.Debug("cannot bootstrap the cluster yet", "waiting for", f.Name, "reason", v.Why, "error", err)
-			return
-		}
-		members = append(members, f.voter())
-	}
-	if time.Since(began) > vouchDuration/3 {
-		return
-	}
-	if err := c.Bootstrap(members); err != nil {
-		t.log.Warn("could not bootstrap the cluster", "reason", err)
-	}
-}
-
-func (t *maintainer) ask(ctx context.Context, m member, me *api.Founder) (api.Vouched, error) {
-	if m.ID == me.ID {
-		return t.Vouch(ctx, me)
-	}
-	p, err := t.peer(m.RPC)
-	if err != nil {
-		return api.Vouched{}, err
-	}
-	return p.Vouch(ctx, *me)
-}
-
-// Vouch implements api.Service.
-func (n *Node) Vouch(_ context.Context, q *api.Founder) (api.Vouched, error) {
-	switch c := n.conductor(); {
-	case c == nil:
-		return api.Vouched{Why: "the node is not a conductor"}, nil
-	case len(c.Members()) > 0 || n.data.identity().Cluster != "":
-		return api.Vouched{Why: "the node already belongs to a cluster"}, nil
-	}
-	ok, err := n.data.vouch(q.ID, vouchDuration)
-	if err != nil || ok {
-		return api.Vouched{Free: ok}, err
-	}
-	return api.Vouched{Why: "the node is already bootstrapping a cluster with a different node"}, nil
 }
 
 func (n *Node) isAlive(id string) bool {

@@ -153,9 +153,6 @@ func (n *Node) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) {
 	return out, nil
 }
 
-// maxLogLines is the maximum number of log lines in one response.
-const maxLogLines = 10_000
-
 // Worker implements api.Service.
 func (n *Node) Worker(_ context.Context, q *api.WorkerQuery) (*api.Worker, error) {
 	out := &api.Worker{Processes: []api.Process{}}
@@ -191,13 +188,4 @@ func (n *Node) Conducts(context.Context, *api.ConductsQuery) (meta.Progress, err
 // Profile implements api.Service.
 func (n *Node) Profile(ctx context.Context, q *api.ProfileQuery) ([]byte, error) {
 	return telemetry.Profile(ctx, q.Kind, q.Lasts)
-}
-
-// Log implements api.Service.
-func (n *Node) Log(_ context.Context, q *api.LogQuery) (string, error) {
-	text, err := supervisor.ReadLog(n.logOf(q.Module, q.Worker), min(max(q.Bytes, 0), api.MaxMessage/8))
-	if err != nil {
-		return "", fmt.Errorf("worker %d of module %s has no log on node %s: %w", q.Worker, q.Module, n.cfg.Name, err)
-	}
-	return text, nil
 }

@@ -4,8 +4,6 @@ package status
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -22,48 +20,6 @@ func Rows(seen *api.Seen) []Row {
 		rows = append(rows, Evidence{NoLeader: seen.Leader == ""}.Row(seen.State.Modules[name]))
 	}
 	return rows
-}
-
-// Ready returns an error unless the named module has a worker that is available and not impaired. An empty name checks
-// the whole cluster, which is ready if any module is ready, or if no module is expected to be running.
-//
-// The readiness check is served without authentication, so the error does not reveal module names or whether a module
-// exists.
-func Ready(s *meta.State, module string) error {
-	idle := func(m *meta.Module) bool {
-		if m == nil || m.Now() == nil {
-			return true
-		}
-		for n, w := range m.Now().Workers {
-			if Available(w) && impairedWorker(m.Now(), n) == "" {
-				return false
-			}
-		}
-		return true
-	}
-	if module != "" {
-		if m := s.Modules[module]; idle(m) {
-			if m != nil && RowOf(m).Impaired > 0 {
-				return fmt.Errorf("the running workers of module %q are blocked by a stalled disk or a cut link", module)
-			}
-			return fmt.Errorf("module %q has no running workers", module)
-		}
-		return nil
-	}
-	down := false
-	for _, m := range s.Modules {
-		switch {
-		case m.State == meta.Failed, m.State == meta.Launching, m.State == meta.Destroying:
-		case !idle(m):
-			return nil
-		default:
-			down = true
-		}
-	}
-	if down {
-		return errors.New("no module has a running worker")
-	}
-	return nil
 }
 
 // Module is the complete status of a module.

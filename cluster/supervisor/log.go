@@ -14,6 +14,9 @@ import (
 	"unicode/utf8"
 )
 
+// defaultLogLen is the default size, in bytes, at which a worker's log is rotated.
+const defaultLogLen = 4 << 20
+
 // logFile is the log of a worker. When the file reaches its size limit, it is rotated to FILE.1.
 type logFile struct {
 	path    string

@@ -1,6 +1,8 @@
 package supervisor
 
-import "time"
+import (
+	"time"
+)
 
 // RateLimit limits the lines that are written to a log. It is not safe for concurrent use.
 type RateLimit struct {
@@ -22,4 +24,21 @@ func (r *RateLimit) Allow(now time.Time) (ok bool, suppressed int) {
 	suppressed, r.suppressed = r.suppressed, 0
 	r.written++
 	return true, suppressed
+}
+
+// warningsPerMinute is the maximum number of a worker's warnings that are copied to the node's log per minute.
+const warningsPerMinute = 10
+
+// warn logs a failure that the worker reports, in both the worker's log and the node's log.
+func (w *worker) warn(log *logFile, text string) {
+	log.writeLine("WARN " + text)
+	ok, suppressed := w.warnings.Allow(time.Now())
+	if !ok {
+		return
+	}
+	attrs := []any{"failure", string(escape(nil, []byte(text))), "log", w.want.Log}
+	if suppressed > 0 {
+		attrs = append(attrs, "suppressed", suppressed)
+	}
+	w.logger().Warn("processing failed", attrs...)
 }

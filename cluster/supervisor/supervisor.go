@@ -176,7 +176,7 @@ func New(cfg Config) *Supervisor {
 	def(&cfg.Heartbeat, time.Second)
 	def(&cfg.FreezeLimit, 30*time.Second)
 	if cfg.LogLen == 0 {
-		cfg.LogLen = 4 << 20
+		cfg.LogLen = defaultLogLen
 	}
 	s := &Supervisor{cfg: cfg, starts: newStarter(), workers: map[Key]*worker{}, changed: make(chan struct{}, 1)}
 	s.env = append(os.Environ(), cfg.Env...)

@@ -392,20 +392,3 @@ func isAddress(s string) bool {
 	_, err := netip.ParseAddrPort(s)
 	return err == nil
 }
-
-// warningsPerMinute is the maximum number of a worker's warnings that are copied to the node's log per minute.
-const warningsPerMinute = 10
-
-// warn logs a failure that the worker reports, in both the worker's log and the node's log.
-func (w *worker) warn(log *logFile, text string) {
-	log.writeLine("WARN " + text)
-	ok, suppressed := w.warnings.Allow(time.Now())
-	if !ok {
-		return
-	}
-	attrs := []any{"failure", string(escape(nil, []byte(text))), "log", w.want.Log}
-	if suppressed > 0 {
-		attrs = append(attrs, "suppressed", suppressed)
-	}
-	w.logger().Warn("processing failed", attrs...)
-}

@@ -20,7 +20,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
-	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/otlp"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
@@ -156,30 +155,6 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	}
 	defer p.sendTraces(ctx, w.Part(), cfg.Report)()
 	return p.serve(ctx, w, out)
-}
-
-// traceFlushTimeout is how long an exiting worker waits to flush its traces to the collector.
-const traceFlushTimeout = time.Second
-
-// sendTraces sends traces to a collector, if the environment names one, until the returned function is called.
-func (p *process) sendTraces(ctx context.Context, part engine.Part, report func(error)) (end func()) {
-	e, err := otlp.Start(ctx, otlp.Source{
-		Cluster: p.spec.Cluster, ID: part.Program.ID, Module: p.spec.Module, Worker: p.spec.Worker,
-	}, report)
-	if err != nil {
-		report(fmt.Errorf("trace export is disabled: %w", err))
-	}
-	if e == nil {
-		return func() {}
-	}
-	part.Traces.Tell(e.Send)
-	return func() {
-		last, cancel := context.WithTimeout(context.Background(), traceFlushTimeout)
-		defer cancel()
-		if err := e.Close(last); err != nil {
-			report(fmt.Errorf("could not export the remaining traces: %w", err))
-		}
-	}
 }
 
 // awaitTakeover reports that the worker is prepared, and returns the supervisor's next command. That is normally "run",

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
 )
 
@@ -59,4 +60,30 @@ func (g Group) nodeOf(id uint64) string {
 		return g.Replicas[at].Node
 	}
 	return ""
+}
+
+// preferred returns the ID of the group's preferred leader, if that replica is a follower that is ready to take over
+// and its node is not impaired. Otherwise it returns 0.
+func (l *leader) preferred() uint64 {
+	g, _ := l.watchGroup()
+	id := meta.Preferred(g.Replicas)
+	if id == l.cfg.ID || !g.Steady {
+		return 0
+	}
+	return l.successor(g, func(r meta.Replica) bool { return r.ID == id && g.Impaired[r.Node].IsZero() })
+}
+
+// handOver finishes the work in progress and transfers the leadership.
+func (l *leader) handOver(w *worker.Worker, to uint64) error {
+	defer l.transfer(to)
+	return w.Leave(l.term.alive, true)
+}
+
+// transfer ends the term, and asks the replica with the given ID to take over. An ID of 0 means any replica.
+func (l *leader) transfer(to uint64) {
+	l.driver.do(func(n *replica.Node, now int64) {
+		if n.Leading() == l.term.number {
+			n.HandOver(now, to)
+		}
+	})
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
-	"github.com/ramaworkshop/ramaworkshop/engine/replica"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
@@ -235,32 +234,6 @@ func (l *leader) serve(w *worker.Worker) error {
 			return w.Leave(l.term.alive, l.leaveAlone)
 		}
 	}
-}
-
-// preferred returns the ID of the group's preferred leader, if that replica is a follower that is ready to take over
-// and its node is not impaired. Otherwise it returns 0.
-func (l *leader) preferred() uint64 {
-	g, _ := l.watchGroup()
-	id := meta.Preferred(g.Replicas)
-	if id == l.cfg.ID || !g.Steady {
-		return 0
-	}
-	return l.successor(g, func(r meta.Replica) bool { return r.ID == id && g.Impaired[r.Node].IsZero() })
-}
-
-// handOver finishes the work in progress and transfers the leadership.
-func (l *leader) handOver(w *worker.Worker, to uint64) error {
-	defer l.transfer(to)
-	return w.Leave(l.term.alive, true)
-}
-
-// transfer ends the term, and asks the replica with the given ID to take over. An ID of 0 means any replica.
-func (l *leader) transfer(to uint64) {
-	l.driver.do(func(n *replica.Node, now int64) {
-		if n.Leading() == l.term.number {
-			n.HandOver(now, to)
-		}
-	})
 }
 
 // closeDeposed closes the Worker of a term that has ended. It returns sched.ErrEndless if a thread is stuck, in which

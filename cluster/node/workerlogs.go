@@ -1,0 +1,55 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
+)
+
+// maxLogFiles is how many of the newest worker logs are kept. Logs are not deleted with their module, because the logs
+// of failed and destroyed modules remain useful.
+const maxLogFiles = 200
+
+func (f *dataDir) keepLogs(most int) error {
+	dir := filepath.Join(f.dir, "logs")
+	entries, err := os.ReadDir(dir)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
+	if err != nil || len(entries) <= most {
+		return err
+	}
+	var files []string
+	changed := map[string]time.Time{}
+	for _, e := range entries {
+		name := filepath.Join(dir, e.Name())
+		files = append(files, name)
+		if st, err := e.Info(); err == nil {
+			changed[name] = st.ModTime()
+		}
+	}
+	slices.SortFunc(files, func(a, b string) int { return changed[b].Compare(changed[a]) })
+	for _, name := range files[most:] {
+		err = errors.Join(err, os.Remove(name))
+	}
+	return err
+}
+
+// maxLogLines is the maximum number of log lines in one response.
+const maxLogLines = 10_000
+
+// Log implements api.Service.
+func (n *Node) Log(_ context.Context, q *api.LogQuery) (string, error) {
+	text, err := supervisor.ReadLog(n.logOf(q.Module, q.Worker), min(max(q.Bytes, 0), api.MaxMessage/8))
+	if err != nil {
+		return "", fmt.Errorf("worker %d of module %s has no log on node %s: %w", q.Worker, q.Module, n.cfg.Name, err)
+	}
+	return text, nil
+}

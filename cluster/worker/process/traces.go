@@ -1,0 +1,34 @@
+package process
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/otlp"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+)
+
+// traceFlushTimeout is how long an exiting worker waits to flush its traces to the collector.
+const traceFlushTimeout = time.Second
+
+// sendTraces sends traces to a collector, if the environment names one, until the returned function is called.
+func (p *process) sendTraces(ctx context.Context, part engine.Part, report func(error)) (end func()) {
+	e, err := otlp.Start(ctx, otlp.Source{
+		Cluster: p.spec.Cluster, ID: part.Program.ID, Module: p.spec.Module, Worker: p.spec.Worker,
+	}, report)
+	if err != nil {
+		report(fmt.Errorf("trace export is disabled: %w", err))
+	}
+	if e == nil {
+		return func() {}
+	}
+	part.Traces.Tell(e.Send)
+	return func() {
+		last, cancel := context.WithTimeout(context.Background(), traceFlushTimeout)
+		defer cancel()
+		if err := e.Close(last); err != nil {
+			report(fmt.Errorf("could not export the remaining traces: %w", err))
+		}
+	}
+}

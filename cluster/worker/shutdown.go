@@ -1,0 +1,80 @@
+package worker
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+)
+
+// Leave stops the worker after finishing its in-flight events. Pending requests are redirected to its successor. The
+// alone argument is true if the module's other workers keep running. If Leave returns sched.ErrEndless, the process
+// must exit.
+func (w *Worker) Leave(ctx context.Context, alone bool) error {
+	w.endBackpressure()
+	w.mu.Lock()
+	w.leaves = true
+	for c := range w.clients {
+		c.Hold()
+	}
+	w.mu.Unlock()
+	w.awaitClientsHeld(ctx)
+	err := w.engine.Leave(ctx, w.module, alone)
+	// Complete the outgoing copies only if the threads have stopped cleanly. After an error, a thread may still be
+	// writing.
+	if err == nil {
+		err = w.handOver(ctx)
+	}
+	w.awaitClientsHeld(ctx) // wait again, for clients that connected in the meantime
+	// Flush with a timeout, because some peers may have exited without closing their links.
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	for _, l := range w.host.Links() {
+		_ = l.Room(ctx, 0)
+	}
+	if errors.Is(err, sched.ErrEndless) { // skip w.Close, which would wait for the stuck thread
+		w.end()
+		w.host.Close()
+		return err
+	}
+	return errors.Join(err, w.Close())
+}
+
+// awaitClientsHeld waits up to a second for the clients to confirm that they have stopped sending.
+func (w *Worker) awaitClientsHeld(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	w.mu.Lock()
+	clients := maps.Clone(w.clients)
+	w.mu.Unlock()
+	for c := range clients {
+		select {
+		case <-c.Held():
+		case <-ctx.Done():
+		}
+	}
+}
+
+// Destroy deletes the worker's part of the module and its data, and closes the worker.
+func (w *Worker) Destroy(ctx context.Context) error {
+	if err := w.engine.Destroy(ctx, w.module); err != nil {
+		return err
+	}
+	return w.Close()
+}
+
+// Close stops the worker immediately. Its data is kept.
+func (w *Worker) Close() error {
+	w.end()
+	w.endBackpressure()
+	w.runs.Wait()
+	w.others.Close()
+	var err error
+	if w.engine != nil {
+		err = w.engine.Close()
+	}
+	w.host.Close()
+	return err
+}
