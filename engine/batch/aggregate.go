@@ -61,15 +61,17 @@ func (b *body) aggregate(aggs []*Stmt) {
 	}
 }
 
-// dropOverriddenHops drops the pending partitioners of a branch whose rows are about to be repartitioned anyway.
-// Broadcasts are kept and added to the graph, because they multiply the rows.
+// dropOverriddenHops is called when the rows of br are about to be repartitioned, which makes the branch's pending
+// partitioners unnecessary. It drops them, except for broadcasts (AllPartition). A broadcast copies each row to every
+// task and so affects the result; it is added to the graph.
 func (b *body) dropOverriddenHops(br *branch) {
 	br.pendingHops = slices.DeleteFunc(br.pendingHops, func(w pendingHop) bool { return w.hop.Reach != All })
 	b.flushHops(br)
 }
 
 // aggregationKeys decides on which tasks the rows are aggregated. If byGroupKeys is true, the rows are hash-partitioned
-// by the returned GroupBy keys. Otherwise the block's last partitioner chooses the tasks.
+// by the returned GroupBy keys. Otherwise the block's last partitioner chooses the tasks. atOnce is true if that
+// partitioner directly precedes the aggregators.
 func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, byGroupKeys bool) {
 	if b.alone {
 		return nil, false
@@ -111,9 +113,9 @@ func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, byGrou
 	return nil, false
 }
 
-// colocates reports whether a partitioner sends all rows with equal keys to the same task. A broadcast
-// qualifies only if it directly precedes the aggregators, because a statement in between could emit
-// different rows on each task.
+// colocates reports whether the partitioner s sends all rows with equal keys to the same task. A broadcast qualifies
+// only if it directly precedes the aggregators (atOnce), because a statement in between could emit different rows on
+// each task.
 func (s *Stmt) colocates(keys, outer []string, atOnce bool) bool {
 	return s.Reach == One || s.Reach == All && atOnce || s.Reach == Some && isSubset(without(s.Needs, outer), keys)
 }
@@ -139,7 +141,7 @@ func tables(aggs []*Stmt) []Table {
 	return ts
 }
 
-// collect adds the Put nodes that write the output rows of the node end to each table of buf.
+// collect feeds the output rows of the given node into buf, by adding one Put node for each of the buffer's tables.
 func (b *body) collect(end *Node, buf *Buffer) {
 	for i, t := range buf.Tables {
 		b.node(&Node{Kind: Put, Buffer: buf, Side: i, Vars: t.needs(), From: []*Node{end}})
@@ -147,9 +149,11 @@ func (b *body) collect(end *Node, buf *Buffer) {
 }
 
 // twoPhase plans a two-phase aggregation: each task aggregates its own rows, and then sends the partial results to the
-// buffer total. The partitioner hop routes the partial results. If hop is nil, they are hash-partitioned by keys.
+// given Total buffer. The hop argument is the partitioner that routes the partial results. If it is nil, they are
+// hash-partitioned by the given keys.
 //
-// The first phase also groups by the routing variables, so that each partial result has a single destination.
+// In the first phase, rows are also grouped by the variables that the partitioner reads, so that each partial result
+// has a single destination.
 func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 	for i, t := range total.Tables {
 		if hop != nil {
@@ -167,12 +171,12 @@ func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 	}
 }
 
-// continueFromTotal replaces all branches with a single one that emits the rows of total.
+// continueFromTotal replaces all branches with a single one that emits the aggregators' results from the given buffer.
 func (b *body) continueFromTotal(br *branch, total *Buffer, aggs []*Stmt) {
 	b.agg = aggs[0]
 	out := &branch{place: place{end: total.rows}}
-	// Remove the old branches first. An aggregator may pass on a nullable variable, and bind would otherwise report
-	// that variable as bound twice.
+	// Remove the old branches before binding the aggregators' outputs. An output may have the same name as a nullable
+	// (**) variable of an old branch, and b.bind would report that name as bound twice.
 	b.branches, b.inactive = nil, nil
 	var has []string
 	for _, a := range aggs {

@@ -20,16 +20,17 @@ type planner struct {
 // body is the planning state of a block or a SubBatch.
 type body struct {
 	*planner
-	start             *Node
-	branches          []*branch
-	inactive          []*branch // branches set aside by a Hook or a Unify
-	current           *branch   // the branch of the previous statement
-	places            map[string]place
-	final             *Stmt // the last partitioner before the aggregators or the end
-	agg               *Stmt // the first aggregator, once it has been planned
-	lost              map[string]string
-	unground          []string // the *___ variables that have become nullable; see isDelayed
-	reportedNoJoinKey bool     // a missing join key has already been reported
+	start    *Node
+	branches []*branch
+	inactive []*branch // branches set aside by a Hook or a Unify
+	current  *branch   // the branch of the previous statement
+	places   map[string]place
+	final    *Stmt // the last partitioner before the aggregators or the end
+	agg      *Stmt // the first aggregator, once it has been planned
+	lost     map[string]string
+	// unground lists the variables with the prefix *___ that an outer join may set to nil (see isDelayed).
+	unground          []string
+	reportedNoJoinKey bool // a missing join key has already been reported
 	hops              int
 }
 
@@ -103,12 +104,14 @@ func (s *Stmt) switchesBranch() bool {
 }
 
 // finalHop returns the block's final partitioner, at which all branches are joined. This is the last partitioner before
-// the first aggregator, ss[first], or before the end of the block if first is negative. finalHop returns nil if a
-// branch starts after the partitioner. It also returns nil if the partitioner directly follows a Gen, because the
-// partitioner then applies only to the new branch.
+// the aggregators. ss[first] is the first aggregator; a negative index means that the block has none.
 //
-// In a block without an Agg, which would require a partitioner, the result is also nil if a statement after the
-// partitioner suspends. Such a statement may bind a join key, so the join has to come later.
+// The result is nil if a new branch starts after the partitioner. It is also nil if the partitioner directly follows a
+// Gen, because the partitioner then applies only to the branch that the Gen starts.
+//
+// Finally, the result is nil if a statement after the partitioner suspends (see Stmt.Suspends). That statement may bind
+// a join key, so the join has to come later. This rule does not apply to a block with an Agg, which requires a final
+// partitioner.
 func finalHop(ss []*Stmt, first int) *Stmt {
 	required := slices.ContainsFunc(ss, func(s *Stmt) bool { return s.Kind == Agg })
 	if first >= 0 {
@@ -205,8 +208,8 @@ func (b *body) source(s *Stmt) {
 	}
 }
 
-// outerNames maps a SubBatch's variables to their names in the enclosing block. It returns nil if any
-// of them is not an output.
+// outerNames translates vars, which are variables of a SubBatch, to their names in the enclosing block, where outs[i]
+// is called binds[i]. It returns nil if any of vars is not an output of the SubBatch.
 func outerNames(vars, outs, binds []string) []string {
 	var names []string
 	for _, v := range vars {
@@ -269,8 +272,8 @@ func (b *body) flushHops(br *branch) {
 	br.pendingHops = nil
 }
 
-// bind returns the variables that are in scope after s: the union of inScope and binds. It records an error for each
-// illegal rebinding.
+// bind returns the variables that are in scope after s, given those in scope before s and those that s binds. It
+// records an error if s rebinds a variable that must not be rebound.
 func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	for _, v := range binds {
 		switch {
@@ -296,8 +299,8 @@ func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	return inScope
 }
 
-// markDelayedNullable marks the delayed variables of br as nullable (see isDelayed). It is called when br is the
-// optional side of an outer join.
+// markDelayedNullable records that an outer join may set the *___ variables of br to nil (see isDelayed). It is called
+// when br becomes the optional side of the join.
 func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	for _, v := range without(inScope, b.unground) {
 		if !isDelayed(v) {
@@ -312,8 +315,8 @@ func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	}
 }
 
-// reportSharedDelayed records the error that two inputs bind the delayed variable v, which cannot be a join key because
-// it is nullable.
+// reportSharedDelayed records the error that two inputs both bind v, a *___ variable (see isDelayed). A shared variable
+// is normally a join key, but a join key must not be nullable.
 func (b *body) reportSharedDelayed(s *Stmt, v string) {
 	b.errorf(s, "%s is bound by two inputs, but it cannot be a join key because it can be nil in an outer join: give "+
 		"it a different name in one of the inputs, such as %s", v, b.unusedName(v))
@@ -379,8 +382,9 @@ func (b *body) hook(s *Stmt) {
 	b.branches = append(b.branches, b.current)
 }
 
-// leaveStep is called when rows continue from p. If p is an anchor nested in a Step, leaveStep drops the branch that
-// ends at the Step's main output. Variables that the Step binds after the anchor thereby go out of scope.
+// leaveStep handles continuing from an anchor p that is nested in a Step, such as an anchor in one arm of an If. It
+// drops the branch that ends at the Step's main output, so the variables that the Step binds after the anchor go out of
+// scope. For other anchors it does nothing.
 func (b *body) leaveStep(p place) {
 	if n := p.end; n.Kind == Out && n.Stmt.Streams[n.Stream].Nested {
 		b.drop(func(br *branch) bool { return br.end == n.From[0] && len(br.pendingHops) == 0 })

@@ -91,7 +91,7 @@ func (n *Node) hasEffect() bool {
 	return false
 }
 
-// piece returns the nodes that are reachable from first without passing through a buffer.
+// piece returns the nodes that are reachable from the given node without passing through a buffer.
 func (p *planner) piece(first *Node) []*Node {
 	in := map[*Node]bool{first: true}
 	nodes := []*Node{first}

@@ -39,7 +39,8 @@ type Node struct {
 
 	to      []*Node
 	inScope []string // variables in scope after the node
-	named   bool     // an Anchor refers to the node's output
+	// named is true if an Anchor refers to the node's output.
+	named bool
 	// needed caches the variables that later nodes read. It is nil until computed.
 	needed []string
 }

@@ -12,8 +12,8 @@ import (
 
 // index assigns consecutive numbers to lists of keys, in order of first appearance.
 type index struct {
-	// plain and encoded map a list of keys to its number. If the list is a single string, plain is used, which avoids
-	// encoding and copying the string. All other lists are encoded and stored in the second map.
+	// These two maps hold the number assigned to each list of keys. A list that consists of one string is stored in the
+	// plain map under that string, which avoids a copy. Any other list is stored in the encoded map under its encoding.
 	plain, encoded map[string]int
 	buf            []byte
 }
@@ -41,7 +41,8 @@ func keyOf(b []byte, keys []any) []byte {
 	return b
 }
 
-// lookupOrAdd returns the number assigned to keys, and whether it was newly assigned.
+// lookupOrAdd returns the number of the given list of keys. If the list is new, it assigns the next number and also
+// returns true.
 func (x *index) lookupOrAdd(keys []any) (n int, fresh bool) {
 	if len(keys) == 1 {
 		if s, isString := keys[0].(string); isString {
@@ -84,8 +85,8 @@ type Groups struct {
 	keys  int
 	calls []Call
 	index index
-	// cells holds all groups in the order of their numbers in the index. Each group takes one cell per key, followed by
-	// one accumulator per call.
+	// cells stores all groups in one flat slice, in order of first appearance. Each group consists of its keys,
+	// followed by one accumulator per aggregator.
 	cells []any
 	// nextIndex is the index of the group at which Next resumes if the groups are in memory.
 	nextIndex int
@@ -112,8 +113,8 @@ func (g *Groups) groupAt(i int) (keys, accs []any) {
 	return g.cells[from:mid:mid], g.cells[mid:to:to]
 }
 
-// NewGroups returns an empty table. Each input row holds the given number of keys, followed by the
-// arguments of each call.
+// NewGroups returns an empty aggregation table. Each input row holds the given number of grouping keys, followed by the
+// arguments of each aggregator.
 func NewGroups(keys int, calls []Call, room *Room) *Groups {
 	return &Groups{spillState: spillState{room: room, unspillable: keys == 0}, keys: keys, calls: calls, index: newIndex()}
 }
@@ -227,8 +228,8 @@ func (g *Groups) Some(limit int) (n int, groups []any) {
 	return g.Len(), groups
 }
 
-// Next emits the keys and accumulators of up to limit further groups, and reports whether more remain. The accumulators
-// can be passed to Combine or Finish.
+// Next emits the keys and accumulators of the next groups, stopping at the given limit, and reports whether more groups
+// remain. The accumulators can be passed to Combine or Finish.
 func (g *Groups) Next(limit int, emit func(keys, accs []any) error) (more bool, err error) {
 	if g.disk != nil {
 		return g.nextOnDisk(limit, emit)
@@ -265,8 +266,8 @@ func (g *Groups) nextOnDisk(limit int, emit func(keys, accs []any) error) (more 
 // Rewind makes Next restart from the first group.
 func (g *Groups) Rewind() { g.nextIndex, g.nextKey = 0, nil }
 
-// One returns the results of a table without keys. Such a table has results even if it received no
-// rows.
+// One returns the results of the single group of a table that has no grouping keys. This group exists even if the table
+// received no rows.
 func (g *Groups) One(e *path.Env) ([]any, error) {
 	accs, _, err := g.group(e, nil)
 	if err != nil {

@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// branchFor returns the branch to attach s to, which must bind all inputs of s. It prefers the current branch. Branches
-// are joined only if no single branch binds all inputs, so a filter on one input runs before the join.
+// branchFor returns a branch that binds all the variables that s reads, preferring the current branch. It joins
+// branches only if no single branch qualifies. For example, a filter that reads only one side of a join runs before the
+// join.
 func (b *body) branchFor(s *Stmt) *branch {
 	needs := b.needs(s, s.Needs)
 	b.reactivate(needs)
@@ -20,7 +21,8 @@ func (b *body) branchFor(s *Stmt) *branch {
 	}
 }
 
-// branchWith returns a branch that binds all of vars and is not optional, or nil.
+// branchWith returns a branch that binds all of vars, or nil if there is none. It ignores the optional sides of outer
+// joins.
 func (b *body) branchWith(vars []string) *branch {
 	if !b.current.optional && isSubset(vars, b.current.end.inScope) {
 		return b.current
@@ -77,8 +79,9 @@ func (b *body) joinFor(s *Stmt, vars []string) bool {
 	return true
 }
 
-// nextToJoin returns the branch that should be joined with from next. It finds the shortest chain of joins that leads
-// to a branch with any of vars, and returns the first branch of that chain, or nil.
+// nextToJoin chooses the next join that brings one of vars closer to the starting branch (the from argument). Two
+// branches can be joined if they share a variable. It finds the shortest chain of such joins to a branch that binds one
+// of vars, and returns the first branch to join, or nil if there is no chain.
 func (b *body) nextToJoin(required []*branch, from *branch, vars []string) *branch {
 	first := map[*branch]*branch{from: nil}
 	for queue := []*branch{from}; len(queue) > 0; queue = queue[1:] {
@@ -111,7 +114,8 @@ func (b *body) reportNoJoinKey(s *Stmt, some, others []string) {
 		s.Text, strings.Join(some, " "), strings.Join(others, " "))
 }
 
-// keys returns the join keys of an optional branch.
+// keys returns the join keys of the optional side of an outer join: all of its variables that start with neither ** nor
+// *___.
 func (br *branch) keys() []string {
 	return slices.DeleteFunc(slices.Clone(br.end.inScope), func(v string) bool { return nullable(v) || isDelayed(v) })
 }
@@ -130,8 +134,9 @@ func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 		v := only[0]
 		name := "*" + v
 		if from := br.end.From; len(from) == 1 && slices.Contains(from[0].inScope, v) {
-			// Suggest a *___ name, because an earlier statement of the branch binds v. A ** name would make the branch
-			// optional at that statement, and no further statement can be attached to an optional branch.
+			// The error normally suggests renaming *x to **x. That works only in a branch's last statement, because no
+			// statement can follow the one that binds a ** variable. Here an earlier statement binds v, so suggest
+			// *___x.
 			name = delayedPrefix + v[1:]
 		}
 		b.errorf(s, "%s is bound only by the input that binds %s, so it can be nil when the outer join finds no match: "+
@@ -198,16 +203,16 @@ func (b *body) join(keys []string, sides ...*branch) {
 	b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return slices.Contains(sides, br) })
 }
 
-// canExtendJoin reports whether br ends in a join on keys to which another side can be added. The join's output must
-// still be unused.
+// canExtendJoin reports whether another side can be added to the join in which br ends. The join must have the given
+// keys, and its output must still be unused.
 func (br *branch) canExtendJoin(keys []string) bool {
 	buf := br.end.Buffer
 	return br.end.Kind == Rows && buf.Kind == Join && !br.end.named && len(br.end.to) == 0 &&
 		slices.Equal(buf.Keys, keys) && slices.ContainsFunc(buf.Sides, func(s Side) bool { return !s.Optional })
 }
 
-// joinAll joins all branches into one, for a statement that consumes all rows. Branches without
-// variables are dropped, unless no branch has any.
+// joinAll joins all branches into one, for a statement that consumes all rows. Branches without variables are dropped.
+// If no branch has variables, only the current branch is kept.
 func (b *body) joinAll(s *Stmt) *branch {
 	if slices.ContainsFunc(b.branches, (*branch).hasVars) {
 		b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return !br.hasVars() })

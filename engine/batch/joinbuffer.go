@@ -90,8 +90,8 @@ func (j *Joined) spill() error {
 	return nil
 }
 
-// Next emits the joined rows of up to limit further keys, and reports whether more remain. A row holds the keys
-// followed by the variables of each side, and is valid only until emit returns.
+// Next emits the joined rows for the next join keys, and reports whether more keys remain. The limit counts keys, not
+// rows. A row holds the keys followed by the variables of each side, and is valid only during the callback.
 func (j *Joined) Next(limit int, emit func(row []any) error) (more bool, err error) {
 	if j.disk != nil {
 		return j.nextOnDisk(limit, emit)
@@ -144,7 +144,7 @@ func (j *Joined) nextOnDisk(limit int, emit func(row []any) error) (more bool, e
 	return more, err
 }
 
-// cross emits the cross product of the rows in sides. Each emitted row starts with the values in row.
+// cross emits every combination of one row from each side. The row argument is the prefix of each emitted row.
 func (j *Joined) cross(sides [][][]any, row []any, emit func(row []any) error) error {
 	if len(sides) == 0 {
 		return emit(row)

@@ -39,7 +39,8 @@ var ops = map[string]func(args []any, at, n int) [][]any{
 	"odd":   func(a []any, _, _ int) [][]any { return when(a[0].(int64)%2 != 0) },
 	"small": func(a []any, _, _ int) [][]any { return when(a[0].(int64) < 3) },
 	"twice": func(a []any, _, _ int) [][]any { return [][]any{{a[0]}, {a[0].(int64) + 10}} },
-	// stored returns a key's value on the task that owns the key, and -1 on any other task.
+	// stored imitates a read of partitioned data. It returns 10 times the key on the task that owns the key, and -1 on
+	// any other task.
 	"stored": func(a []any, at, n int) [][]any {
 		if value.TaskOf(a[0], n) != at {
 			return [][]any{{int64(-1)}}

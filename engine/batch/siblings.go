@@ -6,7 +6,7 @@ import "slices"
 // continues, and moves its siblings to body.inactive. An inactive branch is not joined and does not reach the
 // aggregators. It is reactivated if a later statement needs one of its variables that no active branch binds.
 
-// deactivateSiblings deactivates every branch that shares an input with the given node.
+// deactivateSiblings moves to b.inactive every branch whose rows come from the same input as those of the given node.
 func (b *body) deactivateSiblings(from *Node) {
 	origins := b.origins(from)
 	b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool {
@@ -20,8 +20,9 @@ func (b *body) deactivateSiblings(from *Node) {
 	})
 }
 
-// origins returns the given node and all nodes upstream of it. It omits nodes that have neither variables nor output
-// streams, such as the start of the block, because branches that split at such a node count as separate inputs.
+// origins returns the given node and the nodes upstream of it. Two branches have the same input if their origins
+// overlap. Nodes with neither variables nor output streams, such as the start of the block, do not count as inputs and
+// are omitted.
 func (p *planner) origins(end *Node) map[*Node]bool {
 	origins, seen := map[*Node]bool{}, map[*Node]bool{}
 	for queue := []*Node{end}; len(queue) > 0; queue = queue[1:] {
@@ -45,7 +46,7 @@ func (p *planner) origins(end *Node) map[*Node]bool {
 	return origins
 }
 
-// reactivate reactivates inactive branches to provide the variables in vars that no active branch binds. It prefers the
+// reactivate makes vars available by moving branches that bind them from b.inactive back to b.branches. It prefers the
 // branch that binds the most missing variables. In a tie, the most recently deactivated branch wins.
 func (b *body) reactivate(vars []string) {
 	for len(b.inactive) > 0 {

@@ -32,8 +32,8 @@ type spillState struct {
 	unspillable bool // the buffer cannot be spilled
 }
 
-// charge charges the estimated size of vs, but at most limit bytes, to the budget. It reports whether the buffer must
-// spill.
+// charge adds the estimated size of vs to the memory in use, and reports whether the buffer must now spill to disk. The
+// limit argument caps the estimate, in bytes.
 func (k *spillState) charge(vs []any, limit int) bool {
 	if k.room.Disk == nil || k.unspillable {
 		return false

@@ -48,17 +48,17 @@ type Stmt struct {
 	At   string // source position
 	Text string // the name shown in errors and diagrams
 
-	// Needs and Binds are the variables that the statement reads and binds. A variable that starts
-	// with ** is nil if a join finds no matching row in this branch.
+	// Needs and Binds are the variables that the statement reads and binds. Binding a variable that starts with **
+	// requests an outer join: the variable is nil where the join finds no match.
 	Needs, Binds []string
 	// Local is true if the statement reads task-local state. Moves is true if later statements may
 	// run on another task.
 	Local, Moves bool
-	// Suspends is true if later statements may run in another event. This applies to a statement
-	// that Moves, and to one that yields or waits for a reply and then resumes on the same task.
+	// Suspends is true if the statement may end the current event, so that later statements run in a new one. This
+	// happens when it moves to another task, yields, or waits for a reply.
 	Suspends bool
-	// Pure is true if the statement behaves the same on every task. The planner may swap such a statement with the
-	// partitioner before it, to bring the partitioner next to the aggregators for two-phase aggregation.
+	// Pure is true if the statement behaves the same on every task. The planner may then move it ahead of a preceding
+	// partitioner. This helps two-phase aggregation, which needs the partitioner directly before the aggregators.
 	Pure bool
 
 	// Reach and By describe a Hop. If the Hop hashes a single variable, By is that variable.
@@ -110,8 +110,9 @@ type Mistake struct {
 // nullable reports whether an outer join may set a variable to nil.
 func nullable(name string) bool { return strings.HasPrefix(name, "**") }
 
-// isDelayed reports whether a name starts with *___, which marks what Rama calls a delayed unground variable. Such a
-// variable is ordinary until its branch binds a ** variable. From then on, an outer join may set it to nil too.
+// isDelayed reports whether a name starts with *___, which marks what Rama calls a delayed unground variable. Like a **
+// variable, it is nil where an outer join finds no match. Unlike a ** variable, it does not request the outer join, and
+// it is an ordinary variable until its branch binds a ** variable.
 func isDelayed(name string) bool { return strings.HasPrefix(name, delayedPrefix) }
 
 const delayedPrefix = "*___"

@@ -89,8 +89,8 @@ func (ts *tasks) begin(pc *Piece, task int) error {
 	return ts.total(buf, task, at)
 }
 
-// total emits the rows of a Total buffer. Each row holds the values of all single-row tables, and one row of the
-// multi-row table.
+// total emits the final aggregation results that buf holds on a task. If buf has several tables, it emits the cross
+// product of their groups.
 func (ts *tasks) total(buf *Buffer, task int, at func(row) message) error {
 	if task > 0 && (buf.Final == nil && ts.n == 1 || buf.Final != nil && buf.Final.Reach == One) {
 		return nil
@@ -99,7 +99,7 @@ func (ts *tasks) total(buf *Buffer, task int, at func(row) message) error {
 	for i, g := range ts.table(buf, task) {
 		t := buf.Tables[i]
 		var next []row
-		// Create the single group of a table without keys, which has a result even if it received no rows.
+		// A table without keys has one group even if it received no rows. Calling g.One creates that group.
 		if len(t.Keys) == 0 {
 			if _, err := g.One(nil); err != nil {
 				return err

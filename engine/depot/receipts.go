@@ -38,7 +38,7 @@ type receipts struct {
 type clientReceipts struct {
 	id, floor uint64
 	offsets   map[uint64]int64 // maps an append's Seq to the offset of its record
-	// rows lists the sequence numbers in each stored row.
+	// rows has one element per storage row of receipts, which lists the sequence numbers in that row.
 	rows [][]uint64
 	// unsaved lists the sequence numbers that were added in the current turn.
 	unsaved []uint64

@@ -63,8 +63,8 @@ func TestReceipts(t *testing.T) {
 	expect(7, 3, -1, ErrExpired)
 	expect(7, 5, 4, nil)
 
-	// Check that the receipts of idle client 8 expire. After a restart, the idle time is measured from the partition's
-	// first append.
+	// Check that the receipts of client 8 expire, because it sends nothing more. The partition has been reopened, so
+	// the client's idle time starts with the next append by any client.
 	turn(2*receiptLife, AppendID{7, 6, 6})
 	expect(8, 1, 1, nil)
 	turn(3*receiptLife+1, AppendID{7, 7, 7})

@@ -59,8 +59,8 @@ const (
 // ErrMalformed is returned by Receive for an invalid frame.
 var ErrMalformed = errors.New("malformed data from another process")
 
-// NewConn returns a Conn for a module. The Conn calls send to transmit a frame to the peer, and deliver for each
-// message from the peer. If send returns an error, the frame must never arrive. Neither callback may block.
+// NewConn returns a Conn for a module. The send callback transmits a frame to the peer; it may return an error only if
+// the frame will never arrive. The deliver callback receives each message from the peer. Neither callback may block.
 func NewConn(p *task.Program, send func(b []byte) error, deliver func(m task.Message)) *Conn {
 	c := &Conn{
 		prog: p, send: send, deliver: deliver, calls: map[uint64]call{}, peerWatches: map[uint64]int{},
@@ -172,7 +172,7 @@ func (c *Conn) deliverReply(id uint64, v any, err error, last bool) {
 }
 
 // Quiet notifies the peer that this process's tasks are idle and will start no new work.
-func (c *Conn) Quiet() { _ = c.send([]byte{frameQuiet}) } // if the send fails, the peer's wait times out
+func (c *Conn) Quiet() { _ = c.send([]byte{frameQuiet}) } // if the send fails, the peer times out
 
 // IsQuiet reports whether the peer has called Quiet or has disconnected.
 func (c *Conn) IsQuiet() bool {
@@ -279,7 +279,8 @@ func (c *Conn) trackWatch(m task.Message) bool {
 	return true
 }
 
-// Gone is like Lost, but closes the Conn permanently.
+// Gone closes the Conn permanently because the peer has exited. As with Lost, pending calls fail with the given error
+// and the peer's watches are canceled.
 func (c *Conn) Gone(why error) {
 	c.sendMu.Lock()
 	c.mu.Lock()

@@ -12,7 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// pair connects a client to a worker. got collects the messages that the worker receives.
+// pair returns a client and a worker that are connected to each other, and a slice that collects the messages that the
+// worker receives.
 func pair(t *testing.T) (client, worker *Conn, got *[]task.Message) {
 	t.Helper()
 	p := &task.Program{

@@ -4,16 +4,17 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// With Config.Coalesce, a replica omits empty appends and some heartbeat responses, because later messages carry the
-// same information. This is safe because Raft tolerates lost messages.
+// With Config.Coalesce, a replica does not send Raft append messages that contain no entries, and skips some heartbeat
+// responses. Later messages carry the same information. This is safe because Raft tolerates lost messages.
 
 // answerEvery is how often an idle follower answers heartbeats, in milliseconds. It must be well below the interval in
 // which a leader checks its quorum.
 const answerEvery = 250
 
 type coalescing struct {
-	// The probing flag is set while the leader handles a heartbeat response or a rejection. Raft may answer these with
-	// an empty append to detect lost entries, and such an append must not be omitted.
+	// The probing flag is set while the leader handles a heartbeat response or a rejection. Raft may then send an
+	// append without entries, to find out whether the follower is missing any. Coalescing normally drops empty appends,
+	// but must keep this one.
 	probing bool
 	// redundantHeartbeat is set while a follower handles a heartbeat that it need not answer.
 	redundantHeartbeat bool

@@ -20,8 +20,8 @@ func (g *group) startInDoubt(id uint64) {
 	g.nodes[id].doubt = doubt{true, map[uint64]voteRequest{}}
 }
 
-// loseAckedWrites makes follower a lose acknowledged writes. It commits writes while follower b is down, stops all
-// replicas, and rolls back the disk of follower a.
+// loseAckedWrites leaves the leader with the only copy of some acknowledged writes. It commits them while the second
+// follower is down, stops all replicas, and rolls back the first follower's disk. It returns the three IDs.
 func (g *group) loseAckedWrites() (leader, a, b uint64) {
 	leader, a, b = g.roles()
 	g.commit(10)
@@ -71,8 +71,9 @@ func TestAllReplicasInDoubtElectLeader(t *testing.T) {
 	}
 }
 
-// TestDivergedReplicaStops rolls back a follower's whole disk, which the follower cannot detect. It checks that the
-// replica with the only copy of the lost writes stops when the new leader's log contradicts its own.
+// TestDivergedReplicaStops checks that a replica stops when the leader's log contradicts its own. A follower's disk is
+// rolled back undetectably, so that only the old leader has some acknowledged writes. The followers then elect a new
+// leader that lacks those writes, and the old leader must stop.
 func TestDivergedReplicaStops(t *testing.T) {
 	for _, later := range []int{0, 3, 10} {
 		g := newGroup(t, 1, 3)

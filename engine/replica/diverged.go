@@ -6,8 +6,8 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// ErrDiverged is an ErrDamaged for a replica whose data contradicts that of its group. The replica may have the only
-// copy of acknowledged writes, so its store must be kept.
+// ErrDiverged reports that a replica's data contradicts that of its group. It wraps ErrDamaged. The replica's store
+// must not be deleted, because it may hold the only copy of acknowledged writes.
 var ErrDiverged = fmt.Errorf("%w: it has diverged from its group", ErrDamaged)
 
 // checkAgreement stops the replica if a leader's log contradicts an entry that the replica has applied. That is

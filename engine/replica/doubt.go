@@ -12,10 +12,10 @@ import (
 // confirms that its log is complete. Until then, the replica cannot rely on its own log to reject a candidate that
 // lacks a committed entry.
 //
-// The replica cannot simply abstain, because a power loss can tear all stores, and no leader could then be elected. It
-// relies on the other voters instead, since every committed entry is in at least one of their logs. The replica waits
-// for a vote request from each of them, and votes only for a candidate whose log is at least as up to date as all of
-// their logs.
+// A replica in doubt must still be able to vote, because a power loss can put all replicas in doubt at once. It
+// therefore checks a candidate against the logs of the other voters, at least one of which contains each committed
+// entry. It learns where their logs end from their vote requests. Once it has a request from each of them, it votes
+// only for a candidate whose log is at least as up to date as all of theirs.
 
 type doubt struct {
 	inDoubt bool
@@ -33,7 +33,8 @@ func (p position) compare(q position) int {
 	return cmp.Or(cmp.Compare(p.term, q.term), cmp.Compare(p.index, q.index))
 }
 
-// withholdsVote reports whether a message has to be ignored because the replica is in doubt.
+// withholdsVote reports whether an election message must be ignored because this replica may have lost log entries, and
+// so cannot yet tell whether the vote would be safe.
 func (n *Node) withholdsVote(m *pb.Message) bool {
 	if !n.inDoubt {
 		return false
@@ -45,7 +46,8 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 		// Let a request with an outdated term through. Raft rejects it, and the rejection gives the candidate the
 		// current term.
 		return c.term >= n.hard.term && !n.isMostUpToDate(c)
-	// A successful pre-vote makes this replica vote for itself, so its own log must pass the same check.
+	// After a successful pre-vote, this replica would vote for itself. Check its own log like that of any other
+	// candidate.
 	case pb.MsgPreVoteResp:
 		last := n.log.last()
 		term, _ := n.log.Term(last) // cannot fail: the index is in range
@@ -54,8 +56,9 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 	return m.GetType() == pb.MsgTimeoutNow
 }
 
-// isMostUpToDate reports whether all other voters have requested a vote, and c is at least as recent as each request in
-// both log position and term. Terms are compared because this replica may have forgotten a vote.
+// isMostUpToDate reports whether candidate c is known to be at least as up to date as every other voter. This requires
+// a vote request from each voter, none of which has a later log position or term than c. Terms matter because this
+// replica may have lost the record of a vote that it has already cast.
 func (n *Node) isMostUpToDate(c voteRequest) bool {
 	conf := n.members.conf
 	for _, id := range slices.Concat(conf.GetVoters(), conf.GetVotersOutgoing()) {
@@ -67,12 +70,13 @@ func (n *Node) isMostUpToDate(c voteRequest) bool {
 	return true
 }
 
-// resolveDoubt ends the replica's doubt once its log is known to be complete. It is called after Raft has handled a
-// message.
+// resolveDoubt clears n.inDoubt once it is certain that the replica has not lost any committed entries. It is called
+// after Raft has handled a message.
 //
-// The proof has two parts. A replica that has applied an entry of the current term has all committed entries of earlier
-// terms. A heartbeat covers the current term: it carries the highest committed index that this replica has
-// acknowledged, and Raft would have stopped the replica if that entry were missing.
+// Two conditions must hold. First, the replica has applied an entry of the current term, so it has all committed
+// entries of earlier terms. Second, it leads, or has accepted a heartbeat of the current term. A heartbeat carries the
+// highest committed index that this replica has acknowledged, and Raft would have stopped the replica if that entry
+// were missing.
 func (n *Node) resolveDoubt(m *pb.Message) {
 	confirmed := m.GetType() == pb.MsgHeartbeat && m.GetTerm() == n.hard.term || n.leadingTerm != 0
 	if n.inDoubt && confirmed && n.applied.term == n.hard.term {

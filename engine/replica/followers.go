@@ -28,8 +28,8 @@ func (n *Node) followers() []Follower {
 	return out
 }
 
-// slowestFollower returns the log index that the slowest active follower has reached, counting any snapshot that it was
-// sent. Later entries are still needed.
+// slowestFollower returns the log index of the active follower that lags the most. The leader must keep all later
+// entries. A follower that was sent a snapshot counts as having reached the snapshot's index.
 func (n *Node) slowestFollower() uint64 {
 	index := uint64(math.MaxUint64)
 	for _, f := range n.followers() {

@@ -22,7 +22,7 @@ type group struct {
 	members Members
 	nodes   map[uint64]*member
 	wire    []packet
-	// loss is the probability that a message is lost, and also that it is duplicated.
+	// loss is the probability that a message is lost. Messages are duplicated with the same probability.
 	loss  float64
 	trace hash.Hash
 
@@ -56,7 +56,8 @@ type packet struct {
 	at   int64
 }
 
-// newGroup returns a group in which replica 1 is about to add the others.
+// newGroup starts the given number of replicas. At first only replica 1 is a member of the Raft group. It adds the
+// others when the simulation runs.
 func newGroup(t *testing.T, seed uint64, size int) *group {
 	g := &group{
 		t: t, rng: rand.New(rand.NewPCG(seed, 1)), cfg: Config{KeepLog: 4 << 10, PartSize: 512, Coalesce: true},
@@ -235,7 +236,8 @@ func (g *group) leader() (best *member) {
 	return best
 }
 
-// settle waits until the group has the wanted members, all of which have applied the whole log.
+// settle runs the simulation until the group's membership matches g.members and every member has applied the whole log.
+// It returns the leader.
 func (g *group) settle() *member {
 	g.t.Helper()
 	g.runUntil("the group settles", func() bool {
@@ -249,7 +251,7 @@ func (g *group) settle() *member {
 func firstKey(n int) []byte { return storage.MetaKey(fmt.Sprint("first ", n)) }
 func lastKey(n int) []byte  { return storage.MetaKey(fmt.Sprint("last ", n)) }
 
-// write proposes a batch that contains two marker keys with size bytes of padding between them.
+// write proposes a batch that contains two marker keys, with the given number of padding bytes between them.
 func (g *group) write(m *member, size int) {
 	g.proposed++
 	n := g.proposed
@@ -278,7 +280,8 @@ func (g *group) commit(size int) {
 	})
 }
 
-// read checks that a confirmed read sees the last acknowledged write.
+// read reads the last acknowledged write from m, and calls Confirm. The test fails if the write was missing although a
+// quorum confirms that m is still the leader.
 func (g *group) read(m *member) {
 	if len(g.acked) == 0 {
 		return

@@ -35,7 +35,8 @@ func (j *Job) Run() { j.err = j.run() }
 type lanes struct {
 	appends []logWrite
 	commits []committedEntry
-	// applyResponses holds the messages to pass to Raft once the entries in commits have been applied.
+	// applyResponses holds the messages to pass to Raft once the committed entries that are queued above have been
+	// applied.
 	applyResponses []*pb.Message
 	running        [2]bool
 	// unappliedChanges counts the membership changes that have been passed to Raft but not yet written to the store.
@@ -43,10 +44,11 @@ type lanes struct {
 	// truncatePending is set if old entries have been removed from the log's in-memory index, but not yet from the
 	// store.
 	truncatePending bool
-	// clearTorn is set if the replica is no longer in doubt, but its store is still marked as torn.
+	// clearTorn is set if the store's torn-write marker should be removed, because the replica's log has turned out to
+	// be complete (see doubt.go).
 	clearTorn bool
-	// A batch can span several entries. parts accumulates their data until the batch's last entry is applied, and
-	// partsTerm is their term.
+	// These fields reassemble a batch that spans several log entries. They hold the data of the entries seen so far,
+	// and the term of those entries.
 	parts     []byte
 	partsTerm uint64
 }
@@ -57,7 +59,7 @@ type logWrite struct {
 	hard hardState
 }
 
-// committedEntry is an entry to apply. members is set if the entry changes the membership.
+// committedEntry is a log entry to apply, with the new membership if the entry changes it.
 type committedEntry struct {
 	*pb.Entry
 	members *membership
@@ -86,7 +88,8 @@ func (n *Node) queueApply(m *pb.Message) {
 			change := &pb.ConfChangeV2{}
 			check(wrapDamaged(proto.Unmarshal(e.GetData(), change)))
 			n.members.conf = n.raw.ApplyConfChange(change)
-			// The context is empty when Raft leaves a joint configuration. The generation then stays unchanged.
+			// Read the membership's generation number from the change. The change with which Raft leaves a joint
+			// configuration carries no number, so the generation then stays the same.
 			readNumbers(change.GetContext(), &n.members.generation)
 			c.members = new(n.members)
 			n.unappliedChanges++

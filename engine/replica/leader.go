@@ -15,8 +15,8 @@ type leadership struct {
 	leadingTerm, lastLedTerm uint64
 	// proposals are the callbacks of the proposals that have not been applied, in log order.
 	proposals []func()
-	// n.confirming holds the Confirm callbacks that wait for the current ReadIndex request, whose ID is n.round.
-	// n.unconfirmed holds the callbacks that wait for the next request.
+	// These fields hold the pending callbacks of Node.Confirm. The first list waits for the ReadIndex request that is
+	// in flight, whose ID is n.round. The second list waits for the next request.
 	confirming, unconfirmed []func()
 	round                   uint64
 	roundBegan              int64
@@ -52,7 +52,8 @@ func (n *Node) stopLeading() {
 const (
 	lastPart = iota
 	morePart
-	// observedPart is a lastPart that also triggers Config.Observe. Earlier releases treat it as an ordinary lastPart.
+	// observedPart marks the last part of a batch, and also makes the replica call Config.Observe. Earlier releases
+	// treat it as lastPart.
 	observedPart
 
 	partHeader = 2
@@ -79,16 +80,17 @@ func (p Proposal) Observed() Proposal {
 	return p
 }
 
-// Propose appends a batch to the log. It calls done when the batch is committed and applied to the local store. If
-// Leading stops returning term before that, done is never called, and the batch may or may not be committed.
+// Propose appends a batch to the log. The callback runs when the batch is committed and applied to the local store. If
+// the replica stops leading in the given term before then, the callback never runs, and the batch may or may not be
+// committed.
 func (n *Node) Propose(now int64, term uint64, p Proposal, done func()) {
 	n.runAndDrain(now, func() {
 		if term != n.leadingTerm || term == 0 {
 			return
 		}
 		if n.raw.Step(&pb.Message{Type: pb.MsgProp.Enum(), From: new(n.id), Entries: p.entries}) != nil {
-			// Raft has dropped the proposal, so step down. The caller cannot repeat the turn that produced the batch,
-			// and must not continue without the batch.
+			// Raft has dropped the proposal, so step down. The caller has already done the work that produced the
+			// batch. It can neither repeat that work nor continue without the batch.
 			n.resign()
 			return
 		}
@@ -96,8 +98,8 @@ func (n *Node) Propose(now int64, term uint64, p Proposal, done func()) {
 	})
 }
 
-// proposalApplied is called for each applied batch, with the batch's term. If this replica leads in that term, the
-// batch is its oldest pending proposal, whose callback is called.
+// proposalApplied is called after each batch has been applied, with the batch's term. If this replica leads in that
+// term, it proposed the batch itself, so it runs the callback of its oldest pending proposal.
 func (n *Node) proposalApplied(term uint64) {
 	if term == n.leadingTerm {
 		done := n.proposals[0]
@@ -106,9 +108,9 @@ func (n *Node) proposalApplied(term uint64) {
 	}
 }
 
-// Confirm asks a quorum to confirm that the replica still leads in the given term, and then calls done. Only requests
-// sent after this call count, but several waiting calls can share one request. If the term ends first, done is never
-// called.
+// Confirm runs the callback once a quorum has confirmed that the replica still leads in the given term. If the term
+// ends first, the callback never runs. The confirmation comes from a Raft ReadIndex request that is sent after this
+// call. Several calls can share one request.
 func (n *Node) Confirm(now int64, term uint64, done func()) {
 	n.runAndDrain(now, func() {
 		if term == n.leadingTerm && term != 0 {
@@ -130,8 +132,9 @@ func (n *Node) beginRound() {
 	n.raw.ReadIndex(numbers(nil, n.round))
 }
 
-// retryRound repeats an unanswered ReadIndex request, because Raft can drop one, for example when the group shrinks to
-// one voter. The timeout cannot cut off a slow quorum: a leader whose quorum is that slow steps down anyway.
+// retryRound repeats an unanswered ReadIndex request (a round of leadership confirmation). Raft can drop such a
+// request, for example when the group shrinks to one voter. The timeout is long enough for slow followers, because a
+// leader that hears from no quorum for that long steps down anyway.
 func (n *Node) retryRound() {
 	if len(n.confirming) > 0 && n.now-n.roundBegan > 2*quorumCheck {
 		n.beginRound()

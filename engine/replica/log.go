@@ -113,8 +113,8 @@ func (l *logStore) trimCache(applied uint64) {
 	}
 }
 
-// truncate removes the oldest entries from the in-memory index until the log has at most size bytes. It keeps every
-// entry whose index is greater than limit.
+// truncate removes the oldest entries from l until the log has shrunk to the given size in bytes. It never removes an
+// entry whose log index exceeds the limit argument. It does not change the store.
 func (l *logStore) truncate(size int64, limit uint64) {
 	for l.size > size && l.base.index < limit {
 		l.base = position{l.base.index + 1, l.entries[0].term}
@@ -192,10 +192,11 @@ func (s raftStorage) InitialState() (*pb.HardState, *pb.ConfState, error) {
 	return &pb.HardState{Term: &h.term, Vote: &h.vote, Commit: &h.commit}, s.n.applied.conf, nil
 }
 
-// Snapshot implements raft.Storage. The result has no data, and only causes Raft to start a transfer. The transfer
-// makes its own export of the store, which may be at a later log position.
+// Snapshot implements raft.Storage. It returns a placeholder without data, which makes Raft request a transfer to the
+// follower. The transfer then exports the store, which may have reached a later log position by then.
 func (s raftStorage) Snapshot() (*pb.Snapshot, error) {
-	// Wait for pending membership changes, because the snapshot would not yet list a new member.
+	// Refuse while a membership change is not yet in the store. The snapshot takes its member list from the store, so
+	// it would omit a newly added member.
 	if s.n.unappliedChanges > 0 {
 		return nil, raft.ErrSnapshotTemporarilyUnavailable
 	}
@@ -206,9 +207,11 @@ func (a appliedState) snapshot() *pb.Snapshot {
 	return &pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: &a.index, Term: &a.term, ConfState: a.conf}}
 }
 
-// truncateLog truncates the log once it exceeds Config.KeepLog by 25%. The next log write deletes the entries from the
-// store. This is crash-safe although data is applied without a sync: the store's write-ahead log has the applied data
-// before the deletion, so the data survives whenever the deletion does.
+// truncateLog drops the oldest entries once the log exceeds Config.KeepLog by 25%. The next log write deletes them from
+// the store.
+//
+// The data that those entries wrote may not have been synced yet. A crash still cannot lose both the entries and their
+// data, because the data precedes the deletion in the store's write-ahead log.
 func (n *Node) truncateLog() {
 	n.log.trimCache(n.applied.index)
 	keep := n.cfg.KeepLog

@@ -15,9 +15,9 @@ type Members struct {
 	IDs        []uint64
 }
 
-// SetMembers sets the membership that the replica works toward while it leads. It adds the missing replicas as
-// learners. When they have caught up, it promotes them and removes the unwanted voters in one joint change. A leader
-// does not remove itself: see Status.Unwanted.
+// SetMembers sets the desired membership of the group. While this replica leads, it adds missing members as Raft
+// learners (non-voters). When they have caught up, it promotes them and removes the unwanted voters in one joint
+// change. A leader does not remove itself: see Status.Unwanted.
 func (n *Node) SetMembers(now int64, m Members) {
 	n.runAndDrain(now, func() {
 		n.wanted = m
@@ -46,7 +46,7 @@ func (n *Node) changeMembers() {
 	}
 }
 
-// nextChanges returns the next step toward the wanted members.
+// nextChanges returns the membership changes to propose next, in order to approach the membership set by SetMembers.
 func (n *Node) nextChanges() []*pb.ConfChangeSingle {
 	var learners, voters []*pb.ConfChangeSingle
 	change := func(list *[]*pb.ConfChangeSingle, kind pb.ConfChangeType, id uint64) {
@@ -101,8 +101,8 @@ type Status struct {
 	// Followers and the fields below are set only on a leader.
 
 	Followers []Follower
-	// Settled is the Generation passed to SetMembers, once the group consists of exactly the requested voters. Until
-	// then it is 0.
+	// Settled is 0 until the group consists of exactly the voters requested with SetMembers. It is then the Generation
+	// of that request.
 	Settled uint64
 	// Unwanted is set if SetMembers excluded the leader, and all requested members have become voters. The driver
 	// should then call HandOver.

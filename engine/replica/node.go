@@ -44,7 +44,7 @@ type Node struct {
 	now int64
 	err error
 
-	// Raft's state as of the last Ready.
+	// These fields mirror Raft's state, as of the last raft.Ready that was processed.
 	role    raft.StateType
 	leader  uint64
 	hard    hardState

@@ -17,7 +17,8 @@ var (
 	firstSeed = flag.Uint64("first-seed", 1, "seed of the first run")
 )
 
-// torment runs a workload under random faults. unsynced lists the percentages of unsynced data that may survive a crash.
+// torment runs a workload under random faults. Each crash preserves one of the given percentages of the replica's
+// unsynced data.
 func torment(g *group, unsynced ...int) {
 	g.loss = 0.02
 	for range 6000 {

@@ -67,7 +67,8 @@ func (n *Node) startTransfer(m *pb.Message) {
 	n.transferID++
 	n.transfers[to] = &transfer{export: export, chunk: chunk{from: n.id, term: m.GetTerm(), transfer: n.transferID}}
 	n.transfers[to].progress = n.now
-	n.snapshotAt[to] = m.GetSnapshot().GetMetadata().GetIndex() // the export may be slightly newer
+	// Record the snapshot's log index. The exported data may be at a slightly later index.
+	n.snapshotAt[to] = m.GetSnapshot().GetMetadata().GetIndex()
 	n.nextChunk(to)
 }
 

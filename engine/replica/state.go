@@ -71,12 +71,12 @@ type hardState struct{ term, vote, commit uint64 }
 
 func (h hardState) encode() []byte { return numbers(nil, h.term, h.vote, h.commit) }
 
-// bootstrapAt is the position just before the first entry of a new group's log. Its index is above 0 so that the log
-// looks truncated, which forces Raft to send new members a snapshot. Only a snapshot includes the data that the store
-// had before the group was created.
+// bootstrapAt is the log position at which a new group starts. The store may already hold data, which no log entry
+// contains, so new members must receive a snapshot. Starting above index 0 makes the log look truncated, which forces
+// Raft to send one.
 var bootstrapAt = position{index: 10, term: 1}
 
-// Init assigns a store to the replica with the given ID, which must not be 0. If voters is not empty, the replica
+// Init assigns a store to the replica with the given ID, which must not be 0. If any voters are given, the replica
 // bootstraps a group of those voters, whose stores must all have the same data. Otherwise the replica waits until a
 // leader adds it to a group.
 func Init(db *storage.DB, id uint64, voters []uint64) error {
@@ -91,8 +91,8 @@ func Init(db *storage.DB, id uint64, voters []uint64) error {
 	return db.Apply(b)
 }
 
-// Digest calls storage.Export.Digest on the part of a store that is identical on all replicas with the same applied
-// index.
+// Digest computes a checksum for comparing replicas (see storage.Export.Digest). It covers only the data that must be
+// identical on all replicas with the same applied index.
 func Digest(e *storage.Export, from []byte, size int) (sum uint64, next []byte, err error) {
 	// Skip appliedKey, because replicas can encode the same membership differently.
 	return e.Digest(from, appliedKey, size)

@@ -7,8 +7,9 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// etcd/raft draws its election timeouts from crypto/rand, which a simulation cannot reproduce. Therefore only a leader
-// calls RawNode.Tick, and the other replicas use the timers in this file. All durations are in milliseconds.
+// The following constants are durations in milliseconds. This package implements its own election timers, because
+// etcd/raft draws its timeouts from crypto/rand, which a simulation cannot reproduce. Only a leader uses Raft's timers
+// (RawNode.Tick).
 const (
 	// heartbeat is the interval between a leader's ticks. slowHeartbeat is used instead if Config.Coalesce is set.
 	heartbeat, slowHeartbeat = 60, 100
@@ -33,8 +34,8 @@ const (
 	// A leader resigns if a log write takes longer than slowWrite milliseconds, plus one second per slowBytes bytes
 	// written.
 	slowWrite, slowBytes = 2000, 4 << 20
-	// slowDisk is the value of timers.diskDelay at which a leader hands over its leadership, because its disk is slower
-	// than the disks of its followers.
+	// slowDisk is the threshold for timers.diskDelay. A leader that reaches it has a slower disk than its followers,
+	// and hands over its leadership.
 	slowDisk = 3000
 
 	never = math.MaxInt64
@@ -47,14 +48,14 @@ type timers struct {
 	// the running log write.
 	resignAt, writeLimit int64
 	eagerUntil           int64
-	// writeLast is the last index of the running log write. tickLast is the last index that the log had at the previous
-	// tick.
+	// writeLast is the index of the last entry that is being written to disk. tickLast is the index of the log's last
+	// entry at the previous tick.
 	writeLast, tickLast uint64
 	// overtaken is set if the followers had overtaken the leader at the previous tick: the entries that it was still
 	// writing were already committed.
 	overtaken bool
-	// diskDelay grows while the leader writes entries that its followers have already stored, and decays at other
-	// times. See slowDisk.
+	// diskDelay measures how much the leader's disk lags behind those of its followers. It grows while the leader
+	// writes entries that they have already stored. See slowDisk.
 	diskDelay int64
 	// lostElections counts the elections since the replica last heard from a leader.
 	lostElections int
@@ -129,8 +130,8 @@ func (n *Node) noteContact(m *pb.Message) {
 		}
 	case t == pb.MsgVote && m.GetTerm() > n.hard.term, t == pb.MsgTimeoutNow,
 		t == pb.MsgPreVoteResp && !m.GetReject() && n.role == raft.StatePreCandidate:
-		// An election is starting. Give it time to finish: restart the timer, and end the frequent campaigns of a
-		// preferred replica.
+		// Another election is starting. To avoid disrupting it, restart this replica's election timer, and stop the
+		// early campaigns of Config.Preferred.
 		n.eagerUntil = 0
 		n.resetElectionTimer()
 	}
@@ -140,8 +141,8 @@ func (n *Node) writeBegins(size int) {
 	n.writeLimit, n.writeLast, n.overtaken = n.now+slowWrite+int64(size)*1000/slowBytes, n.last, false
 }
 
-// slowerThanFollowers updates diskDelay at each tick of a leader, and reports whether it has reached slowDisk. The
-// delay does not grow while the followers' disks are slow too.
+// slowerThanFollowers reports whether the leader's disk has been persistently slower than those of its followers. The
+// leader calls it at each tick, and each call updates the measurement in n.diskDelay.
 func (n *Node) slowerThanFollowers() bool {
 	overtaken := n.running[LogLane] && n.hard.commit >= n.writeLast
 	switch {
@@ -159,8 +160,8 @@ func (n *Node) slowerThanFollowers() bool {
 // Retire stops the replica from campaigning. It still votes and stores entries.
 func (n *Node) Retire() { n.retired = true }
 
-// SetPatient turns a much longer election timeout on or off. Use it before a group starts serving, when an election
-// would discard the leader's work in progress.
+// SetPatient turns a much longer election timeout on or off. Turn it on while the leader is preparing to serve, because
+// a change of leader would discard that work.
 func (n *Node) SetPatient(now int64, on bool) {
 	if on != n.patient {
 		n.runAndDrain(now, func() {

@@ -117,9 +117,9 @@ func FaultSummary(faults []Fault) string {
 	return fmt.Sprintf("%s and %d more", FaultWords(faults[:maxListedFaults]), len(faults)-maxListedFaults)
 }
 
-// ReproducingFaults returns the faults to print in a command that reproduces a run. It normally returns the first list,
-// the exact faults that the run needs. If that list is too long to print in full, it returns the faults that the user
-// requested, which give the same run with the same seed.
+// ReproducingFaults returns the faults to print in a command that reproduces a run. It normally returns its first
+// argument, the exact faults that the run needs (such as "lose hop 5"). If there are too many to print, it returns the
+// faults that the user requested (such as "lose"), which give the same run with the same seed.
 func ReproducingFaults(needed, requested []Fault) []Fault {
 	if len(needed) > max(maxListedFaults, len(requested)) {
 		return requested

@@ -13,16 +13,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A Fault is a failure to inject into a simulation. It occurs once, at position N. If N is 0, the
-// Plan's seed decides where and how often it occurs.
+// A Fault is a failure to inject into a simulation. If N is positive, it occurs once, at the Nth hop or write. If N is
+// 0, the Plan's seed decides where and how often it occurs.
 type Fault struct {
 	Kind FaultKind
 	// Task is the task whose write triggers the fault, or AnyTask.
 	Task int
 	// N is the fault's position: the Nth write of the task or the Nth hop, depending on Kind. It starts at 1.
 	N int
-	// Records is the number of records that a Rerun processes again. If it is 0, the seed or a search chooses the
-	// number.
+	// Records is the number of records that a Rerun fault processes again. If it is 0, the number is chosen at random,
+	// or by a Search.
 	Records int
 }
 
@@ -50,7 +50,7 @@ const (
 	PartitionFollower FaultKind = "partition follower"
 )
 
-// chosenRecords is the maximum number of records that a Rerun repeats if the seed or a search chooses the number.
+// chosenRecords is the maximum number of records that a Rerun fault reprocesses if Fault.Records is not set.
 const chosenRecords = 3
 
 var replicaFaults = []FaultKind{CrashLeader, PartitionLeader, PartitionFollower}
@@ -64,8 +64,8 @@ func (k FaultKind) AfterWrite() bool { return k == Stop || k == Rerun || k.Needs
 // AnyTask makes a Fault match every task.
 const AnyTask = -1
 
-// Chance is a point in a run at which a Fault can be injected: either the Nth hop, or the Nth write of Task. For a hop,
-// From is the hop's journal entry. For a write, From and To delimit the journal entries of the write's turn.
+// Chance is an opportunity to inject a Fault: either the Nth hop of a run, or a task's Nth write. The fields From and
+// To locate it in the journal. They identify the hop's entry, or the range of entries of the turn that wrote.
 type Chance struct {
 	Task     int // AnyTask for a hop
 	N        int
@@ -86,14 +86,14 @@ func (c Chance) Allows(kind FaultKind) bool {
 // removing a fault does not change the part of the run before that fault. If several clusters share a Plan, their hops
 // and writes are numbered together.
 type Plan struct {
-	// Told, if not nil, is called for each Chance.
+	// Told, if not nil, is called at each point at which a fault could be injected.
 	Told func(c Chance)
 
 	mu       sync.Mutex
 	faults   []Fault
 	happened []Fault
 	once     []Fault // injected duplicates that the receiver discarded
-	heard    int     // number of faults that the news method has already returned
+	heard    int     // number of faults that Plan.news has already returned
 	rng      *rand.Rand
 	stops    int         // number of random draws for crashes and partitions
 	writes   map[int]int // number of writes of each task
@@ -148,8 +148,8 @@ func (p *Plan) Happened() []Fault {
 	return p.happened
 }
 
-// TakenOnce returns the Double faults that had no effect, because microbatches and queries discard
-// duplicate messages.
+// TakenOnce returns the Double faults whose duplicated message was processed only once. This happens in microbatches
+// and queries, which discard duplicates.
 func (p *Plan) TakenOnce() []Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -239,9 +239,9 @@ func (p *Plan) writeCount(task int) int {
 	return most
 }
 
-// The wrote method counts the writes of one turn of th, and returns the faults to inject after that turn. taskCount is
-// the module's number of tasks. c is a template for the Chance of each write; its Task, N and Records are filled in
-// here.
+// wrote is called after each turn of th. It counts one write for each task whose data the batch changes, and returns
+// the faults to inject now. taskCount is the module's number of tasks. c describes the turn; its Task, N and Records
+// are filled in here for each write.
 func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, c Chance) (faults []Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -11,11 +11,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// Search runs a program once for every placement of up to Depth faults, fewest faults first.
+// Search tests a program by running it once for every possible combination of faults, starting with the fewest faults.
+// Depth is the maximum number of faults in one run.
 //
-// A site is a hop or a write at which a fault can be injected. A placement is a set of faults at distinct sites. After
-// running a placement, the search derives new placements by adding one fault at each site that came after the last
-// fault in that run. The search therefore covers the retries that a fault causes, and runs no placement twice.
+// A site is a hop or a write at which a fault can be injected. A placement is a set of faults at distinct sites. Each
+// run records the sites that follow its last fault. Each of those sites yields a new placement: the run's faults plus a
+// fault at that site. The search therefore covers the retries that a fault causes, and runs no placement twice.
 type Search struct {
 	// Seed is the seed of every Plan.
 	Seed uint64
@@ -27,7 +28,7 @@ type Search struct {
 	MaxRuns int
 }
 
-// DefaultMaxRuns is the default limit of a Search. It also bounds the memory for placements that have not run yet.
+// DefaultMaxRuns is the default of Search.MaxRuns. The limit also bounds the memory used by the queue of pending runs.
 const DefaultMaxRuns = 1_000_000
 
 // A run with faults is abandoned after spareTurns + turnFactor*n turns, where n is the number of turns of the run
@@ -99,14 +100,14 @@ func (c Coverage) level(depth int) string {
 // Verdict is how a search ended.
 type Verdict int
 
-// The verdicts. The zero value does not report success.
+// The verdicts. The zero value is Incomplete, so that an unset verdict is not mistaken for success.
 const (
 	// Incomplete: the search reached a limit, or a requested fault cannot occur.
 	Incomplete Verdict = iota
-	// Covered: the program passed with every placement.
+	// Covered: the program passed with every combination of faults.
 	Covered
-	// Counterexample: the program failed with a placement. The placement is minimal, because all placements of fewer
-	// faults passed.
+	// Counterexample: the program failed with some combination of faults. The combination is minimal, because all runs
+	// with fewer faults passed.
 	Counterexample
 	// NotDeterministic: two runs differed although their faults were the same, so the coverage is meaningless.
 	NotDeterministic
@@ -122,7 +123,7 @@ type SearchResult struct {
 	Err error
 }
 
-// Tested reports whether at least one run with a placed fault passed.
+// Tested reports whether the search got past its baseline run, so that at least one run with an added fault passed.
 func (r SearchResult) Tested() bool { return r.Runs() > 1 }
 
 // Errors in a SearchResult.
@@ -144,8 +145,8 @@ func (s Search) Validate() error {
 	return nil
 }
 
-// pendingPlacements describes placements that have not run yet. Each consists of the faults of a run that passed, plus
-// the fault of one of the sites.
+// pendingPlacements describes a group of queued runs, one per site. Each run injects the listed faults, which an
+// earlier run has survived, plus one more fault at its site.
 type pendingPlacements struct {
 	faults []Fault
 	sites  []site
@@ -199,9 +200,9 @@ type searcher struct {
 	runsLeft int                 // the number of runs that can still be queued
 }
 
-// try runs the program with one placement of faults. The second argument is the site of the placement's final fault, or
-// nil for the first run. If the run passes, try queues the placements that add one more fault, and returns the run's
-// plan. Otherwise it sets the result of the search and returns nil.
+// try runs the program with the given faults. If the run passes, it queues the runs that add one more fault, and
+// returns the run's plan. Otherwise it sets the result of the search and returns nil. The second argument is the site
+// of the last of the faults, or nil in the search's first run.
 func (r *searcher) try(faults []Fault, last *site) *Plan {
 	r.SearchResult.Faults = faults
 	plan, err := r.once(faults, false)
@@ -230,7 +231,7 @@ func (r *searcher) try(faults []Fault, last *site) *Plan {
 	return plan
 }
 
-// confirm repeats a run that failed with err, and sets the result.
+// confirm repeats a run that failed with err, to check that the failure is reproducible, and sets the search's verdict.
 func (r *searcher) confirm(faults []Fault, err error) {
 	switch _, again := r.once(faults, true); {
 	case r.ctx.Err() != nil:

@@ -9,14 +9,15 @@ type site struct {
 	trace uint64
 }
 
-// siteLog is the part of a Plan that records sites.
+// siteLog records the points of a run (sites) at which a Search could inject another fault.
 type siteLog struct {
 	// kinds lists the kinds of fault for which sites are recorded. It is empty if recording is off.
 	kinds  []Fault
 	sites  []site
 	trace  uint64
 	paused int
-	// injected holds, for each fault in Plan.happened, the trace at its site and the number of sites before it.
+	// injected records where each fault in Plan.happened occurred: the digest of the run up to that point, and the
+	// number of earlier sites.
 	injected []injection
 }
 
@@ -33,7 +34,8 @@ func (p *Plan) RecordSites(faults []Fault) {
 	p.log.kinds = slices.DeleteFunc(slices.Clone(faults), func(f Fault) bool { return f.N > 0 })
 }
 
-// WithoutSites runs f, and records no sites meanwhile. Hops and writes are still numbered.
+// WithoutSites runs f without recording its hops and writes as candidates for fault injection. They still count in
+// positions such as "hop 5".
 func (p *Plan) WithoutSites(f func()) {
 	pause := func(n int) {
 		p.mu.Lock()
@@ -92,9 +94,9 @@ func (p *Plan) addSites(to int, at ...Chance) {
 	}
 }
 
-// addReruns records the sites of the Rerun fault f for one turn, whose sites start at l.sites[first]. Unless f
-// specifies a number of records, each possible number gets its own site, because reprocessing one, two or three records
-// can give different results.
+// addReruns records the ways in which the Rerun fault f could be injected after one turn. Unless f specifies a number
+// of records, each possible number is a separate site, because reprocessing one, two or three records can give
+// different results. The turn's sites start at l.sites[first].
 func (l *siteLog) addReruns(f Fault, at []Chance, first int) {
 	for _, c := range at {
 		if !c.Allows(Rerun) || f.Task != AnyTask && f.Task != c.Task {

@@ -2,8 +2,9 @@ package sched
 
 import "github.com/ramaworkshop/ramaworkshop/engine/task"
 
-// borrow tries to run a client's read on the caller's goroutine, and reports whether it did. It does so if the thread
-// is asleep and the read is brief, because waking the thread would take longer than the read itself.
+// borrow tries to run a client's read on the caller's goroutine instead of the task thread's, and reports whether it
+// did. It does so if the thread is asleep and the read is brief, because waking the thread would take longer than the
+// read itself.
 func (w *threadLoop) borrow(m task.Message) bool {
 	read, ok := m.(*task.Select)
 	// A read on a replica cannot run inline, because it has to wait for a quorum.
@@ -13,8 +14,8 @@ func (w *threadLoop) borrow(m task.Message) bool {
 	defer w.awake.Unlock()
 	now := w.g.now()
 	w.mu.Lock()
-	// Require a waiting thread. Its inbox holds no earlier message from this client, so the read cannot overtake such a
-	// message.
+	// Run inline only if the thread is waiting for messages. Otherwise the read could overtake an earlier message from
+	// the same client that is still in the inbox.
 	ok = w.waiting && !w.held && w.th.IsBrief(read, now)
 	w.lent = ok
 	w.mu.Unlock()

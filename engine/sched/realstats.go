@@ -81,7 +81,8 @@ var expired = func() chan struct{} {
 	return c
 }()
 
-// addRunningTurn adds the unfinished turn to the last Stats of a thread that has not answered.
+// addRunningTurn is used when a thread is stuck in a turn and cannot report fresh Stats. It adds that turn to t, the
+// Stats that the thread reported last.
 func (w *threadLoop) addRunningTurn(t *task.Stats) {
 	if t.Storing, t.For = w.isCommitting(), w.th.TurnDuration(); t.Storing {
 		t.Stored.Sum += t.For

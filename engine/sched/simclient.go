@@ -12,7 +12,7 @@ import (
 )
 
 // simClient sends a program's requests to the leaders of a replicated module, and retries those that a failover
-// interrupts. An append carries an ID, so that it is stored once.
+// interrupts. Each append carries an ID, so that a retry does not store the record twice.
 type simClient struct {
 	g    *simPool
 	ids  depot.AppendID // the client's ID, and the last Seq
@@ -23,7 +23,8 @@ type simClient struct {
 type simCall struct {
 	client *simClient
 	m      task.Message
-	append *task.Append // the Append that m is or wraps; nil for other requests
+	// append is the Append message in this request. It is nil for other kinds of request.
+	append *task.Append
 	to     task.Reply
 	// attempt is the current attempt; answers to earlier attempts are ignored. It is nil while the call waits for a
 	// leader.
@@ -57,12 +58,13 @@ func (c *simClient) send(m task.Message) {
 	for lost, ok := reply.(lostAnswer); ok; lost, ok = reply.(lostAnswer) {
 		reply = lost.to
 	}
-	// Drop a message left over from before a module update. handOver has already forwarded the same request.
+	// Drop an attempt that was in flight during a module update. simClient.handOver has already passed its request to
+	// the new version, so sending it would create a duplicate.
 	if _, abandoned := reply.(*simAttempt); abandoned {
 		return
 	}
-	// Send watches and messages without a reply only once. After a failover, moveTo registers the watches with the new
-	// leader.
+	// Do not track watches, or messages that expect no reply, for retries. After a failover, moveTo registers the
+	// watches with the new leader.
 	if _, watch := reply.(*simWatch); watch || reply == nil {
 		if t := c.g.workerOf(m.Dest()).current; t != nil {
 			c.g.post(t, task.FromClient, m)
@@ -118,8 +120,8 @@ func (a *simAttempt) Answer(v any, err error) {
 	}
 }
 
-// isInterrupted reports whether err is a transient failure: a worker died, a connection was lost, or the attempt was
-// displaced by a delayed earlier attempt of the same request.
+// isInterrupted reports whether a request failed for a transient reason, such as a crashed worker or a lost connection.
+// This includes a retry that was superseded because an earlier, delayed attempt arrived after it.
 func isInterrupted(err error) bool {
 	if f := (*task.Failure)(nil); errors.As(err, &f) {
 		return f.Cause == task.CauseDied

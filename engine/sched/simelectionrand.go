@@ -7,8 +7,8 @@ import (
 )
 
 // electionRand returns the random source for a replica's election timeouts. The timeouts depend only on the seed, the
-// replica and its term. The same candidate is therefore favored whether turns run in random order or in the stepper's
-// fixed order.
+// replica and its term, and not on the order of turns. A seed therefore favors the same candidate in an ordinary run
+// and in the stepper, which orders turns differently.
 func (r *simReplica) electionRand() *rand.Rand { return rand.New(electionSource{r}) }
 
 type electionSource struct{ r *simReplica }

@@ -8,8 +8,9 @@ import (
 
 // This file injects faults into replicated modules. Every fault is temporary, so a group always regains its quorum.
 
-// Fault durations in milliseconds: orderedOutage in an ordered simulation, and otherwise from
-// minOutage to maxOutage. The shortest faults end before any replica starts an election.
+// These constants determine how long a replica's crash or partition lasts, in milliseconds. With Sim.Ordered, it lasts
+// orderedOutage. Otherwise it lasts a random time from minOutage to maxOutage. The shortest outages end before any
+// replica starts an election.
 const orderedOutage, minOutage, maxOutage = 2000, 100, 3000
 
 func (w *simWorker) outageEnd() int64 {
@@ -59,7 +60,7 @@ func (r *simReplica) follower() *simReplica {
 	return others[max(0, slices.IndexFunc(others, func(o *simReplica) bool { return o.node != nil && !o.partitioned() }))]
 }
 
-// inject injects the faults of a Plan that follow a committed write.
+// inject applies the given faults after this term's leader has committed a write.
 func (t *simTerm) inject(faults []Fault) {
 	r := t.replica
 	if len(faults) > 0 {

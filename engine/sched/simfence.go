@@ -12,8 +12,9 @@ import (
 // protects against such messages. Before worker A accepts a message from a new term of worker B, A commits B's term
 // number to its own log. The current and all later leaders of A then drop messages from B's earlier terms.
 
-// fence holds the highest term of another worker that a leader has committed to its own log, and the highest that it
-// has proposed.
+// fence is a leader's record of the newest term of one other worker. It holds the highest term number that the leader
+// has committed to its own log, and the highest that it has proposed. Messages from terms below the committed one are
+// dropped.
 type fence struct {
 	committed, proposed uint64
 	// journaledTerm is the latest term whose dropped messages have been reported in the journal.
@@ -60,8 +61,8 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	return to.threads[g.env.Program.ThreadOf(m.Dest())]
 }
 
-// ensureFence reports whether t has committed a fence for the sender's term, or for a later term of the same worker. If
-// not, it proposes that fence.
+// ensureFence reports whether the leader t has committed the sender's term number, or a higher one, to its log. It must
+// do so before it accepts the sender's messages. If it has not, ensureFence proposes that log entry.
 func (t *simTerm) ensureFence(from *simTerm) bool {
 	sender := from.replica.w
 	f := &t.fences[sender.id]
@@ -77,7 +78,8 @@ func (t *simTerm) ensureFence(from *simTerm) bool {
 	return from.n <= f.committed
 }
 
-// fencesOut reports whether t drops the messages that were sent in the given term of another worker.
+// fencesOut reports whether the leader t must drop messages from the given term of another worker, because t knows of a
+// newer term of that worker.
 func (t *simTerm) fencesOut(from *simTerm) bool {
 	sender := from.replica.w
 	f := &t.fences[sender.id]

@@ -100,8 +100,8 @@ func (r *simReplica) start(preferred bool) (err error) {
 	return err
 }
 
-// stop stops the replica as a power failure would. All unsynced data is dropped to keep the run deterministic: how much
-// of it has been written depends on the timing of Pebble's goroutines.
+// stop stops the replica as a power failure would. It discards all unsynced data. Keeping the part that has reached the
+// disk would be nondeterministic, because that part depends on the timing of Pebble's goroutines.
 func (r *simReplica) stop() {
 	if r.node != nil {
 		r.node.Close()
@@ -109,7 +109,8 @@ func (r *simReplica) stop() {
 	if r.db != nil {
 		r.disk = r.disk.Crash(0, nil)
 		r.db.Stop(errors.New("the replica has stopped")) // so that Close does not flush
-		// An error does not matter, because the store's disk has been replaced.
+		// Ignore the error. The replica restarts from the crashed copy of the disk made above, which Close does not
+		// affect.
 		_ = r.db.Close()
 	}
 	r.db, r.node = nil, nil
@@ -153,8 +154,8 @@ func (r *simReplica) collect() {
 
 func (w *simWorker) happens(p float64) bool { return !w.g.repl.suspendFaults && w.g.sim.happens(p) }
 
-// maxReplicaDelay limits Faults.MaxDelay for the messages and disk jobs of replicas, in milliseconds. With delays near
-// the election timeout, no leader would last.
+// maxReplicaDelay caps the random delay (Faults.MaxDelay) of a replica's messages and disk jobs, in milliseconds.
+// Delays near the election timeout would cause constant elections.
 const maxReplicaDelay = 20
 
 func (w *simWorker) schedule(e replicaEvent) {

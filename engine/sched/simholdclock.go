@@ -8,8 +8,8 @@ import (
 )
 
 // A program can hold (freeze) the clock of a simulation and move it with Advance. Ticks, stream retries and timeouts
-// then wait for Advance. Microbatch topologies must keep running, however, as they do on a real cluster. When no thread
-// has work, the simulation therefore skips the waits of the microbatch runners.
+// then wait for Advance. Microbatch topologies also wait on timers, but must keep running, as they do on a real
+// cluster. When no thread has work, the simulation therefore ends their waits early, without moving the clock.
 
 // HoldAt sets the time of a simulation that has not started. From then on, only Advance moves the time.
 func (s *Sim) HoldAt(millis int64) {
@@ -19,7 +19,8 @@ func (s *Sim) HoldAt(millis int64) {
 	s.pass(millis)
 }
 
-// Release undoes HoldAt. Timers again fire whenever the simulation is idle, and the time of day is read from wall.
+// Release unfreezes the clock after HoldAt. Timers again fire whenever the simulation is idle. The given function
+// supplies the time of day.
 func (s *Sim) Release(wall func() int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -35,26 +36,26 @@ func (s *Sim) readWall() {
 	}
 }
 
-// stallLimit limits how often waits are skipped while no microbatch commits, so that a topology that always fails
-// cannot block a call forever.
+// stallLimit limits how often Sim.skipWaits fires the microbatch timers early without any microbatch committing.
+// Without it, a topology that always fails would be retried forever, and the client's call would never return.
 type stallLimit struct {
 	max, used int
 	committed int64 // the total number of committed microbatches at the last skip
 }
 
 const (
-	// waitStalls is the stallLimit of a call that waits for its answer.
+	// waitStalls is the stallLimit that applies while a client waits for an answer.
 	waitStalls = 200
 	// catchUpStalls is the stallLimit of one call of catchUp. It can be low, because the next call continues the work.
 	catchUpStalls = 5
 )
 
 // catchUp lets the microbatch topologies process their backlog, so that a program that polls a PState or a proxy sees
-// the result. It has an effect only after HoldAt or Release. The recovering flag is passed to skipWaits. catchUp
-// returns false if work remains after lastTurns turns.
+// the result. It has an effect only after HoldAt or Release. It returns false if work remains at the turn limit
+// (lastTurns). For the recovering flag, see skipWaits.
 func (s *Sim) catchUp(ctx context.Context, recovering bool) bool {
-	// Do not catch up in a call that an Async function makes to the cluster (inCall > 0). The outer call, which started
-	// that function, catches up later.
+	// inCall > 0 means that this is a nested client call, made from a topology's Async function. Leave the catching up
+	// to the outermost call.
 	if !s.hold && s.wall == nil || s.inCall > 0 || !s.hasMicrobatches() {
 		return true
 	}

@@ -75,7 +75,8 @@ func (s *Sim) betweenTurns(until time.Time, f func()) {
 	}
 }
 
-// The shows method runs a pending inspection request, if there is one. The caller holds the lock.
+// shows runs the function that betweenTurns is waiting to execute, if any. This lets another goroutine inspect a
+// running simulation. The caller must hold s.mu.
 func (s *Sim) shows() {
 	select {
 	case f := <-s.looks:

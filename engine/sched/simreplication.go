@@ -38,7 +38,8 @@ type simReplication struct {
 	layout  placement.Layout
 	workers []*simWorker
 	client  simClient
-	// blocked holds the messages that wait for a leader, for the end of a partition, or for a fence to be committed.
+	// blocked holds the messages that cannot be delivered yet. They wait for a leader, for a network partition to heal,
+	// or for the receiver to commit the sender's term (see simfence.go).
 	blocked []blockedMessage
 	// suspendFaults turns off random faults while the pool starts or stops.
 	suspendFaults bool
@@ -184,8 +185,8 @@ func (g *simPool) stopReplicas() {
 // replicaBurst is the largest number of steps that replicas take between two turns of threads.
 const replicaBurst = 12
 
-// stepReplicas lets replicas take steps that are due, and reports whether they did. If the all flag is set, they take
-// every such step. Otherwise the seed decides how many they take.
+// stepReplicas lets the replicas handle messages, disk jobs and timers that are due, and reports whether they handled
+// any. If the argument is true, they handle all of them. Otherwise the seed decides how many.
 func (s *Sim) stepReplicas(all bool) (stepped bool) {
 	var due []*simWorker
 	for left := -1; left != 0; left-- {

@@ -1,6 +1,6 @@
 package sched
 
-// splitReruns separates the reruns from the other faults that follow a turn.
+// splitReruns separates the faults of kind Rerun from the others.
 func splitReruns(faults []Fault) (reruns, others []Fault) {
 	for _, f := range faults {
 		if f.Kind == Rerun {
@@ -12,7 +12,8 @@ func splitReruns(faults []Fault) (reruns, others []Fault) {
 	return reruns, others
 }
 
-// rerun injects reruns after a turn of the thread has finished.
+// rerun injects Rerun faults, which make tasks process their latest records again. It is called after the thread's turn
+// has finished.
 func (t *simThread) rerun(faults []Fault) {
 	for _, f := range faults {
 		t.g.wentWrong(f.Task, 0, nil)
@@ -21,8 +22,8 @@ func (t *simThread) rerun(faults []Fault) {
 	}
 }
 
-// finishRerun runs the events that a Rerun fault has started. It is called before a call returns to the program, so
-// that the program's next read sees their effects even if no further append follows.
+// finishRerun runs the events that a Rerun fault has started. It runs at the end of each client operation, so that the
+// program's next read sees the effects of the reprocessed records.
 func (s *Sim) finishRerun() {
 	if !s.reran || s.inCall > 0 {
 		return

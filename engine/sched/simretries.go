@@ -34,7 +34,7 @@ func (s *Sim) Finish() {
 		return
 	}
 	plan, began := s.Plan, s.now
-	// Suspend the plan, because further random faults could delay the retries indefinitely.
+	// Turn off fault injection, because further random faults could delay the retries indefinitely.
 	if !s.Ordered {
 		s.Plan = nil
 		defer func() { s.Plan = plan }()
@@ -46,7 +46,8 @@ func (s *Sim) Finish() {
 }
 
 // AwaitRetries advances the time until every record has been processed, and reports whether it succeeded. It gives up
-// three simulated minutes after the last fault. After HoldAt, it skips waits instead of advancing the time.
+// three simulated minutes after the last fault. If HoldAt has frozen the clock, it ends waits early (see skipWaits)
+// instead of advancing the time.
 func (s *Sim) AwaitRetries() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -28,7 +28,8 @@ type simTerm struct {
 // proposal is a batch that a leader has appended to its log.
 type proposal struct {
 	n uint64
-	// batch is the encoded batch to copy to the cluster's store after the commit. It is nil if the proposal is a fence.
+	// batch is the encoded batch to copy to the cluster's store after the commit. It is nil if the proposal only
+	// records another worker's term (see simfence.go).
 	batch []byte
 	// thread is the thread whose turn wrote the batch.
 	thread int
@@ -36,7 +37,7 @@ type proposal struct {
 	firstEntry int64
 }
 
-// proposalKey holds the number of the last proposal in a store.
+// proposalKey is the storage key for the number of the last proposal that a store has applied.
 var proposalKey = storage.GroupKey("simulated proposal")
 
 var errTermOver = fmt.Errorf("%w (%w)", task.ErrCrashed, storage.ErrUnsure)
@@ -127,10 +128,10 @@ func (t *simTerm) open() (threads []*task.Thread, err error) {
 			return threads, err
 		}
 		if threads = append(threads, th); g.repl.starting {
-			// While the module starts, the program already has the current options, so they need not be reloaded.
+			// Skip reloading the options during the module's launch, when they are already current.
 			continue
 		}
-		// If the cluster's store has stopped, the thread's next turn reports that.
+		// Ignore ErrBroken, which means that the cluster's store has stopped. The thread's next turn reports it.
 		if err := th.ReloadOptions(); err != nil && !errors.Is(err, storage.ErrBroken) {
 			return threads, err
 		}
@@ -163,7 +164,8 @@ func (t *simTerm) end() {
 	}
 }
 
-// propose appends a batch to the log, and calls done when the batch is committed. The callback must not call a Node.
+// propose appends a batch to the Raft log. The callback runs when the batch is committed, and must not call methods of
+// replica.Node.
 func (t *simTerm) propose(p proposal, batch []byte, done func()) {
 	w, node := t.replica.w, t.replica.node
 	w.lastProposal++
@@ -202,8 +204,8 @@ func (t *simTerm) deferCall(f func()) func() {
 	}
 }
 
-// Commit implements storage.Committer for the writes that open and close threads. It blocks, so turns use
-// simThread.commit instead.
+// Commit implements storage.Committer. It blocks until the batch is committed, so it is used only while threads open
+// and close. Ordinary turns use the non-blocking simThread.commit.
 func (t *simTerm) Commit(batch []byte) error {
 	return t.await(func(done func()) { t.propose(proposal{batch: bytes.Clone(batch)}, batch, done) })
 }
@@ -272,8 +274,8 @@ func (t *simThread) finish(err error) (r turnResults) {
 	return r
 }
 
-// commit is like commitTurn, but does not block: the thread waits for the quorum while the simulation continues. The
-// arguments first and last delimit the turn's journal entries.
+// commit replicates the batch of the thread's turn without blocking: the thread waits for the quorum while the
+// simulation continues. The two numbers delimit the turn's journal entries.
 func (t *simThread) commit(b *storage.Batch, first, last int64) {
 	g, term := t.g, t.term
 	t.waits = true

@@ -53,8 +53,8 @@ func (g *simPool) trackWatch(m task.Message) task.Message {
 	return m
 }
 
-// rewatch re-registers the watches that a thread lost in a crash. It bypasses the inbox, because the simulation runs no
-// further turns if the program only reads its proxy.
+// rewatch re-registers the watches that a thread lost in a crash. It calls the thread directly instead of sending
+// messages. A message might never be handled, because a program that only reads its proxy causes no further turns.
 func (g *simPool) rewatch(th *task.Thread) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if w := g.watches[id]; w.lost && g.env.Program.ThreadOf(w.watch.Task) == th.ID {

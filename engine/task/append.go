@@ -57,8 +57,8 @@ func (t *Task) append(m *Append) {
 	}
 }
 
-// handleRetry answers m and returns true if an earlier attempt of the same append may have stored the record. The
-// caller must then not store the record again.
+// isRetry reports whether m repeats an earlier append that may already have stored the record. If so, it also takes
+// care of answering m, and the caller must not store the record again.
 func (t *Task) isRetry(d *depot.Partition, m *Append) bool {
 	offset, stored, err := d.Receipt(m.ID)
 	switch {
@@ -68,7 +68,8 @@ func (t *Task) isRetry(d *depot.Partition, m *Append) bool {
 		return false
 	case m.Level != FullAck:
 		t.th.answer(m.Reply, Acks{}, nil)
-	// Report the outcome as unknown, because a NoRetry source marks a record as processed before processing it.
+	// The record is stored, but there is no way to know whether it was processed: a NoRetry source marks a record as
+	// done before it starts processing.
 	case t.runsAtMostOnce(m.Depot):
 		t.th.answer(m.Reply, nil, fmt.Errorf("%w, but it may not have been processed: the first response was lost, and a "+
 			"source of the depot uses NoRetry", ErrStored))

@@ -7,7 +7,7 @@ type backlog struct {
 	in    map[int]bool
 }
 
-// The behind method adds a source to the backlog. The source stays there until it has caught up.
+// behind adds src, which has fallen behind its depot, to the backlog. The source stays there until it has caught up.
 func (s *stream) behind(src *source) {
 	if s.backlog.in[src.index] {
 		return

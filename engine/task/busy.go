@@ -35,8 +35,8 @@ func (b Busy) String() string {
 	return s
 }
 
-// The doing type publishes a thread's current event, so that other goroutines can identify an event that blocks the
-// thread.
+// doing records what a thread is doing: its current event. Other goroutines read it to identify an event that blocks
+// the thread.
 type doing struct {
 	// packed holds four numbers, from the high bits down: the task (12 bits), the task of the event's root (12 bits),
 	// the topology index plus one (16 bits) and the source index (24 bits).
@@ -53,7 +53,7 @@ func (d *doing) begin(task int, p *topologyBase, r Root) {
 	d.offset.Store(r.Key.Offset)
 }
 
-// busy unpacks the event and resolves its names.
+// busy decodes the thread's current event, and looks up the names of its topology and depot in p.
 func (d *doing) busy(p *Program) Busy {
 	w := d.packed.Load()
 	b := Busy{Task: int(w >> 52)}

@@ -22,8 +22,8 @@ const CatalogVersion = 5
 // that run an earlier release must be able to read the stored catalogs.
 const StoredCatalogVersion = 4
 
-// EncodeCatalog appends a program's catalog, for a reader that supports versions up to version. A
-// version below 1 means 1.
+// EncodeCatalog appends a program's catalog to b. The version argument is the newest format that the reader supports.
+// Values below 1 are treated as 1.
 func EncodeCatalog(b []byte, p *Program, version int) []byte {
 	version = min(max(version, 1), CatalogVersion)
 	w := &wire{p: p, b: b}

@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
 )
 
-// noObjects resolves no names, because the code compiled here uses none.
+// noObjects is a dataflow.Names without any depots or PStates. The dataflow in these tests refers to none.
 type noObjects struct{ dataflow.Names }
 
 func (noObjects) Object(string) (o dataflow.Object, ok bool) { return o, false }
@@ -47,11 +47,11 @@ func hashing(t testing.TB) *Program {
 
 // everyKind returns one message of each kind, with its expected behavior.
 //
-// The does field lists the message's properties: whether it can be encoded, has a reply, may store data, is handed over
-// in an update without a waiting caller, refers to an object by index, is sent by other modules, is sent by tasks, or
-// is an event whose loss fails its record.
+// In each entry, the field named "does" lists the properties that the message should have, such as whether it can be
+// encoded, expects a reply, or may store data.
 //
-// breaksAt lists where the network may lose the message.
+// The breaksAt field lists the senders whose message the network may lose: "outside" is a client, and "far" is a task
+// on another thread.
 func everyKind(t testing.TB, p *Program) []struct {
 	m              Message
 	does, breaksAt string

@@ -22,9 +22,9 @@ type coordinator struct {
 	rounds int
 	// blocks counts the Batches that have started.
 	blocks int
-	// last holds each task's latest report, to detect duplicates.
+	// last holds the latest Done message from each task, to detect duplicates.
 	last map[int]*Done
-	// send sends a message, and result receives a query's result.
+	// These callbacks send a message to a task, and deliver a query's result.
 	send   func(m Message)
 	result func(v any)
 }
@@ -42,8 +42,8 @@ func (l *coordinator) begin(root Root) {
 	l.trees, l.last = map[int]*tree{}, map[int]*Done{}
 }
 
-// Key.Source holds the round number in its low bits, and the number of the round's Batch (or 0) in
-// its high bits.
+// In microbatches and queries, Root.Key.Source identifies a round. The bits below blockShift hold the round's number.
+// The higher bits hold the number of the round's Batch block, or 0 outside a Batch.
 const blockShift = 32
 
 func blockOf(r Root) int { return r.Key.Source >> blockShift }
@@ -133,8 +133,8 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 			tasks = append(tasks, l.root.Task)
 		case p == dataflow.AtZero:
 			tasks = append(tasks, 0)
-		// Include only the tasks that can have buffered rows: the origin, and the tasks that have reported an event. No
-		// report is outstanding, because all earlier rounds are complete.
+		// Include only the tasks that can have buffered rows: the task that started the query, and those that have
+		// reported running one of its events. All reports have arrived, because the earlier rounds are complete.
 		case needsRows && isQuery:
 			tasks = slices.AppendSeq(append(tasks, l.root.Task), maps.Keys(l.last))
 		default:
@@ -147,7 +147,8 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 	return slices.Compact(tasks)
 }
 
-// runsOnTask reports whether a piece of a Batch's plan (batch.Piece) with the placement p runs on the given task.
+// runsOnTask reports whether the given task runs a batch.Piece. p describes where the piece must run, for example only
+// on task 0.
 func runsOnTask(p dataflow.Place, task int, root Root) bool {
 	switch p {
 	case dataflow.AtCall:
@@ -280,7 +281,8 @@ func (f *flow) pack(root Root, from int, b *dataflow.Block, put, task int, row [
 	f.packed++
 }
 
-// maxUnsent is the number of unsent rows and hops at which an event yields, if it can.
+// maxUnsent limits the rows and hops that wait to be sent. An event that reaches the limit yields, if it can, so that
+// they are sent before it produces more.
 const maxUnsent = 10_000
 
 func (h *host) shouldYield() bool { return h.flow.packed+len(h.p.hops) >= maxUnsent }

@@ -8,22 +8,23 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// This file reports a thread's events to the cost meter, Env.Cost. The meter charges each event to an operation, such
-// as the processing of one record or one query. Callers must check that Env.Cost is not nil.
+// This file reports a thread's events to the cost meter, Env.Cost. The meter adds up costs per operation, such as the
+// processing of one record or one query. Callers must check that Env.Cost is not nil.
 
-// These types are the keys under which the meter stores operations. They are plain values, so that every thread that
-// runs an event of an operation can compute the same key.
+// These types are the keys under which the cost meter accumulates the cost of a record or a query. They are plain
+// values, so that every thread that takes part can compute the same key.
 type (
-	// recordID identifies the processing of a depot record. It counts as one operation, however many stream topologies
-	// read the record. The source field is set only for a mirror, to distinguish the mirror partitions that one task
+	// recordID identifies a depot record to the cost meter. The costs of all stream topologies that read the record are
+	// added together. The source field is set only for a mirror, to distinguish the mirror partitions that one task
 	// reads.
 	recordID struct {
 		module              string
 		depot, task, source int
 		offset              int64
 	}
-	// treeID is the key by which the events of an event tree find their operation. Each attempt of a record and each
-	// query has its own treeID. A microbatch topology needs only one, because it runs one source at a time.
+	// treeID identifies an event tree to the cost meter, so that each event is charged to the right record or query.
+	// Each attempt of a record and each query has its own treeID. A microbatch topology needs only one, because it runs
+	// one source at a time.
 	treeID struct {
 		module string
 		root   Root
@@ -46,8 +47,8 @@ func (p *topologyBase) treeID(root Root) treeID {
 	return treeID{p.t.th.env.Program.Name, root}
 }
 
-// startRecord charges the event tree root to the operation of record r. It creates the operation unless another
-// topology or an earlier attempt has done so.
+// startRecord makes the cost meter charge the events of the given event tree to record r. All topologies and retries
+// that process r share one total.
 func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env := s.t.th.env
 	id := recordID{module: env.Program.Name, depot: src.Depot, task: s.t.ID, offset: r.Offset}
@@ -66,14 +67,14 @@ func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env.Cost.Name(s.treeID(root), op)
 }
 
-// startSource creates the cost operation for one source of a microbatch. The record count starts at 0, and grows as
-// records are read.
+// startSource starts measuring the cost of one source of a microbatch. The number of records starts at 0, and grows as
+// they are read.
 func (m *microbatch) startSource(root Root, src *Source) {
 	env := m.t.th.env
 	env.Cost.Name(m.treeID(root), env.Cost.Start(env.Program.Name, env.Program.Depots[src.Depot].Name+" microbatch", 0))
 }
 
-// startQuery begins the operation of a query. A nested query is part of its caller's operation.
+// startQuery starts measuring the cost of a query. The cost of a nested query is charged to its caller.
 func (q *query) startQuery(root Root, m *Ask) {
 	env := q.t.th.env
 	op := env.Cost.Claim(callID{env.Program.Name, q.index, m.From})

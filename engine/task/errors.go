@@ -23,11 +23,11 @@ var (
 	ErrMigration = depot.ErrMigration
 )
 
-// AppendOutcome reports whether the record of a failed append is in its depot. known is false if the outcome is
-// unknown.
+// AppendOutcome reports whether an append that failed with err stored its record nevertheless. The second result is
+// false if this cannot be determined.
 func AppendOutcome(err error) (kept, known bool) {
 	switch {
-	// Test ErrNotStored first, because such an error can also wrap a Failure from the depot's migration.
+	// Test ErrNotStored before Failure. If the depot's migration rejects the record, the error matches both.
 	case errors.Is(err, ErrNotStored):
 		return false, true
 	// A topology's Failure implies that the record was stored, because topologies process only stored records.

@@ -36,7 +36,8 @@ func (m *ExportDepot) run(t *Task) {
 	}
 	page := Followed{Next: min(m.To, m.From+exportItems)}
 	var err error
-	// Limit the page only if the range is valid. For an invalid range, Read returns an error that explains the problem.
+	// Cut the page off at exportBytes, but only if the offsets are valid. Invalid offsets are passed to Read unchanged,
+	// which reports them.
 	if d.Start() <= m.From && m.From < page.Next && page.Next <= d.End() {
 		var next int64
 		if next, err = d.Upto(m.From, page.Next, exportBytes); next > m.From {
@@ -96,7 +97,8 @@ func (m *ExportPState) fields(w *wire) {
 	w.list(&m.After)
 }
 
-// values returns the page as a list: More, and then the path, the value and InSet of each entry.
+// values flattens the page to a list for sending. The list starts with page.More, followed by three elements for each
+// entry: its Path, Value and InSet.
 func (page EntryPage) values() []any {
 	vs := append(make([]any, 0, 1+3*len(page.Entries)), page.More)
 	for _, e := range page.Entries {

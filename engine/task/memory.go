@@ -18,9 +18,9 @@ type Memory struct {
 	Input int
 }
 
-// rowBudget returns the cache budget of the thread's PState partitions. Up to a quarter is divided into equal reserves,
-// one per partition, and the rest is shared. A partition needs its reserve because it cannot evict the rows of other
-// partitions, which might fill the whole shared budget.
+// rowBudget returns the row cache budget of the thread's PState partitions. Most of it is shared, but up to a quarter
+// is reserved in equal parts for the individual partitions. Without a reserve, a partition might get no cache at all,
+// because it cannot evict the rows of other partitions.
 func (e *Env) rowBudget() pstate.Budget {
 	if e.Memory.Rows == 0 {
 		return pstate.NewBudget(pstate.SharedBytes, pstate.OwnBytes, e.Memory.Encoded)

@@ -16,7 +16,8 @@ func MayBeLost(p *Program, sender int, m Message) bool {
 	return outside && ReplyOf(m) != nil
 }
 
-// CopyMessage returns a copy of a message, made by encoding and decoding it. The copy's answer goes to reply.
+// CopyMessage returns a copy of a message, made by encoding and decoding it. The answer to the copy goes to the given
+// Reply.
 func CopyMessage(p *Program, m Message, reply Reply) (Message, error) {
 	if kept := withReferences(m); kept != nil {
 		return kept, nil

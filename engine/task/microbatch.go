@@ -41,9 +41,9 @@ type microbatch struct {
 	shares []sourceCursor
 	runner *runner // nil except on task 0
 
-	// root identifies the task's current attempt.
+	// root identifies the microbatch attempt that this task is taking part in.
 	root Root
-	// step is the phase of that attempt on this task.
+	// step is the phase that the current attempt has reached on this task.
 	step attemptPhase
 	// tries counts the failed attempts that preceded the current one.
 	tries int
@@ -52,13 +52,13 @@ type microbatch struct {
 	primeReply Ready
 	// staged tracks the writes that are stored but not yet applied.
 	staged staged
-	// allApplied is true if this turn applies the last staged row. needsRefresh is true if the rows were staged before
-	// the thread restarted, so that the PStates' in-memory state does not reflect them.
+	// allApplied is true if this turn moves the last staged row to the live data. needsRefresh is true if the rows were
+	// staged before the thread restarted, which means that the PStates' in-memory state does not include them.
 	allApplied, needsRefresh bool
 	// deferredPrime is a priming request that is waiting for records from a mirror.
 	deferredPrime *Phase
-	// The notified flag is true if the task has notified the runner of records that arrived since the attempt started.
-	// notifyAcked is true once the runner has acknowledged the notification.
+	// These flags track the notification with which the task tells the runner about new records. The first is set once
+	// it has been sent during this attempt, and the second once the runner has acknowledged it.
 	notified, notifyAcked bool
 	// notifySeq numbers the notifications, so that stale acknowledgements are ignored.
 	notifySeq int64
@@ -110,7 +110,8 @@ func openMicrobatch(t *Task, index int) (*microbatch, error) {
 	return m, nil
 }
 
-// touch registers the topology to be flushed and settled at the end of the turn.
+// touch marks the topology as active in this turn, so that the thread calls its flush and settle methods when the turn
+// ends.
 func (m *microbatch) touch() {
 	if !m.active {
 		m.active = true
@@ -118,8 +119,8 @@ func (m *microbatch) touch() {
 	}
 }
 
-// The came method is called when a source depot receives a record. It notifies the runner, and makes this turn store
-// the source's start offset if that offset is still unsaved.
+// came handles the arrival of a record in a source depot. It notifies the runner that there is work. It also marks the
+// topology as active, so that this turn stores the source's start offset if it is still unsaved.
 func (m *microbatch) came() {
 	m.touch()
 	if !m.notified {
@@ -187,7 +188,7 @@ func (m *microbatch) page(p *Page) {
 	m.t.th.reads.drop(p.Read)
 }
 
-// The done method passes a completion report to the runner.
+// done passes a task's report of finished events to the runner.
 func (m *microbatch) done(d *Done) {
 	m.touch()
 	m.runner.report(d)
@@ -301,8 +302,8 @@ func (m *microbatch) run(root Root, id uint64, cause int64, at dataflow.Pos, f f
 	h.end()
 }
 
-// MostChanged limits the rows that a microbatch can change on one task, because they stay in memory
-// until the commit. Tests lower it.
+// MostChanged is the maximum number of PState rows that a microbatch can change on one task. The limit exists because
+// changed rows stay in memory until the commit. Tests lower it.
 var MostChanged = 2_000_000
 
 func (m *microbatch) fits() error {

@@ -16,7 +16,8 @@ import (
 type bisection struct {
 	on   bool
 	over bool // the search has finished for this microbatch
-	// The failing record's index is in [from, to). The current attempt covers [from, upto).
+	// These are indexes of records. The failing record is known to be in the range [from, to), and the current attempt
+	// tests the subrange [from, upto).
 	from, to, upto int64
 	only           string // a description of the record, if the attempt covers exactly one
 	found          string
@@ -53,8 +54,8 @@ func (h *bisection) recordOutcome(failed bool) {
 	}
 }
 
-// setTaskRange restricts p to those records of p.Task that the current attempt covers. counts holds the record count of
-// each task.
+// setTaskRange sets p.From and p.To to the records of p.Task that the current bisection attempt should process.
+// counts[i] is the number of records on task i.
 func (h *bisection) setTaskRange(p *Phase, counts []int64) {
 	base := int64(0)
 	for _, n := range counts[:p.Task] {
@@ -65,8 +66,8 @@ func (h *bisection) setTaskRange(p *Phase, counts []int64) {
 	p.To = min(max(h.upto-base, p.From), counts[p.Task])
 }
 
-// maybeBisect starts a bisection after repeated event failures. It does nothing if a journal is being recorded, because
-// the journal already shows the failing record.
+// maybeBisect starts a search for the failing record if the microbatch's dataflow has failed repeatedly. It does
+// nothing if a journal is being recorded, because the journal already shows the failing record.
 func (r *runner) maybeBisect() {
 	if r.eventFailures >= failuresBeforeReport && r.records > 0 && !r.bisection.on && !r.bisection.over &&
 		r.m.t.th.env.Journal == nil {
@@ -85,7 +86,8 @@ func (r *runner) endBisectionAttempt(failed bool) {
 
 // withCulprit adds the record that the bisection found to a failure's message.
 func (r *runner) withCulprit(why *Failure) *Failure {
-	// The message already names the record, or the bisection found none and the string is empty.
+	// Leave the message unchanged if it already names the record. This check also passes if no record was found,
+	// because the description is then empty.
 	if strings.Contains(why.Text, r.bisection.found) {
 		return why
 	}
@@ -94,8 +96,8 @@ func (r *runner) withCulprit(why *Failure) *Failure {
 	return &out
 }
 
-// narrow restricts the attempt to the range in p. If exactly one record remains, it returns a
-// description of that record.
+// narrow restricts this task to the subset of its records that p selects during a search for a failing record. If the
+// subset is a single record, it returns a description of that record.
 func (m *microbatch) narrow(p *Phase) (only string) {
 	base, some := int64(0), int64(0)
 	for i := range m.shares {

@@ -5,8 +5,10 @@ import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 // This file defines the messages that a microbatch runner exchanges with its tasks and with
 // clients.
 
-// Phase is the runner's request that a task run a phase of an attempt. A Phase with Step == resting has another
-// meaning: it acknowledges the task's notification (see Ready) with the same Root.
+// Phase is the message with which the runner asks a task to run one phase of a microbatch attempt.
+//
+// With Step == resting, it is instead an acknowledgement: the runner has received the task's notification (a Ready
+// message) that had the same Root.
 type Phase struct {
 	Task  int
 	Root  Root
@@ -15,7 +17,8 @@ type Phase struct {
 	// Again is true if the microbatch may have been attempted before. The task must then use
 	// exactly the same records.
 	Again bool
-	// Part restricts the attempt to the task's records with indexes in [From, To). See bisection.
+	// If Part is set, the task processes only its records with indexes in [From, To). The runner uses this to search
+	// for a failing record; see bisection.
 	Part     bool
 	From, To int64
 }
@@ -81,8 +84,8 @@ type Pause struct {
 // Progress requests a microbatch topology's progress on a task. The answer has type Progressed.
 type Progress struct {
 	Task, Topology int
-	// Over is the ID of the last microbatch that the sender knows to be committed. It is sent because the task may not
-	// have learned of that commit.
+	// Over is the ID of the last microbatch that the sender knows to be committed. The task needs it to report current
+	// progress, because the task itself may not have learned of that commit yet.
 	Over  int64
 	Reply Reply
 }

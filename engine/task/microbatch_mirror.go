@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 )
 
-// A microbatch topology fetches from a mirror's partitions in the same way as a stream topology. It
-// buffers the records until their microbatch commits, so that every attempt sees the same ones.
+// A microbatch topology reads a mirror (another module's depot) by fetching records from that module, as a stream
+// topology does. It buffers the records until their microbatch commits, so that every attempt sees the same records.
 
 // mirrorReader reads one partition of a mirrored depot for a source of a microbatch topology.
 type mirrorReader struct {
@@ -96,7 +96,7 @@ func (m *microbatch) openMirror(i int, src *Source) error {
 	return nil
 }
 
-// pull asks the other module for the next records.
+// pull requests the next records for the cursor m.shares[n] from the module that owns the mirrored depot.
 func (m *microbatch) pull(n int) {
 	th, s := m.t.th, &m.shares[n]
 	f := s.mirror
@@ -117,7 +117,7 @@ func (m *microbatch) pull(n int) {
 	}})
 }
 
-// The pulled method buffers the records fetched from a mirror.
+// pulled handles the response to pull, by buffering the records fetched from the mirrored depot.
 func (m *microbatch) pulled(p *Pulled) {
 	th, f := m.t.th, m.shares[p.Slot].mirror
 	if p.Start != th.start {

@@ -8,9 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// sourceCursor is a microbatch topology's progress in one depot partition on a task. The last microbatch that took
-// records from the partition has the number id, and took the offsets [from, to). Every attempt of that microbatch uses
-// the same range.
+// sourceCursor is a microbatch topology's progress in one depot partition on a task. It holds the ID of the last
+// microbatch that took records from the partition, and the range of their offsets, [from, to). Every attempt of that
+// microbatch uses the same range.
 type sourceCursor struct {
 	*Source
 	depot recordSource // nil if the depot has no partition on this task
@@ -22,7 +22,7 @@ type sourceCursor struct {
 	id       int64
 	from, to int64
 	changed  bool // modified since it was last stored
-	// If bisecting is set, the attempt covers only the offsets [first, end).
+	// During a search for a failing record (see bisection), the attempt covers only the offsets [first, end).
 	bisecting  bool
 	first, end int64
 	// ticks counts the ticks that no microbatch has consumed.
@@ -38,8 +38,8 @@ type recordSource interface {
 	Upto(from, to int64, bytes int) (int64, error)
 }
 
-// A microbatch reads at most takeBytes from each partition, and one event reads at most eachBytes. Both read at least
-// one record, however large it is.
+// takeBytes limits how much a microbatch reads from each depot partition, and eachBytes how much a single event reads.
+// At least one record is always read, even if it exceeds the limit.
 const (
 	takeBytes = 16 << 20
 	eachBytes = 1 << 20
@@ -139,8 +139,9 @@ func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
 	if s.mirror != nil && records > 0 {
 		rs, _ := s.mirror.Records(from, to)
 		records = int64(len(rs))
-		// If fetching has paused, request another microbatch. The task frees these records and resumes fetching when it
-		// learns that they are committed, and it may learn that only when the next microbatch starts.
+		// If fetching from the mirror has paused, report that more records are waiting, so that the runner starts
+		// another microbatch. Fetching resumes only when the task learns that its buffered records are committed, and
+		// it may not learn that until the next microbatch starts.
 		more = !s.mirror.asking
 	}
 	return records, more || s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()

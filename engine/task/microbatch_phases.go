@@ -136,14 +136,15 @@ func (m *microbatch) restartFailure() *Failure {
 // apply makes a committed attempt's writes visible, and starts moving them from the staging area to the PStates. If the
 // task has restarted since it prepared, the writes exist only in the staging area.
 func (m *microbatch) apply(p *Phase) {
-	// The attempt is already applied, so only answer the repeated request. The next attempt may start in this same
-	// turn.
+	// This is a repeated request for an attempt that the task has already applied. Answer it without changing any
+	// state, because the next attempt may start in this same turn.
 	if p.Root == m.root && m.step == resting {
 		m.answer(p, Ready{})
 		return
 	}
 	if m.root.Key != p.Root.Key && !(m.staged.any() && m.staged.of == attemptOf(p.Root)) {
-		// Discard the state of a later attempt, which the runner forgot when it restarted.
+		// The task has moved on to a later attempt, but the runner has restarted and no longer knows about that
+		// attempt. Discard its state.
 		m.abandon()
 	}
 	m.root = p.Root // adopt the runner's Root, which changes if the runner restarts
@@ -159,7 +160,7 @@ func (m *microbatch) apply(p *Phase) {
 	m.applyStaged(p)
 }
 
-// applyStaged applies the next staged row.
+// applyStaged moves the next staged row, which holds about 1 MB of the microbatch's writes, to the PStates.
 func (m *microbatch) applyStaged(p *Phase) {
 	if p.Root != m.root || m.step != applying || m.allApplied {
 		return
@@ -171,9 +172,8 @@ func (m *microbatch) applyStaged(p *Phase) {
 			m.answer(p, Ready{Fail: failureOf(m.Name, err)})
 			return
 		}
-		// Normally, apply one staged row per turn, while readers see the complete writes in memory. After a restart,
-		// those writes are gone from memory, so apply all rows at once to keep readers from seeing a partial
-		// microbatch.
+		// Normally, stop after one staged row per turn. Readers still see the whole microbatch, because its writes are
+		// also in memory. After a restart they are not, so apply all rows in this turn.
 		if m.needsRefresh = len(m.wrote) == 0; !m.needsRefresh {
 			break
 		}

@@ -21,7 +21,8 @@ type runner struct {
 	step  attemptPhase
 	tries int      // failed attempts of this microbatch
 	why   *Failure // the latest failure
-	// unreportedFailures counts the attempts in which an event failed since the last call of failWaiters.
+	// unreportedFailures counts the attempts whose dataflow has failed since waiting clients were last sent an error
+	// (see failWaiters).
 	unreportedFailures int
 	// eventFailures counts the attempts of the current microbatch in which an event failed.
 	eventFailures int
@@ -31,7 +32,8 @@ type runner struct {
 	answered []bool
 	// pendingTasks is the number of tasks that have not yet completed the current phase.
 	pendingTasks int
-	// starts[i] is the Ready.Start of task i at the beginning of the attempt. A different value indicates a restart.
+	// starts[i] identifies the run of task i's thread when the attempt began. If the task later reports a different
+	// Ready.Start, it has restarted.
 	starts []uint64
 	// wrote[i] is true if task i has writes to apply.
 	wrote []bool
@@ -57,8 +59,8 @@ type runner struct {
 	pausing []*Pause
 }
 
-// newRunner returns a runner that first resends the last decision, which some tasks may not have
-// received.
+// newRunner returns the runner of a microbatch topology. The runner starts by resending its last commit decision, which
+// some tasks may not have received.
 func newRunner(m *microbatch, done decision) *runner {
 	n := m.t.th.env.Program.Tasks
 	r := &runner{
@@ -123,8 +125,8 @@ func (r *runner) schedule(wait int64) {
 	}
 }
 
-// rest enters the resting phase. It schedules the next attempt if records are waiting, and sets the
-// timer for an empty microbatch.
+// rest puts the runner in the idle state between attempts. It schedules the next attempt if records are waiting. It
+// also sets the timer that runs an empty microbatch if no records arrive.
 func (r *runner) rest(wait int64) {
 	th := r.m.t.th
 	r.step = resting
@@ -139,7 +141,7 @@ func (r *runner) rest(wait int64) {
 	}
 }
 
-// idle runs an empty microbatch if none has started for EmptySleep.
+// idle starts a microbatch without records if no microbatch has started within the EmptySleep interval.
 func (r *runner) idle() {
 	th := r.m.t.th
 	r.idleAt = 0
@@ -173,7 +175,7 @@ func (r *runner) begin() {
 	}
 }
 
-// startPhase asks the tasks to run a phase. Only tasks with writes take part in applying.
+// startPhase asks the tasks to run a phase. The applying phase involves only the tasks that have written something.
 func (r *runner) startPhase(s attemptPhase) {
 	// Abandon an uncommitted attempt while draining for an update. The updated module retries the microbatch.
 	if r.m.t.th.retiring && s < deciding {
@@ -427,8 +429,8 @@ func (r *runner) checkDeadline() {
 		r.failAttempt(&Failure{Topology: r.m.Name, Cause: CauseTimeout, Text: fmt.Sprintf(
 			"the attempt made no progress for %v: an event is still running, or an event or its acknowledgment was lost",
 			time.Duration(r.m.opt.Timeout)*time.Millisecond)})
-		// Report repeated timeouts to waiting clients if the module runs in a single process. No message can be lost
-		// there, so the cause must be an attempt that never ends.
+		// In a single process, a timeout cannot be caused by a lost message. Repeated timeouts there mean that the
+		// attempt never ends, so report them to the waiting clients.
 		if r.timeouts++; r.timeouts >= failuresBeforeReport && th.env.InlineQueries && th.env.Transport == nil {
 			r.failWaiters()
 		}

@@ -69,7 +69,7 @@ func (r *runner) handleProcessed(m *Processed) {
 	slices.SortStableFunc(r.waiting, func(a, b *Processed) int { return cmp.Compare(a.N, b.N) })
 }
 
-// The owed method removes and returns the unanswered requests.
+// owed removes and returns the client requests that the runner has not answered yet.
 func (r *runner) owed() []Message {
 	var out []Message
 	for _, w := range r.waiting {

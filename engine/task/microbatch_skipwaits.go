@@ -1,8 +1,8 @@
 package task
 
-// skipWait makes the runner's next timer due now, and reports whether there was such a timer. The backoff after a
-// failed microbatch is skipped only if retry is true. The timeout of a running attempt is triggered only if timeOut is
-// true.
+// skipWait makes the runner's next timer fire now, and reports whether there was one. Two timers are included only on
+// request: the retry flag includes the backoff after a failure, and the timeOut flag includes the timeout of a running
+// attempt.
 func (r *runner) skipWait(retry, timeOut bool) bool {
 	th := r.m.t.th
 	switch {
@@ -43,8 +43,9 @@ func (th *Thread) CommittedMicrobatches() (n int64) {
 	return n
 }
 
-// SkipMicrobatchWaits makes the timers of the microbatch topologies due now, and reports whether there were any. It
-// lets microbatches run while a simulation's clock is stopped. For retry and timeOut, see skipWait.
+// SkipMicrobatchWaits makes the timers of the microbatch topologies fire now, and reports whether there were any. It
+// lets microbatches run while a simulation's clock is stopped. The two flags also include retry backoffs and attempt
+// timeouts.
 func (th *Thread) SkipMicrobatchWaits(retry, timeOut bool) (skipped bool) {
 	for m := range th.microbatches {
 		if m.fetchNow() {

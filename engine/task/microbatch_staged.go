@@ -11,7 +11,8 @@ import (
 // applied to the PStates once all tasks have staged theirs and the runner has committed. Each
 // staged row holds a sequence of storage writes, tagged with the attempt that made them.
 
-// stagedBytes is the approximate size of a staged row. A turn applies one row.
+// stagedBytes is the approximate size of a staged row, which packs many of a microbatch's writes. Each turn applies one
+// such row.
 const stagedBytes = 1 << 20
 
 // attempt identifies an attempt of a microbatch. ID increases with each commit, and Version with

@@ -10,29 +10,29 @@ import (
 
 // modules lists the modules that scripts can launch. Each reads the depot "*in" and keeps counts in the PState "$$n".
 var modules = map[string]func(*Setup, *Topologies){
-	// Local counts on the record's own task.
+	// The module "Local" counts each record on the task that stored it.
 	"Local": counting(),
-	// Hop counts on task 1.
+	// The module "Hop" moves each record to task 1 and counts it there.
 	"Hop": counting(DirectPartition(1)),
-	// Door fails all records until it receives the record "open".
+	// The module "Door" fails all records until it receives the record "open".
 	"Door": counting(
 		LocalSelect("$$n", Key("open")).Out("*open"),
 		If(And(ops.NotEq("*k", "open"), ops.IsNil("*open")), Throw("the door is closed"))),
-	// Call moves to task 1 and calls an Async function that fails for "bad".
+	// The module "Call" moves to task 1 and calls an Async function that fails for the record "bad".
 	"Call": counting(DirectPartition(1), Async(func(_ context.Context, k string) (string, error) {
 		if k == "bad" {
 			return "", errors.New("refused")
 		}
 		return k, nil
 	}, "*k").Out("*answer")),
-	// The module Once is like the module Hop, but its source does not retry.
+	// The module "Once" is like "Hop", but its source does not retry.
 	"Once": func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
 		s := topologies.Stream("t")
 		s.DeclarePState("$$n", MapSchema(String, Long))
 		s.SourceWith(SourceOptions{Depot: "*in", Retry: NoRetry}, "*k", DirectPartition(1), count)
 	},
-	// Mirror counts the records of Local, with an AckReturnAgg that always fails.
+	// The module "Mirror" counts the records in the depot of "Local", with an AckReturnAgg that always fails.
 	"Mirror": func(setup *Setup, topologies *Topologies) {
 		setup.MirrorDepot("*in", "Local", "*in")
 		s := topologies.Stream("t")

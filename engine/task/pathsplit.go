@@ -5,9 +5,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// A remote worker can run the functions of package ops, but not a client's own functions. A path is
-// therefore split at the first such function: the worker evaluates the prefix, and the client
-// evaluates the rest.
+// A client's path may contain Go functions. A remote worker can run the built-in ones (package ops), but not those that
+// the client defines. The path is therefore split at the first client-defined function: the worker evaluates the
+// prefix, and the client evaluates the rest.
 
 // Divide splits a path into a prefix that the module evaluates and a suffix for SelectOnClient. The
 // suffix is nil if the path is not split.
@@ -16,8 +16,8 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 		return c, nil, nil
 	}
 	a, b := path.Divide(c.Nav(), func(f *path.Func) bool { return dataflow.BuiltinFunc(f.Name) == nil })
-	// There is no suffix, so send the whole path. If the path still contains a client-side function, the send fails
-	// with an error.
+	// The path was not split, so send all of it. If it contains a client-defined function that could not be split off,
+	// sending it fails with an error.
 	if b == nil {
 		return c, nil, nil
 	}
@@ -42,7 +42,8 @@ func (p *Program) SelectOnClient(rest *path.Compiled, vs []any, task int, env Cl
 	return out, nil
 }
 
-// goOnFrom evaluates rest on each of vs and concatenates the results.
+// goOnFrom continues a select from the intermediate values vs. It evaluates the remaining path on each value, and
+// concatenates the results.
 func goOnFrom(vs []any, rest *path.Compiled, x *dataflow.Exec) ([]any, error) {
 	out := []any{}
 	for _, v := range vs {

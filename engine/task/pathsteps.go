@@ -19,8 +19,8 @@ type pathSteps struct {
 	selectPos string
 }
 
-// follow enables step recording for the next path that runs in e. It returns nil if steps are not
-// recorded.
+// follow makes the next path that runs in e record its navigation steps for the journal. It returns the recorder, or
+// nil if recording is turned off.
 func (th *Thread) follow(e *path.Env) *path.Steps {
 	// Steps are not recorded while costs are counted, because recording a step reads rows and would inflate the counts.
 	if !th.env.Journal.TellsSteps() || th.env.Cost != nil {
@@ -57,8 +57,8 @@ func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func()
 	return err
 }
 
-// The reading method enables step recording for a select. Call the returned function when the select has finished, to
-// attach the steps to the next variables that the statement binds.
+// reading starts recording a select's navigation steps for the journal. Call the returned function when the select has
+// finished. The steps are then attached to the next variables that the statement binds.
 func (h *host) reading(e *path.Env) (through func()) {
 	steps := h.th.follow(e)
 	if steps == nil {
@@ -81,6 +81,5 @@ func (th *Thread) stepsTo(at dataflow.Pos) []path.Step {
 	return steps
 }
 
-// lineOf strips the column from a position, because a statement and its expressions have different
-// columns.
+// lineOf strips the column from a source position, so that a statement can be matched with the expressions on its line.
 func lineOf(at string) string { return at[:max(0, strings.LastIndexByte(at, ':'))] }

@@ -11,17 +11,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A query starts on one task, visits others, and returns to its origin with one value. It reads
-// only committed data and writes nothing, so its events need not wait for storage. Events for tasks
-// on the same thread run in the same turn.
+// A query starts on one task, called its origin. It may visit other tasks, and returns to the origin with one value. It
+// reads only committed data and writes nothing, so its events need not wait for storage. Events for tasks on the same
+// thread run in the same turn.
 
 // Query is a query topology.
 type Query struct {
 	Topology
 	Program *dataflow.Query
 	Options QueryOptions
-	// Inputs and Routed describe a query that was decoded from a catalog, whose Program is nil. Inputs is the number of
-	// arguments. Routed is true if choosing the starting task requires the module's code.
+	// Inputs and Routed are for remote clients, which know the query only from the module's catalog and have a nil
+	// Program. Inputs is the number of arguments. Routed is true if choosing the starting task requires the module's
+	// code.
 	Inputs int
 	Routed bool
 }
@@ -43,7 +44,7 @@ type query struct {
 
 var _ roundTopology = (*query)(nil)
 
-// queryKey identifies a query on tasks other than its origin.
+// queryKey identifies a running query that started on another task.
 type queryKey struct {
 	task  int
 	n     int64
@@ -222,7 +223,7 @@ func (q *query) event(
 	}
 }
 
-// maxInlineEvents limits the query events that run inline, in the turn that caused them.
+// maxInlineEvents limits how many query events a thread runs in the same turn that created them.
 const maxInlineEvents = 1_000
 
 // send sends a message, or queues it for this turn if its task is on this thread.

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// A query's origin thread normally enforces the timeout. A thread that is blocked in a Go function
-// cannot do so, so clients enforce the timeout too.
+// A query's timeout is normally enforced by the thread on which the query started. That thread cannot do so while it is
+// blocked in a Go function, so clients enforce the timeout too.
 
 // Configured must be called after a dynamic option has been set on all tasks. It updates the query timeouts that
 // clients enforce.

@@ -22,9 +22,9 @@ func unreadOr(err error) error {
 	return &Failure{Text: err.Error(), Cause: CauseUnread}
 }
 
-// The unread method handles a record that cannot be read from disk. It schedules a retry, and lists the record as
-// failing so that an operator can skip it. The partition is blocked until the record is read or skipped, so appends
-// that are waiting for later records receive an error.
+// unread handles a record that cannot be read from disk. It schedules a retry, and lists the record as failing so that
+// an operator can skip it. Later records in the partition cannot be processed until then, so clients that are waiting
+// for them receive an error.
 func (s *stream) unread(src *source, offset int64, err error) {
 	why := &Failure{Topology: s.prog.Name, Cause: CauseUnread, Text: fmt.Sprintf("cannot read the record at offset %d; "+
 		"later records in its partition are stored, but they will not be processed until this record becomes readable or "+
@@ -55,7 +55,8 @@ func (src *source) readAgain() {
 	}
 }
 
-// passHoles resumes the sources whose unreadable record was skipped.
+// passHoles resumes each source that was blocked by an unreadable record (a hole), if that record has since been
+// skipped.
 func (s *stream) passHoles() {
 	for i := range s.sources {
 		src := &s.sources[i]
@@ -69,7 +70,8 @@ func (s *stream) passHoles() {
 			continue
 		}
 		src.away.next = f.offset + 1
-		// Resume fetching if retries had stopped. Otherwise the pending retry timer resumes it.
+		// If the source had given up retrying the read, resume fetching here. Otherwise its pending retry timer does
+		// so.
 		if f.givenUp {
 			s.pull(i)
 		}

@@ -5,8 +5,9 @@ import (
 	"fmt"
 )
 
-// When a worker is replaced by another process, it answers each pending request with an error. The error tells the
-// client how to continue with the new worker: resend the request (ErrMoved), or wait for the stored record (Stored).
+// When a worker is replaced by another process, it answers each pending request with an error that tells the client how
+// to continue. ErrMoved means that the client should resend the request to the new worker. Stored means that the record
+// has been appended, and the client should wait for the new worker to process it.
 
 // ErrMoved is returned by a worker that is shutting down. The request had no effect and can be sent
 // to the replacement.
@@ -26,8 +27,8 @@ func (s *Stored) Error() string {
 		s.Depot)
 }
 
-// Succeeded returns the error with which a replaced worker answers m. ("Succeeded" means that the worker has a
-// successor in another process.) The request m was either pending at the shutdown (see Estate), or arrived later.
+// Succeeded returns the error with which a worker answers m once it has a successor, that is, once another process is
+// replacing it. The error is a *Stored for an append whose record is already stored, and ErrMoved otherwise.
 func Succeeded(m Message) error {
 	if o, ok := m.(*owed); ok {
 		return &Stored{o.depot, o.w.task.ID, o.w.offset}
@@ -45,7 +46,8 @@ func Stores(m Message) bool {
 	return stores
 }
 
-// Redirect replaces a message's Reply r with to(r). It does nothing if the message has no Reply.
+// Redirect passes a message's Reply to the given function, and replaces the Reply with the result. It does nothing if
+// the message has no Reply.
 func Redirect(m Message, to func(was Reply) Reply) {
 	if a, ok := m.(asking); ok && *a.reply() != nil {
 		*a.reply() = to(*a.reply())
@@ -90,11 +92,12 @@ func (m *Await) run(t *Task) {
 	}
 }
 
-// await makes an append wait for a record that is being processed, or will be.
+// await registers w, a client's append request, to be answered when the record at the given offset has been processed.
 func (s *stream) await(src *source, offset int64, w *waiting) {
 	for _, tree := range append(s.books.Open(), s.ended...) {
 		if tree.Key.Source == src.index && tree.Key.Offset == offset {
-			// Release an earlier attempt of the same append, because a record can have only one waiter.
+			// A record can have only one waiting request. If an earlier attempt of the same append is still waiting,
+			// answer it with ErrMoved.
 			if before, _ := tree.Owner.(*waiting); before != nil {
 				before.done(s.prog.Name, nil, ErrMoved)
 			}

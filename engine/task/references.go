@@ -2,8 +2,9 @@ package task
 
 import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 
-// withReferences returns a shallow copy of m if m holds a value.Reference, and nil otherwise. CopyMessage needs this
-// special case because a Reference cannot be encoded. Only an event that resumes on its own task can hold one.
+// withReferences returns a shallow copy of m if m holds a value.Reference, and nil otherwise. CopyMessage normally
+// copies by encoding, which is impossible for a Reference. References occur only in messages that resume an event on
+// the same task.
 func withReferences(m Message) Message {
 	switch m := m.(type) {
 	case *Hop:

@@ -8,14 +8,15 @@ import (
 )
 
 // A rerun is a simulated fault in which stream sources reprocess records that they have already finished. This can
-// happen in Rama, which checkpoints progress separately from the writes, so that a new leader may start from an older
-// position. This engine stores both together, so reruns occur only when injected.
+// happen in Rama, which checkpoints progress separately from PState writes, so that a new leader may start from an
+// older position. This engine stores progress and writes together, so reruns occur only when injected.
 
 // MaxRerun is the largest number of records that a rerun can process again.
 const MaxRerun = 100
 
-// recentRecords lists the last records that the stream sources of a task have started, oldest first. Ticks and the
-// records of NoRetry sources are not listed, because they run at most once.
+// recentRecords lists the records that a task's stream sources have most recently started, oldest first, so that a
+// Rerun fault can process them again. Ticks and the records of NoRetry sources are not listed, because they run at most
+// once.
 type recentRecords struct {
 	list []recentRecord
 	// rerun is the number of records to reprocess once the task has no records in progress. It is 0 if no rerun is
@@ -28,7 +29,7 @@ type recentRecord struct {
 	depot.Record
 }
 
-// rerunRecords starts a rerun.
+// rerunRecords is the message that makes a task process its recent records again.
 type rerunRecords struct{ task int }
 
 // Dest implements Message.
@@ -52,7 +53,7 @@ func (th *Thread) Rerun(task, n int) {
 	t.scheduleRerun()
 }
 
-// remember adds a record to the task's recent records, unless an earlier attempt has added it.
+// remember adds r to the records that a Rerun fault can process again, unless it is already listed.
 func (s *stream) remember(src *source, r depot.Record) {
 	recent := &s.t.recent
 	if src.once() || s.recentIndex(src, r.Offset) >= 0 {
@@ -89,7 +90,8 @@ func (t *Task) scheduleRerun() {
 	}
 }
 
-// rerun reprocesses the task's most recent records. It first rewinds each source to its oldest record among them.
+// rerun reprocesses the task's most recent records. It first rewinds each source to the oldest record that the source
+// must reprocess.
 func (t *Task) rerun() {
 	if !t.rerunDue() {
 		return
@@ -116,7 +118,8 @@ func (s *stream) moveBack(src *source, from int64) {
 	end, _ := s.books.Progress(src.index)
 	s.books.Rewind(src.index, from)
 	for offset := from; offset < end; offset++ {
-		// Keep a record marked as processed if it was skipped, or dropped by a migration.
+		// A record that is not in the list of recent records was skipped, or dropped by a migration. Mark it as
+		// processed again, so that it is not rerun.
 		if s.recentIndex(src, offset) < 0 {
 			s.books.Complete(src.index, offset)
 		}

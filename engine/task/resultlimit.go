@@ -21,8 +21,8 @@ const (
 )
 
 // Results limits the memory that a process uses to answer remote selects and depot reads. One result at a time may grow
-// to the size Largest. All other results share the budget Others, and their selects pause while it is exceeded. Both
-// limits are in bytes.
+// large, up to Results.Largest bytes. All other results share a budget of Results.Others bytes, and their selects pause
+// while that budget is exceeded.
 type Results struct {
 	Largest, Others int
 	// Raise is advice on how to raise the limit. It is added to the error for a result that exceeds Largest, and may be
@@ -30,7 +30,7 @@ type Results struct {
 	Raise string
 
 	mu    sync.Mutex
-	large *result // the result that may grow to Largest
+	large *result // the one result that may exceed the shared budget
 	held  int     // total size of all other results
 }
 
@@ -38,8 +38,9 @@ type Results struct {
 // sent() exactly once, when it no longer holds the parts in memory.
 type SendParts func(parts [][]byte, sent func())
 
-// Limit applies the memory limits to m if its answer can be large, and otherwise does nothing. A large answer bypasses
-// m's Reply r, and is sent with the function that sender(r) returns.
+// Limit applies the memory limits to the request m if its answer can be large, and otherwise does nothing. A large
+// answer is sent in parts instead of through m's Reply. The callback receives that Reply, and returns the function that
+// sends the parts.
 func (p *Results) Limit(m Message, sender func(Reply) SendParts) {
 	switch m := m.(type) {
 	case *Route:
@@ -75,7 +76,7 @@ type result struct {
 
 func (r *result) size() int { return max(r.gathered, len(r.parts)*resultPart+len(r.w.b)) }
 
-// watch makes a select report its values to r.
+// watch installs callbacks on a paginated select, so that r tracks the size of the result while it is being read.
 func (r *result) watch(read *pstate.Paged, p []path.Nav) {
 	// Discard any partial result, because a module update restarts an unfinished select.
 	r.release()
@@ -101,9 +102,9 @@ func (r *result) watch(read *pstate.Paged, p []path.Nav) {
 	}
 }
 
-// gathering reports whether a path buffers its rows in memory and then returns them all, as Subselect and the range
-// navigators do. The second and third results report whether the rows' keys and values, respectively, are certain to be
-// part of the path's result.
+// gathering reports whether a path collects all of its rows in memory before returning them, as Subselect and the range
+// navigators do. It also reports whether the path's result is certain to contain the rows' keys, and whether it is
+// certain to contain their values.
 func gathering(p []path.Nav) (gathers, keys, values bool) {
 	for len(p) > 0 && p[0].Name == "Key" {
 		p = p[1:]
@@ -177,8 +178,8 @@ func (r *result) tooLarge() error {
 		r.paging, r.pool.Raise)
 }
 
-// drain encodes the values in vs, and clears each slot so that the value can be garbage-collected. Collections in the
-// top depth levels are encoded and freed element by element.
+// drain encodes the values in vs, and clears each slot so that the value can be garbage-collected. It does the same for
+// the elements of nested collections, down to the given depth.
 func (r *result) drain(vs []any, depth int) error {
 	for i := range vs {
 		var rest []any
@@ -206,7 +207,7 @@ func (r *result) Answer(v any, err error) {
 	}
 	if rest, _ := v.([]any); err == nil {
 		r.count += len(rest)
-		// Split two levels deep, because a Subselect of a range returns a List that contains a large Map.
+		// Free elements down to depth 2, because a Subselect of a range returns a List that contains a large Map.
 		err = r.drain(rest, 2)
 	}
 	parts, last := r.parts, r.w.b
@@ -229,7 +230,7 @@ func (r *result) release() {
 	}
 }
 
-// count sets the size of a result; 0 releases it.
+// count records that r now uses the given number of bytes of the memory budget. A size of 0 releases its share.
 func (p *Results) count(r *result, size int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

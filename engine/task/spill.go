@@ -7,14 +7,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Batch rows that exceed the memory budget spill to disk, under a separate key prefix for each
-// buffer. Spilled rows do not outlive their thread.
+// When the rows that a Batch block buffers exceed the memory budget, they spill to disk, under a separate key prefix
+// for each buffer. Spilled rows are temporary and are not used after a restart.
 
 // defaultBatchMemory is a thread's default memory budget for Batch rows.
 const defaultBatchMemory = 32 << 20
 
-// openSpill sets the memory limit for the rows of batch blocks. It also deletes spilled rows left over from before a
-// restart, even if the module had more threads then.
+// openSpill sets the memory limit above which the rows of batch blocks spill to disk. It also deletes spilled rows left
+// over from before a restart.
 func (th *Thread) openSpill() error {
 	db, p := th.env.Spill, th.env.Program
 	if th.room.Most = th.env.Room; th.room.Most == 0 {

@@ -24,10 +24,11 @@ type Stats struct {
 	// Storing is meaningful only if Late is set. It is true if the thread is waiting for storage, and false if the
 	// thread is running an event.
 	Storing bool `json:"storing,omitempty"`
-	// If Late is set, For is how long the thread has been running events or waiting for storage. This time is included
-	// in Ran or Stored.
+	// The For field is set only for a thread that did not respond in time (see Late). It is how long the thread has
+	// been running events or waiting for storage. Stats.Ran or Stats.Stored includes this time.
 	For time.Duration `json:"for,omitempty"`
-	// Doing is the running event. It is set only if Late is true and Storing is false.
+	// Doing is the event that kept the thread from responding in time. It is nil if the thread responded, or is waiting
+	// for storage.
 	Doing *Busy       `json:"doing,omitempty"`
 	Tasks []TaskStats `json:"tasks"`
 	// Depots and Topologies are indexed as in the Program, and summed over the thread's tasks.
@@ -46,8 +47,8 @@ type SourceLag struct {
 	Partition int `json:"partition"`
 	// Behind is the number of unprocessed records in a partition of the module's own depot.
 	Behind int64 `json:"behind,omitempty"`
-	// Mirror is set if the depot belongs to another module. Only that module knows the partition's end offset, so the
-	// reader must compute the lag as the end offset minus Processed.
+	// Mirror is set if the depot belongs to another module. The lag is then not known here, because only that module
+	// knows the partition's end offset. To compute the lag, subtract the Processed field from that offset.
 	Mirror    bool  `json:"mirror,omitempty"`
 	Processed int64 `json:"processed,omitempty"`
 }
@@ -184,7 +185,8 @@ func (th *Thread) nanos() int64 {
 	return th.env.Nanos()
 }
 
-// turnTo charges the elapsed time to the previous task and starts timing t, which may be nil.
+// turnTo records that the thread switches to the events of task t, or to no task if t is nil. It adds the time since
+// the last switch to the previous task's statistics.
 func (th *Thread) turnTo(t *Task) {
 	c := &th.counting
 	now := th.turnBegan
@@ -195,7 +197,7 @@ func (th *Thread) turnTo(t *Task) {
 	c.of, c.taskStart = t, now
 }
 
-// ranAll is called when a turn's events have finished.
+// ranAll updates the statistics when all of a turn's events have run.
 func (th *Thread) ranAll() {
 	c := &th.counting
 	th.turnTo(nil)
@@ -205,7 +207,7 @@ func (th *Thread) ranAll() {
 	c.step.Store(c.eventsEnd)
 }
 
-// storedAll is called when a turn's writes have been stored.
+// storedAll updates the statistics when a turn's writes have been stored.
 func (th *Thread) storedAll() {
 	th.counting.step.Store(0)
 	if c := &th.counting; c.eventsEnd > 0 {
@@ -293,7 +295,8 @@ func (m *microbatch) count(to *TopologyStats, lag func(SourceLag)) {
 		}
 	}
 	over := m.over
-	// Count the records as processed already, because a task without writes is not notified of the commit.
+	// A task that wrote nothing is never notified of the microbatch's commit. Count its records as processed as soon as
+	// it reaches the preparing phase.
 	if m.step == preparing && len(m.wrote) == 0 {
 		over = m.root.Key.Offset
 	}

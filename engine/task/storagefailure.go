@@ -41,9 +41,9 @@ func (th *Thread) stop(err error, out func(r Reply, v any, err error)) {
 	th.timers = timers{}
 }
 
-// outcomeErrors returns a function that builds the error for one waiting caller. The error states whether the caller's
-// write was stored. The function takes the caller's Reply, and the answer that it would have received without the
-// failure.
+// outcomeErrors is used after a storage failure. It returns a function that builds the error for one waiting client,
+// which states whether that client's write was stored. The function takes the client's Reply, and the answer that the
+// client would have received without the failure.
 func (th *Thread) outcomeErrors(err error) func(r Reply, v any) error {
 	writes, reads := map[Reply]bool{}, map[Reply]bool{}
 	for _, m := range th.msgs {

@@ -8,10 +8,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A source's progress is stored in a checkpoint row, which holds the first unprocessed offset and the ranges of
-// processed offsets after it. Rewriting many ranges in every turn would be slow, so a turn may instead write a delta
-// row with only the newly completed offsets. Once the delta rows hold more offsets than there are ranges, a new
-// checkpoint replaces them.
+// A stream source can finish records out of order. Its progress is stored in a checkpoint row, which holds the first
+// unprocessed offset and the ranges of processed offsets after it. Rewriting many ranges in every turn would be slow,
+// so a turn may instead write a delta row with only the newly completed offsets. When the delta rows together hold more
+// offsets than a checkpoint would have ranges, a new checkpoint replaces them.
 
 // The saved type tracks the delta rows that a source has written since its last checkpoint.
 type saved struct {
@@ -25,7 +25,7 @@ func (s *stream) saveProgress(b *storage.Batch) {
 	for _, i := range s.books.Changed() {
 		if src := &s.sources[i]; src.depot != nil {
 			s.saved[i].save(b, src.key, s.books, i, src.Retry)
-		} else if src.away != nil { // a mirror has at most pullPending records in flight
+		} else if src.away != nil { // a mirror's checkpoint is always small; see pullPending
 			s.saved[i].checkpoint(b, src.key, s.books, i, src.Retry)
 		}
 	}

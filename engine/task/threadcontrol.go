@@ -2,7 +2,8 @@ package task
 
 import "slices"
 
-// Idle reports whether all work that has started is finished. Failed records that are waiting for a retry do not count.
+// Idle reports whether the thread has no work in progress. A thread can be idle while failed records are waiting for a
+// retry.
 func (th *Thread) Idle() bool {
 	if len(th.reads.clients) > 0 || len(th.reads.events) > 0 {
 		return false

@@ -39,7 +39,8 @@ type topologyRuntime interface {
 	// or has failed.
 	flush(b *storage.Batch)
 	settle(storageErr error)
-	// count adds the topology's counters on this task to the given stats, and calls lag for each source partition.
+	// count adds the topology's counters on this task to the given stats, and passes the lag of each source partition
+	// to the callback.
 	count(to *TopologyStats, lag func(SourceLag))
 }
 
@@ -54,7 +55,7 @@ type topologyBase struct {
 	hops  []Message
 	// The wrote slice lists the PStates that may have changed.
 	wrote []dataflow.Ref
-	// written holds the same set as a bitmap, indexed by a PState's position among the topology's PStates.
+	// written[i] is true if the topology's ith PState is in the list above.
 	written []bool
 	did     TopologyStats // counters only, without the backlog
 }

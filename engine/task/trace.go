@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
-// Processing a traced record produces spans. The thread buffers them until the end of the turn, and then adds them to
-// the module's ring buffer, Env.Traces. The decision to trace a record is made once, and travels in the Root of each of
-// its events. Workers of earlier releases forward it unchanged. None of this code runs for untraced records.
+// This file records tracing spans for sampled records. A thread buffers the spans until the end of its turn, and then
+// adds them to the module's ring buffer, Env.Traces. Whether a record is traced is decided once, and stored as a flag
+// in the Root of each of its events. None of this code runs for untraced records.
 
 // traced is a span of the current turn, with its child spans.
 type traced struct {
@@ -98,7 +98,8 @@ func (t *Task) traceAppend(m *Append, w *waiting) {
 	}
 	t.th.env.Traces.Open(of)
 	t.th.trace(of, s)
-	// Enable tracing even if this module samples nothing, because the trace may have started in another module.
+	// A trace that started in another module can arrive here, so enable tracing even if this module's own sampling is
+	// off.
 	t.tracing = true
 	if m.after != nil && m.after.Module == "" {
 		t.th.trace(m.after.Record, trace.Span{
@@ -121,8 +122,8 @@ func (t *Task) traceAnswer(w *waiting, err error) {
 	t.th.trace(of, s)
 }
 
-// leavesTrace reports whether a record that is about to be processed is traced. w is nil if no
-// append is waiting for it.
+// leavesTrace reports whether processing the record at the given offset should be traced. w is the append request that
+// is waiting for the record, or nil.
 func (s *stream) leavesTrace(src *source, offset int64, w *waiting) bool {
 	if w != nil && w.traced {
 		return true
@@ -160,7 +161,7 @@ func attemptSpan(of trace.Record, root Root, topo string, number int, began int6
 	}
 }
 
-// traceAttempt begins or ends an attempt of a record that is traced.
+// traceAttempt records the start or the end of one attempt to process a traced record.
 func (s *stream) traceAttempt(tree *topology.Tree, ended bool, why error) {
 	root := Root{Task: s.t.ID, Topology: s.index, Key: tree.Key, Start: s.t.th.start}
 	of := s.recordOf(root)
@@ -174,8 +175,8 @@ func (s *stream) traceAttempt(tree *topology.Tree, ended bool, why error) {
 	s.t.th.trace(of, span)
 }
 
-// traceEvent starts the span of an event. The parent is the attempt for a record's first event, and
-// otherwise a hop.
+// traceEvent starts the span of an event. For a record's first event, the parent span is the processing attempt. For a
+// later event, it is the hop that led to the event.
 func (s *stream) traceEvent(root Root, id uint64, first bool, at dataflow.Pos) *traced {
 	of, th := s.recordOf(root), s.t.th
 	parent := trace.HopTo(id)
@@ -237,7 +238,8 @@ func (m *microbatch) traceBegins(p *Phase) {
 		}
 		of := m.t.recordAt(s.Depot, s.partition(m.t), from)
 		b.of = append(b.of, m.t.th.env.Traces.Within(of.Depot, of.Partition, from, to)...)
-		// Sample the records of a mirror here, because no local append has sampled them.
+		// Records are normally sampled for tracing when they are appended. A mirror's records were appended in another
+		// module, so sample them here.
 		for ; s.mirror != nil && of.Offset < to; of.Offset++ {
 			if of.Picked(m.t.options[s.Depot].TraceOneIn) && !m.t.th.env.Traces.Has(of) {
 				b.of = append(b.of, of)

@@ -13,11 +13,12 @@ import (
 // keep the wire format compatible, the trace context is embedded in existing fields (Append.By and a record's Millis).
 // Earlier releases use these fields only for display or to measure delays.
 
-// unknownOffset is the placeholder in a link to a record appended to another module, where the record has no offset
-// yet.
+// unknownOffset stands in for a record's offset in a trace link. It is used for an append to another module, which has
+// not assigned the offset yet.
 const unknownOffset = -1
 
-// The leaves method records an append to another module's depot, and returns the link to send with the record.
+// leaves records that the trace leaves this module through an append to another module's depot. It returns the trace
+// link to send with the record.
 func (e *traced) leaves(th *Thread, at, why string, to *Mirror, partition int) *trace.Link {
 	th.left++
 	s := trace.Span{
@@ -75,7 +76,7 @@ func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	}
 }
 
-// linkSeparator separates the two parts of an encoded Append.By: the text itself, and an optional trace link in JSON.
+// linkSeparator separates the text of an encoded Append.By from the optional JSON trace link that is appended to it.
 const linkSeparator = "\x00"
 
 func (w *wire) appender(by *string, after **trace.Link) {
@@ -99,8 +100,8 @@ func (w *wire) appender(by *string, after **trace.Link) {
 	}
 }
 
-// followed encodes or decodes a Followed. A traced record is marked by inverting the bits of its
-// Millis.
+// followed encodes or decodes a Followed, a page of depot records. The format has no field for marking a record as
+// traced, so the bits of the record's timestamp (Millis) are inverted instead.
 func (w *wire) followed(f *Followed) {
 	w.long(&f.Next)
 	records := f.Records

@@ -84,7 +84,8 @@ func (w *wire) flag(v *bool) {
 	}
 }
 
-// count encodes or decodes a number of elements. Each element must occupy at least one byte.
+// count encodes or decodes the length of a sequence. Decoding rejects a length that exceeds the remaining input, so
+// each element must occupy at least one byte.
 func (w *wire) count(n int) int {
 	if integer(w, &n); w.reads && (w.err != nil || n < 0 || n > len(w.b)) {
 		w.fail(ErrCodec)
