@@ -3,7 +3,6 @@ package replica
 import (
 	"slices"
 
-	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
@@ -73,78 +72,4 @@ func (n *Node) nextChanges() []*pb.ConfChangeSingle {
 		return learners
 	}
 	return voters
-}
-
-// Role is a replica's role in its group.
-type Role string
-
-// The roles.
-const (
-	RoleLeader    Role = "leader"
-	RoleCandidate Role = "candidate"
-	RoleFollower  Role = "follower"
-	RoleLearner   Role = "learner" // a non-voting member, or a replica that has not been added yet
-)
-
-// Status describes a replica.
-type Status struct {
-	ID   uint64
-	Role Role
-	// Term is the current term. Vote is the ID of the replica that received this replica's vote in that term, or 0 if
-	// it has not voted. Leader is the ID of the term's leader, or 0 if the leader is unknown.
-	Term, Vote, Leader uint64
-	// Last, Commit and Applied are log indexes.
-	Last, Commit, Applied uint64
-	// Tail holds the terms of the last few log entries, starting with the entry at index Last.
-	Tail Tail
-
-	// Followers and the fields below are set only on a leader.
-
-	Followers []Follower
-	// Settled is 0 until the group consists of exactly the voters requested with SetMembers. It is then the Generation
-	// of that request.
-	Settled uint64
-	// Unwanted is set if SetMembers excluded the leader, and all requested members have become voters. The driver
-	// should then call HandOver.
-	Unwanted bool
-}
-
-// Follower is what a leader knows about another member.
-type Follower struct {
-	ID    uint64
-	Voter bool
-	// Match is the last index that the follower has stored, as far as the leader knows.
-	Match uint64
-	// Active is set if the follower has responded recently, and Current if it also keeps up with the log.
-	Active, Current bool
-	// Snapshot is set while the follower is receiving a snapshot.
-	Snapshot bool
-}
-
-// Leader returns the ID of the leader that the replica knows, or 0. It is cheaper than Status.
-func (n *Node) Leader() uint64 { return n.leader }
-
-// Status returns the replica's current state.
-func (n *Node) Status() Status {
-	s := Status{
-		ID: n.id, Role: RoleLearner, Term: n.hard.term, Vote: n.hard.vote, Leader: n.leader,
-		Last: n.last, Commit: n.hard.commit, Applied: n.applied.index, Tail: n.tail,
-	}
-	conf := n.members.conf
-	switch {
-	case n.role == raft.StateLeader:
-		s.Role, s.Followers = RoleLeader, n.followers()
-	case n.role != raft.StateFollower:
-		s.Role = RoleCandidate
-	case slices.Contains(conf.GetVoters(), n.id) || slices.Contains(conf.GetVotersOutgoing(), n.id):
-		s.Role = RoleFollower
-	}
-	missing := func(id uint64) bool { return !slices.Contains(conf.GetVoters(), id) }
-	if n.canChangeMembers() && !slices.ContainsFunc(n.wanted.IDs, missing) {
-		s.Unwanted = !slices.Contains(n.wanted.IDs, n.id)
-		if len(conf.GetVoters()) == len(n.wanted.IDs) && len(conf.GetLearners()) == 0 {
-			s.Settled = n.wanted.Generation
-		}
-	}
-	return s
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 const faultWords = `"stop", "lose", "double", "delay" or "rerun" for random faults, or a specific fault such as ` +
@@ -134,4 +135,29 @@ func FaultWords(faults []Fault) string {
 		out = append(out, f.String())
 	}
 	return strings.Join(out, "; ")
+}
+
+// String formats the fault in the syntax that ParseFaults accepts.
+func (f Fault) String() string {
+	switch {
+	case !f.Kind.AfterWrite() && f.N > 0:
+		return fmt.Sprintf("%s hop %d", f.Kind, f.N)
+	case !f.Kind.AfterWrite():
+		return string(f.Kind)
+	}
+	text := string(f.Kind)
+	counted := f.Records > 1 || f.Records == 1 && f.N == 0
+	if counted {
+		text += " " + plural.Count(f.Records, "record")
+	}
+	if f.Task != AnyTask {
+		if counted || f.Kind.NeedsReplicas() {
+			text += " of"
+		}
+		text += fmt.Sprintf(" task %d", f.Task)
+	}
+	if f.N > 0 {
+		text += fmt.Sprintf(" after write %d", f.N)
+	}
+	return text
 }

@@ -9,60 +9,8 @@ import (
 	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
-	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
-
-// A Fault is a failure to inject into a simulation. If N is positive, it occurs once, at the Nth hop or write. If N is
-// 0, the Plan's seed decides where and how often it occurs.
-type Fault struct {
-	Kind FaultKind
-	// Task is the task whose write triggers the fault, or AnyTask.
-	Task int
-	// N is the fault's position: the Nth write of the task or the Nth hop, depending on Kind. It starts at 1.
-	N int
-	// Records is the number of records that a Rerun fault processes again. If it is 0, the number is chosen at random,
-	// or by a Search.
-	Records int
-}
-
-// FaultKind is the type of a Fault.
-type FaultKind string
-
-// The kinds of faults.
-const (
-	// Stop crashes a task's thread after the task has stored records or rows. The thread loses its
-	// memory and restarts immediately.
-	Stop FaultKind = "stop"
-	// Lose, Double and Delay drop, duplicate or delay a hop, the message that continues an event on
-	// another task.
-	Lose   FaultKind = "lose"
-	Double FaultKind = "double"
-	Delay  FaultKind = "delay"
-	// Rerun makes the stream sources of a task reprocess their most recent records in order, although these records
-	// were processed successfully. Rama can do this after a change of leader. This engine does it only as a simulated
-	// fault.
-	Rerun FaultKind = "rerun"
-	// CrashLeader, PartitionLeader and PartitionFollower affect one replica of a task's worker, after a write of the task
-	// has been committed. They apply only to replicated modules, in which Stop is the same as CrashLeader.
-	CrashLeader       FaultKind = "crash leader"
-	PartitionLeader   FaultKind = "partition leader"
-	PartitionFollower FaultKind = "partition follower"
-)
-
-// chosenRecords is the maximum number of records that a Rerun fault reprocesses if Fault.Records is not set.
-const chosenRecords = 3
-
-var replicaFaults = []FaultKind{CrashLeader, PartitionLeader, PartitionFollower}
-
-// NeedsReplicas reports whether faults of this kind apply only to replicated modules.
-func (k FaultKind) NeedsReplicas() bool { return slices.Contains(replicaFaults, k) }
-
-// AfterWrite reports whether faults of this kind follow a write. The other kinds affect a hop.
-func (k FaultKind) AfterWrite() bool { return k == Stop || k == Rerun || k.NeedsReplicas() }
-
-// AnyTask makes a Fault match every task.
-const AnyTask = -1
 
 // Chance is an opportunity to inject a Fault: either the Nth hop of a run, or a task's Nth write. The fields From and
 // To locate it in the journal. They identify the hop's entry, or the range of entries of the turn that wrote.
@@ -333,45 +281,4 @@ func (p *Plan) hop(entry int64, to int) (times int, late int64) {
 	}
 	p.addSites(to, c)
 	return times, late
-}
-
-// String formats the fault in the syntax that ParseFaults accepts.
-func (f Fault) String() string {
-	switch {
-	case !f.Kind.AfterWrite() && f.N > 0:
-		return fmt.Sprintf("%s hop %d", f.Kind, f.N)
-	case !f.Kind.AfterWrite():
-		return string(f.Kind)
-	}
-	text := string(f.Kind)
-	counted := f.Records > 1 || f.Records == 1 && f.N == 0
-	if counted {
-		text += " " + plural.Count(f.Records, "record")
-	}
-	if f.Task != AnyTask {
-		if counted || f.Kind.NeedsReplicas() {
-			text += " of"
-		}
-		text += fmt.Sprintf(" task %d", f.Task)
-	}
-	if f.N > 0 {
-		text += fmt.Sprintf(" after write %d", f.N)
-	}
-	return text
-}
-
-// Shorten minimizes a failing list of faults. It tries to remove progressively smaller chunks, and
-// keeps each removal after which the run still fails.
-func Shorten(faults []Fault, fails func(with []Fault) bool) []Fault {
-	for n := len(faults); n > 0; n = min(n/2, len(faults)) {
-		for from := 0; from < len(faults); {
-			without := slices.Concat(faults[:from], faults[min(from+n, len(faults)):])
-			if fails(without) {
-				faults = without
-			} else {
-				from += n
-			}
-		}
-	}
-	return faults
 }

@@ -122,3 +122,10 @@ func (s *Sim) threads(yield func(*task.Thread) bool) {
 		}
 	}
 }
+
+// Held reports whether only Advance moves the time; see HoldAt.
+func (s *Sim) Held() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.hold
+}

@@ -115,10 +115,3 @@ func (s *Sim) Busy() bool {
 	defer s.mu.Unlock()
 	return s.inCall > 0
 }
-
-// Held reports whether only Advance moves the time; see HoldAt.
-func (s *Sim) Held() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.hold
-}

@@ -1,8 +1,6 @@
 package task
 
 import (
-	"fmt"
-
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
@@ -300,23 +298,6 @@ func (m *microbatch) run(root Root, id uint64, cause int64, at dataflow.Pos, f f
 	h.journalRows()
 	m.report(root, h.xor)
 	h.end()
-}
-
-// MostChanged is the maximum number of PState rows that a microbatch can change on one task. The limit exists because
-// changed rows stay in memory until the commit. Tests lower it.
-var MostChanged = 2_000_000
-
-func (m *microbatch) fits() error {
-	n := 0
-	for _, ref := range m.wrote {
-		n += m.t.pstates[ref].Waiting()
-	}
-	if n <= MostChanged {
-		return nil
-	}
-	return fmt.Errorf("the microbatch changed more than %d PState rows on task %d, which is too many to hold in memory "+
-		"until the commit: lower the depot option depot.microbatch.max.records, or change fewer rows per "+
-		"record", MostChanged, m.t.ID)
 }
 
 // injectedFailure returns the failure that Env.Fail injects before an event, if any.

@@ -38,13 +38,6 @@ type recordSource interface {
 	Upto(from, to int64, bytes int) (int64, error)
 }
 
-// takeBytes limits how much a microbatch reads from each depot partition, and eachBytes how much a single event reads.
-// At least one record is always read, even if it exceeds the limit.
-const (
-	takeBytes = 16 << 20
-	eachBytes = 1 << 20
-)
-
 // partition returns the index of the depot partition.
 func (s *sourceCursor) partition(t *Task) int {
 	if s.mirror != nil {
@@ -146,9 +139,6 @@ func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
 	}
 	return records, more || s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()
 }
-
-// eachRecords is the maximum number of records per event.
-const eachRecords = 1_000
 
 // read returns the next records of a microbatch, starting at the given offset. The second result is the offset to
 // continue from, or 0 at the end.

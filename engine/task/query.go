@@ -269,53 +269,6 @@ func (q *query) done(d *Done) {
 func (q *query) flush(*storage.Batch) {}
 func (q *query) settle(error)         {}
 
-// queryTimer times out slow queries and frees the state that failed queries left behind.
-type queryTimer struct{ task, topology int }
-
-// Dest implements Message.
-func (m *queryTimer) Dest() int { return m.task }
-
-func (m *queryTimer) run(t *Task) { t.parts[m.topology].(*query).expire() }
-
-func (q *query) setTimer() {
-	if !q.timed {
-		q.timed = true
-		q.t.th.timers.add(q.oldest()+q.opt.Timeout, &queryTimer{q.t.ID, q.index})
-	}
-}
-
-// oldest returns the start time of the oldest query that has state on this task.
-func (q *query) oldest() int64 {
-	began := q.t.th.now
-	for _, a := range q.asked {
-		began = min(began, a.began)
-	}
-	for _, l := range q.flows {
-		began = min(began, l.began)
-	}
-	return began
-}
-
-func (q *query) expire() {
-	before := q.t.th.now - q.opt.Timeout
-	q.timed = false
-	for _, a := range q.asked {
-		if a.began <= before {
-			q.answer(a, nil, &Failure{Topology: q.Name, At: string(q.prog.Program.At()), Cause: CauseTimeout,
-				Text: timeoutText(time.Duration(q.opt.Timeout) * time.Millisecond)})
-		}
-	}
-	for key, l := range q.flows {
-		if l.began <= before {
-			l.drop()
-			delete(q.flows, key)
-		}
-	}
-	if len(q.asked)+len(q.flows) > 0 {
-		q.setTimer()
-	}
-}
-
 // Ask invokes a query topology. The answer has type Answered.
 type Ask struct {
 	Task, Topology int

@@ -2,7 +2,6 @@ package task
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
@@ -128,14 +127,6 @@ func (m *wakeUp) Dest() int { return m.task }
 
 func (m *wakeUp) run(t *Task) { t.streams[m.stream].catchUp(m) }
 
-// deadline looks for records that take too long.
-type deadline struct{ task, stream int }
-
-// Dest implements Message.
-func (m *deadline) Dest() int { return m.task }
-
-func (m *deadline) run(t *Task) { t.streams[m.stream].expire() }
-
 // offer gives a source the record that was just appended.
 func (s *stream) offer(i int, r depot.Record, w *waiting, cause int64) {
 	src := &s.sources[i]
@@ -148,45 +139,6 @@ func (s *stream) offer(i int, r depot.Record, w *waiting, cause int64) {
 	s.holdBack(src, r, w)
 }
 
-// holdBack leaves a record in the depot for later. An append that waits for it is refused where the
-// topology was full before this turn; a burst within one turn waits.
-func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
-	s.touch()
-	full := s.carried >= s.opt.MaxExecuting
-	switch {
-	case src.hole != nil:
-		w.refused(s.prog.Name, src.hole.why)
-		return
-	case full && src.Retry == NoRetry && src.next == r.Offset:
-		src.next++
-		s.books.Complete(src.index, r.Offset)
-		w.refused(s.prog.Name, s.throttled("will be skipped because its source uses NoRetry"))
-		return
-	case full:
-		w.refused(s.prog.Name, s.throttled("will be processed later"))
-	case w.reply != nil && len(src.owners) >= s.t.options[src.Depot].MaxPending:
-		w.refused(s.prog.Name, s.crowded(len(src.owners)))
-	case w.reply == nil:
-		w.left--
-	default:
-		src.own(r.Offset, w)
-	}
-	s.more(src)
-}
-
-func (s *stream) throttled(then string) *Failure {
-	return &Failure{Topology: s.prog.Name, Cause: CauseThrottled, Text: fmt.Sprintf(
-		"%v: task %d already has %d records in progress; the record was stored and %s",
-		ErrThrottled, s.t.ID, s.books.Pending(), then)}
-}
-
-// crowded is why an append does not wait until its record begins, as others do already.
-func (s *stream) crowded(others int) *Failure {
-	return &Failure{Topology: s.prog.Name, Cause: CauseThrottled, Text: fmt.Sprintf(
-		"%v: task %d already has %d waiting appends, the limit set by depot.max.pending.streaming.per.partition; the "+
-			"record was stored and will be processed later", ErrThrottled, s.t.ID, others)}
-}
-
 // wake looks at a time for records of a source to begin.
 func (s *stream) wake(i int, at int64) {
 	src := &s.sources[i]
@@ -195,14 +147,6 @@ func (s *stream) wake(i int, at int64) {
 	}
 	src.waking, src.wakeAt = true, at
 	s.t.th.timers.add(at, &wakeUp{s.t.ID, s.index, i, at})
-}
-
-// room is how many records that have waited may begin now.
-func (s *stream) room() int {
-	if s.t.th.retiring {
-		return 0
-	}
-	return min(max(1, s.opt.MaxExecuting/2)-s.books.Pending(), catchUpRecords)
 }
 
 // catchUp begins records that have waited, in order, as many as there is room for.
@@ -299,38 +243,6 @@ func (s *stream) holds(src *source, f *failing) bool {
 func (s *stream) freed() {
 	for i := range s.sources {
 		s.more(&s.sources[i])
-	}
-}
-
-// expire fails the records that take too long.
-func (s *stream) expire() {
-	s.deadline = 0
-	s.giveUp(s.t.th.now-s.opt.TimeoutMillis, CauseTimeout, fmt.Sprintf("%v: its events did not finish within "+
-		"%v", ErrTimeout,
-		time.Duration(s.opt.TimeoutMillis)*time.Millisecond))
-}
-
-// giveUp fails the records that began up to a time. Those of this turn go on: nothing of them has left the task yet,
-// and the turn stores what they have written.
-func (s *stream) giveUp(upto int64, why Cause, text string) {
-	s.touch()
-	for t := s.books.Oldest(); t != nil && t.Began <= upto && t.Turn != s.t.th.turn; t = s.books.Oldest() {
-		s.books.Close(t.Key)
-		t.Fail = &Failure{Topology: s.prog.Name, At: string(s.sources[t.Key.Source].At), Cause: why, Text: text}
-		s.ended = append(s.ended, t)
-	}
-}
-
-// expect sees to it that the oldest record is looked at when its time is over.
-func (s *stream) expect() {
-	t := s.books.Oldest()
-	if t == nil {
-		return
-	}
-	at := t.Began + s.opt.TimeoutMillis
-	if s.deadline == 0 || at < s.deadline {
-		s.deadline = at
-		s.t.th.timers.add(at, &deadline{s.t.ID, s.index})
 	}
 }
 

@@ -1,0 +1,47 @@
+package task
+
+import (
+	"fmt"
+	"time"
+)
+
+// resetDeadline restarts the progress timeout.
+func (r *runner) resetDeadline() {
+	th := r.m.t.th
+	r.deadline = th.now + r.m.opt.Timeout
+	if !r.timed {
+		r.timed = true
+		th.timers.add(r.deadline, &runnerTimer{topology: r.m.index})
+	}
+}
+
+// checkDeadline handles the progress timer. On a timeout, it fails the attempt or resends the applying
+// phase.
+func (r *runner) checkDeadline() {
+	th := r.m.t.th
+	r.timed = false
+	switch {
+	case r.step == resting:
+		return
+	case r.deadline > th.now:
+		r.timed = true
+		th.timers.add(r.deadline, &runnerTimer{topology: r.m.index})
+		return
+	case r.step == applying:
+		for t, done := range r.answered {
+			if !done && r.wrote[t] {
+				r.ask(t)
+			}
+		}
+		r.resetDeadline()
+	default:
+		r.failAttempt(&Failure{Topology: r.m.Name, Cause: CauseTimeout, Text: fmt.Sprintf(
+			"the attempt made no progress for %v: an event is still running, or an event or its acknowledgment was lost",
+			time.Duration(r.m.opt.Timeout)*time.Millisecond)})
+		// In a single process, a timeout cannot be caused by a lost message. Repeated timeouts there mean that the
+		// attempt never ends, so report them to the waiting clients.
+		if r.timeouts++; r.timeouts >= failuresBeforeReport && th.env.InlineQueries && th.env.Transport == nil {
+			r.failWaiters()
+		}
+	}
+}

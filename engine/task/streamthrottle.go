@@ -1,0 +1,54 @@
+package task
+
+import (
+	"fmt"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+)
+
+// holdBack leaves a record in the depot for later. An append that waits for it is refused where the
+// topology was full before this turn; a burst within one turn waits.
+func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
+	s.touch()
+	full := s.carried >= s.opt.MaxExecuting
+	switch {
+	case src.hole != nil:
+		w.refused(s.prog.Name, src.hole.why)
+		return
+	case full && src.Retry == NoRetry && src.next == r.Offset:
+		src.next++
+		s.books.Complete(src.index, r.Offset)
+		w.refused(s.prog.Name, s.throttled("will be skipped because its source uses NoRetry"))
+		return
+	case full:
+		w.refused(s.prog.Name, s.throttled("will be processed later"))
+	case w.reply != nil && len(src.owners) >= s.t.options[src.Depot].MaxPending:
+		w.refused(s.prog.Name, s.crowded(len(src.owners)))
+	case w.reply == nil:
+		w.left--
+	default:
+		src.own(r.Offset, w)
+	}
+	s.more(src)
+}
+
+func (s *stream) throttled(then string) *Failure {
+	return &Failure{Topology: s.prog.Name, Cause: CauseThrottled, Text: fmt.Sprintf(
+		"%v: task %d already has %d records in progress; the record was stored and %s",
+		ErrThrottled, s.t.ID, s.books.Pending(), then)}
+}
+
+// crowded is why an append does not wait until its record begins, as others do already.
+func (s *stream) crowded(others int) *Failure {
+	return &Failure{Topology: s.prog.Name, Cause: CauseThrottled, Text: fmt.Sprintf(
+		"%v: task %d already has %d waiting appends, the limit set by depot.max.pending.streaming.per.partition; the "+
+			"record was stored and will be processed later", ErrThrottled, s.t.ID, others)}
+}
+
+// room is how many records that have waited may begin now.
+func (s *stream) room() int {
+	if s.t.th.retiring {
+		return 0
+	}
+	return min(max(1, s.opt.MaxExecuting/2)-s.books.Pending(), catchUpRecords)
+}
