@@ -80,7 +80,7 @@ func sendChunks(send func(any) error, content io.Reader) error {
 	}
 }
 
-// chunkReader reads the chunks of a stream.
+// chunkReader presents the chunks that arrive on a gRPC stream as one io.Reader.
 type chunkReader struct {
 	receive func(any) error
 	chunk   []byte
@@ -108,7 +108,8 @@ func (c *Client) beginTransfer(ctx context.Context, name string, b meta.Binary) 
 	if err != nil {
 		return nil, false, c.explain(ctx, err)
 	}
-	_ = s.SendMsg(&BinaryQuery{b, proof}) // the next receive reports any error
+	// Ignore a send error, because receiving the reply reports the stream's failure too.
+	_ = s.SendMsg(&BinaryQuery{b, proof})
 	follows, err := c.awaitReply(ctx, s)
 	return s, follows, err
 }
@@ -132,7 +133,8 @@ func (c *Client) Upload(ctx context.Context, b meta.Binary, content io.Reader) e
 	if !needed {
 		return err
 	}
-	if err := sendChunks(s.SendMsg, content); err != nil && err != io.EOF { // EOF means that the node closed the stream
+	// EOF means that the node has closed the stream. In that case, awaitReply below returns the node's error.
+	if err := sendChunks(s.SendMsg, content); err != nil && err != io.EOF {
 		return err
 	}
 	_ = s.CloseSend() // CloseSend never fails

@@ -25,7 +25,8 @@ import (
 type Client struct {
 	// Conn is the gRPC connection. It can also be used for the node's other services.
 	Conn *grpc.ClientConn
-	// By is the user to whom the operation log attributes commands. It defaults to the user who runs this process.
+	// By is the user name that the cluster's operation log records for this client's commands. It defaults to the user
+	// who runs this process.
 	By       string
 	address  string
 	secure   bool
@@ -43,8 +44,8 @@ const (
 	longPollTimeout = 20 * time.Second // the longest wait for a newer state
 )
 
-// Dial returns a client for the node at address. Connection errors are reported by the first call. security is nil if
-// the node does not use TLS.
+// Dial returns a client for the node at the given address. It does not connect yet, so the first request reports any
+// connection error. Pass a nil TLS configuration if the node does not use TLS.
 func Dial(address string, security *tls.Config, more ...grpc.DialOption) (*Client, error) {
 	creds := insecure.NewCredentials()
 	if security != nil {
@@ -96,7 +97,7 @@ type temporaryError struct{ text string }
 
 func (l *temporaryError) Error() string { return l.text }
 
-// Later reports whether err is temporary, so that the request may be retried.
+// Later reports whether a request that failed with err may be retried later, because the failure is temporary.
 func Later(err error) bool {
 	var l *temporaryError
 	return errors.As(err, &l)
@@ -112,7 +113,7 @@ func (c *Client) StateNow(ctx context.Context, q StateQuery) (*Seen, error) {
 	return call[*Seen](ctx, c, "State", &q)
 }
 
-// withRetry calls ask repeatedly while it fails with a temporary error, until the deadline expires.
+// withRetry calls the ask function, and retries it after each temporary error until the deadline expires.
 func withRetry[A any](ctx context.Context, ask func(ctx context.Context) (A, error)) (A, error) {
 	if _, ok := ctx.Deadline(); !ok {
 		var cancel context.CancelFunc
@@ -191,7 +192,7 @@ func (c *Client) Worker(ctx context.Context, q WorkerQuery) (*Worker, error) {
 	return call[*Worker](ctx, c, "Worker", &q)
 }
 
-// Conducts returns the Raft progress of the connected node's conductor.
+// Conducts asks the node how far its conductor (its member of the Raft group) has progressed in the Raft log.
 func (c *Client) Conducts(ctx context.Context) (meta.Progress, error) {
 	return call[meta.Progress](ctx, c, "Conducts", &ConductsQuery{})
 }
@@ -201,7 +202,8 @@ func (c *Client) Profile(ctx context.Context, q ProfileQuery) ([]byte, error) {
 	return call[[]byte](ctx, c, "Profile", &q)
 }
 
-// Vouch asks the node for a promise to join a new cluster. q identifies the node that is bootstrapping that cluster.
+// Vouch asks the node to vouch for a founder, which is another node that wants to bootstrap a new cluster. By vouching,
+// the node promises to join the founder's cluster and no other.
 func (c *Client) Vouch(ctx context.Context, q Founder) (Vouched, error) {
 	return call[Vouched](ctx, c, "Vouch", &q)
 }
@@ -217,7 +219,8 @@ func (c *Client) Drain(ctx context.Context, q Drainage) error {
 	return err
 }
 
-// Remove removes a node that is not running. While there is no leader, it waits.
+// Remove removes the named node from the cluster. That node must not be running. Remove retries while the cluster has
+// no leader.
 func (c *Client) Remove(ctx context.Context, name string) error {
 	_, err := withRetry(ctx, func(ctx context.Context) (Empty, error) {
 		return Empty{}, c.RemoveNow(ctx, Removal{Name: name})
@@ -236,7 +239,8 @@ func (c *Client) Order(ctx context.Context, q Order) (meta.Answer, error) {
 	return call[meta.Answer](ctx, c, "Do", &q)
 }
 
-// OrderAsOwner is like Order, but also sends a Proof if the node requires one, as it does for compiled modules.
+// OrderAsOwner is like Order, but can also submit commands that only the node's owner may give, such as deploying a
+// compiled module. If the node refuses the command as unauthorized, OrderAsOwner sends it again with a Proof.
 func (c *Client) OrderAsOwner(ctx context.Context, q Order) (meta.Answer, error) {
 	a, err := c.Order(ctx, q)
 	if !errors.Is(err, meta.ErrUnauthorized) || c.secure {
@@ -250,8 +254,8 @@ func (c *Client) OrderAsOwner(ctx context.Context, q Order) (meta.Answer, error)
 
 type byKey struct{}
 
-// As returns a context that overrides Client.By. Commands that are sent with the context are attributed to the given
-// user.
+// As returns a context for sending commands on behalf of the given user. The operation log then records that user
+// instead of Client.By.
 func As(ctx context.Context, who string) context.Context { return context.WithValue(ctx, byKey{}, who) }
 
 // Do submits an action to the conductors. It retries while there is no leader. If the action is rejected, the error
@@ -273,9 +277,9 @@ func (c *Client) Do(ctx context.Context, a meta.Action) (meta.Answer, error) {
 // maxWorkerFailures is how many times a new worker may fail before Settled stops waiting for it.
 const maxWorkerFailures = 5
 
-// Settled waits for a launch, update, scale or destroy operation to finish. It returns the module, or nil if the module
-// no longer exists. It returns an error if the operation fails or is stuck. While it waits, it calls each non-nil
-// callback whenever the module changes.
+// Settled waits for a launch, update, scale or destroy operation to finish. The operation is identified by the Answer
+// that Do returned for it. Settled returns the module, or nil if the module no longer exists. It returns an error if
+// the operation fails or is stuck. The optional callbacks receive each intermediate state of the module.
 func (c *Client) Settled(
 	ctx context.Context, module string, a meta.Answer, seen ...func(m *meta.Module),
 ) (*meta.Module, error) {
@@ -292,7 +296,8 @@ func (c *Client) Settled(
 				continue
 			}
 			if strings.HasPrefix(o.Failed, "the update failed") {
-				// The update was rolled back. o.Failed already names the operation, so omit o.What.
+				// The message of a rolled-back update already says which operation failed, so do not prefix it with
+				// o.What.
 				return m, fmt.Errorf("%s: %s", module, o.Failed)
 			}
 			if o.Failed != "" {

@@ -23,7 +23,7 @@ import (
 
 func TestMain(m *testing.M) { suite.MainWithoutLeaks(m) }
 
-// echoNode is a fake node whose responses echo the requests. It has no leader at first.
+// echoNode is a fake node. Its first two State calls fail as if the cluster had no leader.
 type echoNode struct {
 	Service
 	asked int

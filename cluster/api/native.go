@@ -21,9 +21,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Protocol is the version of the interfaces between a compiled module's binary and a node: the supervisor's protocol,
-// this API, the requests of package inspect, and the messages between workers. A node executes only binaries with its
-// own Protocol. Increase the first number when a binary of the previous release would no longer work.
+// Protocol is the version of the interfaces that a compiled module's binary uses: the supervisor's protocol, this API,
+// the requests of package inspect, and the messages between workers. A node executes a binary only if both have the
+// same version. Increase the first number when a binary of the previous release would no longer work.
 var Protocol = fmt.Sprintf("1.%d", task.WireVersion)
 
 // Unfit returns why a node cannot run a deployment, or "" if it can. The text completes a sentence that starts with the
@@ -54,7 +54,7 @@ func (n Node) Available() bool {
 // BinaryQuery names a binary on the receiving node.
 type BinaryQuery struct {
 	Binary meta.Binary `json:"binary"`
-	// Proof is the result of Client.Prove. The methods of Client set it.
+	// Proof authorizes a caller that has no certificate. The methods of Client fill it in by calling Client.Prove.
 	Proof string `json:"proof,omitempty"`
 }
 
@@ -62,11 +62,11 @@ type BinaryQuery struct {
 type Shipment struct {
 	Binary meta.Binary `json:"binary"`
 	To     string      `json:"to"`
-	// Proof is the result of Client.Prove. Client.Ship sets it.
+	// Proof authorizes a caller that has no certificate. Client.Ship fills it in by calling Client.Prove.
 	Proof string `json:"proof,omitempty"`
 }
 
-// Inspection asks a node to run a binary and pass it an inspect.Request.
+// Inspection asks a node to run a compiled module's binary and pass it Request, an encoded inspect.Request.
 type Inspection struct {
 	BinaryQuery
 	Request json.RawMessage `json:"request"`
@@ -81,12 +81,14 @@ type Inspected struct {
 	Output string `json:"output,omitempty"`
 }
 
-// SecretName is the name of the file in which a node without certificates keeps its secret. See Proof.
+// SecretName is the name of a node's secret file. A node that does not use TLS lets a caller manage compiled modules
+// only if the caller can read this file. See Proof.
 const SecretName = "native-secret"
 
-// Proof returns a token with which a caller proves that it can read a node's secret file. The token is valid only for
-// the given node address, to prevent a replay attack. Without that restriction, an impostor could request the proof for
-// a real node's secret file and then present it to the real node.
+// Proof returns a token with which a caller proves that it can read a node's secret file.
+//
+// The token is valid only for the address that the caller has connected to. Otherwise a fake server could obtain a
+// token from a caller and replay it to the real node.
 func Proof(secret []byte, node net.Addr) string {
 	address, _ := netip.ParseAddrPort(node.String()) // a TCP address always parses
 	mac := hmac.New(sha256.New, secret)
@@ -94,8 +96,8 @@ func Proof(secret []byte, node net.Addr) string {
 	return hex.EncodeToString(mac.Sum(nil))
 }
 
-// Prove returns the proof that this process may run native code on the node. It is empty if the client has a
-// certificate, because the certificate serves as the proof.
+// Prove returns the token that authorizes this process to manage compiled modules on the node (see Proof). A client
+// that uses TLS is authorized by its certificate, so it gets an empty token.
 func (c *Client) Prove(ctx context.Context) (string, error) {
 	if c.secure {
 		return "", nil
@@ -134,7 +136,7 @@ func (c *Client) Ship(ctx context.Context, q Shipment) error {
 // InspectLimit is how long a binary may take to answer an Inspection.
 const InspectLimit = time.Minute
 
-// Inspect runs a binary that the node has stored.
+// Inspect makes the node run a previously uploaded module binary with the given request, and returns the outcome.
 func (c *Client) Inspect(ctx context.Context, b meta.Binary, request json.RawMessage) (*Inspected, error) {
 	proof, err := c.Prove(ctx)
 	if err != nil {

@@ -31,25 +31,27 @@ type Service interface {
 	Log(ctx context.Context, q *LogQuery) (string, error)
 	// Worker returns the process history and log of a worker on this node.
 	Worker(ctx context.Context, q *WorkerQuery) (*Worker, error)
-	// Conducts returns the Raft progress of this node's conductor.
+	// Conducts reports how far this node's conductor has progressed in the Raft log.
 	Conducts(ctx context.Context, q *ConductsQuery) (meta.Progress, error)
 	// Profile returns a profile of this node's process.
 	Profile(ctx context.Context, q *ProfileQuery) ([]byte, error)
-	// Vouch asks this node for a promise to join the cluster that the caller is bootstrapping.
+	// Vouch asks this node to vouch for the caller as the founder of a new cluster. By vouching, this node promises to
+	// join that cluster and no other.
 	Vouch(ctx context.Context, q *Founder) (Vouched, error)
-	// Survey returns this node's local view of the cluster. Another node calls it if that node finds no leader or has
-	// been restored.
+	// Survey returns this node's local view of the cluster. Peers call it when they cannot find a leader, or after they
+	// have been restored.
 	Survey(ctx context.Context, q *SurveyQuery) (*Surveyed, error)
 	// Drain sets or clears the mark that keeps new workers off this node.
 	Drain(ctx context.Context, q *Drainage) (Empty, error)
 	// Remove asks the leader to remove a node that is not running.
 	Remove(ctx context.Context, q *Removal) (Empty, error)
-	// Leave exists for compatibility: conductors of earlier releases call it when they shut down.
+	// Leave does nothing. It exists because conductors of earlier releases call it when they shut down.
 	Leave(ctx context.Context, q *Leaver) (Empty, error)
 
 	// SecretFile returns the name of the file from which a caller without a certificate computes its Proof.
 	SecretFile(ctx context.Context, q *Empty) (string, error)
-	// Upload returns the function that stores a binary on this node, or nil if the node has an intact copy.
+	// Upload prepares this node to receive a binary, and returns a function that stores the content. The function is
+	// nil if the node already has an intact copy.
 	Upload(ctx context.Context, q *BinaryQuery) (store func(content io.Reader) error, err error)
 	// Download opens this node's copy of a binary.
 	Download(ctx context.Context, q *BinaryQuery) (io.ReadCloser, error)
@@ -61,8 +63,8 @@ type Service interface {
 
 // StateQuery asks for a State.
 type StateQuery struct {
-	// After is the version that the caller already has. The node waits up to Polled for a newer one. If After is 0,
-	// it responds immediately.
+	// After is the state version that the caller already has. The node delays its response until it has a newer version
+	// or the long-poll timeout (Polled) expires. If After is 0, the node responds immediately.
 	After uint64 `json:"after,omitempty"`
 	// Fresh requests a state that includes all acknowledged commands. Otherwise the state may be slightly stale.
 	Fresh bool `json:"fresh,omitempty"`
@@ -70,19 +72,20 @@ type StateQuery struct {
 	Log bool `json:"log,omitempty"`
 	// Tokens includes the access tokens in the response.
 	Tokens bool `json:"tokens,omitempty"`
-	// Observed is the latest Seen.Observed that the caller has received. Callers that need the addresses of workers set
-	// it. Setting it has two effects. First, the node also responds as soon as its own Seen.Observed differs. Second,
-	// workers on unreachable nodes keep their addresses in the response while there is no leader.
+	// Observed is set by callers that route messages to workers, to the Seen.Observed digest of their previous
+	// response. The node then also ends the long poll when the digest changes. In addition, while the cluster has no
+	// leader, the response keeps the addresses of workers on unreachable nodes.
 	Observed *uint32 `json:"observed,omitempty"`
 	Hops     int     `json:"hops,omitempty"` // how many times the request has been forwarded
 }
 
-// AnsweredBy reports whether a state with the given version and digest is newer than the caller's.
+// AnsweredBy reports whether a state with the given version and Seen.Observed digest is new to the caller, and
+// therefore ends the long poll.
 func (q StateQuery) AnsweredBy(version uint64, observed uint32) bool {
 	return version > q.After || version == q.After && q.Observed != nil && *q.Observed != observed
 }
 
-// ObservedBits is the number of bits of Seen.Observed.
+// ObservedBits is the width of the digest in Seen.Observed.
 const ObservedBits = 24
 
 // Seen is a node's response to a StateQuery. It holds the cluster state as that node knows it, without the modules'
@@ -92,8 +95,8 @@ type Seen struct {
 	// Leader is the name of the lead conductor's node. It is "" if there is no leader, in which case the state cannot
 	// change.
 	Leader string `json:"leader,omitempty"`
-	// Observed is a digest of the differences between State and the committed state, or 0 if there are none. The two
-	// differ if workers have restarted or stopped while there was no leader, or if a node is impaired.
+	// Observed is a digest of the uncommitted observations that the node has merged into State, or 0 if there are none.
+	// Examples are an impaired node, and a worker that restarted while there was no leader to commit the restart.
 	Observed uint32 `json:"observed,omitempty"`
 }
 
@@ -104,13 +107,15 @@ type NodesQuery struct{}
 type Node struct {
 	Name    string `json:"name"`
 	Address string `json:"address"`
-	// State is alive, leaving, left, failed or missing. A missing node is a Raft voter that gossip does not list.
+	// State is "alive", "leaving", "left", "failed" or "missing". A missing node is a Raft voter that is absent from
+	// the gossip member list.
 	State   string   `json:"state"`
 	Roles   []string `json:"roles"`
 	Workers int      `json:"workers"` // the number of workers on the node
 	Leader  bool     `json:"leader,omitempty"`
 	Version string   `json:"version"`
-	// Voter is set for members of the Raft configuration. No node has it set while the configuration is unknown.
+	// Voter is set if the node is a member of the Raft configuration. If the configuration is unknown, Voter is false
+	// for every node.
 	Voter bool `json:"voter,omitempty"`
 	// Drained is set for a node that takes no new workers.
 	Drained bool `json:"drained,omitempty"`
@@ -143,8 +148,8 @@ type LogQuery struct {
 	Bytes  int    `json:"bytes"`
 }
 
-// WorkerQuery requests a worker's process history and the end of its log. Only log lines that contain the string Find
-// are returned, and Lines limits their number.
+// WorkerQuery requests a worker's process history and the end of its log. The Find field filters the log lines by
+// substring, and the Lines field limits their number.
 type WorkerQuery struct {
 	Module   string `json:"module"`
 	Instance uint64 `json:"instance"`
@@ -155,8 +160,8 @@ type WorkerQuery struct {
 
 // Worker is a worker's process history and log, as recorded by its node.
 type Worker struct {
-	// Starts counts the worker's processes since the node started. Processes lists the most recent ones, oldest
-	// first.
+	// Starts is the number of times that the worker has been started since the node started. Processes describes the
+	// most recent of those runs, oldest first.
 	Starts    int       `json:"starts"`
 	Processes []Process `json:"processes"`
 	Log       []string  `json:"log"`
@@ -169,15 +174,16 @@ type Process struct {
 	PID         int       `json:"pid"`
 	Incarnation uint64    `json:"incarnation"`
 	Began       time.Time `json:"began"`
-	// Ended is when the process exited, or nil if it is running. Why is the reason for the exit.
+	// Ended is the time at which the process exited, or nil if it is running. The Why field gives the reason for the
+	// exit.
 	Ended *time.Time `json:"ended,omitempty"`
 	Why   string     `json:"why,omitempty"`
 }
 
-// ConductsQuery asks for a meta.Progress.
+// ConductsQuery is the request of Service.Conducts, which reports a conductor's Raft progress.
 type ConductsQuery struct{}
 
-// ProfileQuery requests a profile of the given Kind. Lasts is the duration of a CPU profile.
+// ProfileQuery requests a profile of a node's process. For a CPU profile, the Lasts field is the sampling duration.
 type ProfileQuery struct {
 	Kind  string        `json:"kind"`
 	Lasts time.Duration `json:"lasts,omitempty"`
@@ -189,7 +195,8 @@ type Founder struct {
 	Name string `json:"name"`
 }
 
-// Vouched is the response to Vouch. If Free is set, the node has promised to join the founder's cluster and no other.
+// Vouched is a node's response to Service.Vouch. Free is true if the node was free to join the caller's new cluster,
+// and has now promised to join no other.
 type Vouched struct {
 	Free bool   `json:"free"`
 	Why  string `json:"why,omitempty"` // the reason if Free is false
@@ -210,14 +217,16 @@ type Removal struct {
 	Hops int    `json:"hops,omitempty"`
 }
 
-// Drainage sets or clears the drain mark of the receiving node. Name must be that node's name.
+// Drainage is a request to mark the receiving node as drained (taking no new workers), or to clear that mark. Name must
+// be the receiving node's name.
 type Drainage struct {
 	Name    string `json:"name"`
 	Drained bool   `json:"drained"`
 }
 
-// SurveyQuery requests the node's state, provided that the state is newer than version After. If Position or Health is
-// set, the query requests the node's Raft position or health instead.
+// SurveyQuery is the request of Service.Survey. By default it requests the node's copy of the cluster state, if the
+// copy's version is greater than the After field. Setting Position or Health requests the node's Raft position or
+// health instead.
 type SurveyQuery struct {
 	After    uint64 `json:"after,omitempty"`
 	Position bool   `json:"position,omitempty"`
@@ -242,8 +251,8 @@ type Surveyed struct {
 	Version uint64        `json:"version"`
 	State   *meta.State   `json:"state,omitempty"`
 	Workers []meta.Report `json:"workers,omitempty"`
-	// Position and Leads are set only if SurveyQuery.Position was set. Leads means that a quorum has just confirmed the
-	// node as leader.
+	// Position is the node's Raft position, and Leads is true if a quorum has just confirmed the node as leader. Both
+	// are filled in only if SurveyQuery.Position was set.
 	Position meta.Position `json:"position,omitzero"`
 	Leads    bool          `json:"leads,omitempty"`
 	// Health is set only if SurveyQuery.Health was set.
@@ -252,8 +261,8 @@ type Surveyed struct {
 
 const service = "ramaworkshop.Node"
 
-// Register registers node's API with a gRPC server. mayCall authorizes each call, so that some methods can be
-// restricted to other nodes.
+// Register serves a node's API on a gRPC server. The mayCall function authorizes each call, so that some methods can be
+// reserved for callers that are themselves nodes.
 func Register(s *grpc.Server, node Service, mayCall func(ctx context.Context, method string) error) {
 	g := &authorizedService{node, mayCall}
 	s.RegisterService(&grpc.ServiceDesc{ServiceName: service, HandlerType: (*any)(nil), Methods: []grpc.MethodDesc{
@@ -271,8 +280,8 @@ type authorizedService struct {
 	mayCall func(ctx context.Context, method string) error
 }
 
-// responseEnvelope is the envelope of a response. It carries a refusal as data, so that the refusal keeps its kind
-// and is not mistaken for a connection error.
+// responseEnvelope wraps the result of a call. If the node has rejected the request, the envelope carries the
+// meta.Refusal. Sent as a gRPC error, the refusal would lose its Kind and could be mistaken for a connection error.
 type responseEnvelope[A any] struct {
 	Value   A             `json:"value"`
 	Refused *meta.Refusal `json:"refused,omitempty"`

@@ -17,9 +17,9 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// Errors of calls that reach no node, for errors.Is.
+// These errors describe a failure to connect to a node. Test for them with errors.Is.
 var (
-	// ErrUnreachable matches the error of every call that reaches no node.
+	// ErrUnreachable matches every failure to connect to a node, whatever the cause.
 	ErrUnreachable = errors.New("cannot reach a node")
 	// ErrCertificateRequired means that the node requires a client certificate, and the client has none.
 	ErrCertificateRequired = errors.New("the node requires a client certificate")
@@ -30,8 +30,8 @@ var (
 // ErrUnsupported means that the node runs an earlier release that does not implement the method.
 var ErrUnsupported = errors.New("this request is not supported by the node's release of ramaworkshop: upgrade the node")
 
-// unreachableError describes why a call reached no node. It matches ErrUnreachable, and also its sentinel field if that
-// is set.
+// unreachableError describes a failure to connect to a node. With errors.Is, it matches both ErrUnreachable and the
+// optional, more specific error in its sentinel field.
 type unreachableError struct {
 	text     string
 	sentinel error
@@ -46,8 +46,8 @@ func (u *unreachableError) Is(target error) bool {
 const startClusterAdvice = `Start a node with "ramaworkshop serve" or a local cluster with ` +
 	`"ramaworkshop cluster up", or use --cluster to specify another address`
 
-// IfRefused returns a Dial option that replaces the advice in "connection refused" errors. Use it for an address that
-// the cluster itself has reported, because the default advice is to start a cluster.
+// IfRefused returns a Dial option that sets the advice in "connection refused" errors. The default advice is to start a
+// cluster, which is wrong if the address came from a running cluster.
 func IfRefused(advice string) grpc.DialOption { return ifRefused{advice: advice} }
 
 type ifRefused struct {
@@ -127,7 +127,8 @@ const (
 	secureNode            // a TLS server that asks for a client certificate
 )
 
-// probe briefly caches the kind of server at an address, so that retries do not open more connections.
+// probe finds out which kind of server listens at an address. It caches the result briefly, so that retried calls do
+// not each open a probe connection.
 type probe struct {
 	mu    sync.Mutex
 	found serverKind
@@ -155,7 +156,7 @@ func (p *probe) at(ctx context.Context, address string) serverKind {
 	return found
 }
 
-// examine connects to address and calls greet to identify the server.
+// examine connects to an address, and identifies the server by running the greet function on the connection.
 func examine(ctx context.Context, address string, greet func(net.Conn) (serverKind, error)) serverKind {
 	conn, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", address)
 	if err != nil {
@@ -195,6 +196,6 @@ func greetTLS(conn net.Conn) (serverKind, error) {
 			found = secureNode
 			return nil, errors.ErrUnsupported
 		},
-	}).Handshake() // always fails against a node
+	}).Handshake() // a node always rejects this handshake, which has no certificate
 	return found, nil
 }

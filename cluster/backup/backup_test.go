@@ -34,7 +34,7 @@ func record(task, offset int, val []byte) entry {
 	return entry{binary.BigEndian.AppendUint64(storage.ObjectPrefix(1, task, storage.SpaceDepot, 0), uint64(offset)), val}
 }
 
-// chunked returns the chunks of some entries, and checks that they contain exactly those entries.
+// chunked splits the entries with a Chunker and returns the chunks. It checks that no entry was lost or changed.
 func chunked(t *testing.T, entries []entry) (chunks [][]byte) {
 	t.Helper()
 	next := 0
@@ -101,7 +101,7 @@ func TestLargeAndEmptyValues(t *testing.T) {
 	}
 }
 
-// write adds a backup with one chunk.
+// write stores a backup in d that contains a single record with the given value.
 func write(t *testing.T, d *Dir, at time.Time, val string) *Manifest {
 	chunk := chunked(t, []entry{record(0, 0, []byte(val))})[0]
 	m := &Manifest{
@@ -138,7 +138,8 @@ func TestEveryDamageIsDetected(t *testing.T) {
 			damaged = append(damaged, altered, intact[:i])
 		}
 		for _, content := range damaged {
-			// Remove the file first, because some file systems sync a file that is truncated and rewritten.
+			// Remove the file instead of overwriting it. Overwriting is slow, because it makes some file systems sync
+			// the file.
 			must(t, os.Remove(name))
 			must(t, os.WriteFile(name, content, 0o600))
 			if err := verify(d, ""); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), name) {
@@ -185,7 +186,7 @@ func TestSelectingBackups(t *testing.T) {
 	}
 }
 
-// onePlace is a cluster with one worker.
+// onePlace is a fake client.Map that always reports a single worker, at the address "old".
 type onePlace struct{ client.Map }
 
 func (onePlace) Place(context.Context, string, uint64) (*client.Place, error) {

@@ -38,17 +38,17 @@ func (h *Hash) UnmarshalText(text []byte) error {
 const (
 	minChunk     = 16 << 10
 	typicalChunk = 256 << 10
-	// maxChunk is exceeded only by a chunk with a single entry.
+	// maxChunk is the size limit of a chunk. An entry that is larger than the limit gets a chunk of its own.
 	maxChunk = 1 << 20
 	// maxEntry is the size limit of one entry. It ensures that a chunk fits into one link message even if the data is
 	// incompressible.
 	maxEntry = 250 << 20
 )
 
-// Chunker divides sorted keys into chunks. The boundaries depend on the keys, so a change affects only the chunks
-// around it.
+// Chunker divides sorted key-value entries into chunks. It chooses the chunk boundaries by hashing the keys, so
+// inserting or deleting an entry changes only the nearby chunks.
 type Chunker struct {
-	// Emit receives each chunk. The entries are valid only during the call.
+	// Emit is called with the encoded entries of each finished chunk. The slice is valid only during the call.
 	Emit func(task int, entries []byte) error
 
 	task    int
@@ -76,8 +76,9 @@ func (c *Chunker) Add(key, val []byte) error {
 	return nil
 }
 
-// isBoundary reports whether a chunk should begin with a key. The probability is proportional to the entry's size, so
-// chunks have the same typical size for small and large values.
+// isBoundary reports whether the entry with the given key and size should start a new chunk. The result is
+// pseudo-random, based on the key's hash. Larger entries are proportionally more likely to start a chunk, so the
+// typical chunk size does not depend on the size of the values.
 func isBoundary(key []byte, size int) bool {
 	f := fnv.New64a()
 	f.Write(key)
@@ -99,7 +100,7 @@ func (c *Chunker) Flush() error {
 	return c.Emit(c.task, entries)
 }
 
-// Entries calls visit for each key of a chunk.
+// Entries decodes an uncompressed chunk, and calls the visit function with each key and value.
 func Entries(entries []byte, visit func(key, val []byte)) error {
 	for len(entries) > 0 {
 		var fields [2][]byte
@@ -134,7 +135,7 @@ func compress(buf, entries []byte) []byte {
 	return binary.BigEndian.AppendUint32(out.Bytes(), crc32.ChecksumIEEE(out.Bytes()[len(buf):]))
 }
 
-// decompress checks the file of a chunk and returns its entries.
+// decompress verifies the content of a chunk file, and returns the uncompressed entries.
 func decompress(name Hash, file []byte) ([]byte, error) {
 	const header = len(chunkMagic) + 4
 	end := len(file) - crc32.Size

@@ -49,10 +49,10 @@ const (
 	kindError Kind = '!'
 )
 
-// Protocol identifies the version of the messages.
+// Protocol is the version of the backup protocol. A worker sends it as the body of its Hello message.
 const Protocol = "backup 1"
 
-// window is how many bytes a sender may have in flight.
+// window is the flow-control limit: the number of bytes that a sender may have in flight.
 const window = 4 << 20
 
 // Conn is one end of a backup or restore connection. It implements link.Handler. It is not safe for concurrent use, and
@@ -123,8 +123,8 @@ func (c *Conn) Expect(ctx context.Context, want Kind) error {
 	return err
 }
 
-// Each calls visit for each message until a Done message arrives, and returns the body of the Done message. All earlier
-// messages must have the given kind.
+// Each reads messages until a Done message arrives, and returns that message's body. The messages before Done must have
+// the given kind, and their bodies are passed to the visit function.
 func (c *Conn) Each(ctx context.Context, want Kind, visit func(body []byte) error) ([]byte, error) {
 	for {
 		kind, body, err := c.Next(ctx)
@@ -165,13 +165,14 @@ func (c *Conn) send(ctx context.Context, message []byte, inFlight int) error {
 // Flush waits until the other side has read all messages or has closed the link.
 func (c *Conn) Flush(ctx context.Context) { _ = c.link.Room(ctx, 0) }
 
-// A Chunk message consists of the task number (2 bytes), the chunk's hash, and the chunk's file. The file is omitted if
-// the receiver already has the chunk.
+// chunkMessage returns the header of a Chunk message: the kind, the task number (2 bytes) and the chunk's hash. The
+// caller appends the compressed chunk, unless the receiver already has it.
 func chunkMessage(task int, name Hash) []byte {
 	return append(binary.BigEndian.AppendUint16([]byte{byte(Chunk)}, uint16(task)), name[:]...)
 }
 
-// SendChunk sends a chunk. If the map "have" shows that the receiver already has the chunk, only the hash is sent.
+// SendChunk sends a chunk. The last argument is the set of chunks that the receiver already has. For those chunks, only
+// the hash is sent.
 func (c *Conn) SendChunk(ctx context.Context, task int, entries []byte, have map[Hash]bool) error {
 	name := Hash(sha256.Sum256(entries))
 	message := chunkMessage(task, name)
@@ -181,7 +182,8 @@ func (c *Conn) SendChunk(ctx context.Context, task int, entries []byte, have map
 	return c.send(ctx, message, window)
 }
 
-// Received is the content of a Chunk message. File and Entries are empty if only the hash was sent.
+// Received is a decoded Chunk message. File is the compressed chunk, and Entries is the uncompressed one. Both are
+// empty if the sender sent only the hash, because the receiver already has the chunk.
 type Received struct {
 	Task          int
 	Name          Hash
@@ -205,13 +207,13 @@ func ParseChunk(body []byte) (r Received, err error) {
 // workers are the client's connections to the workers of a module.
 type workers []*Conn
 
-// replyLimit is how long the workers may take to accept their links, and to complete the exchange from Freeze to
-// Resumed.
+// replyLimit is the timeout for connecting to all workers, and also for freezing and resuming them.
 const replyLimit = 10 * time.Second
 
 var errNoReply = fmt.Errorf("no response within %v", replyLimit)
 
-// dial connects to all workers that are listed in place. The caller must close the result, even after an error.
+// dial connects to every worker of a module instance, and waits for each one's Hello message. The caller must close the
+// result, even after an error.
 func dial(ctx context.Context, cluster *client.Cluster, place *client.Place, hi client.Greeting) (workers, error) {
 	all := make(workers, len(place.Workers))
 	for n := range all {
@@ -226,8 +228,7 @@ func dial(ctx context.Context, cluster *client.Cluster, place *client.Place, hi 
 			return all, fmt.Errorf("connect to worker %d at %s: %w", n, place.Workers[n].Address, err)
 		}
 		if kind != Hello || string(body) != Protocol {
-			// A worker of an earlier release treats this link like any client's, and sends its catalog instead of
-			// Hello.
+			// A worker of an earlier release does not know the backup protocol, so its first message is not Hello.
 			return all, permanentError{fmt.Errorf("worker %d at %s runs a release of ramaworkshop that does not "+
 				"support this command: upgrade its node", n, place.Workers[n].Address)}
 		}

@@ -39,8 +39,8 @@ var (
 
 // At returns the backups of a module in the directory root, which need not exist.
 func At(root, module string) *Dir {
-	// The directory name includes a hash of the module name. The hash distinguishes module names that differ only in
-	// case, or only in characters that are replaced in the directory name.
+	// Append a hash of the module name, so that different modules never share a directory. Without it, "a.b" and "a_b"
+	// would collide, as would "A" and "a" on a case-insensitive file system.
 	sum := sha256.Sum256([]byte(module))
 	name := fmt.Sprintf("%.64s-%x", unportable.ReplaceAllString(module, "_"), sum[:4])
 	return &Dir{root: root, module: module, path: filepath.Join(root, name)}
@@ -61,7 +61,8 @@ func (d *Dir) IDs() (ids []string, err error) {
 	return ids, err
 }
 
-// Manifest reads the manifest of a backup, or of the latest one if id is empty. It never falls back to an older backup.
+// Manifest reads the manifest of the backup with the given ID, or of the latest backup if id is empty. If the latest
+// manifest is unreadable, Manifest fails instead of trying an older one.
 func (d *Dir) Manifest(id string) (*Manifest, error) {
 	if file := d.fileInPath(); strings.HasSuffix(file, manifestSuffix) {
 		return nil, fmt.Errorf("--from %s: expected the backup directory, but this is the manifest of one backup: use "+
@@ -86,7 +87,8 @@ func (d *Dir) Manifest(id string) (*Manifest, error) {
 	return d.read(id)
 }
 
-// fileInPath returns the part of the directory's path that exists but is not a directory, or "".
+// fileInPath detects a file where a directory is expected. It returns d.path or one of its ancestors if that path
+// exists and is not a directory, and "" otherwise.
 func (d *Dir) fileInPath() string {
 	for path := d.path; path != filepath.Dir(path); path = filepath.Dir(path) {
 		if info, err := os.Stat(path); err == nil && !info.IsDir() {
@@ -143,7 +145,7 @@ func (d *Dir) chunkFile(name Hash) string {
 	return filepath.Join(d.path, "chunks", name.String()[:2], name.String())
 }
 
-// readChunk returns the verified file of a chunk of a backup.
+// readChunk reads and verifies a chunk file, and returns its compressed content. The backup ID is for error messages.
 func (d *Dir) readChunk(id string, name Hash) ([]byte, error) {
 	file, err := os.ReadFile(d.chunkFile(name))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -212,7 +214,7 @@ func makeDir(dir string) error {
 	return durable.SyncDir(filepath.Dir(dir))
 }
 
-// writeChunk stores a chunk durably. It replaces any file of that name, which may be damaged.
+// writeChunk stores a chunk durably. It overwrites an existing file, because that file may be damaged.
 func (d *Dir) writeChunk(name Hash, file []byte) error {
 	if err := makeDir(filepath.Dir(d.chunkFile(name))); err != nil {
 		return err
@@ -230,7 +232,7 @@ func (d *Dir) commit(m *Manifest) error {
 	if m.Plain() {
 		m.Format = plainFormat
 	}
-	// If the clock was set back, derive the ID from the latest ID, so that IDs stay in order.
+	// IDs are timestamps and must increase. If the clock was set back, derive the new ID from the previous backup's ID.
 	if n := len(ids); n > 0 && m.ID <= ids[n-1] {
 		latest, _ := time.Parse(idLayout, ids[n-1]) // cannot fail, because d.IDs returns only valid IDs
 		m.ID = latest.Add(time.Millisecond).Format(idLayout)

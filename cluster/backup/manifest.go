@@ -26,7 +26,8 @@ type Manifest struct {
 	ID     string    `json:"id"`
 	Time   time.Time `json:"time"`
 	Module string    `json:"module"`
-	// Instance is the instance that was backed up. The module's ID is the number of this or an earlier instance.
+	// Instance is the number of the module instance (deployment) that was backed up. It is an upper bound on the
+	// module's ID, which is also an instance number.
 	Instance uint64 `json:"instance"`
 	Origin
 
@@ -44,7 +45,7 @@ type Manifest struct {
 	Workers     int `json:"workers"`
 	Replication int `json:"replication_factor"`
 
-	// Needs are the modules whose objects the module mirrors.
+	// Needs lists the other modules that this module depends on through mirrors.
 	Needs   []string       `json:"needs,omitempty"`
 	Mirrors []MirrorOffset `json:"mirrors,omitempty"`
 	// Chunks lists the chunks of each task, in key order.
@@ -75,7 +76,7 @@ func (m *Manifest) encode() ([]byte, error) {
 	return append(manifestHeader(body), body...), err
 }
 
-// newerFormat is the error of an intact manifest that this release cannot read.
+// newerFormat is the error for a manifest whose format is too new for this release. Its value is the format version.
 type newerFormat int
 
 func (f newerFormat) Error() string {
@@ -92,7 +93,8 @@ func decodeManifest(file []byte) (*Manifest, error) {
 	err := json.Unmarshal(body, m)
 	switch {
 	case m.Format > Format:
-		// Ignore any decoding error, because a newer format may have changed the types of the other fields.
+		// Report a newer format in preference to a decoding error, because the newer format may be the cause of that
+		// error.
 		return nil, newerFormat(m.Format)
 	case err != nil:
 		return nil, fmt.Errorf("is not a valid manifest (%w)", err)

@@ -11,7 +11,8 @@ type Origin struct {
 	Cluster string `json:"cluster,omitempty"`
 	// Nodes lists the nodes that ran the module. The names help the operator to recognize the cluster.
 	Nodes []string `json:"nodes,omitempty"`
-	// RestoredFrom is the cluster whose backup the module was launched from, if any.
+	// RestoredFrom is set if the module was itself restored from a backup. It is the ID of the cluster that wrote that
+	// earlier backup.
 	RestoredFrom string `json:"restored_from,omitempty"`
 }
 
@@ -22,7 +23,8 @@ func (o Origin) Describe() string {
 
 // manifestsWithOrigin yields the readable manifests that have an Origin, newest first.
 func (d *Dir) manifestsWithOrigin(yield func(*Manifest) bool) {
-	ids, _ := d.IDs() // the subsequent backup or restore reports the error
+	// Ignore the error here. The backup or restore that follows lists the directory again and reports it.
+	ids, _ := d.IDs()
 	for _, id := range slices.Backward(ids) {
 		if m, err := d.read(id); err == nil && m.Cluster != "" && !yield(m) {
 			return
@@ -30,8 +32,8 @@ func (d *Dir) manifestsWithOrigin(yield func(*Manifest) bool) {
 	}
 }
 
-// CheckWriter returns an error if the cluster that o describes should not write to the directory, because all backups
-// in it come from other clusters. Backups from o.RestoredFrom count as the cluster's own.
+// CheckWriter guards against two clusters sharing a backup directory by accident. It returns an error if the directory
+// has backups from other clusters, but none from o.Cluster or o.RestoredFrom.
 func (d *Dir) CheckWriter(o Origin) error {
 	var other *Manifest
 	for m := range d.manifestsWithOrigin {
@@ -49,12 +51,13 @@ func (d *Dir) CheckWriter(o Origin) error {
 		d.root, d.module, other.Describe(), o.Describe())
 }
 
-// CheckLatest returns an error if restoring the latest backup is an ambiguous choice, because several clusters have
-// written to the directory. The argument is the ID of the target cluster, or "" if it is unknown.
+// CheckLatest returns an error if the user must choose a backup explicitly, because several clusters have written to
+// the directory and the latest backup may be the wrong one. The argument is the ID of the cluster to restore into, or
+// "" if it is unknown.
 //
-// The choice is unambiguous if two conditions hold: the module has moved between clusters only through restores, and it
-// does not return to a cluster that it has left. The choice is ambiguous if the latest backup lacks an Origin but an
-// older backup has an Origin, because the latest backup could then be from any cluster.
+// Backups from several clusters are accepted if they form a chain: each cluster was restored from the previous one, and
+// the module never returns to an earlier cluster. If the latest backup has no Origin although an older one does,
+// CheckLatest fails, because the latest backup could be from any cluster.
 func (d *Dir) CheckLatest(into string) error {
 	var latest []*Manifest // the latest backup of each cluster
 	ambiguous := false

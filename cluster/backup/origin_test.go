@@ -30,7 +30,7 @@ func TestOrigins(t *testing.T) {
 		{"a ba", "ba", true, true},
 		{"a ba bb", "c", false, true},
 		{"a ba cb", "dc", true, true},
-		{"a ba", "a", true, false}, // a rollback after a copy of the module has written to the directory
+		{"a ba", "a", true, false}, // restoring into cluster a, whose copy b wrote the latest backup
 		{"a ba a", "c", false, false},
 		{"a ba a ba", "ba", true, false},
 		{"a b", "a", true, false},

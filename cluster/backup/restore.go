@@ -8,9 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/placement"
 )
 
-// Send transfers a backup to the workers of a new instance with the given number of threads, and tells them to start.
-// If the transfer fails, the workers fail too. Send does not confirm that the workers have started: the caller must ask
-// the conductors.
+// Send restores a backup: it transfers the data to the workers of a new module instance, and tells them to start. The
+// last argument is the instance's number of task threads. If the transfer fails, the workers fail too. To learn whether
+// the workers have started, the caller must ask the conductors.
 func Send(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest, to *client.Place, threads int) error {
 	all, err := dial(ctx, cluster, to, client.Greeting{Module: m.Module, Restore: true})
 	defer all.close()
@@ -28,7 +28,8 @@ func Send(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest, to 
 		return err
 	}
 	for _, c := range all {
-		// Ignore the error, because a worker closes its link as soon as it has read Start.
+		// Ignore the error. A worker closes its link as soon as it has read Start, so Send can fail even though the
+		// message was delivered.
 		_ = c.Send(ctx, Start, nil)
 	}
 	for _, c := range all {

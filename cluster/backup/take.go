@@ -21,14 +21,14 @@ type Summary struct {
 	Time   time.Time `json:"time"`
 	Chunks int       `json:"chunks"`
 	Bytes  int64     `json:"bytes"`
-	// NewChunks and NewBytes count the chunks that the workers had to send.
+	// NewChunks and NewBytes count only the chunks that were transferred, and not those reused from an earlier backup.
 	NewChunks int64 `json:"new_chunks"`
 	NewBytes  int64 `json:"new_bytes"`
 }
 
 const (
 	maxAttempts = 5
-	// workerLimit is how long an attempt waits for all workers to run.
+	// workerLimit is how long a backup attempt waits until all of the module's workers are running.
 	workerLimit = 30 * time.Second
 )
 
@@ -37,7 +37,7 @@ type backupJob struct {
 	cluster  *client.Cluster
 	dir      *Dir
 	manifest *Manifest
-	// stored is indexed by task. Each element maps the chunks that are known to be intact to their file sizes.
+	// stored records, for each task, the intact chunks that are already in the backup directory, with their file sizes.
 	stored              []map[Hash]int
 	newChunks, newBytes atomic.Int64
 }
@@ -62,7 +62,8 @@ func Take(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest) (*S
 			return nil, fmt.Errorf("%d attempts failed, the last one with: %w", n, err)
 		}
 		pause := 100 * time.Millisecond << n
-		// Concurrent backups block each other. A random delay keeps them from retrying at the same time.
+		// Add jitter to the retry delay. Concurrent backups of a module block each other, so they must not retry in
+		// lockstep.
 		select {
 		case <-time.After(pause + rand.N(pause)):
 		case <-ctx.Done():
@@ -82,8 +83,8 @@ func Take(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest) (*S
 	return s, nil
 }
 
-// findStored verifies the chunks of the latest readable backup, and records the intact chunks in t.stored. Damaged
-// chunks will be transferred again.
+// findStored fills t.stored with the chunks that need not be transferred again: the intact chunks of the latest
+// readable backup.
 func (t *backupJob) findStored(ctx context.Context) error {
 	ids, err := t.dir.IDs()
 	if err != nil {
@@ -158,8 +159,8 @@ func (t *backupJob) place(ctx context.Context) (*client.Place, error) {
 	}
 }
 
-// snapshot takes a consistent snapshot: it freezes all workers, so that their exports show the same instant, and then
-// resumes them. A worker that resumes before all others have frozen reports an error.
+// snapshot makes all workers capture their data at the same instant. It blocks writes on every worker (Freeze), and
+// only then unblocks them (Resume). It fails if a worker has resumed on its own too early.
 func (all workers) snapshot(ctx context.Context) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, replyLimit, errNoReply)
 	defer cancel()

@@ -25,7 +25,8 @@ const (
 	GossipKey = "gossip.key"
 )
 
-// nodeName is the host name in every node certificate, regardless of the node's address.
+// nodeName is the fixed host name that every node certificate contains, so that verifying a node does not depend on its
+// address.
 const nodeName = "node.ramaworkshop"
 
 // recopyAdvice is the remedy for a damaged or missing file.
@@ -53,16 +54,18 @@ func permissionError(err error) error {
 		"0640 and the directory's mode to 0750", err)
 }
 
-// Node returns a node's TLS configurations for incoming and outgoing connections. If dir has a usable browser
-// certificate, Node appends it to server.Certificates for [Web] to use. This does not affect handshakes, which select
-// the first certificate.
+// Node returns a node's TLS configurations for incoming and outgoing connections.
+//
+// The first certificate of the server configuration is the node certificate, which handshakes use. If dir has a usable
+// certificate for browsers, it is included as the second one, only so that [Web] can find it.
 func Node(dir string) (server, out *tls.Config, err error) {
 	pair, pool, err := load(dir, node, time.Now())
 	if err != nil {
 		return nil, nil, err
 	}
 	pairs := []tls.Certificate{pair}
-	if forBrowsers, _, err := load(dir, web, time.Now()); err == nil { // Watch reports the error
+	// The browser certificate is optional, so ignore a load error here. The Watch function logs it.
+	if forBrowsers, _, err := load(dir, web, time.Now()); err == nil {
 		pairs = append(pairs, forBrowsers)
 	}
 	return &tls.Config{
@@ -71,9 +74,9 @@ func Node(dir string) (server, out *tls.Config, err error) {
 	}, clientConfig(pair, pool), nil
 }
 
-// Web returns the TLS configuration for browsers and other clients without a certificate. server must come from Node.
-// The configuration presents the browser certificate while it is valid. Otherwise it presents the node certificate,
-// which only Apple's systems reject.
+// Web derives the TLS configuration for HTTPS from the server configuration that [Node] returned. HTTPS clients need no
+// certificate. The server presents the browser certificate while it is valid, and otherwise falls back to the node
+// certificate. Apple's systems reject the fallback because of its long lifetime.
 func Web(server *tls.Config) *tls.Config {
 	presenting := func(pair tls.Certificate) *tls.Config {
 		return &tls.Config{
@@ -88,7 +91,8 @@ func Web(server *tls.Config) *tls.Config {
 	if server.Time != nil {
 		now = server.Time
 	}
-	// Use GetConfigForClient, because crypto/tls skips GetCertificate for clients that connect to an IP address.
+	// Choose the certificate at each handshake, because the browser certificate may expire while the node runs. The
+	// GetCertificate hook would not work: crypto/tls skips it for clients that connect to an IP address.
 	c.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		if now().After(preferred.Certificates[0].Leaf.NotAfter) {
 			return nil, nil // a nil configuration makes crypto/tls use c
@@ -153,8 +157,8 @@ func load(dir, name string, now time.Time) (pair tls.Certificate, pool *x509.Cer
 // IsNode reports whether a verified certificate belongs to a node.
 func IsNode(c *x509.Certificate) bool { return c.VerifyHostname(nodeName) == nil }
 
-// Gossip returns the gossip encryption key. If the second argument is not empty, Gossip decodes the key from it.
-// Otherwise Gossip reads the key from dir.
+// Gossip returns the gossip encryption key. The second argument is the value of the --encrypt flag. If it is empty, the
+// key is read from dir.
 func Gossip(dir, given string) ([]byte, error) {
 	from := "the --encrypt key"
 	if given == "" && dir != "" {

@@ -23,8 +23,8 @@ import (
 
 const (
 	day = 24 * time.Hour
-	// backdate is how long before its creation a certificate becomes valid. It allows for machines whose clocks are
-	// behind.
+	// backdate is subtracted from the start of a new certificate's validity, so that machines with slow clocks accept
+	// the certificate.
 	backdate = day
 	lifetime = 10 * 365 * day
 	// webLifetime is the lifetime of the certificate for browsers. Apple's systems reject a server certificate that is
@@ -35,8 +35,8 @@ const (
 // Create writes a TLS directory. If dir already has a certificate authority (CA), Create renews all certificates. It
 // keeps the CA key and the gossip key, so that old and new certificates work together.
 //
-// hosts lists the IP addresses and names at which browsers reach the nodes. If it is empty, the previous hosts are
-// kept.
+// The hosts are the IP addresses and names at which browsers reach the nodes. If none are given, a renewal keeps the
+// hosts of the existing certificate.
 func Create(dir string, hosts ...string) (renewed bool, err error) {
 	return create(dir, time.Now(), hosts...)
 }
@@ -58,7 +58,7 @@ func create(dir string, now time.Time, hosts ...string) (renewed bool, err error
 	if _, err = os.Stat(filepath.Join(dir, authority+".pem")); errors.Is(err, fs.ErrNotExist) {
 		key := filepath.Join(dir, authority+"-key.pem")
 		if _, err := os.Stat(key); err == nil {
-			// Do not overwrite the CA key, because this file may be its only copy.
+			// Refuse to create a new CA, because that would overwrite what may be the only copy of the existing CA key.
 			return false, fmt.Errorf("%s exists, but %s.pem is missing: copy %[2]s.pem from a node. To create a new "+
 				"certificate authority instead, which existing nodes will not trust, delete the key first", key, authority)
 		}

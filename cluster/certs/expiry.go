@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// expiryWarningPeriod is how long before a certificate expires a node starts to warn.
+// expiryWarningPeriod is the remaining validity at which a node starts to warn that a certificate will expire.
 const expiryWarningPeriod = 90 * day
 
 // Expiry is the time at which a certificate file stops being valid.
@@ -31,7 +31,7 @@ func expiries(dir string, names ...string) (out []Expiry) {
 		if err != nil {
 			continue
 		}
-		// A file may hold several certificates, such as an old and a new authority. The latest date applies.
+		// A file may hold several certificates, such as an old and a new CA certificate. Use the one that expires last.
 		var latest time.Time
 		for block, rest := pem.Decode(b); block != nil; block, rest = pem.Decode(rest) {
 			if c, err := x509.ParseCertificate(block.Bytes); err == nil && c.NotAfter.After(latest) {

@@ -35,7 +35,8 @@ func mustNode(t *testing.T, dir string) (server, out *tls.Config) {
 	return server, out
 }
 
-// presented returns the certificate that an HTTPS client receives, and has verified, at an IP address.
+// presented starts an HTTPS server with the given configuration, connects to it by IP address, and returns the
+// certificate that the server presents.
 func presented(t *testing.T, config *tls.Config, roots *x509.CertPool) *x509.Certificate {
 	t.Helper()
 	s := httptest.NewUnstartedServer(http.NotFoundHandler())
@@ -162,7 +163,7 @@ func TestWatch(t *testing.T) {
 		age, runs time.Duration
 		https     bool
 		remove    string
-		want      string // expected in the log the given number of times
+		want      string // a phrase whose occurrences in the log are counted
 		times     int
 	}{
 		"new":                {runs: 10 * day, https: true, want: "WARN", times: 0},

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// unprivileged runs f so that file modes apply to it even when the test runs as root.
+// unprivileged runs f with file permissions enforced, even if the test runs as root.
 func unprivileged(f func() error) error {
 	done := make(chan error)
 	go func() {
@@ -26,8 +26,8 @@ func unprivileged(f func() error) error {
 	return <-done
 }
 
-// TestPermissionDenied checks that the error for an unreadable file gives advice about permissions, because running
-// "tls init" would not help.
+// TestPermissionDenied checks that the error for an unreadable file advises fixing the permissions, and not creating
+// new certificates with "tls init".
 func TestPermissionDenied(t *testing.T) {
 	for _, unreadable := range []string{"", ".", "ca.pem", "node-key.pem", "client-key.pem", GossipKey} {
 		dir := aged(t, 0)

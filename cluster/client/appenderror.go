@@ -13,8 +13,8 @@ type Failed struct {
 	Stored *bool `json:"stored"`
 }
 
-// FailedAppend derives the outcome of an append from its error. sent reports whether the record had been sent to a
-// worker.
+// FailedAppend derives the outcome of an append from its error. The second argument is true if the record had been sent
+// to a worker.
 func FailedAppend(err error, sent bool) Failed {
 	stored, known := false, true
 	if sent {

@@ -12,28 +12,30 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// An append whose answer is lost is sent again with the same ID. The task recognizes the ID if it has stored the record
-// already, so the retry creates no duplicate.
+// This file makes appends safe to retry. Each append gets an ID, and is resent with the same ID if its response is
+// lost. A task that has already stored the record recognizes the ID, and does not store a duplicate.
 
 // appendIDs numbers a client's appends to one module.
 type appendIDs struct {
 	mu           sync.Mutex
 	client, last uint64
-	// open lists the appends in order, starting with the oldest one that may still be retried.
+	// The open field lists the recent appends in ID order. Appends are removed from the front once they can no longer
+	// be retried.
 	open []*appendCall
 }
 
-// appendCall is an append that has an ID. It passes the final answer to the caller.
+// appendCall tracks one append across its retries, and passes the final answer to the caller.
 type appendCall struct {
 	to    task.Reply
 	seq   uint64
 	began time.Time
 	done  atomic.Bool
-	// lost is the error of an earlier attempt that got no response.
+	// The lost field is non-nil once an attempt has gone unanswered. It holds that attempt's error.
 	lost error
 }
 
-// identify returns the ID for the next attempt of an append. It creates the call if there is none yet.
+// identify returns the deduplication ID for an attempt of an append, and the appendCall that tracks the append. Pass a
+// nil appendCall for the first attempt, and the returned one for retries.
 func (ids *appendIDs) identify(a *task.Append, call *appendCall) (depot.AppendID, *appendCall) {
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
@@ -67,8 +69,8 @@ func (c *appendCall) retry(why error) bool {
 	return true
 }
 
-// Answer implements task.Reply. If a retry fails without storing the record, the outcome is still unknown, because an
-// earlier attempt may have stored it.
+// Answer implements task.Reply. After an unanswered attempt, a retry's "not stored" error is reported as an unknown
+// outcome, because the unanswered attempt may have stored the record.
 func (c *appendCall) Answer(v any, err error) {
 	c.done.Store(true)
 	if err == nil || c.lost == nil {
@@ -84,8 +86,8 @@ func (c *appendCall) Answer(v any, err error) {
 // GivenUp reports whether the caller has stopped waiting.
 func (c *appendCall) GivenUp() bool { return task.Abandoned(c.to) }
 
-// identify assigns an ID to w's message if it is a client append and the target workers deduplicate retries. It
-// returns an error if the message is a retry and the workers cannot deduplicate it.
+// identify gives a client's append the ID with which workers detect duplicates. It leaves other messages unchanged. If
+// the workers do not support deduplication, a first attempt gets no ID, and a retry fails with an error.
 func (v *routeTable) identify(w *queuedMessage, to *workerConn) error {
 	m, recognized := w.m, to.prog != nil && to.prog.Deduplicates
 	if route, ok := m.(*task.Route); ok {
@@ -104,10 +106,11 @@ func (v *routeTable) identify(w *queuedMessage, to *workerConn) error {
 	return nil
 }
 
-// allDeduplicate reports whether every worker is known to recognize retries. During a rolling upgrade some may not.
+// allDeduplicate reports whether all workers can deduplicate retried appends. During a rolling upgrade, workers of an
+// earlier release may lack that feature.
 func (v *routeTable) allDeduplicate(before *routeTable) bool {
-	// An unavailable worker cannot be asked. Assume that it deduplicates if all workers of the previous table did.
-	// Assume so for a replicated module too, because every release with replication deduplicates.
+	// An unavailable worker cannot report whether it deduplicates. Assume that it does in two cases: all workers did in
+	// the previous route table, or the module is replicated (every release that supports replication deduplicates).
 	assumed := v.place.Replicas != nil || before != nil && before.deduplicates
 	for _, w := range v.conns {
 		if w == nil && !assumed || w != nil && !w.prog.Deduplicates {

@@ -23,7 +23,8 @@ func TestFloorWaitsForOldestOpenAppend(t *testing.T) {
 	if floor != first.seq {
 		t.Errorf("the floor is %d while append %d is open", floor, first.seq)
 	}
-	// Make the first append too old to be retried, although it is still waiting for a topology.
+	// Age the first append, which is still unanswered, past the retry limit. It must then no longer hold back id.Floor,
+	// the lowest sequence number that may be retried.
 	first.began = first.began.Add(-time.Hour)
 	if id, _ := ids.identify(&task.Append{}, third); id.Floor != third.seq || id.Seq != third.seq {
 		t.Errorf("the retry of append %d has the ID %+v", third.seq, id)

@@ -24,7 +24,7 @@ type Map interface {
 	Modules(ctx context.Context) ([]string, error)
 }
 
-// Place is the location of a module's workers. Task thread t runs in worker t % len(Workers).
+// Place lists the addresses of a module's workers. Task thread number n runs in Workers[n % len(Workers)].
 type Place struct {
 	Version  uint64
 	Instance uint64
@@ -32,7 +32,7 @@ type Place struct {
 	Workers  []Worker
 	// Replicas lists the replicas of each worker. It is nil at replication factor 1.
 	Replicas [][]Replica
-	// Provisional is set while the operation that created the instance can still be rolled back.
+	// Provisional is set while the deployment of this instance can still be rolled back.
 	Provisional bool
 }
 
@@ -52,41 +52,44 @@ type Worker struct {
 
 // Greeting is the JSON handshake that a process sends when it opens a link to a worker.
 type Greeting struct {
-	// Wire is task.WireVersion.
+	// Wire is the caller's version of the message format (task.WireVersion).
 	Wire int `json:"wire"`
-	// Catalog is the newest catalog format that the client can read. 0 means the first format.
+	// Catalog is the newest format in which the client can read a module's catalog (the description of its objects). 0
+	// means the original format.
 	Catalog  int    `json:"catalog,omitempty"`
 	Module   string `json:"module"`
 	Instance uint64 `json:"instance"`
 	// Identity identifies the instance that the caller wants to reach.
 	Identity
-	// Worker is the caller's number if the caller is another worker of the instance. Sum is the checksum of its
-	// program.
+	// Worker and Sum are set only if the caller is another worker of the same instance. They are the caller's worker
+	// number and the checksum of its program.
 	Worker *int   `json:"worker,omitempty"`
 	Sum    uint64 `json:"sum,omitempty"`
 	// Metadata requests only the module's metadata.
 	Metadata bool `json:"kept,omitempty"`
 	// Busy requests only a report of the worker's blocked task threads.
 	Busy bool `json:"busy,omitempty"`
-	// Telemetry requests only a telemetry.Worker.
+	// Telemetry requests only the worker's metrics, as a telemetry.Worker.
 	Telemetry bool `json:"telemetry,omitempty"`
 	// Trace requests only the trace of a record. The zero Record requests the latest traces.
 	Trace *trace.Record `json:"trace,omitempty"`
-	// Profile requests only a telemetry.Profile of the given kind. Lasts is the profile's duration.
+	// Profile requests only a profile of the worker's process, and names the kind of profile. The Lasts field is the
+	// sampling duration.
 	Profile string        `json:"profile,omitempty"`
 	Lasts   time.Duration `json:"lasts,omitempty"`
 	// Copy requests the data of the listed tasks, which the calling worker is taking over.
 	Copy []int `json:"copy,omitempty"`
-	// CopyFor is the instance of the worker that asks for the copy.
+	// CopyFor accompanies Copy. It is the instance number of the calling worker.
 	CopyFor uint64 `json:"copy_for,omitempty"`
-	// CopyVerified asks the sender of the copy to include messages with which the caller can verify it.
+	// CopyVerified accompanies Copy. It requests extra messages with which the caller can verify the copied data.
 	CopyVerified bool `json:"copy_verified,omitempty"`
 	// Check requests only a verification of the data. See AskCheck.
 	Check *Check `json:"check,omitempty"`
-	// Backup and Restore begin the protocols of package backup.
+	// Backup and Restore request that the link be used for a backup or a restore. See package backup.
 	Backup  bool `json:"backup,omitempty"`
 	Restore bool `json:"restore,omitempty"`
-	// Replica is the caller's ID on a link between two replicas. Subscribe asks a replica for its Announcements.
+	// Replica is the caller's replica ID, if the caller is a replica. Subscribe asks the receiving replica to send an
+	// Announcement whenever it starts or stops serving as leader.
 	Replica   uint64 `json:"replica,omitempty"`
 	Subscribe bool   `json:"subscribe,omitempty"`
 }
@@ -118,7 +121,7 @@ var _ engine.Elsewhere = (*Cluster)(nil)
 // unavailableTimeout is how long a call waits for an unavailable module.
 const unavailableTimeout = 30 * time.Second
 
-// New returns a Cluster that opens its links with host.
+// New returns a Cluster that looks up workers in the given Map and connects to them through the given Host.
 func New(where Map, host *link.Host) *Cluster {
 	c := &Cluster{host: host, outage: func() error { return nil }, modules: map[string]*module{}}
 	c.alive, c.end = context.WithCancel(context.Background())
@@ -140,9 +143,9 @@ func (c *Cluster) Module(name string) (*task.Program, task.Sender, error) {
 	return v.prog, v, nil
 }
 
-// Assume makes the client use a previously saved catalog (the description of a module's objects), and returns a Sender
-// for messages built with that catalog. Afterwards, Module returns the saved catalog instead of blocking while the
-// module is unavailable, and messages are queued.
+// Assume lets the client address a module that may be unavailable, by using a saved copy of its catalog (the
+// description of its objects). Afterwards, Cluster.Module returns the saved catalog when it would otherwise block. The
+// returned Sender queues messages until the module is available.
 func (c *Cluster) Assume(name string, catalog *task.Program) task.Sender {
 	m := c.module(name)
 	v := &routeTable{m: m, place: &Place{}, prog: catalog}
@@ -166,7 +169,8 @@ func (c *Cluster) Modules() []string {
 	ctx, cancel := context.WithTimeout(c.alive, unavailableTimeout)
 	defer cancel()
 	names, err := c.locator.Modules(ctx)
-	if err != nil { // a later call to Module reports the error
+	// This method cannot return an error. The caller sees the failure when it next calls Cluster.Module.
+	if err != nil {
 		return nil
 	}
 	return names
@@ -184,7 +188,8 @@ func (c *Cluster) Close() {
 	}
 }
 
-// forget removes a module that no longer exists. A module that is later launched with the same name gets a new entry.
+// forget drops the client's state for a module that no longer exists, so that a later module of the same name starts
+// with fresh state.
 func (c *Cluster) forget(m *module) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

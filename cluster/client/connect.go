@@ -12,16 +12,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// connect opens links to the workers that are listed in place. If a worker's process is unchanged, connect reuses its
-// link from the previous route table.
+// connect connects to a module's workers and returns a new route table. The last argument is the previous route table,
+// or nil. Its connections are reused for worker processes that have not changed.
 func (m *module) connect(ctx context.Context, place *Place, before *routeTable) (*routeTable, error) {
 	v := &routeTable{m: m, place: place}
-	// Cancel the attempt if the module moves, because its old workers may never respond.
+	// Stop connecting if the module's workers are replaced meanwhile, because the old workers may never respond.
 	ctx, cancel := context.WithTimeout(ctx, unavailableTimeout)
 	defer cancel()
 	go func() {
 		defer cancel()
-		for n := 0; ctx.Err() == nil; n++ { // retry, because the node may be temporarily unreachable too
+		for n := 0; ctx.Err() == nil; n++ { // retry the lookup, because the node that answers it may be down
 			if _, err := m.c.locator.Place(ctx, m.name, place.Version); err == nil ||
 				errors.Is(err, engine.ErrModuleNotFound) {
 				return
@@ -42,8 +42,8 @@ func (m *module) connect(ctx context.Context, place *Place, before *routeTable) 
 	m.awaitGreetings(ctx, v)
 	if err := v.readCatalogs(ctx); err != nil {
 		for _, w := range slices.Concat(v.conns, v.silent) {
-			// Close only the connections that this attempt has opened. The next attempt reuses those of the previous
-			// table, including connections to workers that have not responded yet.
+			// Close only the connections that this failed attempt has opened. Connections inherited from the previous
+			// route table stay open for the next attempt.
 			if w != nil && (before == nil || !slices.Contains(before.conns, w) && !slices.Contains(before.silent, w)) {
 				w.link.Close()
 			}
@@ -59,9 +59,9 @@ func (m *module) connect(ctx context.Context, place *Place, before *routeTable) 
 	return v, nil
 }
 
-// readCatalogs waits for the catalog of each connected worker, and sets v.prog. Routing needs a catalog, so
-// readCatalogs fails if no worker is connected. That happens if the Place lists no running worker, or if the last one
-// died during the handshake.
+// readCatalogs waits until each connected worker has sent its catalog (the description of the module's objects), and
+// stores the catalog in v.prog. It fails if no worker is connected, because messages cannot be routed without a
+// catalog.
 func (v *routeTable) readCatalogs(ctx context.Context) error {
 	for w := range v.available() {
 		if err := w.awaitCatalog(ctx); err != nil {
@@ -115,7 +115,7 @@ func (m *module) awaitGreetings(ctx context.Context, v *routeTable) {
 	hearing.Wait()
 	v.silent = make([]*workerConn, len(v.conns))
 	if !slices.ContainsFunc(v.conns, (*workerConn).responsive) {
-		return // readCatalogs reports the error
+		return // no worker has responded; readCatalogs will report that
 	}
 	for i, w := range v.conns {
 		if w == nil || w.responsive() {

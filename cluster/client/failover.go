@@ -23,19 +23,18 @@ import (
 type failoverTiming struct {
 	// refresh is the interval at which the current node is asked for the list of nodes.
 	refresh time.Duration
-	// stalled is how long a node may take to answer before the client looks for another one.
+	// The stalled field is the response timeout after which the client looks for another node.
 	stalled time.Duration
-	// remember is how long the client keeps a node's address after the node was last listed. A single list may be
-	// incomplete, because a node that has just started knows few other nodes.
+	// The remember field is how long the client keeps the address of a node that has disappeared from the node list.
+	// The list may be temporarily incomplete, because a newly started node knows few of its peers.
 	remember time.Duration
 }
 
 var defaultTiming = failoverTiming{refresh: 2 * time.Second, stalled: 3 * time.Second, remember: 10 * time.Minute}
 
-// failover sends the calls of a client to a node that answers. It prefers the node whose address was passed to Open,
-// and keeps a current list of the other nodes. It switches to another node when the current one is unreachable or
-// stalls. It also switches from a node that knows no leader to a node that knows one. A node without a leader may be
-// partitioned, and would then never learn where the workers have moved.
+// failover routes a client's API calls to a working node. It prefers the node whose address was passed to Open. It
+// switches nodes if the current one is unreachable, stalls, or knows no leader while another node does. A node that
+// knows no leader may be partitioned, and would then report stale worker addresses.
 //
 // failover is installed as a gRPC interceptor, so it applies to every method of its api.Clients. Repeating a call is
 // safe, because a command keeps its ID and the conductors apply each ID once.
@@ -44,8 +43,8 @@ type failover struct {
 	security *tls.Config
 	timing   failoverTiming
 	cluster  string // the cluster's ID; set by start
-	// declined is set when a node has asked the client to retry later. The watch method then probes the node, because a
-	// node that was removed from the cluster may give that response forever.
+	// The declined flag is set when a node has answered "retry later". It makes failover.watch probe that node, because
+	// a node that was removed from the cluster may give that answer forever.
 	declined atomic.Bool
 
 	alive    context.Context
@@ -56,7 +55,7 @@ type failover struct {
 	clients map[string]*api.Client // keyed by address
 	known   map[string]knownNode   // keyed by node name
 	current *selectedNode
-	// tried lists the addresses that the last failOver probed. It is nil if a node has answered since.
+	// The tried field is non-nil while no node is reachable. It lists the addresses that were last probed.
 	tried []string
 }
 
@@ -70,7 +69,7 @@ type knownNode struct {
 type selectedNode struct {
 	*api.Client
 	address string
-	// The selected context is canceled when another node is chosen.
+	// This context is canceled when the client switches to another node.
 	selected context.Context
 	end      context.CancelFunc
 }
@@ -101,14 +100,15 @@ func (a *failover) dial(address string) error {
 	return err
 }
 
-// start waits for the first node's state, learns of the other nodes, and watches them from then on.
+// start waits until the initial node returns the cluster state. It then discovers the other nodes and begins to monitor
+// them.
 func (a *failover) start(ctx context.Context) error {
 	seen, err := a.currentNode().Newer(ctx, api.StateQuery{})
 	if err != nil {
 		return err
 	}
 	a.cluster = seen.State.Cluster
-	_, _ = a.refresh(ctx, a.currentNode()) // watch retries on failure
+	_, _ = a.refresh(ctx, a.currentNode()) // a.watch repeats a failed refresh
 	a.watching.Go(a.watch)
 	return nil
 }
@@ -120,7 +120,8 @@ func (a *failover) currentNode() *selectedNode {
 	return a.current
 }
 
-// choose replaces the current node, unless another goroutine has done so. Calls in flight move to the new node.
+// choose switches to the node at the given address, and moves the calls in flight there. It does nothing if the first
+// argument is no longer the current node, which means that another goroutine has already switched.
 func (a *failover) choose(was *selectedNode, address string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -134,10 +135,10 @@ func (a *failover) choose(was *selectedNode, address string) {
 	}
 }
 
-// directKey marks the context of a call that is meant for one particular node.
+// directKey is the context key that disables failover for a call, so that the call goes to one particular node.
 type directKey struct{}
 
-// probeContext returns the context for a probe of one node.
+// probeContext returns a context for probing one node: it has a short timeout, and it disables failover.
 func (a *failover) probeContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithValue(ctx, directKey{}, true), a.timing.stalled)
 }
@@ -172,8 +173,8 @@ func (a *failover) route(
 		tried := a.failOver(ctx, n)
 		switch failures++; {
 		case n.selected.Err() != nil && failures <= len(tried):
-			// Another node was chosen, so retry. The retries are limited, because a node may answer probes but fail
-			// every call.
+			// The client has switched nodes, so retry the call. Limit the retries, because nodes that answer probes but
+			// fail every call would cause an endless loop.
 		case len(tried) > 1 && a.outage() != nil:
 			return status.Errorf(codes.Unavailable, "all other known nodes are also unreachable (tried %s)",
 				strings.Join(tried, ", "))
@@ -203,8 +204,8 @@ func (a *failover) watch() {
 	}
 }
 
-// seekLeader switches to another node that knows a leader. If there is none, it switches back to a.home, provided that
-// the node there answers.
+// seekLeader switches to a node that knows the cluster's leader. If no node does, it switches back to the initial node
+// (a.home), provided that it answers.
 func (a *failover) seekLeader(from *selectedNode) {
 	probes, cancel := context.WithCancel(a.alive)
 	defer cancel()
@@ -260,8 +261,8 @@ func (a *failover) refresh(ctx context.Context, n *selectedNode) (led bool, err 
 	return led, nil
 }
 
-// probe checks that the node at address belongs to this cluster. A node of another cluster may have taken over the
-// address.
+// probe checks that a node answers at the given address and belongs to this cluster. The cluster is checked because
+// another cluster may have reused the address.
 func (a *failover) probe(ctx context.Context, address string) error {
 	_, err := a.stateAt(ctx, address)
 	return err

@@ -18,7 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// fakeCluster is the list of nodes that its fake nodes report.
+// fakeCluster is a group of fake nodes. It holds the node list that all of them report.
 type fakeCluster struct {
 	t     *testing.T
 	mu    sync.Mutex
@@ -33,7 +33,7 @@ type fakeNode struct {
 	name, address string
 	// These flags make the node hang, respond with "retry later", or claim to be in another cluster.
 	stalled, declines, foreign atomic.Bool
-	// partitioned makes the node answer without a leader.
+	// The partitioned flag makes the node report that it knows no leader.
 	partitioned atomic.Bool
 	// stallsOnCommand makes the node stall when it gets a command.
 	stallsOnCommand atomic.Bool
@@ -93,7 +93,8 @@ func (n *fakeNode) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 	return meta.Answer{}, n.stall(ctx)
 }
 
-// openClient returns a client that knows all nodes. The client considers a node stalled after the given duration.
+// openClient opens a client through the given node, and waits until it knows all nodes. The duration is the response
+// timeout after which the client switches nodes.
 func (c *fakeCluster) openClient(at *fakeNode, stalled time.Duration) *Opened {
 	o, err := open(c.t.Context(), at.address, nil, failoverTiming{10 * time.Millisecond, stalled, time.Hour})
 	if err != nil {
@@ -174,7 +175,9 @@ func TestFailsOverFromAStalledNode(t *testing.T) {
 	n1, n2 := c.start("n1"), c.start("n2")
 	o := c.openClient(n1, 500*time.Millisecond)
 	n1.stallsOnCommand.Store(true)
-	for len(n1.commands) == 0 { // on a slow machine the client may be at n2 for a moment
+	// Repeat until n1 receives the command. On a slow machine, the client may briefly fail over to n2 and send it
+	// there.
+	for len(n1.commands) == 0 {
 		for len(n2.commands) > 0 {
 			<-n2.commands
 		}

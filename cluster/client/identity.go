@@ -10,13 +10,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 )
 
-// Identity distinguishes instances that have the same module name and instance number. Such duplicates occur in two
-// clusters that were set up in the same way, or in one cluster before and after a recovery. The address cannot
-// distinguish them, because a worker may reuse a port of the other instance.
+// Identity lets a worker detect a caller that meant to reach a different worker. The module name, instance number and
+// address are not sufficient: all three can recur in another cluster that was set up the same way, or in the same
+// cluster after a recovery.
 //
 // An empty field matches any value, because callers of earlier releases send no Identity.
 type Identity struct {
-	// Cluster is meta.State.Cluster, and Store is meta.Instance.StoreID.
+	// Cluster is the cluster's ID (meta.State.Cluster), and Store identifies the instance's data
+	// (meta.Instance.StoreID).
 	Cluster string `json:"cluster,omitempty"`
 	Store   string `json:"store,omitempty"`
 }
@@ -28,8 +29,8 @@ func (id Identity) Admit(c link.Caller) error {
 		return fmt.Errorf("invalid worker handshake: %w", err)
 	}
 	differ := func(a, b string) bool { return a != "" && b != "" && a != b }
-	// Treat a caller as internal if it uses the peer ID of a worker or replica, whatever its greeting requests, because
-	// a connection with such an ID could disconnect the real process.
+	// Workers and replicas must present a node certificate. This also applies to a caller that merely uses a worker's
+	// or replica's peer ID, because its connection could displace that of the real process.
 	internal := hi.Worker != nil || hi.Replica != 0 || hi.Copy != nil ||
 		strings.HasPrefix(c.ID, workerPrefix) || strings.HasPrefix(c.ID, replicaPrefix)
 	switch {
@@ -43,7 +44,8 @@ func (id Identity) Admit(c link.Caller) error {
 	return nil
 }
 
-// wrongPeer matches link.ErrWrongPeer, so that the caller looks for the worker again.
+// wrongPeer is the error for a caller that has reached the wrong worker. It matches link.ErrWrongPeer, which makes the
+// caller look up the address again.
 type wrongPeer string
 
 func (w wrongPeer) Error() string { return string(w) }

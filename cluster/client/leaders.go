@@ -14,13 +14,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// A client finds a worker's leader by subscribing to the worker's replicas, which announce when they start and stop
-// serving. The conductors supply the replicas' addresses, but are not a reliable source for the leader: they learn of a
-// new leader late, and not at all while they have no quorum.
+// This file finds the leader among the replicas of each worker. The client subscribes to all replicas, and each replica
+// announces when it starts or stops serving as leader. The client uses the conductors mainly for the replicas'
+// addresses, because they learn of a new leader late, or not at all while they have no quorum.
 
-// Announcement is what a replica sends to its subscribers, as JSON.
+// Announcement is the JSON message in which a replica tells subscribed clients whether it is serving as leader.
 type Announcement struct {
-	// Incarnation is the worker's incarnation in the replica's latest term as leader.
+	// Incarnation identifies this replica's latest period as leader. The replica with the highest value is the most
+	// recent leader.
 	Incarnation uint64 `json:"incarnation"`
 	Serving     bool   `json:"serving"`
 }
@@ -30,10 +31,12 @@ func ReplicaID(instance uint64, worker int, replica uint64) string {
 	return fmt.Sprintf(replicaPrefix+"%d of %s", replica, WorkerID(instance, worker))
 }
 
-// localVersionBit is set in a Place.Version that was assigned by leaderMap rather than by the conductors.
+// localVersionBit marks the Place.Version values that leaderMap generates, to distinguish them from versions that come
+// from the conductors.
 const localVersionBit = 1 << 63
 
-// leaderMap is a Map that replaces the workers of replicated modules with their current leaders.
+// leaderMap wraps a Map. For a replicated module, it reports each worker at the address of the replica that currently
+// leads.
 type leaderMap struct {
 	Map
 	host  *link.Host
@@ -118,8 +121,8 @@ func (l *leaderMap) track(module string, place *Place) {
 	}
 }
 
-// follow watches the Place that the conductors report, until the module is gone or no longer replicated. While no node
-// answers, the last place stays in use.
+// follow keeps a module's subscriptions up to date with the replicas that the conductors list. It returns when the
+// module is gone or no longer replicated. If a lookup fails, the existing subscriptions remain.
 func (l *leaderMap) follow(t *trackedModule, version uint64) {
 	for n := 0; l.alive.Err() == nil; n++ {
 		place, err := l.Map.Place(l.alive, t.name, version)
@@ -144,7 +147,8 @@ func (l *leaderMap) follow(t *trackedModule, version uint64) {
 	close(t.changed)
 }
 
-// subscribe opens and closes subscriptions so that they match the replicas listed in place. The caller holds l.mu.
+// subscribe subscribes to each replica of the given Place, and closes the subscriptions to all other replicas. The
+// caller holds l.mu.
 func (l *leaderMap) subscribe(t *trackedModule, place *Place) {
 	t.reported = place
 	for at, s := range t.subscriptions {
@@ -166,7 +170,7 @@ func (l *leaderMap) subscribe(t *trackedModule, place *Place) {
 	l.update(t)
 }
 
-// update recomputes t.place. l.mu is held.
+// update recomputes t.place from the conductors' report and the replicas' announcements. The caller holds l.mu.
 func (l *leaderMap) update(t *trackedModule) {
 	next := *t.reported
 	next.Workers = slices.Clone(next.Workers)
@@ -212,7 +216,8 @@ func (s *subscription) dial() {
 	s.link = s.l.host.Dial(s.at.Address, ReplicaID(s.at.instance, s.at.worker, s.at.ID), hello, s)
 }
 
-// change calls f and updates the place, unless the subscription has ended.
+// change calls f with the lock held, and then recomputes the module's leaders. It does nothing if the subscription has
+// ended.
 func (s *subscription) change(f func()) {
 	s.l.mu.Lock()
 	defer s.l.mu.Unlock()

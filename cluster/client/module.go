@@ -23,12 +23,12 @@ type module struct {
 	changed chan struct{}
 	sent    uint64
 	waiting []queuedMessage
-	// parked holds the messages for workers that are missing from the latest route table. They wait until the table is
-	// replaced.
+	// The parked queue holds messages for workers that the latest route table has no connection to. They are retried
+	// with the next table.
 	parked []queuedMessage
 	latest *routeTable // the newest table, whether or not it is active
-	// assumed is a table without connections that holds the catalog passed to Cluster.Assume. If it is not nil, callers
-	// use it instead of waiting for an active table.
+	// The assumed table is set by Cluster.Assume. It has a saved catalog but no connections. While there is no active
+	// table, awaitTable returns this one instead of blocking.
 	assumed *routeTable
 	// expiryScheduled is set while the timer that expires queued messages is running.
 	expiryScheduled bool
@@ -72,15 +72,16 @@ func (m *module) notify() {
 	m.changed = make(chan struct{})
 }
 
-// send sends a message whose object numbers refer to the catalog of the given route table.
+// send sends a message, or queues it while the module is unavailable. The first argument is the route table that the
+// message was built for, which determines how the message numbers depots and PStates.
 func (m *module) send(of *routeTable, msg task.Message) {
 	m.mu.Lock()
 	m.sent++
 	m.dispatch(&m.waiting, queuedMessage{table: of, m: msg, seq: m.sent}, m.active)
 }
 
-// resend resends a message that was sent through v but not served. A newer route table may already be active, because
-// this process can learn of a worker's crash before the other workers do.
+// resend retries a message that failed when it was sent through the route table v. It invalidates v, and queues the
+// message until there is a newer table. If a newer table is already active, the message is sent immediately.
 func (m *module) resend(v *routeTable, w queuedMessage) {
 	if w.since = (time.Time{}); w.call != nil && w.call.lost != nil {
 		w.since = w.call.began
@@ -90,8 +91,8 @@ func (m *module) resend(v *routeTable, w queuedMessage) {
 	m.dispatch(&m.waiting, w, m.active)
 }
 
-// park queues a message for a worker that is missing from v. If v has been replaced, it uses the new route table
-// instead.
+// park queues a message because the route table v has no connection to the target worker. If a newer table has already
+// replaced v, the message is dispatched through the newer table instead.
 func (m *module) park(v *routeTable, w queuedMessage) {
 	m.mu.Lock()
 	if v == m.latest {
@@ -101,8 +102,8 @@ func (m *module) park(v *routeTable, w queuedMessage) {
 	}
 }
 
-// dispatch sends a message through a route table, or queues it in list if the table is nil. The caller holds m.mu,
-// and dispatch releases it.
+// dispatch sends a message through the given route table. If the table is nil, it adds the message to the given queue.
+// The caller must hold m.mu, and dispatch unlocks it.
 func (m *module) dispatch(list *[]queuedMessage, w queuedMessage, to *routeTable) {
 	gone := m.closeErr
 	if to == nil && gone == nil {

@@ -13,13 +13,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// Nodes is a Map that queries a node of the cluster.
+// Nodes implements Map by reading the cluster state through a node's API.
 type Nodes struct{ *api.Client }
 
 var _ Map = Nodes{}
 
-// Place implements Map. The version of a Place has the state's version in its high bits, and api.Seen.Observed in its
-// low bits.
+// Place implements Map. Place.Version must change whenever either the state's version or the api.Seen.Observed digest
+// does, so it holds the former in its high bits and the latter in its low bits.
 func (n Nodes) Place(ctx context.Context, module string, after uint64) (*Place, error) {
 	observed := uint32(after & (1<<api.ObservedBits - 1))
 	q := api.StateQuery{After: after >> api.ObservedBits, Observed: &observed}
@@ -68,7 +68,7 @@ func placeOf(m *meta.Module, version uint64) *Place {
 	for _, group := range i.Replicas {
 		var replicas []Replica
 		for _, r := range group {
-			// Include Lost replicas, because they may only be partitioned from the conductors.
+			// Include replicas in the state Lost. The conductors cannot reach them, but this client may be able to.
 			if r.State == meta.Serving || r.State == meta.Lost {
 				replicas, some = append(replicas, Replica{r.ID, r.Address}), true
 			}

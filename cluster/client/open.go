@@ -50,8 +50,8 @@ func open(ctx context.Context, address string, security *tls.Config, p failoverT
 	founded, cancel := context.WithTimeout(ctx, bootstrapTimeout)
 	defer cancel()
 	if err := nodes.start(founded); err != nil {
-		// Ignore the error from close. Joining it to err would make the CLI print the two errors separately, without
-		// the context that callers have wrapped around them.
+		// Return only the original error. If it were joined with an error from close, the CLI would print each one
+		// separately and drop the context that callers have added.
 		_ = nodes.close()
 		return nil, err
 	}
@@ -64,19 +64,19 @@ func open(ctx context.Context, address string, security *tls.Config, p failoverT
 	return o, nil
 }
 
-// errDeploy returns the error for an attempt to deploy an in-memory module. A remote cluster needs the module's
-// source.
+// errDeploy returns the error with which Launch and Update always fail. They receive a module as a Go value, but a
+// remote cluster needs its source code.
 func errDeploy(do, module, action string) error {
 	return fmt.Errorf(`%s %s: modules must be deployed to a remote cluster as source code: run "ramaworkshop deploy `+
 		`--action %s --source DIR --module NAME"`, do, module, action)
 }
 
-// Launch implements engine.Client.
+// Launch implements engine.Client. It always fails, because a remote cluster needs the module's source code.
 func (o *Opened) Launch(_ context.Context, m *engine.Module, _ engine.Launch) error {
 	return errDeploy("launch", m.Name, "launch")
 }
 
-// Update implements engine.Client.
+// Update implements engine.Client. It always fails, because a remote cluster needs the module's source code.
 func (o *Opened) Update(_ context.Context, m *engine.Module, _ []string) error {
 	return errDeploy("update", m.Name, "update")
 }
@@ -90,7 +90,8 @@ func (o *Opened) Destroy(ctx context.Context, module string) error {
 	return destroyError(err)
 }
 
-// destroyError makes a conductor's refusal match the error that an in-process cluster returns in the same situation.
+// destroyError wraps an error from destroying a remote module, so that errors.Is gives the same results as for an
+// in-process cluster.
 func destroyError(err error) error {
 	switch {
 	case errors.Is(err, meta.ErrNotFound):
@@ -145,14 +146,14 @@ func (o *Opened) Skip(
 	return nil
 }
 
-// note adds an entry to the operation log. It ignores errors, such as a missing leader, because the operation has
-// already taken effect.
+// note records a completed operation in the cluster's operation log. A failure to record it is ignored, because the
+// operation has already taken effect.
 func (o *Opened) note(ctx context.Context, module, what string) {
 	_, _ = o.Node().Do(ctx, &meta.Note{Module: module, What: what})
 }
 
-// Node returns a client for cluster-wide requests. Its calls go to the node whose address was passed to Open for as
-// long as that node answers, and to another node otherwise. To ask a particular node about itself, use api.Dial.
+// Node returns an API client with automatic failover: if the node that was passed to Open stops answering, calls go to
+// another node. Use it for cluster-wide requests. To query one particular node, use api.Dial.
 func (o *Opened) Node() *api.Client { return o.nodes.currentNode().Client }
 
 // Program describes a module: its depots, PStates and topologies.
@@ -161,12 +162,12 @@ func (o *Opened) Program(module string) (*task.Program, error) {
 	return p, err
 }
 
-// ModuleMetadata returns the metadata that an update of the module must be compatible with.
+// ModuleMetadata returns the metadata of a running module, which is needed to check that an update is compatible.
 func (o *Opened) ModuleMetadata(ctx context.Context, module string) ([]byte, error) {
 	return o.modules.ModuleMetadata(ctx, module)
 }
 
-// Busy returns the module's blocked task threads.
+// Busy returns the module's task threads that have been busy with a single turn for longer than LongTurn.
 func (o *Opened) Busy(ctx context.Context, module string) ([]task.Busy, error) {
 	return o.modules.Busy(ctx, module)
 }

@@ -17,13 +17,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// shop is a test fixture in virtual time: a module with two workers, and a client. It also serves as the client's Map.
-// That Map never announces a change, so the client has to poll.
+// shop is a test fixture with a client and a two-worker module named Shop. It runs in virtual time. It implements the
+// client's Map, but never signals a change of address, so the client has to poll.
 type shop struct {
 	t     *testing.T
 	net   link.Memory
 	place atomic.Pointer[Place]
-	asked chan task.Reply // the reply handles of the messages that workers receive
+	asked chan task.Reply // gets the Reply of each message that reaches a worker
 	c     *Cluster
 }
 
@@ -95,7 +95,7 @@ func (s *shop) awaitTable() *routeTable {
 	return g.(*routeTable)
 }
 
-// call returns a retryable message for a task.
+// call returns a request that is addressed to the given task and is safe to retry.
 func call(to int) task.Message { return &task.Await{Task: to, Reply: task.NewFuture()} }
 
 // awaitMessage waits for a message to reach a worker.
@@ -110,8 +110,8 @@ func (s *shop) awaitMessage() task.Reply {
 	}
 }
 
-// TestFailureAfterTheNextView checks that a call is resent if its failure arrives after the client has already switched
-// to a new route table.
+// TestFailureAfterTheNextView checks that a failed call is resent even if the client has already switched to its next
+// view of the workers (a new route table) when the failure arrives.
 func TestFailureAfterTheNextView(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
@@ -129,8 +129,8 @@ func TestFailureAfterTheNextView(t *testing.T) {
 	})
 }
 
-// TestParkedAfterTheNextView checks that a call is still delivered if it is parked by a route table that has just been
-// replaced.
+// TestParkedAfterTheNextView checks a race: a call is parked (queued for an unavailable worker) just after the client
+// has switched to its next view of the workers, a new route table. The call must still be delivered.
 func TestParkedAfterTheNextView(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
@@ -186,8 +186,8 @@ func TestAddressOfAnotherWorker(t *testing.T) {
 	})
 }
 
-// If an append never reaches its module, the error says that nothing was stored. If no node answers, the error also
-// lists the nodes.
+// TestAppendWithoutWorkers checks that an append that reaches no worker fails with "nothing was stored". If the nodes
+// are unreachable too, the error must list them.
 func TestAppendWithoutWorkers(t *testing.T) {
 	for want, outage := range map[string]error{
 		`nothing was stored: module Shop: none of its workers has responded (waited 30s); run "ramaworkshop status Shop" for details`: nil,
@@ -206,8 +206,8 @@ func TestAppendWithoutWorkers(t *testing.T) {
 	}
 }
 
-// TestSilentWorkerOutlivesFailedConnect checks that abandoning a connection attempt does not close the existing link to
-// a worker that has not responded yet. Attempts can be abandoned when two workers move at once.
+// TestSilentWorkerOutlivesFailedConnect checks that a failed attempt to build a new route table does not close the
+// existing link to a silent worker (one that has not responded yet).
 func TestSilentWorkerOutlivesFailedConnect(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")

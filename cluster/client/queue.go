@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// queuedMessage is a message that waits to be sent. Messages refer to depots and PStates by number, so it also records
-// the route table whose catalog defines those numbers.
+// queuedMessage is a message that waits to be sent, together with the route table that it was built for. The table is
+// needed because messages refer to depots and PStates by number, and a module update can change the numbers.
 type queuedMessage struct {
 	table *routeTable
 	m     task.Message
@@ -34,8 +34,8 @@ func (m *module) enqueue(list *[]queuedMessage, w queuedMessage) {
 	}
 }
 
-// expireQueued fails the queued requests that have timed out. Messages that expect no reply stay queued. It also
-// retries parked messages whose workers may be back, and reschedules itself while any messages remain.
+// expireQueued runs periodically while messages are queued. It fails the requests that have timed out, and retries the
+// messages whose workers may be available again. Messages that expect no reply never time out.
 func (m *module) expireQueued() {
 	m.mu.Lock()
 	var late []queuedMessage
@@ -45,7 +45,8 @@ func (m *module) expireQueued() {
 			return false
 		}
 		if feed, ok := reply.(engine.RemoteFeed); ok && feed.Established() {
-			// The watch of an established proxy never times out, however long the outage lasts.
+			// Never time out a watch that has already delivered a value, so that client-side proxies survive long
+			// outages.
 			return false
 		}
 		late = append(late, w)
@@ -66,8 +67,8 @@ func (m *module) expireQueued() {
 	}
 }
 
-// unavailableError returns the error for a call that has waited too long for workers. If no node is reachable, the
-// client cannot know whether the workers are running.
+// unavailableError returns the error for a call that has timed out waiting for workers. If no node is reachable, the
+// error reports that outage instead, because the workers may well be running.
 func (m *module) unavailableError(symptom string) error {
 	if err := m.c.outage(); err != nil {
 		return fmt.Errorf("module %s: cannot locate its workers: %w", m.name, err)

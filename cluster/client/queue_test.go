@@ -62,7 +62,8 @@ func TestWaitsNoLonger(t *testing.T) {
 	}
 }
 
-// TestGivenUp checks that an append that its caller has abandoned is not stored when the worker returns.
+// TestGivenUp checks that a queued append is dropped if its caller gives up waiting before the worker becomes
+// available.
 func TestGivenUp(t *testing.T) {
 	c := New(nowhere{}, nil)
 	defer c.Close()
@@ -83,7 +84,8 @@ func TestGivenUp(t *testing.T) {
 	}
 }
 
-// watchFeed is a fake feed of a watch. A watch is established once it has received its first answer.
+// watchFeed is a fake receiver for the updates of a watched value. The established flag simulates a watch that has
+// already received its first value.
 type watchFeed struct {
 	*task.Future
 	established bool

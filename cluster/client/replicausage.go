@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Follower is a replica that does not lead its worker.
+// Follower is a replica of a worker that is not currently the leader.
 type Follower struct {
 	meta.Replica
 	Module   string
@@ -56,7 +56,7 @@ func (o *Opened) Usage(ctx context.Context, followers []Follower) []telemetry.Us
 		select {
 		case a := <-got:
 			if a.err == nil {
-				_ = json.Unmarshal(a.b, &out[i]) // an unreadable response counts as none
+				_ = json.Unmarshal(a.b, &out[i]) // treat an invalid response as a missing one
 			}
 		case <-ctx.Done():
 		}

@@ -20,9 +20,10 @@ type routeTable struct {
 	prog  *task.Program
 	// conns holds the connections, indexed by worker number. The entry of an unavailable worker is nil.
 	conns []*workerConn
-	// silent holds the connections to workers that have not responded yet. Messages for those workers are queued.
+	// The silent slice holds the connections to workers that have not sent their first message yet. Messages for those
+	// workers are queued.
 	silent []*workerConn
-	// deduplicates is set if all workers recognize the retry of an append.
+	// The deduplicates flag is set if all workers can detect a retried append and avoid storing it twice.
 	deduplicates bool
 	// workerLeaving is set when a worker has reported that it is being replaced.
 	workerLeaving atomic.Bool
@@ -56,8 +57,8 @@ func (v *routeTable) unusable() bool {
 	return false
 }
 
-// outdated reports whether a new route table could reach workers that this one does not: the module has moved, or the
-// link to a silent worker has come up or has ended.
+// outdated reports whether the route table should be rebuilt. Typically the module's workers have changed, or the link
+// to a worker that had not responded has since connected or closed.
 func (v *routeTable) outdated() bool {
 	if v.unusable() || slices.ContainsFunc(v.silent,
 		func(w *workerConn) bool { return w != nil && !w.connectedTo(w.instance, w.Worker) }) {
@@ -94,12 +95,12 @@ func (v *routeTable) follow() {
 	}
 }
 
-// drain waits briefly for outstanding responses from the workers that are in v but not in next. Messages that those
-// workers did not process can then be resent in their original order.
+// drain prepares the switch from v to a new route table. It waits briefly for outstanding responses from the workers
+// that the new table no longer uses, so that the messages they reject can be resent in their original order.
 //
-// If the wait times out and the module is replicated, drain closes the connections to the old instance, so that their
-// requests are retried. This is needed because an update can proceed without a frozen or unreachable leader, which will
-// never answer.
+// A replicated module can be updated while an old leader is frozen or unreachable, and that leader will never respond.
+// If the wait times out for a replicated module, drain therefore closes the old instance's connections, which causes
+// their requests to be retried.
 func (v *routeTable) drain(next *routeTable) {
 	waits := func(w *workerConn) bool { return w != nil && !slices.Contains(next.conns, w) && w.conn.Load().Waits() }
 	for end := time.Now().Add(time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
@@ -114,7 +115,7 @@ func (v *routeTable) drain(next *routeTable) {
 	}
 }
 
-// end closes the links.
+// end closes all of the table's connections with the given error.
 func (v *routeTable) end(why error) {
 	for _, w := range slices.Concat(v.conns, v.silent) {
 		if w != nil {
@@ -123,7 +124,8 @@ func (v *routeTable) end(why error) {
 	}
 }
 
-// forward sends a message. If the message was built for another instance, its object numbers are translated first.
+// forward sends a message to its worker. Messages refer to depots and PStates by number, and each instance of a module
+// has its own numbering, so a message that was built for another instance is translated first.
 func (v *routeTable) forward(w queuedMessage) {
 	if w.table.place.Instance != v.place.Instance {
 		if err := task.Readdress(w.m, engine.HeirOf(v.m.name, w.table.prog, v.prog)); err != nil {
@@ -150,8 +152,8 @@ func (v *routeTable) forward(w queuedMessage) {
 	way.conn.Load().Send(w.m)
 }
 
-// reply receives the response to a message. If the worker did not serve the message, reply resends it to the worker's
-// successor.
+// reply intercepts the response to a message. If the worker did not process the message, reply resends it to the
+// process that replaces the worker.
 type reply struct {
 	v  *routeTable
 	w  queuedMessage

@@ -17,7 +17,7 @@ import (
 // maxConcurrentRequests limits the number of concurrent requests to workers.
 const maxConcurrentRequests = 32
 
-// askEach calls ask for n workers with limited concurrency, and waits for all calls to return.
+// askEach calls ask(i) for each i from 0 to n-1, with limited concurrency, and waits for all calls to return.
 func askEach(n int, ask func(i int)) {
 	var asking sync.WaitGroup
 	free := make(chan struct{}, maxConcurrentRequests)
@@ -66,9 +66,9 @@ func (c *Cluster) Profile(
 	return profile, nil
 }
 
-// Telemetry collects the metrics of the workers in s that match the filter. It covers only the current instance of
-// each module. The results are sorted by module and worker. A result without Threads means that the worker did not
-// respond.
+// Telemetry collects metrics from the workers of each module's current instance, restricted to those that the filter
+// function accepts. The results are sorted by module and worker. If a worker does not respond, its result has an empty
+// Threads field.
 func (c *Cluster) Telemetry(
 	ctx context.Context, s *meta.State, which func(m *meta.Module, w meta.Worker) bool,
 ) []telemetry.Worker {
@@ -104,7 +104,8 @@ func (c *Cluster) Telemetry(
 		}
 		b, err := c.requestOnce(ctx, place, w.Worker, Greeting{Module: w.Module, Telemetry: true})
 		var response telemetry.Worker
-		// Check the response, because a worker of an earlier release answers with a different kind of message.
+		// Ignore a response that is not this module's metrics. A worker of an earlier release does not understand the
+		// request, and sends a different kind of message.
 		if err == nil && json.Unmarshal(b, &response) == nil && response.Module == w.Module {
 			*w = response
 		}

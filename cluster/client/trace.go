@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
-// Traces asks the workers of a module for the trace of a record. The zero Record requests the latest traces.
+// Traces asks a module's workers for the trace of one depot record. Pass a zero trace.Record to get the most recent
+// traces instead.
 func (c *Cluster) Traces(ctx context.Context, module string, of trace.Record) ([]telemetry.Traced, error) {
 	place, err := c.locator.Place(ctx, module, 0)
 	if err != nil {
@@ -22,7 +23,8 @@ func (c *Cluster) Traces(ctx context.Context, module string, of trace.Record) ([
 		}
 		b, err := c.requestOnce(ctx, place, i, Greeting{Module: module, Trace: &of})
 		var response telemetry.Traced
-		// Check the response, because a worker of an earlier release answers with a different kind of message.
+		// Ignore a response that is not this module's traces. A worker of an earlier release does not understand the
+		// request, and sends a different kind of message.
 		if err == nil && json.Unmarshal(b, &response) == nil && response.Module == module {
 			out[i] = response
 		}
@@ -30,7 +32,8 @@ func (c *Cluster) Traces(ctx context.Context, module string, of trace.Record) ([
 	return out, nil
 }
 
-// Traces asks the workers of a module for the trace of a record. The zero Record requests the latest traces.
+// Traces asks a module's workers for the trace of one depot record. Pass a zero trace.Record to get the most recent
+// traces instead.
 func (o *Opened) Traces(ctx context.Context, module string, of trace.Record) ([]telemetry.Traced, error) {
 	return o.modules.Traces(ctx, module, of)
 }

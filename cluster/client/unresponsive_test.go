@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// fixed is a Map whose place never changes.
+// fixed is a Map that always reports the same workers.
 type fixed struct{ place Place }
 
 func (f *fixed) Place(ctx context.Context, _ string, after uint64) (*Place, error) {
@@ -27,8 +27,8 @@ type nobody struct{}
 func (nobody) Receive(*link.Link, [][]byte) {}
 func (nobody) Gone(*link.Link, error)       {}
 
-// TestOneIsSilent checks that an undetected worker crash does not block access to the other workers, and that the
-// worker is used again after it restarts.
+// TestOneIsSilent checks that a worker that never responds, as after an undetected crash, does not block access to the
+// other workers. Once it restarts, the client must use it again.
 func TestOneIsSilent(t *testing.T) {
 	var net link.Memory
 	start := func(worker int, address string) {

@@ -18,22 +18,22 @@ type Check struct {
 	Files bool `json:"files,omitempty"`
 	// Compare asks a leader to compare all data with that of its followers.
 	Compare bool `json:"compare,omitempty"`
-	// Digest is the ID of a log entry that specifies a key range. The replica returns the digest of its data in that
-	// range.
+	// Digest asks a replica for the digest of its data in one key range. The value is the ID of the log entry that
+	// specifies the range.
 	Digest uint64 `json:"digest,omitempty"`
 }
 
 // Checked is a response to a Check. The worker sends any number of progress responses, and then a final response in
 // which Done is set.
 type Checked struct {
-	// Running is set in a progress response, and Done in the final response. If neither is set, the worker is of an
-	// earlier release and has responded with its telemetry.
+	// Running is set in a progress response, and Done in the final response. A response with neither comes from a
+	// worker of an earlier release, which does not support checks.
 	Running bool `json:"check_running,omitempty"`
 	Done    bool `json:"check_done,omitempty"`
 	// Error says why the check could not be completed.
 	Error string `json:"error,omitempty"`
 
-	// Bytes is the size of the verified files, and Damage describes a damaged one.
+	// Bytes is the total size of the verified files. If a file is damaged, Damage describes the problem.
 	Bytes  int64  `json:"bytes,omitempty"`
 	Damage string `json:"damage,omitempty"`
 
@@ -42,8 +42,8 @@ type Checked struct {
 	Sum  uint64 `json:"sum,omitempty"`
 	Next []byte `json:"next,omitempty"`
 
-	// Compared lists the replicas that took part in the whole comparison. Diverged lists those that differ from a
-	// majority, and Undecided is set if replicas differ and there is no majority.
+	// These fields answer Check.Compare. Compared lists the replicas whose data was fully compared. Diverged lists the
+	// replicas whose data differs from the majority's. Undecided is set if the data differs and no majority agrees.
 	Compared  []uint64 `json:"compared,omitempty"`
 	Diverged  []uint64 `json:"diverged,omitempty"`
 	Undecided bool     `json:"undecided,omitempty"`
@@ -52,7 +52,8 @@ type Checked struct {
 // checkStallTimeout is how long a check may go without progress.
 const checkStallTimeout = 30 * time.Second
 
-// AskCheck sends a greeting with a Check to the process with the given address and peer ID, and waits for the result.
+// AskCheck asks a worker process to verify its data as hi.Check specifies, and waits for the result. The process is
+// identified by its address and peer ID.
 func AskCheck(ctx context.Context, host *link.Host, address, id string, hi Greeting) Checked {
 	hi.Wire, hi.Telemetry = task.WireVersion, true
 	hello, _ := json.Marshal(hi) // cannot fail

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// ModuleMetadata fetches from a worker the metadata that an update must be compatible with (engine.Launch.After). It
-// retries if the worker crashes during the call.
+// ModuleMetadata fetches a running module's metadata from one of its workers. An update is checked for compatibility
+// with this metadata (see engine.Launch.After). The call is retried if the worker crashes.
 func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, unavailableTimeout)
 	defer cancel()

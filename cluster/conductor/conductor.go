@@ -21,15 +21,15 @@ import (
 // Streams is the transport for Raft traffic between conductors.
 type Streams interface {
 	net.Listener
-	// Dial connects to a member. If the member's address now belongs to a node with another ID, either Dial or the
-	// returned connection must fail. Raft's requests do not name their recipient, so the other node would otherwise
-	// vote in the member's place.
+	// Dial connects to a member of the Raft group. If a different node now has the member's address, either Dial or the
+	// returned connection must fail. Otherwise that node could cast the member's vote, because Raft requests do not
+	// name their recipient.
 	Dial(to meta.Member, timeout time.Duration) (net.Conn, error)
 }
 
 // Config configures a Conductor.
 type Config struct {
-	// ID is random and permanently tied to the data in DB.
+	// ID is the conductor's randomly generated Raft ID. It must stay the same for as long as the data in DB is used.
 	ID string
 	// DB stores the Raft votes, log and snapshots. It may also hold other data.
 	DB      *storage.DB
@@ -53,7 +53,7 @@ type Conductor struct {
 
 	closing sync.Once
 	done    chan struct{} // closed when Close has begun
-	ended   raft.Future   // completes when Raft has shut down
+	ended   raft.Future   // completes once Raft has shut down
 
 	// barrier is the latest term in which this conductor has completed a Raft barrier as leader. A barrier ensures that
 	// all earlier entries have been applied.
@@ -70,7 +70,7 @@ type Conductor struct {
 
 // Errors returned by Apply and Fresh.
 var (
-	// ErrNotLeader means that the caller should retry on the conductor that Leader returns, if any.
+	// ErrNotLeader means that this conductor is not the Raft leader. Use Conductor.Leader to find out where to retry.
 	ErrNotLeader = errors.New("this conductor is not the leader")
 	// ErrUnsure means that the command may or may not have been applied. Retrying is safe, because commands are
 	// deduplicated.
@@ -97,8 +97,8 @@ func Open(cfg Config) (*Conductor, error) {
 	rc.LocalID = raft.ServerID(cfg.ID)
 	rc.Logger = logger
 	rc.HeartbeatTimeout, rc.ElectionTimeout, rc.LeaderLeaseTimeout = cfg.Election, cfg.Election, cfg.Election
-	// Followers normally learn of a commit from the barrier entry that Apply appends. CommitTimeout bounds the delay
-	// for a follower that misses the entry.
+	// CommitTimeout bounds how late an idle follower learns of a commit. It can be long, because Conductor.Apply
+	// normally notifies the followers immediately by appending an extra log entry.
 	rc.CommitTimeout = 2 * cfg.Election
 	rc.SnapshotInterval, rc.SnapshotThreshold, rc.TrailingLogs = time.Minute, 200, 200
 	rc.NoLegacyTelemetry = true
@@ -113,7 +113,8 @@ func Open(cfg Config) (*Conductor, error) {
 	return c, nil
 }
 
-// watch raises the election timeout once there is a leader, and stops the conductor when its disk has failed.
+// watch runs in the background and has two jobs. It stops the conductor if the disk fails. It also replaces the short
+// startup election timeout with the given one as soon as a leader is known.
 func (c *Conductor) watch(election time.Duration) {
 	look := time.NewTicker(election / 20)
 	defer look.Stop()
@@ -185,7 +186,7 @@ func (c *Conductor) State() *meta.State {
 	return c.state
 }
 
-// Newer waits until the local state is newer than version, and returns it.
+// Newer waits until the local state's version exceeds the given version, and returns that state.
 func (c *Conductor) Newer(ctx context.Context, version uint64) (*meta.State, error) {
 	for {
 		c.mu.Lock()
@@ -204,8 +205,9 @@ func (c *Conductor) Newer(ctx context.Context, version uint64) (*meta.State, err
 	}
 }
 
-// Fresh returns a state that includes every acknowledged command. It works only on the leader. The first call of a
-// term writes a barrier to the log; later ones only confirm the leadership with a round of heartbeats.
+// Fresh is a linearizable read: it returns a state that includes every acknowledged command. It works only on the
+// leader. The first call in each Raft term writes a barrier entry to the log. Later calls need only a round of
+// heartbeats.
 func (c *Conductor) Fresh(ctx context.Context) (*meta.State, error) {
 	term := c.raft.CurrentTerm()
 	confirm := lazyFuture(func() raft.Future {
@@ -224,8 +226,8 @@ func (c *Conductor) Fresh(ctx context.Context) (*meta.State, error) {
 	return c.State(), nil
 }
 
-// Apply commits a command. It works only on the leader. After ErrUnsure, the same command may be retried on any
-// conductor.
+// Apply commits a command. It works only on the leader. If it returns ErrUnsure, the same command can safely be
+// retried, even on a new leader.
 func (c *Conductor) Apply(ctx context.Context, cmd meta.Command) (meta.Answer, error) {
 	b, err := cmd.Encode()
 	if err != nil {
@@ -238,7 +240,8 @@ func (c *Conductor) Apply(ctx context.Context, cmd meta.Command) (meta.Answer, e
 	})); err != nil {
 		return meta.Answer{}, err
 	}
-	// Append an extra entry, so that the followers learn of the commit immediately.
+	// Followers learn that an entry is committed from the leader's next append. Append a no-op barrier entry now, so
+	// that they apply the command without delay.
 	c.raft.Barrier(c.cfg.Election)
 	r, ok := f.Response().(result)
 	if !ok {
@@ -255,14 +258,15 @@ func enqueueTimeout(ctx context.Context) time.Duration {
 	return 10 * time.Second
 }
 
-// lazyFuture is a raft.Future that submits its operation only when Error is called. Submitting blocks while Raft waits
-// for the disk, so it must happen inside Conductor.wait, which can be canceled.
+// lazyFuture delays the submission of a Raft operation until its Error method is called. Submitting can block on a slow
+// disk. The delay moves that blocking into Conductor.wait, where the caller can cancel it.
 type lazyFuture func() raft.Future
 
 // Error implements raft.Future.
 func (r lazyFuture) Error() error { return r().Error() }
 
-// wait waits for a Raft future. It also returns on shutdown, after which the future may never complete.
+// wait waits for a Raft operation to complete. It gives up if the conductor shuts down, because Raft may then never
+// complete the operation.
 func (c *Conductor) wait(ctx context.Context, f raft.Future) error {
 	suspended := c.suspension()
 	if isClosed(suspended) {

@@ -21,7 +21,8 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// Raft leaves some futures incomplete at shutdown, so the goroutines that wait for them leak.
+	// Exempt the goroutines of Conductor.wait from the leak check. They can block forever, because Raft leaves some
+	// futures incomplete at shutdown.
 	suite.MainWithoutLeaks(m,
 		goleak.IgnoreAnyFunction("github.com/ramaworkshop/ramaworkshop/cluster/conductor.(*Conductor).wait.func1"))
 }
@@ -41,7 +42,7 @@ type testNode struct {
 	dir  string
 	db   *storage.DB
 	full atomic.Bool // simulates a full disk
-	// The writes field counts the disk writes. A write blocks while the hung mutex is locked.
+	// The writes field counts disk writes. A test locks the mutex to simulate a hung disk, which blocks all writes.
 	writes atomic.Int64
 	hung   sync.RWMutex
 }
@@ -306,7 +307,7 @@ func TestNewerCommand(t *testing.T) {
 	}
 }
 
-// TestFreshWritesNothing checks that reads do not grow the log.
+// TestFreshWritesNothing checks that reading the state with Conductor.Fresh does not grow the Raft log.
 func TestFreshWritesNothing(t *testing.T) {
 	nodes := threeNodes(t)
 	want, err := do(t, nodes, launched(1))

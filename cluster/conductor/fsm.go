@@ -41,7 +41,7 @@ func (m *stateMachine) stop(why error) {
 	m.mu.Lock()
 	m.err = why
 	m.mu.Unlock()
-	// Use a goroutine to avoid a deadlock: stop waits for Raft, and Raft waits for this call to return.
+	// Shut down in another goroutine to avoid a deadlock. Raft is calling this method, and the shutdown waits for Raft.
 	go (*Conductor)(m).stop(why)
 }
 

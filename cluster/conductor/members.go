@@ -11,14 +11,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// raftAddress returns the member's address in the Raft configuration: NAME/ID@HOST:PORT. Raft refuses a configuration
-// with duplicate addresses, and identifies votes and connections by address. Including the ID keeps each address
-// unique, even if a HOST:PORT passes from one node to another.
+// raftAddress formats a member's address for the Raft configuration, as NAME/ID@HOST:PORT. HOST:PORT alone is not
+// enough: a new node can reuse that of an old node, but the Raft library requires unique addresses and uses them to
+// identify votes and connections.
 func raftAddress(m meta.Member) raft.ServerAddress {
 	return raft.ServerAddress(m.Name + "/" + m.ID + "@" + m.Address)
 }
 
-// memberAt parses a raftAddress, or the plain HOST:PORT of earlier releases.
+// memberAt converts a server in the Raft configuration to a Member. The address has the form NAME/ID@HOST:PORT, or just
+// HOST:PORT if an earlier release wrote it.
 func memberAt(id raft.ServerID, address raft.ServerAddress) meta.Member {
 	who, hostPort, ok := strings.Cut(string(address), "@")
 	if !ok {
@@ -42,8 +43,8 @@ func membersOf(conf raft.Configuration) (out []meta.Member) {
 	return out
 }
 
-// Members returns the voters of the latest configuration that this conductor has, which may be out of date. The result
-// is empty until the conductor is bootstrapped or added.
+// Members returns the Raft voters according to this conductor, whose information may be out of date. The result is
+// empty until the conductor has bootstrapped or joined a cluster.
 func (c *Conductor) Members() []meta.Member {
 	return membersOf(c.raft.GetConfiguration().Configuration())
 }
@@ -51,8 +52,8 @@ func (c *Conductor) Members() []meta.Member {
 // Leader returns the leader, or the zero Member if this conductor has not heard from one within an election timeout.
 func (c *Conductor) Leader() meta.Member {
 	address, id := c.raft.LeaderWithID()
-	// Check the time of the last contact too. After this process was paused, Raft keeps reporting the old leader until
-	// the election timer fires.
+	// Do not report a leader that has been silent for too long. If this process was paused, the Raft library keeps
+	// reporting the old leader until its election timer fires.
 	if c.isSuspended() || string(id) != c.cfg.ID && time.Since(c.raft.LastContact()) > 2*c.cfg.Election {
 		return meta.Member{}
 	}
@@ -85,9 +86,9 @@ func (c *Conductor) HandOver(ctx context.Context, to meta.Member) error {
 // resolver gives Raft the current address of a member.
 type resolver struct{ c *Conductor }
 
-// ServerAddr implements raft.ServerAddressProvider. It never returns an error, because Raft would then fall back to the
-// address in its configuration. That address lacks the member's ID if an earlier release wrote it, so Dial could not
-// verify the peer.
+// ServerAddr implements raft.ServerAddressProvider. The result always includes the member's ID, which Dial needs to
+// verify the peer. ServerAddr never fails, because Raft would then use the address from its stored configuration, and
+// earlier releases stored addresses without the ID.
 func (r resolver) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	m := meta.Member{ID: string(id)}
 	if r.c.cfg.AddressOf != nil {

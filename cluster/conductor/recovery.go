@@ -15,13 +15,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// The functions of this file work on the Raft state in a store. A function that writes to the store must not be called
-// while a Conductor uses the store.
+// This file reads and modifies the stored Raft state directly, for disaster recovery. The functions that modify a store
+// must not be called while a Conductor is using it.
 
-// The keys of Raft's stable store.
+// The keys under which the Raft library stores the current term and its last vote.
 var currentTerm, voteTerm, voteCandidate = []byte("CurrentTerm"), []byte("LastVoteTerm"), []byte("LastVoteCand")
 
-// PositionOf reads the Position of a store.
+// PositionOf reads the Raft term and log position from a store.
 func PositionOf(db *storage.DB) (p meta.Position, err error) {
 	now := db.Snapshot()
 	defer now.Close()
@@ -69,9 +69,9 @@ func Export(db *storage.DB, send func([]byte) error) error {
 	return errors.Join(err, it.Close())
 }
 
-// Import atomically replaces the Raft state with the output of Export on another node. The receive function must return
-// io.EOF after the last value. If the function is nil, Import clears the state. Abstain must be called before a
-// Conductor uses an imported state.
+// Import atomically replaces the stored Raft state with one that Export produced on another node. The receive function
+// returns the exported keys and values, followed by io.EOF. A nil function clears the state. Call Abstain before
+// opening a Conductor on the imported state.
 func Import(db *storage.DB, receive func() ([]byte, error)) error {
 	b := db.NewBatch()
 	defer b.Close()
@@ -96,8 +96,8 @@ func Import(db *storage.DB, receive func() ([]byte, error)) error {
 	return db.Apply(b)
 }
 
-// Abstain raises the current term to at least the given term, and records that the conductor has already voted in it.
-// This keeps a conductor that may have lost the record of a vote from voting twice.
+// Abstain prevents a conductor from voting in any term up to and including the given one, by storing a dummy vote. Use
+// it when the conductor's stored votes may have been lost, so that it cannot vote twice in one term.
 func Abstain(db *storage.DB, term uint64) error {
 	p, err := PositionOf(db)
 	if err != nil {
@@ -112,7 +112,8 @@ func Abstain(db *storage.DB, term uint64) error {
 	return db.Apply(b)
 }
 
-// Replay returns the state that Recover would start from: the result of all entries in the store, committed or not.
+// Replay computes the cluster state that results from all stored log entries, including uncommitted ones. This is the
+// state that Recover would start from.
 func Replay(db *storage.DB) (*meta.State, error) {
 	p, err := PositionOf(db)
 	if err != nil {
@@ -145,14 +146,15 @@ func Replay(db *storage.DB) (*meta.State, error) {
 	return m.state, m.err
 }
 
-// newOfflineFSM returns a state machine without Raft.
+// newOfflineFSM returns an empty state machine for replaying a stored log while Raft is not running.
 func newOfflineFSM() *stateMachine {
 	m := &stateMachine{state: &meta.State{}, changed: make(chan struct{}), opened: make(chan struct{})}
 	close(m.opened)
 	return m
 }
 
-// Recover makes a member the only voter, with the state that Replay returns.
+// Recover rewrites a store so that the given member is the only Raft voter, and can therefore form a quorum alone. The
+// new cluster state includes all stored log entries, committed or not (see Replay).
 func Recover(db *storage.DB, self meta.Member, by string, at time.Time) error {
 	rc := raft.DefaultConfig()
 	rc.LocalID, rc.Logger = raft.ServerID(self.ID), raftLogger(slog.New(slog.DiscardHandler))
@@ -160,7 +162,8 @@ func Recover(db *storage.DB, self meta.Member, by string, at time.Time) error {
 	return raft.RecoverCluster(rc, fsm, logStore{db}, stableStore{db: db}, newSnapshots(db), nil, configurationOf(self))
 }
 
-// recoveryFSM is a state machine that applies one final command before it takes a snapshot.
+// recoveryFSM is the state machine that Recover uses. Just before it takes a snapshot, it applies one extra command,
+// which records the recovery.
 type recoveryFSM struct {
 	*stateMachine
 	last meta.Command

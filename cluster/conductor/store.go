@@ -103,9 +103,11 @@ func (l logStore) DeleteRange(first, last uint64) error {
 	return l.db.Apply(b)
 }
 
-// stableStore stores the term and the vote. Raft panics if such a write returns an error, but must not act on a vote
-// that was not stored. A failed write therefore blocks until the transport is closed and then returns nil. With the
-// transport closed, the unstored vote cannot reach another conductor.
+// stableStore stores Raft's current term and vote.
+//
+// It cannot report a failed write, because the Raft library would panic. Instead, a failed write blocks until the
+// conductor has closed its transport, and then returns nil. This is safe because the vote that was not stored can no
+// longer be sent.
 type stableStore struct {
 	db              *storage.DB
 	transportClosed <-chan struct{}
@@ -147,8 +149,8 @@ func (v stableStore) GetUint64(key []byte) (uint64, error) {
 // The snapshots type stores only the latest snapshot. A new snapshot replaces the old one in a single write batch.
 type snapshots struct {
 	db *storage.DB
-	// The writing mutex is needed because Raft takes its own snapshots and installs the leader's snapshots on different
-	// goroutines.
+	// This mutex serializes snapshot writes. Raft takes local snapshots and installs the leader's snapshots on
+	// different goroutines.
 	writing *sync.Mutex
 }
 

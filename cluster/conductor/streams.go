@@ -24,8 +24,8 @@ type Service struct {
 	DB *storage.DB
 	// Authorize returns an error if the caller of an incoming stream may not use the service.
 	Authorize func(ctx context.Context, service string) error
-	// Dial returns a connection to a member, and the context to use for calls. The context names the member's ID, so
-	// that any other node refuses the calls.
+	// Dial returns a gRPC connection to a member, and a context for calls on it. The context carries the member's ID,
+	// so that a different node at the same address refuses the calls.
 	Dial func(ctx context.Context, to meta.Member) (context.Context, grpc.ClientConnInterface, error)
 	// Isolated reports whether the node is in a simulated network partition, which breaks its open streams.
 	Isolated func() bool
@@ -57,7 +57,7 @@ func (v *Service) Register(server grpc.ServiceRegistrar) {
 		Streams: []grpc.StreamDesc{raftStream, logStream}}, v)
 }
 
-// Open opens a Conductor that uses the service's store and streams. address is the node's gRPC address.
+// Open opens a Conductor that uses the service's store and transport. The address argument is this node's gRPC address.
 func (v *Service) Open(cfg Config, address string) (*Conductor, error) {
 	s := &streams{service: v, address: address, incoming: make(chan net.Conn), closed: make(chan struct{})}
 	cfg.DB, cfg.Streams = v.DB, s
@@ -68,7 +68,8 @@ func (v *Service) Open(cfg Config, address string) (*Conductor, error) {
 	return c, err
 }
 
-// openStream opens a stream that only the node with the member's ID accepts.
+// openStream opens a gRPC stream to a member. If a different node now has the member's address, that node refuses the
+// stream.
 func (v *Service) openStream(ctx context.Context, to meta.Member, d *grpc.StreamDesc) (grpc.ClientStream, error) {
 	ctx, conn, err := v.Dial(ctx, to)
 	if err != nil {
@@ -84,7 +85,7 @@ func (v *Service) serveLog(stream grpc.ServerStream) error {
 	return Export(v.DB, func(b []byte) error { return stream.SendMsg(b) })
 }
 
-// CopyLog replaces the Raft state of this node with that of another. No Conductor may be open.
+// CopyLog replaces this node's Raft state with a copy of the given member's. This node's Conductor must be closed.
 func (v *Service) CopyLog(ctx context.Context, from meta.Member) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -98,13 +99,13 @@ func (v *Service) CopyLog(ctx context.Context, from meta.Member) error {
 	})
 }
 
-// Streams returns the connections of the Conductor that was opened last. It must be called after Open.
+// Streams returns the transport of the most recently opened Conductor. It must be called after Service.Open.
 func (v *Service) Streams() Streams { return v.current.Load() }
 
 // serveRaft serves a connection from another conductor. The connection closes when serveRaft returns.
 func (v *Service) serveRaft(stream grpc.ServerStream) error {
-	// Load the streams before authorizing the caller. If a cluster recovery starts a new epoch in between, it closes
-	// these streams, so a caller from the old epoch cannot reach the new Conductor.
+	// Get the current transport before authorizing the caller. A cluster recovery replaces the Conductor and closes its
+	// transport. In the opposite order, a caller authorized just before a recovery could reach the new Conductor.
 	s := v.current.Load()
 	if err := v.Authorize(stream.Context(), ServiceName); err != nil {
 		return err
@@ -141,13 +142,14 @@ func (s *streams) Dial(to meta.Member, timeout time.Duration) (net.Conn, error) 
 	return ours, nil
 }
 
-// byteStream is either side of a stream.
+// byteStream is the common subset of grpc.ClientStream and grpc.ServerStream.
 type byteStream interface {
 	SendMsg(m any) error
 	RecvMsg(m any) error
 }
 
-// carry copies bytes in both directions until either end or s is closed.
+// carry copies bytes in both directions between a gRPC stream and a net.Conn. It returns when either of them is closed,
+// or when the transport is.
 func (s *streams) carry(stream byteStream, conn net.Conn) {
 	over := make(chan struct{}, 2)
 	go func() {

@@ -8,9 +8,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Suspension is the only way to replace a leader whose disk has stalled. Raft handles heartbeats outside its main loop,
-// so the followers start no election while that loop waits for the disk. The blocked loop cannot handle a leadership
-// transfer either. The leader must therefore be disconnected.
+// This file suspends a conductor by disconnecting it from the others, which is the only way to replace a leader whose
+// disk has stalled. That leader's main Raft loop is blocked, so it cannot transfer the leadership. Its heartbeats
+// continue outside the loop, so the followers do not start an election either.
 
 var errSuspended = errors.New("this conductor is suspended because its node is impaired")
 
@@ -28,8 +28,7 @@ func (c *Conductor) Suspend(on bool) {
 	}
 }
 
-// suspension returns a channel that is closed when the conductor is suspended. If the conductor is suspended now, the
-// channel is already closed.
+// suspension returns a channel that is closed as soon as the conductor is suspended, which may already be the case.
 func (c *Conductor) suspension() <-chan struct{} {
 	c.mu.Lock()
 	defer c.mu.Unlock()

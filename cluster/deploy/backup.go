@@ -66,8 +66,8 @@ func (c *Cluster) backUp(ctx context.Context, module, dir string, shared bool) (
 		}
 	}
 	if err == nil {
-		// Fetch the metadata before the data is snapshotted. This order guarantees that the snapshot includes every
-		// migration that the metadata marks as finished.
+		// Fetch the module's metadata before taking the data snapshot. In the opposite order, the metadata could mark a
+		// migration as finished although the snapshot still contains unmigrated data.
 		manifest.Metadata, err = c.ModuleMetadata(ctx, module)
 	}
 	if err == nil {
@@ -94,7 +94,8 @@ func (c *Cluster) ID(ctx context.Context) (string, error) {
 	return seen.State.Cluster, nil
 }
 
-// withMetadata sets the metadata in encoded deployment arguments, and clears the fields left by earlier operations.
+// withMetadata returns a copy of JSON-encoded meta.Args with the given module metadata in the After field. It clears
+// Delete and Restore, which applied only to the previous deployment.
 func withMetadata(encoded json.RawMessage, metadata []byte) (json.RawMessage, error) {
 	var args meta.Args
 	if err := json.Unmarshal(encoded, &args); err != nil {
@@ -104,8 +105,9 @@ func withMetadata(encoded json.RawMessage, metadata []byte) (json.RawMessage, er
 	return json.Marshal(args)
 }
 
-// Restore launches a module from a backup that the caller has verified, and waits until the module runs. The zero
-// fields of l default to the layout of the backup, and l.Tasks is ignored.
+// Restore launches a module from a backup, and waits until the module runs. The caller must have verified the backup.
+// The Launched argument can override the backup's numbers of threads, workers and replicas, but not its number of
+// tasks.
 func (c *Cluster) Restore(
 	ctx context.Context, d *backup.Dir, b *backup.Manifest, l Launched, changes Changes,
 ) (*meta.Module, error) {
@@ -142,7 +144,7 @@ func (c *Cluster) Restore(
 	return c.sendBackup(ctx, d, b, launched)
 }
 
-// checkRestore returns an error if a backup does not fit the cluster.
+// checkRestore returns an error if the backup cannot be restored into this cluster.
 func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
 	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
 	if err != nil {
@@ -160,8 +162,8 @@ func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
 	return nil
 }
 
-// checkOffsets returns an error if a mirrored depot ends before an offset that the module had already reached when the
-// backup was taken.
+// checkOffsets checks the other modules' depots that the backed-up module reads. It returns an error if the backup's
+// read position in one of them is beyond the depot's current end.
 func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err error) {
 	partitions := map[[2]string][]engine.Partition{}
 	for _, read := range b.Mirrors {
@@ -188,8 +190,9 @@ func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err err
 	return nil
 }
 
-// checkCode checks that the mirrored objects exist, that the mirrored depots are those that the backup has read, and
-// that the module accepts its settings. It also stores the binary of a compiled module on the nodes.
+// checkCode loads the module that a backup contains, and checks it against this cluster. The module must accept its
+// settings, the objects that it mirrors must exist, and the mirrored depots must be the same ones as when the backup
+// was taken. For a compiled module, checkCode also uploads the binary to the nodes.
 func (c *Cluster) checkCode(
 	ctx context.Context, d *backup.Dir, b *backup.Manifest, settings map[string]string,
 ) (*checkedModule, error) {
@@ -211,8 +214,8 @@ func (c *Cluster) checkCode(
 	})
 }
 
-// failureLimit is how long Restore waits, after a failed transfer, for the conductors to mark the launch as failed. The
-// wait allows the user to repeat the command immediately.
+// failureLimit is how long Restore waits, after a failed transfer, for the conductors to mark the launch as failed.
+// Without the wait, an immediate retry by the user would find the old launch still in progress.
 const failureLimit = 10 * time.Second
 
 // sendBackup waits until all workers of a launch are prepared, sends them the backup, and waits for the outcome of the

@@ -18,7 +18,7 @@ import (
 // Code is the module that a launch or update deploys. It has either a Source or an Executable.
 type Code struct {
 	Source *bundle.Source
-	// Executable is the file of a compiled module, which was built for Platform.
+	// Executable is the path of a compiled module's binary, and Platform is the GOOS/GOARCH that it was built for.
 	Executable, Platform string
 	// Variable is the package variable that holds the module, or "" if the package has only one module.
 	Variable string
@@ -33,7 +33,7 @@ type Changes struct {
 
 func (c Changes) empty() bool { return len(c.Set)+len(c.Unset) == 0 }
 
-// apply returns a copy of current with the changes applied, or current itself if there are no changes.
+// apply returns the given settings with the changes applied. It does not modify its argument.
 func (c Changes) apply(current map[string]string) (map[string]string, error) {
 	if c.empty() {
 		return current, nil
@@ -51,8 +51,8 @@ func (c Changes) apply(current map[string]string) (map[string]string, error) {
 	return next, meta.Deployment{Settings: next}.Check()
 }
 
-// suggest returns a suffix for the error about an unknown key. The suffix suggests a similar key, or else lists the
-// known keys.
+// suggest returns a hint to append to the error for an unknown setting key: either "did you mean ...?" or a list of the
+// known keys. The last argument is the phrase that introduces the list.
 func suggest(key string, known []string, list string) string {
 	if like := near.Name(key, known); like != "" {
 		return fmt.Sprintf("; did you mean %s?", like)
@@ -72,11 +72,12 @@ type checkedModule struct {
 	holders []string
 }
 
-// planner returns the checks for a module. It is a callback because the module's name is known only once its code
-// runs.
+// A planner returns the checks that the named module must pass before it is deployed. It is a callback because the
+// module's name is unknown until the module is being loaded.
 type planner func(module string) (*inspect.Check, error)
 
-// check loads and checks a module. It also stores a compiled module on the nodes.
+// check loads a module and checks that it can be deployed. For a compiled module, it also uploads the binary to the
+// nodes.
 func (c *Cluster) check(ctx context.Context, code *Code, plan planner) (m *checkedModule, err error) {
 	var check *inspect.Check
 	once := func(module string) (_ *inspect.Check, err error) {

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// CurrentCode returns the code that a module runs, for an update that changes only its settings. It stores the binary
-// of a compiled module in the directory temp.
+// CurrentCode fetches the source or binary of a running module, so that the module can be redeployed with different
+// settings. A binary is downloaded into the given temporary directory.
 func (c *Cluster) CurrentCode(ctx context.Context, module, temp string) (*Code, error) {
 	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
 	if err != nil {
@@ -27,7 +27,7 @@ func (c *Cluster) CurrentCode(ctx context.Context, module, temp string) (*Code, 
 	switch {
 	case i == nil:
 		return nil, fmt.Errorf("update %s: the module is not running: %s", module, m.Reason)
-	case m.Next() != nil: // refuse, because this update could undo the operation in progress
+	case m.Next() != nil: // a deployment is in progress, and redeploying the old code could undo it
 		return nil, fmt.Errorf(`cannot update module %s in the state %q: retry when "ramaworkshop status %[1]s" shows `+
 			"that it is running", module, m.State)
 	}

@@ -22,7 +22,7 @@ type Cluster struct {
 	*client.Opened
 	// Stdout receives the output that a module's code prints while it is checked.
 	Stdout io.Writer
-	// Seen, if set, is called whenever the module changes while an operation is in progress.
+	// Seen is an optional progress callback. It receives each new state of the module during an operation.
 	Seen func(m *meta.Module)
 }
 
@@ -31,8 +31,8 @@ type Launched struct {
 	Tasks, Threads, Workers, Replication int
 }
 
-// Launch is LaunchCode for an interpreted module without settings. name is the package variable that holds the
-// module.
+// Launch is a shorthand for LaunchCode, for an interpreted module without settings. The name argument is the package
+// variable that holds the module.
 func (c *Cluster) Launch(ctx context.Context, s *bundle.Source, name string, l Launched) (*meta.Module, error) {
 	return c.LaunchCode(ctx, &Code{Source: s, Variable: name}, l)
 }
@@ -67,8 +67,9 @@ func (c *Cluster) LaunchCode(ctx context.Context, code *Code, l Launched) (*meta
 	return c.do(ctx, m.name, &launch)
 }
 
-// Update checks that code is compatible with the running module of the same name, and replaces that module. del lists
-// the depots and PStates to delete. Update also returns the topologies and sources that were removed or added.
+// Update replaces a running module with a new version, after checking that the two are compatible. The last argument
+// lists the depots and PStates to delete. The second result lists the topologies and depot subscriptions that the
+// update removed or added.
 func (c *Cluster) Update(ctx context.Context, code *Code, del []string) (*meta.Module, []Reading, error) {
 	var state *meta.State
 	var check *inspect.Check
@@ -91,7 +92,8 @@ func (c *Cluster) Update(ctx context.Context, code *Code, del []string) (*meta.M
 	update := &meta.Update{Module: m.name, Source: m.source, Args: args, Needs: m.Needs}
 	update.Binary, update.Settings = m.binary, check.Settings
 	if !m.Migrates {
-		// Allow a rollback only if there is no migration. The previous version could not read migrated data.
+		// Prepare a rollback to the previous version. An update with a migration gets none, because the previous
+		// version could not read migrated data.
 		var back meta.Args
 		if err := json.Unmarshal(now.Now().Args, &back); err != nil {
 			return nil, nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", m.name, err)
@@ -144,8 +146,8 @@ func (c *Cluster) planUpdate(
 	return seen.State, check, nil
 }
 
-// Scale changes a module's numbers of threads, workers and replicas, and waits for the result. Zero fields of l keep
-// their current values.
+// Scale changes a module's numbers of threads, workers and replicas, and waits for the result. A count of 0 keeps the
+// current value.
 func (c *Cluster) Scale(ctx context.Context, module string, l Launched) (*meta.Module, error) {
 	return c.scale(ctx, module, l, "")
 }
@@ -157,7 +159,8 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 		return nil, err
 	}
 	scale := &meta.Scale{Module: module, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication}
-	// Fetch the metadata only if the module is serving. In any other state, the conductors reject the command.
+	// Fetch the module's metadata from the current workers, for use by the new ones. Skip this if the module is not
+	// serving, because the conductors will reject the Scale command anyway.
 	if now := m.Now(); now != nil && m.State == meta.Running && now.Serves() {
 		var args meta.Args
 		if err := json.Unmarshal(now.Args, &args); err != nil {
@@ -171,7 +174,7 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 			scale.Args, err = json.Marshal(args)
 		} else if m, err = c.awaitAllWorkers(ctx, module); err == nil && m.Now() != nil && m.Now().Serves() {
 			err = fmt.Errorf("scale %s: the module's workers are not responding; retry the command", module)
-		} // otherwise the workers have just stopped, and the conductors reject the command
+		} // if the workers have stopped meanwhile, let the conductors reject the command
 		if err != nil {
 			return nil, err
 		}
@@ -186,7 +189,8 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 	return c.do(ctx, module, scale)
 }
 
-// restartTimeout is how long Scale waits for restarting workers, for example after a failed scaling.
+// restartTimeout is how long Scale waits for a module's workers to be running before it proceeds. They may still be
+// restarting, for example after a previous Scale failed.
 const restartTimeout = 10 * time.Second
 
 // awaitAllWorkers waits until all workers of a module are running and returns the module. On timeout, it returns the

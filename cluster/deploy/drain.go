@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Drain marks a node so that it gets no new workers, and moves its workers to other nodes, one module after the other.
-// It moves an unreplicated module with a scaling operation, and a replicated module by replacing its replicas. The
-// moved callback is called for each module. A drain that has failed can be repeated.
+// Drain marks a node so that it gets no new workers, and moves its workers or replicas to other nodes, one module at a
+// time. The api.Client must be connected to the node to drain. The callback is called for each module that has been
+// moved. A failed drain can be repeated.
 func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, moved func(*meta.Module)) error {
 	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
 	if err != nil {
@@ -30,7 +30,8 @@ func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, mov
 	if err := c.Mark(ctx, n.Name, direct, true); err != nil {
 		return err
 	}
-	// Read the state again, to include modules that were launched before the node was marked.
+	// Read the state again, because a module may have been launched on the node between the first read and the drain
+	// mark.
 	if seen, err = c.Node().State(ctx, api.StateQuery{Fresh: true}); err != nil {
 		return err
 	}
@@ -62,11 +63,11 @@ func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, mov
 	return nil
 }
 
-// gossipTimeout is how long Mark waits for gossip.
+// gossipTimeout is how long Cluster.Mark waits for gossip to spread a change of a node's drain mark.
 const gossipTimeout = 10 * time.Second
 
-// Mark marks a node as drained, or clears the mark. The direct client must be connected to that node. Mark waits until
-// gossip has spread the change, so that the next command sees it.
+// Mark marks the named node as drained, or clears the mark. The api.Client must be connected to that node. Mark waits
+// until gossip has spread the change, so that the next command sees it.
 func (c *Cluster) Mark(ctx context.Context, name string, direct *api.Client, drained bool) error {
 	var marked time.Time
 	for late := time.Now().Add(gossipTimeout); time.Now().Before(late); time.Sleep(20 * time.Millisecond) {

@@ -8,18 +8,19 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// metadata returns the metadata that an update of the module must be compatible with. It asks the workers, and uses the
-// conductors' copy if no worker is running.
+// metadata returns a deployed module's metadata, which is needed to check that an update is compatible. It asks the
+// workers, or uses the conductors' copy if no worker is running.
 func (c *Cluster) metadata(ctx context.Context, m *meta.Module) ([]byte, error) {
 	if m.Stuck() != nil && !m.Now().Served() {
-		// No worker of the stuck instance has run, so the metadata that the instance was deployed with still applies.
+		// The current instance's workers have never started successfully, so they cannot have changed the metadata. Use
+		// the copy in the instance's deployment arguments.
 		var args meta.Args
 		if err := json.Unmarshal(m.Now().Args, &args); err != nil {
 			return nil, fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 		}
 		return args.After, nil
 	}
-	if !m.Now().ServesSome() { // wait first, because the workers may just be restarting
+	if !m.Now().ServesSome() { // no worker is serving, but they may only be restarting
 		later, err := c.awaitAllWorkers(ctx, m.Name)
 		if err != nil {
 			return nil, err

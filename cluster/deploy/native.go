@@ -40,8 +40,9 @@ func platformsOf(nodes []api.Node) (platforms []string) {
 	return slices.Compact(platforms)
 }
 
-// Platform returns the GOOS/GOARCH for which a compiled module has to be built. If goos or goarch is not empty, it
-// selects among the platforms of the nodes. Platform fails if the caller could not deploy a binary for that platform.
+// Platform returns the GOOS/GOARCH for which to build a compiled module, based on the platforms of the cluster's nodes.
+// A non-empty goos or goarch narrows the choice. Platform fails if no suitable node exists or the caller is not
+// authorized to deploy binaries.
 func Platform(ctx context.Context, node *api.Client, goos, goarch string) (string, error) {
 	nodes, err := nativeNodes(ctx, node)
 	if err == nil {
@@ -70,11 +71,12 @@ func Platform(ctx context.Context, node *api.Client, goos, goarch string) (strin
 type stagedBinary struct {
 	binary meta.Binary
 	first  *api.Client
-	nodes  []api.Node // the nodes that can run the binary, starting with the one that has it
+	nodes  []api.Node // the nodes that can run the binary; it was uploaded to nodes[0]
 	output io.Writer
 }
 
-// stage uploads a binary to one of the nodes that can run it. The caller closes stagedBinary.first.
+// stage uploads a binary to one of the nodes that can run it. The caller must close the result's API client (the field
+// named first).
 func (c *Cluster) stage(ctx context.Context, file string, b meta.Binary) (*stagedBinary, error) {
 	if err := binaries.Check(b); err != nil {
 		return nil, err
@@ -115,7 +117,8 @@ func upload(ctx context.Context, to *api.Client, file string, b meta.Binary) err
 	return to.Upload(ctx, b, f)
 }
 
-// ask runs the binary with a request on the first node. It records the binary's protocol version in s.binary.
+// ask runs the binary with the given request, on the node that it was uploaded to. It records the binary's protocol
+// version in s.binary.
 func (s *stagedBinary) ask(ctx context.Context, q inspect.Request) (*inspect.Response, error) {
 	request, err := json.Marshal(q)
 	if err != nil {
@@ -135,15 +138,15 @@ func (s *stagedBinary) ask(ctx context.Context, q inspect.Request) (*inspect.Res
 			"deployed%s", node.Name, ran.Failed, printed)
 	}
 	var r inspect.Response
-	// Report a decoding error only after the protocol check. In another protocol version, every field except Protocol
-	// may differ.
+	// Check the protocol version before reporting a decoding error, because a version mismatch may be the cause of that
+	// error.
 	undecodable := json.Unmarshal(ran.Response, &r)
 	s.binary.Protocol = r.Protocol
 	if why := node.Unfit(meta.Deployment{Binary: &s.binary}); why != "" {
 		return nil, fmt.Errorf("node %s %s", node.Name, why)
 	}
-	// Print the output only after a Check or an error. Any other run prints only the output of the init functions,
-	// which the later run with a Check repeats.
+	// The binary runs twice, first to describe the module and then to check it. Show its output only for the second run
+	// or after an error, so that the output of init functions does not appear twice.
 	if q.Check != nil || r.Error != "" {
 		fmt.Fprint(s.output, ran.Output)
 	}
@@ -158,9 +161,9 @@ func (s *stagedBinary) ask(ctx context.Context, q inspect.Request) (*inspect.Res
 	return &r, nil
 }
 
-// spread copies the binary from the first node to the others, and returns the nodes that have it. It fails unless a
-// majority of the nodes have the binary, so that the binary survives the loss of a node. The remaining nodes fetch the
-// binary when they need it.
+// spread copies the uploaded binary to the other eligible nodes, and returns the nodes that now have it. It requires a
+// majority of them, so that the binary survives the loss of a node. The remaining nodes fetch the binary when they need
+// it.
 func (s *stagedBinary) spread(ctx context.Context) (holders []string, err error) {
 	errs := make([]error, len(s.nodes))
 	var copying sync.WaitGroup
@@ -221,7 +224,7 @@ func (c *Cluster) checkExecutable(ctx context.Context, code *Code, plan planner)
 	}, err
 }
 
-// download stores a module's binary, from the first node that has an intact copy.
+// download copies an instance's binary into the given store, from any node that has an intact copy.
 func (c *Cluster) download(ctx context.Context, i *meta.Instance, store binaries.Store) error {
 	nodes, err := c.Node().Nodes(ctx)
 	if err != nil {

@@ -12,11 +12,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// blockedTimeout is how long a change of replicas may be blocked before the command stops waiting.
+// blockedTimeout is how long a command waits for a replica membership change that cannot proceed, for example because a
+// worker has no leader.
 const blockedTimeout = 15 * time.Second
 
-// MoveReplicas replaces a module's replicas on a node with replicas on other nodes, and waits until those are voters.
-// The node does not have to be running.
+// MoveReplicas moves a module's replicas off the named node, which need not be running. It waits until the replacement
+// replicas have become Raft voters.
 func (c *Cluster) MoveReplicas(ctx context.Context, module, node string) (*meta.Module, error) {
 	nodes, err := c.Node().Supervisors(ctx)
 	if err != nil {
@@ -26,8 +27,8 @@ func (c *Cluster) MoveReplicas(ctx context.Context, module, node string) (*meta.
 		func(i *meta.Instance) bool { return !slices.Contains(i.Nodes(), node) })
 }
 
-// AwaitLosses waits until the conductors have marked the module's replicas on all missing nodes as lost, and returns
-// the module. This can take a while, because a newly elected lead conductor gives missing nodes time to return.
+// AwaitLosses waits until each of the module's replicas whose node is missing has been marked as lost, and returns the
+// module. The marking can be slow, because a newly elected lead conductor first gives missing nodes time to return.
 func (c *Cluster) AwaitLosses(ctx context.Context, module string) (*meta.Module, error) {
 	for waited := false; ; waited = true {
 		nodes, err := c.Node().Nodes(ctx)
@@ -72,8 +73,8 @@ func (c *Cluster) submit(ctx context.Context, a meta.Action) (meta.Answer, error
 	return done, err
 }
 
-// Rebuild creates a new replica group for each worker of a module that has lost its quorum, and waits until the new
-// groups are complete.
+// Rebuild recovers a module's workers whose replica groups have lost their quorum. It creates a new group for each of
+// them, and waits until the new groups are complete.
 func (c *Cluster) Rebuild(ctx context.Context, module string) (*meta.Module, error) {
 	nodes, err := c.Node().Supervisors(ctx)
 	if err != nil {
@@ -84,7 +85,7 @@ func (c *Cluster) Rebuild(ctx context.Context, module string) (*meta.Module, err
 	})
 }
 
-// changeReplicas submits an action and waits until the finished callback returns true for the module's instance.
+// changeReplicas submits an action, and waits until the module's instance satisfies the given predicate.
 func (c *Cluster) changeReplicas(
 	ctx context.Context, module string, a meta.Action, finished func(*meta.Instance) bool,
 ) (*meta.Module, error) {

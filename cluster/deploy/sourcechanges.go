@@ -10,12 +10,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// A Reading describes a topology, or a topology's source, that an update removed or added.
+// A Reading describes how an update changed what a module reads: it removed a whole topology, or it added or removed a
+// topology's subscription to a depot.
 type Reading struct {
 	Topology string `json:"topology"`
-	// Depot is the source's depot. It is empty if the whole topology was removed.
+	// Depot is the depot whose subscription was added or removed. It is empty if the whole topology was removed.
 	Depot string `json:"depot,omitempty"`
-	// Gone is set for a removal. Otherwise the source is new and reads only records appended from now on.
+	// Gone is true if the topology or subscription was removed. If it is false, the subscription is new, and reads only
+	// the records appended after the update.
 	Gone bool `json:"gone"`
 	// Left is the number of records that a removed topology had not processed, or nil if its workers did not report
 	// it.
@@ -25,8 +27,9 @@ type Reading struct {
 // backlogPollInterval is the interval at which workers are polled for the backlog of a topology that is being removed.
 const backlogPollInterval = 100 * time.Millisecond
 
-// pollBacklog polls the backlog of a module's topologies until the returned function is called. The workers exit
-// during the update, so that function uses each worker's last report. It returns nil if any worker never reported.
+// pollBacklog starts to poll a module's workers for the number of unprocessed records in each topology. Polling is
+// needed because the workers exit during an update and cannot be asked afterwards. The returned function stops the
+// polling and returns the last known backlogs, or nil if some worker never responded.
 func (c *Cluster) pollBacklog(ctx context.Context, s *meta.State, module string) func() map[string]int64 {
 	ctx, cancel := context.WithCancel(ctx)
 	over := make(chan struct{})

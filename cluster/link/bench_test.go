@@ -22,7 +22,8 @@ func (echo) Receive(l *Link, messages [][]byte) {
 }
 func (echo) Gone(*Link, error) {}
 
-// callers wakes the goroutine that is waiting for a reply. Each message starts with its caller's number.
+// The callers type is a Handler with one channel per waiting goroutine. Each reply starts with the index of the channel
+// to signal.
 type callers []chan struct{}
 
 func (c callers) Receive(_ *Link, messages [][]byte) {

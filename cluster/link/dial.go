@@ -10,7 +10,7 @@ import (
 // The delay between connection attempts starts at firstPause and doubles up to longestPause.
 const firstPause, longestPause = 10 * time.Millisecond, 2 * time.Second
 
-// dial keeps a link connected until it has ended.
+// dial connects the link, and reconnects with backoff after each failure until the link ends.
 func (l *Link) dial() {
 	pause := firstPause
 	for {
@@ -29,8 +29,8 @@ func (l *Link) dial() {
 	}
 }
 
-// connect makes one connection and runs the link over it until it fails. It reports whether the backoff should be
-// reset, because a frame was received or the connection stayed up for a while.
+// connect opens one connection and uses it for the link until the connection fails. It returns true if the connection
+// was healthy (it delivered a frame or stayed up for a while), in which case the caller resets its backoff.
 func (l *Link) connect() bool {
 	c, err := l.host.o.Dial(l.alive, l.addr)
 	if err == nil {
@@ -53,7 +53,8 @@ func (l *Link) connect() bool {
 
 // greet performs the handshake on a new connection and attaches the connection to the link.
 func (l *Link) greet(c Conn) error {
-	// If the link is closed during the handshake, keep c open long enough to notify the peer.
+	// If the link is closed during the handshake, close the connection too, but only after a delay in which the peer
+	// can be notified.
 	defer context.AfterFunc(l.alive, func() { l.host.o.After(closeTimeout, c.Close) })()
 	late := l.host.o.After(handshakeTimeout, c.Close)
 
@@ -94,7 +95,7 @@ func (l *Link) greet(c Conn) error {
 	return nil
 }
 
-// leave handles a link that ended during its handshake. It notifies the peer, and waits for the peer to close c.
+// leave tells the peer that the link ended during the handshake, and waits for the peer to close the connection.
 func (l *Link) leave(c Conn, no *closeError) error {
 	err := c.Send([][]byte{encodeEnd(no)})
 	for err == nil {
@@ -103,7 +104,8 @@ func (l *Link) leave(c Conn, no *closeError) error {
 	return no
 }
 
-// errStaleGreeting rejects a stale handshake: one that is read after a newer handshake for the same link.
+// errStaleGreeting rejects a delayed handshake from an old connection attempt, when the link has already accepted a
+// newer attempt.
 var errStaleGreeting = &closeError{ErrLost, "the link is using a newer connection"}
 
 // attach makes c the link's connection and resumes sending after the last frame that the peer received.
@@ -146,7 +148,8 @@ func (l *Link) attach(c Conn, attempt uint64, taken progress, peer Peer) (progre
 	return mine, nil
 }
 
-// detach removes c as the link's connection. The link ends unless another connection is attached within Options.Lost.
+// detach removes a failed connection from the link. The link ends unless it reconnects before the Options.Lost timeout
+// expires.
 func (l *Link) detach(c Conn, why error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

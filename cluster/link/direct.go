@@ -1,25 +1,27 @@
 package link
 
-// This file implements a fast path that sends and delivers a single request or response without switching goroutines.
-// Handing a message to another goroutine wakes a thread, which costs about as much as a loopback network hop. Under
-// load, all messages in a frame share that cost, but a single message would pay it in full.
+// This file implements a fast path for lightly loaded links, which sends and delivers a message without handing it to
+// another goroutine. A handoff wakes an OS thread, which takes about as long as a loopback network hop. That cost is
+// negligible for a batch of messages, but not for a single request or response.
 
-// An Immediate is a Handler that can be called by the goroutine that reads the connection.
+// Immediate is an optional interface for a Handler. It lets the goroutine that reads the connection deliver a message
+// itself, which saves a goroutine switch.
 type Immediate interface {
 	// TryReceive is like Receive for one message, but must not block. If handling the message would block, TryReceive
 	// returns false without handling it, and the link calls Receive instead.
 	TryReceive(from *Link, message []byte) bool
 }
 
-// directBytes is the maximum number of unacknowledged bytes at which a link still sends directly. This amount always
-// fits in the connection's buffer, so Send does not block.
+// directBytes limits the fast path in which Link.Send writes to the connection itself. The fast path is used only while
+// at most this many bytes are unacknowledged. That amount always fits in the connection's buffer, so the write cannot
+// block.
 const directBytes = 4 << 10
 
 // An alternation detects a request-response pattern, in which a link sends and receives single messages in turn.
 // Batching cannot help such a link.
 type alternation struct {
-	// A run is a sequence of messages in one direction. These fields are the lengths of the current and the previous
-	// run: positive for sent messages, negative for received ones.
+	// These fields are the lengths of the current and the previous run of consecutive messages in one direction. Sent
+	// messages count as positive and received ones as negative, so -2 means two messages received in a row.
 	run, before int
 }
 
@@ -31,11 +33,12 @@ func (a *alternation) count(n int) {
 	a.run += n
 }
 
-// replies reports whether the last two runs were one sent and then one received message.
+// replies reports whether the latest traffic looks like a request and its reply: exactly one message sent, then exactly
+// one received.
 func (a *alternation) replies() bool { return a.before == 1 && a.run == -1 }
 
-// sendDirectly sends the most recently queued message, if it is safe to do so on the caller's goroutine. The caller
-// holds l.mu.
+// sendDirectly tries to write the newly queued message on the caller's goroutine. It returns false if the message must
+// be left to the writer goroutine. The caller holds l.mu.
 func (l *Link) sendDirectly() bool {
 	c := l.conn
 	if c == nil || l.sending == c || l.out.bytes > directBytes {
@@ -50,8 +53,8 @@ func (l *Link) sendDirectly() bool {
 	return !l.out.ready() && !l.in.ackDue() && l.err == nil
 }
 
-// deliverDirectly offers a message to the handler's TryReceive. The inbox must hold exactly one frame with one message.
-// The result reports whether nothing is left to deliver. The caller holds l.mu.
+// deliverDirectly tries to deliver a message on the reading goroutine, through Immediate.TryReceive. It returns true if
+// nothing remains to be delivered. The caller holds l.mu, and the inbox must contain exactly one message.
 func (l *Link) deliverDirectly() bool {
 	h, ok := l.handler.(Immediate)
 	if !ok {

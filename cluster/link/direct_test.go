@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-// immediate is a recorder that accepts every second call of TryReceive.
+// The immediate type is a recording handler that also implements Immediate. Its TryReceive declines every other
+// message.
 type immediate struct {
 	recorder
 	tries atomic.Int64
@@ -26,10 +27,12 @@ func (k *immediate) TryReceive(l *Link, message []byte) bool {
 	return true
 }
 
-// echoing returns a link to a worker that sends each message back. If batched is set, the worker sends nothing back.
+// echoing returns a link to a test worker, the worker's handler and the client's handler. The worker normally echoes
+// each message. If the last argument is true, it uses Options.Batched and only records the messages.
 func echoing(t *testing.T, net *Memory, batched bool) (l *Link, there, back *immediate) {
 	there, back = &immediate{}, &immediate{}
-	// Do not echo in batched mode, because the acknowledgment would be piggybacked on the reply.
+	// The test of batched mode measures the delay of acknowledgments. An echo would carry the acknowledgment back
+	// immediately, so do not echo in that mode.
 	if !batched {
 		there.each = func(l *Link, m []byte) { _ = l.Send(m) }
 	}
@@ -38,7 +41,8 @@ func echoing(t *testing.T, net *Memory, batched bool) (l *Link, there, back *imm
 	return host(t, Options{Self: Peer{"client", 1}, Dial: net.Dial}).Dial("w:1", "worker", nil, back), there, back
 }
 
-// sendsNow reports whether Send itself has passed the message to the connection.
+// sendsNow sends a message, and reports whether Send wrote it immediately instead of leaving it to the writer
+// goroutine.
 func sendsNow(t *testing.T, l *Link, message []byte) bool {
 	must(t, l.Send(message))
 	l.mu.Lock()
@@ -62,7 +66,7 @@ func TestRequestsAreSentDirectly(t *testing.T) {
 	})
 }
 
-// stuckConn stops sending when it is told to, like a connection whose buffer is full.
+// stuckConn simulates a full send buffer: its Send method blocks while the test holds the mutex.
 type stuckConn struct {
 	Conn
 	gate *sync.Mutex

@@ -20,6 +20,6 @@
 //	confirmed  3 ack
 //	end        4 code reason
 //
-// Numbers are varints. Every version keeps the fields up to "self", and the fields of a refusal, unchanged. This lets a
-// process report a version mismatch.
+// Numbers are varints. So that a version mismatch can always be reported, two parts of the format must never change:
+// the start of a handshake message, up to the sender's identity ("self"), and the refusal message.
 package link

@@ -31,7 +31,7 @@ type closeError struct {
 func (e *closeError) Error() string { return e.text }
 func (e *closeError) Unwrap() error { return e.kind }
 
-// kinds lists the sentinel errors by their wire code. Code 0 means that the link was accepted. An unknown code is
+// The kinds slice maps the error codes of the wire format to sentinel errors. Code 0 means no error. An unknown code is
 // treated as ErrRefused.
 var kinds = []error{nil, ErrClosed, ErrRefused, ErrRestarted, ErrLost, ErrProtocol, ErrWrongPeer}
 

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 )
 
-// shout answers each message.
+// shout is a handler that echoes each message with an exclamation mark appended.
 type shout struct{}
 
 func (shout) Receive(from *link.Link, messages [][]byte) {

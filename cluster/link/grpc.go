@@ -23,8 +23,8 @@ const (
 
 	// The interval of keepalive pings on an idle connection, and the timeout for the reply.
 	pingInterval, pingTimeout = 10 * time.Second, 5 * time.Second
-	// streamWindow is gRPC's flow control window. Links have their own flow control, and a static window turns off
-	// gRPC's bandwidth estimation.
+	// streamWindow is the size of gRPC's flow control window. A fixed size disables gRPC's bandwidth estimation, which
+	// is unnecessary because links have their own flow control.
 	streamWindow = 4 << 20
 )
 
@@ -47,7 +47,8 @@ func ServerOptions() []grpc.ServerOption {
 	)
 }
 
-// GRPC returns an Options.Dial function that connects through gRPC. options must include the credentials.
+// GRPC returns an Options.Dial function that connects through gRPC. The dial options must include transport
+// credentials.
 func GRPC(options ...grpc.DialOption) func(ctx context.Context, addr string) (Conn, error) {
 	options = append([]grpc.DialOption{
 		grpc.WithNoProxy(), grpc.WithDisableRetry(), grpc.WithDisableServiceConfig(),
@@ -55,7 +56,8 @@ func GRPC(options ...grpc.DialOption) func(ctx context.Context, addr string) (Co
 		grpc.WithStaticStreamWindowSize(streamWindow), grpc.WithStaticConnWindowSize(streamWindow),
 	}, append(netfault.Self().DialOptions(), options...)...)
 	return func(ctx context.Context, addr string) (Conn, error) {
-		// Use a new client for each attempt, so that the link's backoff applies instead of gRPC's.
+		// Create a gRPC client for each connection attempt. A reused client would add its own reconnect backoff to that
+		// of the link.
 		client, err := grpc.NewClient("passthrough:///"+addr, options...)
 		if err != nil {
 			return nil, err
@@ -133,8 +135,8 @@ func (c *conn) Receive() ([]byte, error) {
 func (c *conn) Close()         { c.close() }
 func (c *conn) Remote() string { return c.remote }
 
-// codec passes frames through unchanged. gRPC may read the slices after SendMsg has returned, so they must never be
-// modified.
+// The codec type is a gRPC codec that sends frames as raw bytes, without copying them. gRPC may read a frame after
+// SendMsg has returned, so a sent frame must never be modified.
 type codec struct{}
 
 func init() { encoding.RegisterCodecV2(codec{}) }

@@ -183,8 +183,8 @@ func TestMutualTLS(t *testing.T) {
 		t.Errorf("%q came back", back.received())
 	}
 
-	// Check that a client without a certificate cannot connect. Its link keeps retrying, because the error may be
-	// temporary.
+	// Check that a client without a certificate cannot connect. Expect a timeout rather than a refusal, because the
+	// link treats the failure as temporary and keeps retrying.
 	var none recorder
 	l = host(t, Options{Self: Peer{"other", 1}, Dial: GRPC(with())}).Dial(addr, "", nil, &none)
 	ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)

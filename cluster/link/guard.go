@@ -18,27 +18,28 @@ type Caller struct {
 	Certificate *x509.Certificate
 }
 
-// A Guard authorizes connections before a Host sees them. Options.Accept runs too late for this purpose: by claiming
-// the ID of a known process, a connection can resume that process's link without a call of Accept. By claiming a higher
-// incarnation, it can close that process's links.
+// A Guard authorizes every incoming connection before passing it to a Host.
+//
+// Options.Accept is not sufficient for authorization, because it is called only for new links. An impostor that uses a
+// known peer's ID could resume that peer's existing link, or close its links by pretending that the peer has restarted.
 type Guard struct {
 	Server Server
-	// Check authorizes each connection. If Check returns an error that matches ErrWrongPeer, the caller's link ends
-	// with ErrWrongPeer. After any other error, the link ends with ErrRefused.
+	// Check returns an error to refuse a connection. The remote side sees ErrWrongPeer if the error matches it, and
+	// ErrRefused otherwise.
 	Check func(Caller) error
-	// Report receives the refusals.
+	// Report is called with the error for each refused connection.
 	Report func(error)
 }
 
-// Serve implements Server. The connection must come directly from Listen or Register, because a wrapper would hide the
-// caller's certificate.
+// Serve implements Server. The Conn must be the one that the transport created. If another Server has wrapped it, the
+// Guard cannot read the caller's certificate.
 func (g *Guard) Serve(c Conn) {
 	p := peek(c)
 	if p == nil {
 		return
 	}
 	hi, err := decodeHello(p.first)
-	if err != nil { // the host reports the invalid greeting
+	if err != nil { // let the wrapped server reject the malformed greeting
 		g.Server.Serve(p)
 		return
 	}

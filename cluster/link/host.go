@@ -11,17 +11,17 @@ import (
 
 // A Handler receives the messages that arrive on links.
 //
-// Calls for one link are sequential. While a call runs, the link continues to process acknowledgments and buffers up
-// to 8 MB of incoming frames, after which it applies backpressure. A handler may therefore block until Link.Waiting
-// has decreased.
+// Calls for one link are sequential. While a call runs, the link buffers up to 8 MB of incoming frames and then applies
+// backpressure. It also keeps processing acknowledgments, so a handler can wait for its own messages to be acknowledged
+// (see Link.Room) without deadlocking.
 type Handler interface {
 	// Receive is called with messages in the order in which they were sent. The handler owns the bytes, but the outer
 	// slice is reused. Messages that arrived together share memory, so copy a short message before retaining it for
 	// long.
 	Receive(from *Link, messages [][]byte)
-	// Gone is the last call for a link that ends for any reason other than a local Close: the peer exited, restarted,
-	// closed or refused the link, or was unreachable for too long. Unacknowledged messages may or may not have
-	// arrived, and none will arrive later.
+	// Gone is called when a link ends, unless this process closed the link itself. For example, the peer may have
+	// exited, restarted, refused the link, or been unreachable for too long. No further calls follow. Unacknowledged
+	// messages may or may not have arrived, and none will arrive later.
 	Gone(from *Link, why error)
 }
 
@@ -31,18 +31,19 @@ type Options struct {
 	// Dial connects to an address. An error that matches ErrRefused or ErrProtocol ends the link. Other errors are
 	// retried.
 	Dial func(ctx context.Context, addr string) (Conn, error)
-	// Accept accepts or refuses an incoming link. The text of its error is sent to the peer. Accept may use the link
-	// immediately, but messages are sent and delivered only after it returns. If Accept is nil, all links are
-	// refused.
+	// Accept is called for each new incoming link. It returns the link's handler, or an error whose text is sent to the
+	// peer as a refusal. Accept may already call Link.Send, but no messages flow until it returns. If Accept is nil,
+	// all links are refused.
 	Accept func(l *Link, greeting []byte) (Handler, error)
-	// Lost is how long an established link survives without a connection. The default is 30 seconds. Detecting an
-	// unresponsive machine takes up to 15 seconds more.
+	// Lost is the reconnect timeout: a link that stays disconnected for this long ends with ErrLost. The default is 30
+	// seconds. The timeout starts when the disconnection is detected, which can take up to 15 seconds.
 	Lost time.Duration
-	// Batched should be set for a protocol that does its own batching and acknowledgment. Links then send each message
-	// immediately, and acknowledge received frames only once a second. As a result, Link.Room blocks longer on the
-	// sending side.
+	// Batched indicates that the application already batches and acknowledges its messages. Links then add no batching
+	// delay of their own, and acknowledge frames only once a second. The slower acknowledgments make the peer's
+	// Link.Room calls block longer.
 	Batched bool
-	// After calls f in a new goroutine after d, unless stop is called first. The default uses time.AfterFunc.
+	// After starts a timer that calls f in a new goroutine, and returns a function that cancels the timer. The default
+	// uses time.AfterFunc.
 	After func(d time.Duration, f func()) (stop func() bool)
 	// Random returns a number in [0, 1) to add jitter to the reconnect delay. The default is rand.Float64.
 	Random func() float64
@@ -95,8 +96,8 @@ func New(o Options) *Host {
 	return &Host{o: o, dialed: map[*Link]bool{}, callers: map[string]*caller{}}
 }
 
-// Dial returns a link to the process at addr without blocking. Messages are queued until the link connects. If the want
-// argument is not "", the link fails unless the peer has that ID. greeting is passed to the peer's Options.Accept.
+// Dial returns a link to the process at addr without blocking. Messages are queued until the link connects. The second
+// argument is the expected peer ID, or "" to accept any peer. The greeting is passed to the peer's Options.Accept.
 //
 // Two processes may have several links. Each has its own ordering, connection and flow control, so that long messages
 // on one link do not delay another.
@@ -119,8 +120,8 @@ func (h *Host) Dial(addr, want string, greeting []byte, handler Handler) *Link {
 	return l
 }
 
-// Close closes all links and waits for their handlers and connections to finish, so a handler must not call it. To
-// make sure that sent messages have arrived, call Link.Room first.
+// Close closes all links, and waits for their handlers and connections to finish. Calling it from a handler would
+// deadlock. Unacknowledged messages may be lost; to flush a link first, call Link.Room(ctx, 0).
 func (h *Host) Close() {
 	h.mu.Lock()
 	h.closed = true
@@ -225,7 +226,7 @@ func (h *Host) refuse(c Conn, no *closeError) {
 	sendRefusal(c, no, h.o.After)
 }
 
-// sendRefusal sends the reason, and waits until the other side has read it and closed the connection.
+// sendRefusal answers a handshake with a refusal, and waits briefly for the peer to read it and close the connection.
 func sendRefusal(c Conn, no *closeError, after func(time.Duration, func()) func() bool) {
 	if c.Send([][]byte{(&welcome{refusal: no}).encode()}) != nil {
 		return
@@ -239,8 +240,8 @@ func sendRefusal(c Conn, no *closeError, after func(time.Duration, func()) func(
 	}
 }
 
-// admit finds or creates the link that a greeting refers to. It returns nil, nil if the host is closing, so that the
-// dialer retries and reaches the next process at this address.
+// admit finds or creates the link for an incoming handshake. If the host is closing, admit returns neither a link nor a
+// refusal. A refusal would be final, whereas the dialer should retry in case this process is restarted.
 func (h *Host) admit(c Conn, hi *hello) (*Link, *closeError) {
 	self := h.o.Self
 	if hi.want != "" && hi.want != self.ID {

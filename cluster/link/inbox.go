@@ -12,10 +12,11 @@ const (
 	ackBytes = window / 4
 )
 
-// An arrival is a frame that waits for the handler.
+// An arrival is a received frame that has not been passed to the handler yet.
 type arrival struct {
 	size int
-	// messages holds the messages in encoded form, because a slice for each message can take many times more memory.
+	// The frame's messages stay encoded until they are delivered. Splitting them earlier would need a slice header per
+	// message, which can exceed the size of short messages.
 	messages []byte
 	long     []byte // the reassembled message, if this frame was its last part
 }
@@ -26,7 +27,7 @@ type inbox struct {
 	frames       []arrival
 	spare        []arrival
 	bytes        int  // total size of the unhandled frames
-	busy         bool // a goroutine is in deliver
+	busy         bool // a goroutine is running Link.deliver
 	acked        uint64
 	unackedBytes int  // bytes handled but not yet acknowledged
 	ackScheduled bool // the acknowledgment timer is running
@@ -57,7 +58,7 @@ func (i *inbox) begin() bool {
 	return !was
 }
 
-// ackDue reports whether an acknowledgment must be sent now, even without a message.
+// ackDue reports whether an acknowledgment must be sent now, even if there is no outgoing message to carry it.
 func (i *inbox) ackDue() bool { return i.ackNow && i.acked < i.handled }
 
 // takeAck returns the frame number to acknowledge, and records it as acknowledged.

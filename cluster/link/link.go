@@ -25,7 +25,8 @@ type Link struct {
 	up         chan struct{} // closed when the link first connects
 	acceptDone chan struct{} // for an incoming link, closed when Accept has returned
 
-	// reading is held while a frame is processed, so that no new connection is attached in the meantime.
+	// This mutex is held while a received frame is processed, so that the link cannot switch connections in the middle
+	// of a frame.
 	reading sync.Mutex
 	partial []byte // the received parts of an incomplete message
 
@@ -46,12 +47,12 @@ type Link struct {
 
 	out          outbox
 	waiters      []roomWaiter
-	maxThreshold int // the highest threshold among the blocked Room calls
+	maxThreshold int // the largest threshold in the waiters slice
 	in           inbox
 }
 
-// A roomWaiter is a blocked call to Room. Its free channel is closed when the unacknowledged bytes drop to the
-// threshold.
+// A roomWaiter represents a blocked call of Link.Room. Its channel is closed when the number of unacknowledged bytes
+// drops to the threshold.
 type roomWaiter struct {
 	threshold int
 	free      chan struct{}
@@ -72,9 +73,9 @@ func (l *Link) Peer() Peer {
 	return l.peer
 }
 
-// Send queues a message, which the caller must not modify afterwards. It never blocks, so callers that send a lot
-// should use Waiting or Room for backpressure. It fails if the message exceeds Longest, or if the link has ended, in
-// which case it returns the error passed to Gone.
+// Send queues a message, which the caller must not modify afterwards. Send never blocks, so the queue is unbounded; use
+// Link.Waiting or Link.Room for backpressure. Send fails if the message exceeds the size limit (Longest) or the link
+// has ended.
 func (l *Link) Send(message []byte) error {
 	if len(message) > Longest {
 		return fmt.Errorf("a message of %d bytes exceeds the link's limit of %d bytes: split it into several messages",
@@ -104,16 +105,16 @@ func (l *Link) Connected() bool {
 	return l.conn != nil
 }
 
-// Waiting returns the number of unacknowledged bytes. The peer acknowledges a message after its handler has processed
-// it.
+// Waiting returns the number of outgoing bytes that are waiting to be acknowledged. The peer acknowledges a message
+// after its handler has processed it.
 func (l *Link) Waiting() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.out.bytes
 }
 
-// Room blocks until at most the given number of bytes are unacknowledged. With 0, it waits until the peer has handled
-// all messages. It fails if the link or ctx ends first.
+// Room waits for room in the send queue: it blocks until at most the given number of bytes are unacknowledged. Pass 0
+// to wait until the peer has handled all messages. Room fails if the link or ctx ends first.
 func (l *Link) Room(ctx context.Context, most int) error {
 	l.mu.Lock()
 	if l.err != nil || l.out.bytes <= most {
@@ -145,7 +146,8 @@ func (l *Link) removeWaiter(r roomWaiter) {
 	}
 }
 
-// confirm drops the acknowledged frames and wakes the Room calls that can proceed.
+// confirm processes the peer's acknowledgment of all frames up to the given number. It drops those frames and wakes the
+// callers of Link.Room that can now proceed.
 func (l *Link) confirm(number uint64) error {
 	full := !l.out.ready()
 	if err := l.out.confirm(number); err != nil {
@@ -214,8 +216,8 @@ func (l *Link) name() string {
 	return l.addr
 }
 
-// end ends the link with the error cause, unless it has already ended. If peerReason is not nil, it is sent to the
-// peer. If notifyHandler is set, the handler's Gone method is called.
+// end terminates the link with the given cause, unless it has already ended. A non-nil peerReason is sent to the peer.
+// If notifyHandler is set, Handler.Gone is called.
 func (l *Link) end(cause, peerReason *closeError, notifyHandler bool) {
 	l.mu.Lock()
 	if l.err != nil {

@@ -99,7 +99,7 @@ type hostPair struct {
 	net            *Memory
 	client, worker *Host
 	atClient, at   recorder
-	log            recorder // what the worker reports
+	log            recorder // the errors that the worker passes to Options.Report
 }
 
 func newTwo() *hostPair {
@@ -167,7 +167,7 @@ func TestCloseEndsBothSides(t *testing.T) {
 		synctest.Wait()
 		checkError(t, w.at.goneErr(t), ErrClosed, "client has closed the link")
 		checkError(t, l.Send(nil), ErrClosed, "this process has closed the link to worker (w:1)")
-		w.atClient.goesOn(t) // the side that closes gets no Gone call
+		w.atClient.goesOn(t) // the client closed the link itself, so its Handler.Gone is not called
 
 		l = w.client.Dial("w:1", "", nil, &w.atClient)
 		must(t, l.Ready(t.Context()))
@@ -275,7 +275,7 @@ func TestSlowReceiver(t *testing.T) {
 			t.Errorf("%d bytes have come, with a window of %d", n, window)
 		}
 		there.mu.Unlock()
-		// Check that the opposite direction still works, even for a handler that calls Room.
+		// Check that the worker can still send, and receive acknowledgments, while its handler is blocked.
 		must(t, there.Send([]byte("hello")))
 		must(t, there.Room(t.Context(), 0))
 
@@ -296,7 +296,8 @@ func TestSlowReceiver(t *testing.T) {
 	})
 }
 
-// TestCloseInGreeting checks that closing a link while the peer's Accept is running still notifies the peer.
+// TestCloseInGreeting checks that the peer is notified if a link is closed during the handshake, while the peer's
+// Options.Accept is still running.
 func TestCloseInGreeting(t *testing.T) {
 	bubble(t, func(t *testing.T, w *hostPair) {
 		decided := make(chan struct{})
@@ -314,7 +315,8 @@ func TestCloseInGreeting(t *testing.T) {
 	})
 }
 
-// TestDecidesOnce checks that Accept is not called twice if the connection breaks while it is running.
+// TestDecidesOnce checks that Options.Accept decides only once about a link, even if the connection breaks and is
+// reestablished during the call.
 func TestDecidesOnce(t *testing.T) {
 	bubble(t, func(t *testing.T, w *hostPair) {
 		w.worker.o.Accept = func(l *Link, greeting []byte) (Handler, error) {
@@ -360,7 +362,7 @@ func TestRoom(t *testing.T) {
 		if got := free.received(); got != "3" {
 			t.Errorf("with 3000 bytes waiting %q have room", got)
 		}
-		for range 3 { // release the three messages that arrived while the first was being handled
+		for range 3 { // let the handler finish the remaining three messages
 			next <- struct{}{}
 		}
 		time.Sleep(time.Second)

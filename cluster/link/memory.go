@@ -10,8 +10,9 @@ import (
 
 // Memory is an in-process transport with fault injection, for tests.
 type Memory struct {
-	// Fate, if set, decides what happens to each frame on a connection to addr. number counts the connection's frames
-	// in both directions from 0, including the handshake. Fate must not call methods of the Memory.
+	// Fate, if set, decides whether each frame arrives or breaks the connection. Its arguments are the dialed address
+	// and the frame's index on the connection. The index starts at 0, and counts both directions and the handshake.
+	// Fate must not call methods of the Memory.
 	Fate func(addr string, number int) Fate
 
 	mu    sync.Mutex
@@ -81,7 +82,7 @@ type pipe struct {
 	queues  [2][][]byte // frames to the dialer, and frames to the listener
 }
 
-// end closes the pipe. Buffered frames can still be received unless lost is set.
+// end closes the pipe. If the argument is true, buffered frames are discarded; otherwise they can still be received.
 func (p *pipe) end(lost bool) {
 	p.ended = true
 	if lost {

@@ -18,11 +18,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
-// preface is the first data that each side of a tcpConn sends. It is as long as HTTP/2's preface, so that a gRPC-only
-// server rejects it at once instead of waiting for more bytes.
+// preface is the first data that each side of a tcpConn sends. It has the same length as the HTTP/2 preface. A server
+// of an earlier release, which speaks only gRPC, therefore rejects it immediately instead of waiting for more bytes.
 //
-// One frame follows the preface. The dialer's frame names its node (see netfault.Side.Agent). If the listener refuses
-// the connection, its frame holds the reason.
+// Each side sends one frame after the preface. The dialer sends its node's name, for simulated partitions (see
+// netfault.Side.Agent). The listener sends its reason for refusing the connection, if any.
 const preface = "ramalink frames 1\r\n\r\n\r\n\n"
 
 func credentialsOf(security *tls.Config) credentials.TransportCredentials {
@@ -32,8 +32,8 @@ func credentialsOf(security *tls.Config) credentials.TransportCredentials {
 	return credentials.NewTLS(security)
 }
 
-// Network returns an Options.Dial function that connects over TCP. security is nil for connections without TLS. It
-// falls back to gRPC for a process of an earlier release.
+// Network returns an Options.Dial function that connects over TCP, with TLS unless the configuration is nil. The
+// function falls back to gRPC if the peer runs an earlier release.
 func Network(security *tls.Config) func(ctx context.Context, addr string) (Conn, error) {
 	creds := credentialsOf(security)
 	fallback := GRPC(grpc.WithTransportCredentials(creds))
@@ -55,7 +55,8 @@ func Network(security *tls.Config) func(ctx context.Context, addr string) (Conn,
 		case limited.Err() != nil:
 			return nil, fmt.Errorf("%s accepted the connection but did not respond: %w", addr, limited.Err())
 		case err != nil:
-			// Fall back to gRPC, which also reports the cause of a failed TLS handshake.
+			// The peer may run an earlier release, so try gRPC. If the real problem is a failed TLS handshake, the gRPC
+			// attempt reports its cause.
 			return fallback(ctx, addr)
 		}
 		return nil, errors.New(refusal)
@@ -80,10 +81,10 @@ func dialTCP(ctx context.Context, creds credentials.TransportCredentials, addr s
 	return c, refusal, err
 }
 
-// sendPreface sends the preface, followed by a frame with text. It appends a newline to the text, because an empty
-// frame would not be delivered.
+// sendPreface sends the connection preface, followed by a frame with the given text. It appends a newline so that the
+// frame is never empty, because the receiver skips empty frames as keepalives.
 func (c *tcpConn) sendPreface(text string) error {
-	_, _ = c.out.WriteString(preface) // Send reports the error
+	_, _ = c.out.WriteString(preface) // a write error is returned by the Send call below
 	return c.Send([][]byte{[]byte(text + "\n")})
 }
 
@@ -103,8 +104,9 @@ func readPreface(r io.Reader) (read []byte, ours bool, err error) {
 	return read, string(read) == preface, err
 }
 
-// Listen passes the connections of l to server. It accepts both Network's framing and gRPC. If the listener fails,
-// Listen passes the error to the report callback. The returned function closes the listener and all connections.
+// Listen accepts connections on a listener and passes them to the given Server. Peers may use either plain TCP framing
+// (see Network) or gRPC. The callback receives the error if the listener fails. The returned function closes the
+// listener and all connections.
 func Listen(l net.Listener, security *tls.Config, server Server, report func(error)) (stop func()) {
 	alive, end := context.WithCancel(context.Background())
 	s := grpc.NewServer(append(ServerOptions(), grpc.Creds(&dispatcher{credentialsOf(security), alive, server}))...)
@@ -122,8 +124,8 @@ func Listen(l net.Listener, security *tls.Config, server Server, report func(err
 	}
 }
 
-// A dispatcher inspects each connection to a gRPC server after the TLS handshake. It takes over the connections that
-// begin with the preface, and leaves the others to gRPC.
+// A dispatcher lets plain TCP framing share a port with gRPC. It hooks into the gRPC server's TLS handshake, and takes
+// over each connection that begins with this package's preface.
 type dispatcher struct {
 	credentials.TransportCredentials
 	alive  context.Context
@@ -158,7 +160,7 @@ func (d *dispatcher) serve(c *tcpConn) {
 	}
 	connected, err := netfault.Self().Admit(alive, agent)
 	if err != nil {
-		_ = c.sendPreface(err.Error()) // the dialer retries in any case
+		_ = c.sendPreface(err.Error()) // best effort: the dialer retries even if it misses the reason
 		return
 	}
 	context.AfterFunc(connected, c.Close)

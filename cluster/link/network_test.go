@@ -15,7 +15,7 @@ import (
 	"google.golang.org/grpc"
 )
 
-// listenBoth serves a server with Listen until the test ends.
+// listenBoth serves s over both transports (plain TCP framing and gRPC) until the test ends, and returns the address.
 func listenBoth(t testing.TB, s Server, security *tls.Config) (addr string) {
 	t.Helper()
 	at, err := net.Listen("tcp", "127.0.0.1:0")
@@ -36,8 +36,8 @@ func mutualTLS(t *testing.T) (server, client *tls.Config) {
 	return server, &tls.Config{Certificates: []tls.Certificate{*certificate(t, ca)}, RootCAs: pool}
 }
 
-// TestReleasesConnect checks that current and earlier releases connect in every combination. Earlier releases support
-// only gRPC, but two current processes must not use it.
+// TestReleasesConnect checks that processes of the current and earlier releases can connect in every combination. They
+// must use gRPC only if one of them is of an earlier release.
 func TestReleasesConnect(t *testing.T) {
 	if len(preface) != len("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n") {
 		t.Errorf("the preface has %d bytes, unlike that of HTTP/2", len(preface))

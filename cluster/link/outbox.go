@@ -8,7 +8,8 @@ import (
 const (
 	// frameSize is the maximum payload of a frame. Longer messages are split into parts. gRPC's limit is 4 MB.
 	frameSize = 512 << 10
-	// window is the flow control window: the maximum of sent but unhandled bytes. It bounds the peer's memory use.
+	// window is the flow control limit on bytes that have been sent but not yet handled by the peer. It bounds the
+	// peer's memory use.
 	window = 8 << 20
 	// maxCopiedSize is the size of the longest message that is copied into a frame's buffer. For short messages,
 	// copying is cheaper than keeping a separate slice.
@@ -23,8 +24,8 @@ type frame struct {
 	total, offset int
 	size          int
 	body          [][]byte
-	ownsTail      bool   // the last slice of body is a copy buffer, which may have spare capacity
-	spare         []byte // the spare capacity of the last copy buffer, if ownsTail is false
+	ownsTail      bool   // the last slice of body is the outbox's own buffer, and may be appended to
+	spare         []byte // unused end of the outbox's last buffer, if ownsTail is false
 	few           [3][]byte
 }
 
@@ -36,7 +37,7 @@ type outbox struct {
 	sentOnce int      // frames before this index were sent at least once and must not change
 	bytes    int      // total size of frames
 	inFlight int      // bytes in frames[:next]
-	piece    int      // size of the next copy buffer
+	piece    int      // size of the next buffer to allocate for short messages
 }
 
 func (o *outbox) add(m []byte) {
@@ -70,7 +71,7 @@ func (o *outbox) push(f *frame) {
 	o.bytes += f.size
 }
 
-// open returns the frame that the next message of n bytes goes into.
+// open returns a frame with space for n more bytes: the last frame if it is unsent and has space, or else a new one.
 func (o *outbox) open(n int) *frame {
 	if last := len(o.frames) - 1; last >= o.sentOnce {
 		if f := o.frames[last]; f.kind == kindMessages && f.size+n <= frameSize {
@@ -83,7 +84,7 @@ func (o *outbox) open(n int) *frame {
 	return f
 }
 
-// buffer returns the copy buffer at the end of f, with capacity for n more bytes.
+// buffer returns a buffer at the end of the frame's body, into which the caller can copy n more bytes.
 func (o *outbox) buffer(f *frame, n int) *[]byte {
 	if last := len(f.body) - 1; f.ownsTail && cap(f.body[last])-len(f.body[last]) >= n {
 		return &f.body[last]
@@ -116,7 +117,7 @@ func (o *outbox) take() (*frame, uint64) {
 	return f, number
 }
 
-// confirm drops the frames up to and including number.
+// confirm drops the frames that the peer has acknowledged, up to and including the given sequence number.
 func (o *outbox) confirm(number uint64) error {
 	sent := o.first + uint64(o.next) - 1
 	if number+1 < o.first || number > sent {

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// SendParts is like Send, for a message that is the concatenation of parts. A long message is not copied, and the link
-// drops each part when the other side has acknowledged it.
+// SendParts is like Send, but takes one message as several slices. The slices of a long message are not copied, and
+// each is released as soon as the peer has acknowledged it.
 func (l *Link) SendParts(parts [][]byte) error {
 	total := 0
 	for _, p := range parts {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// newPipe returns the dialer's and the listener's end of a connection without hosts.
+// newPipe returns both ends of a bare in-memory connection: first the dialer's, then the listener's.
 func newPipe() (pipeEnd, pipeEnd) {
 	p := &pipe{of: &Memory{}, addr: "w:1"}
 	p.changed.L = &p.mu
@@ -21,7 +21,7 @@ func send(t *testing.T, c Conn, frame []byte) {
 	must(t, c.Send([][]byte{frame}))
 }
 
-// numbers encodes a frame kind followed by varints.
+// The numbers function builds a raw frame from a kind byte and a list of varints.
 func numbers(kind byte, ns ...uint64) []byte {
 	b := []byte{kind}
 	for _, n := range ns {

@@ -7,8 +7,8 @@ import (
 	"sync"
 )
 
-// yields is how many times the writer yields to other goroutines before it sends, so that more messages fit into one
-// frame.
+// The writer goroutine yields the processor this many times before it sends a frame, so that other goroutines can add
+// more messages to the frame.
 var yields = 2
 
 // runConn runs the link over c until c fails. It reports whether any frame was received.
@@ -42,7 +42,7 @@ func (l *Link) write(c Conn) error {
 			l.mu.Unlock()
 			return nil
 		}
-		if l.sending == c { // sendDirectly started while the lock was released
+		if l.sending == c { // sendDirectly began to use the connection while l.mu was released
 			l.mu.Unlock()
 			continue
 		}
@@ -62,7 +62,8 @@ func (l *Link) write(c Conn) error {
 	}
 }
 
-// sendFrame sends the next frame, or only an acknowledgment. l.mu is held, and is released while the frame is sent.
+// sendFrame sends the next queued frame, or a bare acknowledgment if no frame is ready. The caller holds l.mu, which
+// sendFrame releases during the write.
 func (l *Link) sendFrame(c Conn) error {
 	h := frameHeader{kind: kindConfirmed, confirmed: l.in.takeAck()}
 	var body [][]byte
@@ -158,7 +159,7 @@ func (l *Link) reassemble(h frameHeader, part []byte) ([]byte, error) {
 			"delivered %d bytes of a %d-byte message", h.number,
 			len(part), h.offset, h.total, at, cap(l.partial))
 	}
-	// Release the lock while copying, because Send must not block for that long.
+	// Copying a large part is slow, so release the lock to avoid blocking Link.Send.
 	l.mu.Unlock()
 	if at == 0 {
 		l.partial = make([]byte, 0, h.total)

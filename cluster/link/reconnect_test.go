@@ -18,7 +18,7 @@ var (
 	seed  = flag.Uint64("seed", 0, "the only one that it plays")
 )
 
-// A linkLog records the numbered messages sent and received on one link of a random run.
+// A linkLog records the messages sent and received on one link in a randomized test.
 type linkLog struct {
 	mu    sync.Mutex
 	ends  [2]*linkLogEnd // the client's end and the worker's end
@@ -66,7 +66,7 @@ func (e *linkLogEnd) fail(format string, args ...any) {
 }
 
 func (e *linkLogEnd) Receive(l *Link, messages [][]byte) {
-	if len(messages)%3 == 0 { // be slow, so that connections break during the call
+	if len(messages)%3 == 0 { // sometimes delay, so that connections break while the handler runs
 		time.Sleep(time.Duration(len(messages)) * time.Millisecond)
 	}
 	e.of.mu.Lock()
@@ -91,7 +91,8 @@ func (e *linkLogEnd) Gone(l *Link, err error) {
 	e.gone = err
 }
 
-// A randomRun is a random run with a client and a worker that restart occasionally, and the network between them.
+// A randomRun is the state of one randomized test: a client, a worker, and a network that breaks connections. Both
+// processes restart occasionally.
 type randomRun struct {
 	net     Memory
 	random  *rand.Rand
@@ -115,7 +116,8 @@ func (h *randomRun) fate(string, int) Fate {
 	return Arrives
 }
 
-// setBreakRate sets how often connections break, and returns the previous setting.
+// setBreakRate makes one in the given number of frames break its connection, or none for 0. It returns the previous
+// setting.
 func (h *randomRun) setBreakRate(breaks int) int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -206,8 +208,8 @@ func (h *randomRun) run() error {
 	return h.now.wrong
 }
 
-// restart restarts one side. The other side must be notified exactly once, and must have received a prefix of the
-// messages sent.
+// restart restarts the client (side 0) or the worker (side 1). It checks that the surviving side is notified exactly
+// once, and has received a prefix of the messages sent to it.
 func (h *randomRun) restart(side int) error {
 	before := h.now
 	h.start(side)

@@ -11,10 +11,11 @@ type Server interface {
 	Serve(c Conn)
 }
 
-// A Switch lets two hosts share an address: a permanent one, and a guest that can be set and removed at any time. While
-// the guest is absent, its callers are disconnected but not refused, so they keep trying.
+// A Switch lets two Hosts share an address: a permanent one, and a guest that can be set and removed at any time. While
+// there is no guest, connections for it are closed without a refusal message, so that the dialers keep retrying.
 type Switch struct {
-	// Main receives every connection, except those that are meant for the peer ID in the Guest field.
+	// Main is the permanent host. Guest is the peer ID of the guest host. Connections that ask for any other ID go to
+	// Main.
 	Main  *Host
 	Guest string
 

@@ -15,9 +15,9 @@ import (
 const (
 	// largestFrame is the longest frame that a connection accepts. gRPC has the same limit.
 	largestFrame = 4 << 20
-	// beat is the keepalive interval. A side that has sent nothing for one interval sends an empty frame. A side that
-	// has received nothing for silentBeats intervals closes the connection. TCP keepalive would not detect a frozen
-	// process.
+	// beat is the keepalive interval. An idle connection sends an empty frame once per interval, and is closed if it
+	// receives nothing for silentBeats intervals. TCP's own keepalive is not sufficient, because it does not detect a
+	// frozen process.
 	beat        = 3 * time.Second
 	silentBeats = 5
 )
@@ -27,14 +27,14 @@ const (
 type tcpConn struct {
 	authenticated
 	raw    net.Conn
-	stream net.Conn // raw, or TLS on top of it
+	stream net.Conn // the raw connection, or a TLS connection that wraps it
 	in     *bufio.Reader
 
 	sending sync.Mutex
 	out     *bufio.Writer
 
 	sent   atomic.Bool  // data was sent in the current keepalive interval
-	silent atomic.Int32 // keepalive intervals since Read was called; negative outside Read
+	silent atomic.Int32 // keepalive intervals for which Read has been blocked; negative outside Read
 	closed atomic.Bool
 }
 
@@ -45,7 +45,7 @@ func newTCPConn(raw, stream net.Conn) *tcpConn {
 	return c
 }
 
-// Read implements io.Reader for the buffered reader c.in. It resets the count of silent intervals.
+// Read reads from the socket on behalf of the buffered reader c.in. Each call restarts the keepalive timeout.
 func (c *tcpConn) Read(p []byte) (int, error) {
 	c.silent.Store(0)
 	n, err := c.stream.Read(p)
@@ -55,7 +55,8 @@ func (c *tcpConn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// keepAlive checks the connection once per interval, until it is closed.
+// keepAlive sends keepalive frames at the given interval, and closes the connection if the peer stays silent for too
+// long.
 func (c *tcpConn) keepAlive(interval time.Duration) {
 	time.AfterFunc(interval, func() {
 		if c.closed.Load() || c.silent.Add(1) >= silentBeats {
@@ -65,7 +66,7 @@ func (c *tcpConn) keepAlive(interval time.Duration) {
 		c.keepAlive(interval) // reschedule first, because the write can block
 		if !c.sent.Swap(false) && c.sending.TryLock() {
 			defer c.sending.Unlock()
-			_ = c.write(nil) // after a write error, Receive fails too
+			_ = c.write(nil) // ignore the error: Receive also detects a broken connection
 		}
 	})
 }
@@ -109,7 +110,7 @@ func (c *tcpConn) Receive() ([]byte, error) {
 	}
 }
 
-// Close closes the socket without TLS's closing message, whose write could block.
+// Close closes the socket directly. It skips the TLS close notification, because writing that could block.
 func (c *tcpConn) Close() {
 	c.closed.Store(true)
 	_ = c.raw.Close() // fails only if it is closed already

@@ -95,7 +95,7 @@ type versionMismatch struct {
 	theirs uint64
 }
 
-// describe returns the error message. self is the local process.
+// describe returns the error message. The argument identifies the local process.
 func (o *versionMismatch) describe(self Peer) string {
 	return fmt.Sprintf("%s uses version %d of the link protocol, but %s uses version %d: run the same release of "+
 		"ramaworkshop on both sides", o.who, o.theirs, self, version)
@@ -140,7 +140,7 @@ type frameHeader struct {
 	kind          byte
 	confirmed     uint64
 	number        uint64
-	total, offset uint64 // for a part: the length of the whole message, and the part's offset in it
+	total, offset uint64 // for a fragment of a long message: the message's length, and the fragment's offset
 }
 
 // maxHeaderSize is an upper bound on the size of an encoded header.
@@ -158,7 +158,8 @@ func (h *frameHeader) append(b []byte) []byte {
 	return b
 }
 
-// decodeFrame returns a frame's header and payload. For an end frame, it returns the peer's reason instead.
+// decodeFrame returns a frame's header and payload. If the frame announces that the peer has closed the link,
+// decodeFrame returns the peer's reason as a *closeError instead.
 func decodeFrame(b []byte) (h frameHeader, rest []byte, end *closeError, err error) {
 	r := &reader{b: b}
 	switch h.kind = r.byte(); h.kind {
@@ -185,7 +186,7 @@ func encodeEnd(e *closeError) []byte {
 	return append(binary.AppendUvarint([]byte{kindEnd}, codeOf(e.kind)), e.text...)
 }
 
-// count returns the number of messages in a frame, or why it cannot be split.
+// count returns the number of messages in a frame's payload, or an error if the payload is malformed.
 func count(b []byte) (n int, err error) {
 	r := reader{b: b}
 	for ; len(r.b) > 0; n++ {
@@ -194,7 +195,8 @@ func count(b []byte) (n int, err error) {
 	return n, r.err()
 }
 
-// split appends the messages of a frame to out. They are subslices of b with no spare capacity.
+// split splits a frame's payload into messages and appends them to the given slice. The messages share the payload's
+// memory, but have no spare capacity.
 func split(b []byte, out [][]byte) [][]byte {
 	r := reader{b: b}
 	for len(r.b) > 0 {
@@ -261,7 +263,7 @@ func (r *reader) err() error {
 	return nil
 }
 
-// end is like err, but also reports trailing bytes.
+// end finishes decoding. It returns an error if the input was truncated or has trailing bytes.
 func (r *reader) end() error {
 	if !r.truncated && len(r.b) > 0 {
 		return fmt.Errorf("%d unexpected trailing bytes", len(r.b))

@@ -26,7 +26,8 @@ type Node struct {
 	Bind string `json:"bind"`
 	RPC  string `json:"rpc"`
 	HTTP string `json:"http"`
-	// Expect is the number of nodes that bootstrap the cluster. It is 1 for a node that joins later.
+	// Expect is the node's bootstrap-expect setting: the number of nodes that must be present to form the cluster. It
+	// is 1 for a node that is added to an existing cluster.
 	Expect int `json:"bootstrap_expect"`
 
 	// PID is 0 if the node is not running.
@@ -41,12 +42,12 @@ type Node struct {
 type Cluster struct {
 	// Command is the command that starts a node, such as "ramaworkshop serve". Flags are appended to it.
 	Command []string
-	// PortOffset is added to the default ports, so that a temporary cluster does not occupy them.
+	// PortOffset is added to all default port numbers, so that a temporary cluster leaves the default ports free.
 	PortOffset int
-	// Network, if set, replaces the loopback interface.
+	// Network, if set, gives each node its own IP address. By default, all nodes listen on the loopback interface.
 	Network Network
-	// TLS is the client's TLS configuration. It is needed if Command starts the nodes with certificates. Nodes on a
-	// Network always require certificates.
+	// TLS is the configuration for connecting to the nodes. It is required if the nodes use certificates, which they
+	// must do if the Network field is set.
 	TLS *tls.Config
 
 	folder string
@@ -57,14 +58,15 @@ type Cluster struct {
 type Network interface {
 	// Host returns the node's IP address.
 	Host(node string) string
-	// Enter returns a command prefix that runs a program in the node's network. The prefix must execute the program in
-	// the same process, not in a child.
+	// Enter returns the command-line prefix that runs a program inside the node's network. That command must exec the
+	// program instead of starting it as a child process.
 	Enter(node string) []string
 }
 
 // clusterFile is the content of cluster.json.
 type clusterFile struct {
-	// Dir is the directory in which the cluster was created. It appears in the nodes' command lines.
+	// Dir is the cluster's original directory. Running nodes are found by this path in their command lines, even if the
+	// directory has since been moved.
 	Dir   string  `json:"dir"`
 	Nodes []*Node `json:"nodes"`
 }
@@ -75,7 +77,8 @@ func At(folder string) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Resolve symbolic links, because node processes are identified by the canonical path.
+	// Resolve symbolic links. Node processes are found by searching command lines for this path, so it must always be
+	// spelled the same way.
 	if real, err := filepath.EvalSymlinks(abs); err == nil {
 		abs = real
 	}
@@ -121,11 +124,12 @@ func (c *Cluster) write(k *clusterFile) error {
 	return durable.WriteVia(c.path("cluster.json.new"), c.path("cluster.json"), b, 0o644)
 }
 
-// locked calls the given function while holding a lock that excludes other commands. The lock file is in the workshop's
-// state directory, because the cluster's own directory can be deleted.
+// locked calls the given function while holding a file lock, so that only one command changes the cluster at a time.
+// The lock file is in .ramaworkshop and not in the cluster's directory, because a command may delete the latter.
 func (c *Cluster) locked(ctx context.Context, do func() error) error {
 	beside := filepath.Join(c.folder, ".ramaworkshop")
-	// Run without the lock if the folder is not a workshop folder or has been partly deleted.
+	// The lock file's directory is missing outside a workshop folder, or in a partly deleted one. Run without the lock
+	// in that case.
 	if _, err := os.Stat(beside); err != nil {
 		return do()
 	}

@@ -6,8 +6,8 @@
 //	NODE/          the data of a node
 //	NODE.log       the log of a node
 //
-// Commands that change the cluster hold a lock in the workshop's state directory, because the cluster's directory can
-// be deleted.
+// Commands that change the cluster hold a file lock. The lock file is outside the cluster's directory, because
+// [Cluster.Down] deletes that directory.
 //
 // There are no PID files. A node is found in the process table by the data directory in its command line, so a crash
 // leaves neither stale PIDs nor untracked processes.

@@ -13,11 +13,12 @@ import (
 	"time"
 )
 
-// downTimeout is how long Down waits for a node to exit before killing it. It is short because the data is deleted
-// anyway.
+// downTimeout is how long Cluster.Down waits for a node to exit before killing it. A clean exit matters little, because
+// Down then deletes the node's data.
 const downTimeout = 3 * time.Second
 
-// Down stops the nodes in reverse order and deletes their data. It returns false if there was no cluster.
+// Down removes the cluster: it stops the nodes, last node first, and deletes their data. It returns false if there was
+// no cluster.
 func (c *Cluster) Down(ctx context.Context) (was bool, err error) {
 	if err := checkPlatform(); err != nil {
 		return false, err
@@ -100,7 +101,8 @@ func (c *Cluster) destroy(ctx context.Context, by syscall.Signal) error {
 		return err
 	}
 	for _, e := range entries {
-		// cluster.json is deleted last, because it identifies the directory as that of a cluster.
+		// Keep cluster.json until everything else is deleted, so that the directory is still recognized as a cluster's
+		// if the deletion is interrupted.
 		if e.Name() != "cluster.json" {
 			if err := os.RemoveAll(c.path(e.Name())); err != nil {
 				return err
@@ -110,8 +112,8 @@ func (c *Cluster) destroy(ctx context.Context, by syscall.Signal) error {
 	return os.RemoveAll(c.dir)
 }
 
-// dataDirs returns the directories that may appear in the nodes' command lines: the current one, and the original one
-// if the cluster was moved.
+// dataDirs returns the paths by which to find the cluster's nodes in the process table: the cluster's directory, and
+// also its original location if it has been moved.
 func (c *Cluster) dataDirs() []string {
 	out := []string{c.dir}
 	var k clusterFile

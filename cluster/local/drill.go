@@ -11,7 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// Drill records a fault that was injected secretly, so that a grader can check the learner's diagnosis.
+// Drill describes a troubleshooting drill: a fault that was injected without telling the learner what it is. A grader
+// compares the learner's diagnosis with it.
 type Drill struct {
 	Cause string    `json:"cause"`
 	Where string    `json:"where"`

@@ -25,10 +25,11 @@ type Fault struct {
 	Kind string    `json:"kind"`
 	Node string    `json:"node"`
 	At   time.Time `json:"at"`
-	// Restarted is when the node first restarted and rejoined the cluster after the fault, or zero if it has not.
+	// Restarted is the time at which the node rejoined the cluster after the fault. It is zero until the node has been
+	// restarted.
 	Restarted time.Time `json:"restarted,omitzero"`
-	// Served lists the modules that the node was serving, either with an unreplicated worker or with a leader replica.
-	// It is empty if the cluster did not respond.
+	// Served lists the modules for which the node ran an unreplicated worker or a leader replica just before the fault.
+	// It is empty if the cluster could not be queried.
 	Served []string `json:"served,omitempty"`
 }
 
@@ -37,7 +38,8 @@ const (
 	longestHistory = 100
 )
 
-// Recorded wraps a function that injects a fault, such as Cluster.Kill. The wrapper also adds the fault to the history.
+// Recorded wraps a function that injects a fault, such as Cluster.Kill, so that each call is also recorded in the fault
+// history (see Cluster.Faults).
 func Recorded(kind string, inject func(*Cluster, context.Context, string) error) func(
 	*Cluster, context.Context, string,
 ) error {
@@ -77,9 +79,9 @@ func (c *Cluster) writeFaults(faults []Fault) error {
 	return durable.WriteFile(c.path(historyFile), b, 0o644)
 }
 
-// noteRestarts records that some nodes have rejoined the cluster. The caller holds the lock.
+// noteRestarts sets Fault.Restarted in the fault history for the named nodes. The caller holds the cluster's file lock.
 func (c *Cluster) noteRestarts(names []string) error {
-	faults, _ := c.Faults() // a damaged history must not prevent a start
+	faults, _ := c.Faults() // ignore a damaged history file, which must not keep nodes from starting
 	changed := false
 	for i, f := range faults {
 		if f.Restarted.IsZero() && slices.Contains(names, f.Node) {

@@ -37,7 +37,8 @@ func (c *Cluster) Kill(ctx context.Context, name string) error {
 	})
 }
 
-// KillWorker kills one worker process of a node, which the node then restarts. It refuses any other process.
+// KillWorker kills a worker process, which its node then restarts. It fails if the PID is not that of a worker of the
+// named node.
 func (c *Cluster) KillWorker(ctx context.Context, name string, pid int) error {
 	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		if n.PID == 0 {
@@ -163,7 +164,7 @@ func (c *Cluster) Heal(ctx context.Context, name string) error {
 	})
 }
 
-// CutLink disconnects two nodes from each other, except for gossip. Both still reach all other nodes.
+// CutLink blocks all traffic between two nodes except gossip. Both can still reach all other nodes.
 func (c *Cluster) CutLink(a, b string) error {
 	defer time.Sleep(netfault.MaxDelay)
 	return os.WriteFile(filepath.Join(c.path("cut"), netfault.LinkName(a, b)), nil, 0o644)

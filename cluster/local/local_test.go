@@ -53,7 +53,8 @@ func TestWhoseProcess(t *testing.T) {
 	}
 }
 
-// TestFollow checks that following logs shows their last lines and then new lines, each under its file name.
+// TestFollow checks that logFollower behaves like "tail -f": it prints the end of each file and then any new lines,
+// with file names as headings.
 func TestFollow(t *testing.T) {
 	dir := t.TempDir()
 	a, b := filepath.Join(dir, "a"), filepath.Join(dir, "b")

@@ -26,8 +26,8 @@ func (c *Cluster) logTail(node string, from int64) string {
 	return "  " + strings.Join(lines[max(0, len(lines)-errorLogLines):], "\n  ")
 }
 
-// Logs writes the last lines of the logs of a node and its workers, each under its file name. With follow, it keeps
-// writing new lines until ctx ends.
+// Logs prints the end of a node's log and of its workers' logs, with file names as headings. If the follow argument is
+// true, it keeps printing new lines until ctx ends.
 func (c *Cluster) Logs(ctx context.Context, name string, w io.Writer, follow bool) error {
 	if _, _, err := c.node(name); err != nil {
 		return err
@@ -75,7 +75,8 @@ type logFollower struct {
 	read map[string]int64 // the bytes read from each file
 }
 
-// next writes the new content of a file.
+// next prints the content that has been added to a file since the previous call. The first call prints the file's last
+// lines.
 func (f *logFollower) next(file string) error {
 	from, before := f.read[file]
 	b, size, err := tail(file, from, before)
@@ -100,9 +101,9 @@ func (f *logFollower) next(file string) error {
 // initialTailBytes is how many bytes of a log are shown initially.
 const initialTailBytes = 64 << 10
 
-// tail returns the end of a file, and the file's size. If the known argument is true, the result starts at the given
-// offset. Otherwise the result is the file's last lines. A file that has shrunk was rotated, and is read from the
-// start.
+// tail returns the end of a file, and the file's size. If the last argument is true, it reads from the given offset, or
+// from the start if log rotation has made the file shorter than that. If it is false, tail ignores the offset and
+// returns the last lines.
 func tail(file string, from int64, known bool) ([]byte, int64, error) {
 	r, err := os.Open(file)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -15,7 +15,7 @@ type process struct {
 
 type table []process
 
-// nodeArgs returns a node's first flags, which identify its process.
+// nodeArgs returns the leading command-line flags of a node. The node's process is later found by searching for them.
 func nodeArgs(dir, name string) []string {
 	return []string{"--name=" + name, "--data=" + filepath.Join(dir, name)}
 }

@@ -10,9 +10,9 @@ import (
 
 var secretVariable = regexp.MustCompile(`^(` + redact.Prefix + `[A-Z0-9_]+)=[\s\S]`)
 
-// NoteSecrets records which secret environment variables the nodes have inherited, by creating an empty file named
-// after each variable. Call it after starting nodes. It returns the variables that were set for an earlier start but
-// are missing now.
+// NoteSecrets detects secrets that the user forgot to set when restarting nodes. It returns the secret environment
+// variables that were set at an earlier call but are missing now. It records only the variables' names, as empty files.
+// Call it after starting nodes.
 func (c *Cluster) NoteSecrets() (missing []string, err error) {
 	dir := c.path("secrets")
 	for _, v := range os.Environ() {

@@ -32,9 +32,9 @@ type startedNode struct {
 	from  int64 // the log offset at which this run's output begins
 }
 
-// Up creates a cluster of count nodes, or starts the missing nodes of an existing one. A count of 0 keeps the current
-// size, or means 3 for a new cluster. Up returns all nodes and the names of those that it started. A new cluster that
-// fails to start is removed.
+// Up creates a cluster with the given number of nodes, or starts the missing nodes of an existing cluster. If the
+// number is 0, an existing cluster keeps its size and a new one gets 3 nodes. Up returns all nodes, and the names of
+// the nodes that it started. A new cluster that fails to start is removed.
 func (c *Cluster) Up(ctx context.Context, count int) (nodes []*Node, began []string, err error) {
 	if err := checkPlatform(); err != nil {
 		return nil, nil, err
@@ -73,8 +73,8 @@ func (c *Cluster) Up(ctx context.Context, count int) (nodes []*Node, began []str
 	return nodes, began, err
 }
 
-// createDir creates the directory of a new cluster. It first kills any nodes that are still running from a deleted
-// directory.
+// createDir creates the directory of a new cluster. If a previous cluster's directory was deleted while its nodes were
+// running, createDir first kills those nodes.
 func (c *Cluster) createDir(ctx context.Context) (*clusterFile, error) {
 	if err := stopAll(ctx, c.dir, kill); err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func (c *Cluster) createDir(ctx context.Context) (*clusterFile, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	// Ignore cluster.json.new, which a crash may have left behind.
+	// The directory must be empty, except for the temporary file cluster.json.new, which a crash may have left behind.
 	if len(entries) > 0 && entries[0].Name() != "cluster.json.new" {
 		return nil, fmt.Errorf("cannot create the cluster in %s because the directory contains other files: move those "+
 			"files elsewhere", c.dir)
@@ -119,7 +119,8 @@ func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, some []*Node) 
 				return nil, err
 			}
 		}
-		// Save the nodes before starting their processes, so that the processes can always be found and stopped.
+		// Write cluster.json before starting the nodes, so that they can be found and stopped even if this command is
+		// interrupted.
 		if err := c.write(k); err != nil {
 			return nil, err
 		}
@@ -143,7 +144,7 @@ func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, some []*Node) 
 	return began, c.noteRestarts(began)
 }
 
-// start starts a node's process, which outlives this one.
+// start starts a node as a detached process, which keeps running after this command exits.
 func (c *Cluster) start(n *Node, nodes []*Node) (*startedNode, error) {
 	log, err := os.OpenFile(c.log(n.Name), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
@@ -159,7 +160,7 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*startedNode, error) {
 		args = slices.Concat(c.Network.Enter(n.Name), args)
 	}
 	args = append(args, "--bind="+n.Bind, "--rpc="+n.RPC, "--http="+n.HTTP, fmt.Sprint("--bootstrap-expect=", n.Expect))
-	// Allowing native code is safe here, because only the owner of the folder can deploy it.
+	// Allow compiled modules. This is safe because only the user who owns the cluster's files can deploy them.
 	args = append(args, "--allow-native")
 	var others []string
 	for _, o := range nodes {
@@ -173,7 +174,8 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*startedNode, error) {
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir = c.folder
 	cmd.Stdout, cmd.Stderr = log, log
-	// Remove the RAMAWORKSHOP_ variables, which are not meant for these nodes, but keep the secrets.
+	// Do not let the nodes inherit this process's RAMAWORKSHOP_* environment variables, except for those that hold
+	// secrets.
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool {
 		return strings.HasPrefix(v, "RAMAWORKSHOP_") && !strings.HasPrefix(v, redact.Prefix)
 	})
@@ -185,7 +187,7 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*startedNode, error) {
 	n.PID = cmd.Process.Pid
 	s := &startedNode{Node: n, ended: make(chan struct{}), from: st.Size()}
 	go func() {
-		_ = cmd.Wait() // the log has the exit reason
+		_ = cmd.Wait() // ignore the exit status; the node's log explains the exit
 		close(s.ended)
 	}()
 	return s, nil
@@ -201,8 +203,8 @@ func (e *endedError) Error() string {
 	return fmt.Sprintf("%s exited during startup. Its output was:\n%s", e.node.Name, e.output)
 }
 
-// awaitJoined waits until the running nodes know each other. If they form a quorum, it also waits for a leader. A
-// partitioned node only has to respond.
+// awaitJoined waits until the running nodes have discovered each other. If enough are running to form a quorum, it also
+// waits for a leader. A partitioned node cannot join, so it only has to answer requests.
 func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, new []*startedNode) error {
 	var run, joined []*Node
 	for _, n := range nodes {

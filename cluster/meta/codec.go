@@ -8,12 +8,13 @@ import (
 	"time"
 )
 
-// Format is the base version of the stored and transmitted encoding. Unknown newer versions are rejected, and older
-// ones must always stay readable. All nodes of a cluster have the same Format.
+// Format is the base version of the encoding of commands and states, and is the same on all nodes of a cluster.
+// Commands and states that use newer features have the higher versions below. A release must read all older versions,
+// and rejects newer ones.
 const Format = 1
 
-// withTokens is the format of states with tokens. Earlier releases reject this format. If they accepted the state, they
-// would drop the tokens.
+// withTokens is the format version of a state that contains access tokens. The separate version makes earlier releases
+// reject the state instead of silently dropping the tokens.
 const withTokens = Format + 1
 
 // withReplicas is the format of states with replicated modules.
@@ -85,7 +86,8 @@ type storedState struct {
 	Sources map[string][]byte `json:"sources"`
 }
 
-// Encode writes the whole state, with its sources, for DecodeState. Equal states give equal bytes.
+// Encode serializes the state, including the modules' source code. The encoding is deterministic, and DecodeState is
+// its inverse.
 func (s *State) Encode() ([]byte, error) {
 	format := Format
 	if len(s.Tokens) > 0 {

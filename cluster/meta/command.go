@@ -49,8 +49,8 @@ var actions = map[string]func() Action{
 	"restore":           func() Action { return &Restore{} },
 }
 
-// Apply returns the state that results from c. It returns s itself if c is a duplicate or fails. Errors are of type
-// *Refusal.
+// Apply returns the state that results from a command. If the command fails or was already applied, Apply returns s
+// unchanged. Errors are of type *Refusal.
 func (s *State) Apply(c Command) (*State, Answer, error) {
 	if i := slices.IndexFunc(s.Done, func(d Done) bool { return d.ID == c.ID }); i >= 0 && c.ID != "" {
 		return s, s.Done[i].Answer, nil
@@ -77,7 +77,7 @@ func (s *State) Apply(c Command) (*State, Answer, error) {
 	return &next, a, nil
 }
 
-// Applied reports whether the command with that ID has taken effect, so that Apply would only repeat its answer.
+// Applied reports whether the command with the given ID has already been applied.
 func (s *State) Applied(id string) bool {
 	return id != "" && slices.ContainsFunc(s.Done, func(d Done) bool { return d.ID == id })
 }
@@ -88,7 +88,8 @@ func Hash(source []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// Found is the Action that sets the ID of a newly bootstrapped cluster. Only the first Found takes effect.
+// Found is the Action that founds (bootstraps) a cluster by assigning its ID. Once the ID is set, the action has no
+// effect.
 type Found struct {
 	Cluster string `json:"cluster"`
 }
@@ -100,8 +101,8 @@ func (f *Found) apply(d *draft) (uint64, error) {
 	return 0, nil
 }
 
-// A recovery skips this many versions and instance numbers, because the lost conductors may already have used the next
-// ones.
+// When a cluster is recovered from one surviving conductor, its state version and last instance number jump ahead by
+// these amounts. This avoids reusing values that the lost conductors assigned without the survivor's knowledge.
 const skippedVersions, skippedInstances = 1_000_000, 1000
 
 // Recovery is the Action that restores a cluster from the state of one node after its quorum is lost. It is applied

@@ -21,9 +21,9 @@ type Launch struct {
 	Workers     int             `json:"workers,omitempty"`
 	Replication int             `json:"replication_factor,omitempty"`
 	Args        json.RawMessage `json:"args,omitempty"`     // passed to the workers unchanged
-	Needs       []string        `json:"needs,omitempty"`    // modules whose objects it mirrors
+	Needs       []string        `json:"needs,omitempty"`    // other modules that this module mirrors
 	Nodes       []string        `json:"nodes"`              // the nodes available for workers
-	StoreID     string          `json:"store_id,omitempty"` // set by the leader
+	StoreID     string          `json:"store_id,omitempty"` // see Instance.StoreID; set by the lead conductor
 	Deployment
 }
 
@@ -80,7 +80,7 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 	case i.Replication > 1 && !d.replicates:
 		return refuse(ErrNodes, "this client does not support replication: use the same release of ramaworkshop as the nodes")
 	}
-	// Do not count the module's current workers, because they will stop.
+	// Exclude this module's current workers from the nodes' load, because the new instance replaces them.
 	l := d.loadOf(nodes, module)
 	if i.Replication > len(l) {
 		return refuse(ErrNodes, "replication factor %d needs %[1]d nodes, because the replicas of a worker run on distinct "+
@@ -92,8 +92,8 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 	return nil
 }
 
-// number assigns the next instance number to i and distributes its threads over its workers. Each thread gets an epoch
-// that is higher than all epochs of the previous instance.
+// The number method gives a new instance its instance number, and assigns its task threads to workers. Each
+// Assignment.Epoch is higher than any in the previous instance.
 func (d *draft) number(i *Instance) {
 	d.Last++
 	i.Number = d.Last
@@ -156,16 +156,16 @@ type Update struct {
 	Source []byte          `json:"source"`
 	Args   json.RawMessage `json:"args,omitempty"`
 	Needs  []string        `json:"needs,omitempty"`
-	// Back holds the arguments with which the previous version restarts if the new workers cannot run. If it is
-	// empty, the update cannot be rolled back once the old workers have stopped.
+	// Back holds the worker arguments for a rollback, which restarts the previous version if the new workers cannot
+	// run. If Back is empty, the update cannot be rolled back once the old workers have stopped.
 	Back json.RawMessage `json:"back,omitempty"`
 	Deployment
 }
 
 func (u *Update) apply(d *draft) (uint64, error) { return u.applyUpdate(d, false) }
 
-// Mend is an Update that can also replace a stuck instance (see Module.Stuck). Earlier releases do not know this
-// action, and stop applying the Raft log when they reach it.
+// Mend is an Update that can also repair a module whose previous update or scaling is stuck (see Module.Stuck). A
+// conductor of an earlier release does not know this action, and stops if it finds one in the Raft log.
 type Mend struct{ Update }
 
 func (x *Mend) apply(d *draft) (uint64, error) { return x.applyUpdate(d, true) }
@@ -215,7 +215,7 @@ type Scale struct {
 	Replication int             `json:"replication_factor,omitempty"`
 	Args        json.RawMessage `json:"args,omitempty"`
 	Nodes       []string        `json:"nodes"`
-	StoreID     string          `json:"store_id,omitempty"` // set by the leader
+	StoreID     string          `json:"store_id,omitempty"` // see Instance.StoreID; set by the lead conductor
 }
 
 func (s *Scale) apply(d *draft) (uint64, error) {
@@ -271,8 +271,8 @@ func (d *draft) successor(module string, allowStuck bool) (*Module, *Instance, e
 	return m, m.Now().clone(), nil
 }
 
-// Stuck returns the new worker that blocks an update or scaling, or nil if there is none. An operation counts as stuck
-// only after the old workers have stopped permanently.
+// Stuck detects an update or scaling that can neither finish nor go back, because the old workers have stopped
+// permanently and a new worker has failed. It returns that worker, or nil if the module is not stuck.
 func (m *Module) Stuck() *Worker {
 	if m == nil || m.State != Updating && m.State != Scaling || len(m.Instances) != 1 || m.Now().Leaving {
 		return nil
@@ -286,8 +286,8 @@ func (m *Module) Stuck() *Worker {
 	return nil
 }
 
-// Served reports whether any worker of a partially started instance has served. A thread's epoch advances when a worker
-// begins to serve the thread. Unequal epochs therefore show that some threads have been served.
+// Served reports whether any worker of a partially started instance has ever served requests. All threads start with
+// the same Assignment.Epoch, and serving increments it, so unequal epochs show that a worker has served.
 func (i *Instance) Served() bool {
 	return slices.ContainsFunc(i.Assignments, func(g Assignment) bool { return g.Epoch != i.Assignments[0].Epoch })
 }

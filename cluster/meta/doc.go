@@ -14,7 +14,8 @@
 //	            those have exited, and the copy is complete     the new workers serve
 //	destroy     all workers have exited                         the module is removed
 //
-// Supervisors receive no commands: each compares its processes with the State.
+// Supervisors are not told to start or stop workers. Each one watches the State and reconciles its node's processes
+// with it.
 //
 // Invariants:
 //   - Apply is deterministic. The time and the list of live nodes are part of the command.

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// Disk is the condition of the disk with a node's data directory. It is empty while the disk works normally.
+// Disk is the health of the disk that holds a node's data directory. The empty string means healthy.
 type Disk string
 
 // The conditions of a disk.
@@ -15,8 +15,8 @@ const (
 	DiskStalled Disk = "stalled" // no write has completed for several seconds
 )
 
-// Impairment describes the disk and network faults of a running node. The nodes measure it and exchange it directly. It
-// is never committed to the Raft log, because the faults themselves may prevent a commit.
+// Impairment describes the disk and network faults of a running node. Nodes exchange this information directly and not
+// through the Raft log, because the faults may prevent Raft from committing.
 type Impairment struct {
 	Disk Disk `json:"disk,omitempty"`
 	// CutFrom lists the running nodes that this node cannot reach, or that cannot reach it, in sorted order.
@@ -32,11 +32,12 @@ type Impairments map[string]Impairment
 // Cut reports whether the link between two nodes is cut.
 func (all Impairments) Cut(a, b string) bool { return slices.Contains(all[a].CutFrom, b) }
 
-// Relieves reports whether leadership should move from node "from" to node "to".
+// Relieves reports whether moving a leader between two nodes would help it avoid an impairment. The first argument is
+// the destination, and the second is the leader's current node.
 //
-// Leaders move away from a stalled disk. They also move away from both ends of a cut link, so that they can reach each
-// other and all followers. They never move to a node whose disk is slow or stalled, so nothing moves if all nodes share
-// one stalled disk.
+// A move helps if the current node's disk has stalled, or if the destination has fewer cut network links. In both
+// cases, the destination must have a healthy disk and be reachable from the current node. Thus no leader moves if all
+// nodes share one stalled disk.
 func (all Impairments) Relieves(to, from string) bool {
 	return all[to].Disk == "" && !all.Cut(from, to) &&
 		(all[from].Disk == DiskStalled || len(all[to].CutFrom) < len(all[from].CutFrom))
@@ -68,7 +69,8 @@ func linkFault(a, b string) string {
 	return fmt.Sprintf("the link between %s and %s is cut", min(a, b), max(a, b))
 }
 
-// WithImpairments returns the state with Instance.Impaired set. Its version stays the same.
+// WithImpairments returns a copy of the state in which each Instance.Impaired field is filled in. The copy has the same
+// Version.
 func (s *State) WithImpairments(all Impairments) *State {
 	next := *s
 	next.Modules = maps.Clone(s.Modules)
@@ -84,10 +86,11 @@ func (s *State) WithImpairments(all Impairments) *State {
 	return &next
 }
 
-// An impaired node may be unable to report on its workers, so the lead conductor submits reports for it. These are
-// ordinary Reports, so conductors of all releases apply them in the same way.
+// The functions below create Reports on behalf of an impaired node, which may be unable to report on its own workers.
+// The lead conductor submits them. Using ordinary Reports ensures that conductors of earlier releases can apply them
+// too.
 
-// reportFor returns a report that changes only the state of a process.
+// reportFor returns a Report that puts a worker or replica process into the given state.
 func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState, why string) *Report {
 	return &Report{
 		Module: m.Name, Instance: i.Number, Worker: worker, Replica: r.ID, Incarnation: r.Incarnation,
@@ -95,9 +98,9 @@ func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState
 	}
 }
 
-// Stragglers returns reports that mark stragglers as Lost, and the nodes of those stragglers. A straggler is a replica
-// of a leaving instance that still runs after a quorum of each group has exited. Stragglers cannot commit anything, so
-// the next instance need not wait for them.
+// Stragglers finds the replicas of an old instance that are still running although a quorum of every replica group has
+// exited. They can no longer commit writes, so the new instance need not wait for them. The results are Reports that
+// mark them as Lost, and the names of their nodes.
 func (m *Module) Stragglers() (reports []*Report, nodes []string) {
 	i := m.Now()
 	if i == nil || !i.Leaving {
@@ -117,9 +120,9 @@ func (m *Module) Stragglers() (reports []*Report, nodes []string) {
 	return reports, nodes
 }
 
-// Obstructed returns a report that fails the module's launch or scaling if an impairment blocks that operation, and
-// nil otherwise. Both operations need all of their new processes, and a scaling also needs the workers that it copies
-// from.
+// Obstructed checks whether a disk or network fault blocks the module's launch or scaling. If so, it returns a Report
+// that makes the operation fail; otherwise it returns nil. The relevant nodes are those of the new workers and, for a
+// scaling, those of the old workers whose data is copied.
 func (m *Module) Obstructed(all Impairments) *Report {
 	var created *Instance
 	var needed []string

@@ -14,7 +14,7 @@ func TestLeadersMoveToLessImpairedNodes(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		all    Impairments
-		want   string // the nodes that may take over from node a
+		want   string // the nodes to which a leader on node "a" should move
 		faults string
 	}{
 		{"healthy", nil, "", ""},
@@ -52,7 +52,9 @@ func TestImpairmentsAreNotCommitted(t *testing.T) {
 }
 
 func TestUpdateContinuesWithoutStraggler(t *testing.T) {
-	for _, ended := range [][]uint64{{1, 2}, {2, 3}} { // the straggler is first a follower, then the leader
+	// Two of the three replicas exit. The remaining straggler is a follower in the first case, and the leader in the
+	// second.
+	for _, ended := range [][]uint64{{1, 2}, {2, 3}} {
 		c := running(t)
 		c.do(&Update{Module: "m", Source: []byte("y")})
 		c.reportState(2, Prepared, ended...)
@@ -77,11 +79,11 @@ func TestObstructedScalingLeavesModuleUnchanged(t *testing.T) {
 		all  Impairments
 		want string
 	}{
-		{Impairments{"a": stalled}, "the disk of a has stalled"}, // the old leader
+		{Impairments{"a": stalled}, "the disk of a has stalled"}, // "a" has the leader that is copied from
 		{Impairments{"e": stalled}, "worker 0 on e: stopped while data was being copied (the disk of e has stalled)"},
 		{Impairments{"a": cut("c"), "c": cut("a")}, "the link between a and c is cut"},
 		{Impairments{"c": cut("e"), "e": cut("c")}, "the link between c and e is cut"},
-		{Impairments{"b": stalled}, ""}, // an old follower
+		{Impairments{"b": stalled}, ""}, // "b" has only a follower of the old instance
 		{Impairments{"d": cut("e"), "e": cut("d")}, ""},
 		{Impairments{"c": {Disk: DiskSlow}}, ""},
 	} {

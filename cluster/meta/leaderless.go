@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// Observed returns a copy of the state for use while there is no leader. It applies the given reports, which could not
-// be committed, and marks the workers on the lost nodes as Lost. Only the workers change: the version stays the same,
-// and no operation advances. The second result lists the reports that changed something.
+// Observed returns a best-effort view of the cluster for use while there is no leader to commit changes. The view is a
+// copy of s with the given uncommitted reports applied, and with the workers on the given nodes marked as Lost. Its
+// Version is unchanged, and no deployment advances. The second result lists the reports that had an effect.
 func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 	next := *s
 	next.Modules = maps.Clone(s.Modules)
@@ -20,7 +20,8 @@ func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 				i.markLost(m, node)
 			}
 		}
-		// Ignore the reports during an operation, because only the lead conductor may then decide which workers serve.
+		// Ignore uncommitted reports while the module is being launched, updated or scaled. Only the lead conductor may
+		// decide which workers serve during those operations.
 		if m.State != Running {
 			continue
 		}
@@ -44,7 +45,7 @@ func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 	return &next, used
 }
 
-// observe applies the report of a replica, and reports whether that made a difference.
+// observe applies a replica's uncommitted Report to the instance. It returns true if anything changed.
 func (i *Instance) observe(r *Report) bool {
 	x := i.replica(r)
 	if x == nil || r.precedes(x.Worker) {
@@ -61,11 +62,12 @@ func (i *Instance) observe(r *Report) bool {
 	return *x != before
 }
 
-// lifecycle orders the states of one process. Lost is not among them, because a lost worker can return.
+// lifecycle lists the states of a worker process in chronological order. The state Lost has no position, because a lost
+// worker can return.
 var lifecycle = []WorkerState{Starting, Prepared, Copied, Serving, Down, Ended}
 
-// precedes reports whether a report is older than a worker's committed state. That can happen because uncommitted
-// reports remain in use for a moment after a leader is elected.
+// precedes returns true if an uncommitted Report is older than the worker's committed state, and so must be ignored.
+// Nodes use uncommitted reports while there is no leader, and for a moment after one is elected.
 func (r Report) precedes(w Worker) bool {
 	return r.Incarnation < w.Incarnation ||
 		r.Incarnation == w.Incarnation && slices.Index(lifecycle, r.State) < slices.Index(lifecycle, w.State)

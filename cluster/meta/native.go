@@ -15,15 +15,17 @@ type Binary struct {
 	Protocol string `json:"protocol"`
 }
 
-// ValidHash reports whether a string is a result of Hash.
+// ValidHash reports whether a string has the form of a SHA-256 in lowercase hexadecimal.
 var ValidHash = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 
-// Deployment holds the binary and the settings of a launch or update. Conductors of earlier releases would silently
-// ignore these fields. Commands and states that set them are therefore stored in a format that those releases refuse.
+// Deployment holds the binary and the settings of a launch or update. A command or state that uses these fields gets a
+// newer format version, so that conductors of earlier releases reject it instead of silently ignoring the fields.
 type Deployment struct {
-	// Binary is nil for an interpreted module. The source of a compiled module only declares its types.
+	// Binary identifies the executable of a compiled module, whose stored source then contains only type declarations.
+	// It is nil for an interpreted module.
 	Binary *Binary `json:"binary,omitempty"`
-	// Settings is never modified in place. In an Update, nil keeps the current settings.
+	// Settings holds the module's key-value settings. The map must not be modified. In an Update action, nil means that
+	// the current settings are kept.
 	Settings map[string]string `json:"settings,omitzero"`
 }
 
@@ -40,12 +42,12 @@ func DeploymentOf(a Action) Deployment {
 
 func (d Deployment) deployment() Deployment { return d }
 
-// maxSettingsBytes is the limit on the keys and values of a module's settings, in bytes.
+// maxSettingsBytes limits the total size of the keys and values in a module's settings.
 const maxSettingsBytes = 64 << 10
 
 var settingKey = regexp.MustCompile(`^[A-Za-z0-9][\w.-]*$`)
 
-// Check returns an error if a deployment would be refused.
+// Check validates the settings and the description of the binary.
 func (d Deployment) Check() error {
 	if d.Binary != nil && (!ValidHash(d.Binary.Hash) || d.Binary.Size <= 0) {
 		return refuse(ErrSource, "invalid binary: expected a SHA-256 in hexadecimal and a positive size")
@@ -68,7 +70,8 @@ func (d Deployment) Check() error {
 	return nil
 }
 
-// Deployments yields the deployments of the module's instances, including one that a rollback would bring back.
+// Deployments yields the Deployment of each of the module's instances, including the previous instance that is kept for
+// a rollback.
 func (m *Module) Deployments(yield func(Deployment) bool) {
 	for _, i := range append(slices.Clone(m.Instances), m.Before) {
 		if i != nil && !yield(i.Deployment) {
@@ -90,9 +93,9 @@ func (s *State) Binaries() map[string]bool {
 	return hashes
 }
 
-// Placement returns the name of the module that an action places on nodes, and a pointer to the action's list of
-// candidate nodes. The pointer is nil for an update, which keeps the module's nodes. Both results are zero for an
-// action that places nothing.
+// Placement applies to actions that start workers. It returns the module's name and a pointer to the action's list of
+// candidate nodes. The pointer is nil for an Update, whose workers stay on their nodes. For other kinds of action, both
+// results are zero.
 func Placement(a Action) (module string, nodes *[]string) {
 	if p, ok := a.(interface{ placement() (string, *[]string) }); ok {
 		return p.placement()

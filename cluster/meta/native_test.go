@@ -5,8 +5,9 @@ import (
 	"testing"
 )
 
-// TestDeploymentFormats checks that commands and states with a Deployment use a format that earlier releases refuse,
-// because those releases would ignore the Deployment. They accept commands up to format 1 and states up to format 3.
+// TestDeploymentFormats checks that a command or state with a binary or settings gets a newer format version, so that
+// earlier releases reject it instead of ignoring those fields. Earlier releases accept commands up to format 1 and
+// states up to format 3.
 func TestDeploymentFormats(t *testing.T) {
 	binary := &Binary{Hash: Hash(nil), Size: 1}
 	for _, c := range []struct {

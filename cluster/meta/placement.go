@@ -29,9 +29,9 @@ func (d *draft) loadOf(nodes []string, without string) load {
 	return l
 }
 
-// pickNode chooses the node for a new process, and increments that node's load. It prefers the node with the lowest
-// value in the caller's rank map, and breaks ties by load and then by name. It skips the nodes that already have a
-// replica in group, and returns "" if no node is left.
+// pickNode chooses the node for a new process, and increments that node's load. It prefers the lowest value in the rank
+// map, then the lowest load, then the first name. It skips the nodes of the given replicas, and returns "" if no node
+// is left.
 func (l load) pickNode(rank map[string]int, group []Replica) (best string) {
 	for n := range l {
 		if slices.ContainsFunc(group, func(r Replica) bool { return r.Node == n }) {
@@ -68,10 +68,9 @@ func (l load) assign(i *Instance, workers int) {
 	}
 }
 
-// Replicated launches and scalings are separate actions, for compatibility. A conductor of an earlier release rejects a
-// Launch or Scale with a replication factor above 1 when it applies the log entry. If newer conductors accepted that
-// entry, the states would diverge. An unknown action is safe, because it makes the earlier release stop applying the
-// log.
+// Launching or scaling with replication uses separate action types, to keep clusters with mixed releases consistent.
+// Given a plain Launch with a replication factor above 1, an old conductor would reject it while a new one applied it,
+// and their states would diverge. Given an unknown action type, the old conductor safely stops.
 
 // LaunchReplicated is a Launch that accepts a replication factor above 1.
 type LaunchReplicated struct{ Launch }
@@ -122,12 +121,12 @@ func (x *Replace) apply(d *draft) (uint64, error) {
 	return 0, nil
 }
 
-// replace marks the replica at the given index as leaving, and adds its replacement on node. The replacement is
-// inserted at the same index, because the order of a group determines the preferred leader.
+// replace marks the replica at the given index as leaving, and adds a replacement on the given node. The replacement
+// takes the same position in the group, because the position determines which replica is the preferred leader.
 func (d *draft) replace(i *Instance, worker, at int, node string) {
 	group := i.Replicas[worker]
-	// Take the replica ID from d.Last. A recovery of the conductors advances Last past the values that may have been
-	// used, so an ID is never reused, even after a recovery.
+	// Replica IDs must never be reused, even if a cluster recovery loses recent changes. Draw them from the instance
+	// counter d.Last, which a recovery advances past any lost values.
 	d.Last = max(d.Last, Generation(group)) + 1
 	group[at].Leaving = true
 	i.Replicas[worker] = slices.Insert(group, at, Replica{

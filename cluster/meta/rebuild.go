@@ -5,25 +5,25 @@ import (
 	"strings"
 )
 
-// Reset tells a replica to become the only voter of its group.
+// Reset tells the surviving replica of a Rebuild to become the only voter of its Raft group.
 type Reset struct {
 	Generation uint64 `json:"generation"`
 	Term       uint64 `json:"term"`
 }
 
-// skippedTerms is the number of Raft terms that a Reset skips. The lost replicas may have used terms that they never
-// reported.
+// skippedTerms is how far the Raft term jumps ahead when a replica group is rebuilt. The jump avoids terms that the
+// lost replicas may have used without reporting them.
 const skippedTerms = 1000
 
-// Rebuild creates a new replica group for each worker of a module that has lost its quorum. The group starts from one
-// surviving replica. Records that the survivor does not have are lost.
+// Rebuild is the Action that recovers a module's workers whose replica groups have lost their quorum. Each new group
+// starts from one surviving replica. Records that the survivor does not have are lost.
 type Rebuild struct {
 	Module string   `json:"module"`
 	Nodes  []string `json:"nodes"` // the nodes available for replicas
 }
 
-// Survivor returns the replica from which a worker would be rebuilt: the last leader if it runs, or else any running
-// voter. The second result is false if the worker has a quorum. The replica is nil if none is running.
+// Survivor returns the replica from which to rebuild a worker that has lost its quorum: the last leader if it is
+// running, otherwise any running voter, otherwise nil. The second result is false if the worker needs no rebuild.
 func (i *Instance) Survivor(worker int) (survivor *Replica, needed bool) {
 	if !i.Replicated() || i.Leader(worker) != nil || i.Voters(worker, Starting, Serving) >= i.Quorum() {
 		return nil, false

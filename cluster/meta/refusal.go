@@ -7,7 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// Refusal is the error of a rejected command, which has changed nothing. It keeps its kind when sent over RPC.
+// Refusal is the error for a rejected command. A rejected command leaves the state unchanged. Refusals are compared by
+// Kind, so errors.Is also works for one received over RPC.
 type Refusal struct {
 	Kind string `json:"kind"`
 	Text string `json:"text"`

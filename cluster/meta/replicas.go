@@ -5,36 +5,40 @@ import (
 	"slices"
 )
 
-// A worker of a replicated instance is a Raft group. The conductors decide which replicas should exist, and record what
-// each reports. The group's own log decides who votes and who leads. The instance's Worker is derived from the reports:
-// it describes the leader, so that clients and operations can treat it like an unreplicated worker.
+// In a replicated module, each worker is a Raft group of replicas. The conductors decide which replicas should exist,
+// but the group itself manages its voters and elects its leader. The entry in Instance.Workers describes the current
+// leader, so that clients and operations can treat the group like a single unreplicated worker.
 
 // Replica is a process that keeps a copy of a worker's data.
 type Replica struct {
-	// ID is never reused within a group. It belongs to the replica's directory, and so survives updates.
+	// ID identifies the replica within its Raft group, and is never reused. It is tied to the replica's data directory,
+	// so a module update does not change it.
 	ID uint64 `json:"id"`
 	// Worker describes the process. Its state is Serving while the replica takes part in its group, whether as the
 	// leader or as a follower.
 	Worker
 	Leads Leadership `json:"leads,omitzero"`
-	// Opened is the incarnation of the last process that reported opening the replica's directory, or 0.
+	// Opened is the Worker.Incarnation of the last process that opened the replica's data directory, or 0 if none has.
 	Opened uint64 `json:"opened,omitempty"`
-	// Damaged is set if the last process found the directory missing, corrupt or outdated. A damaged replica may still
-	// be Serving.
+	// Damaged is set if the replica's data directory was found to be missing, corrupt or outdated. The process can keep
+	// running despite the damage, so its state may still be Serving.
 	Damaged bool `json:"damaged,omitempty"`
-	// Joining is set until a replacement has become a voter. Leaving is set until the replaced replica has been removed.
+	// These flags are set while one replica replaces another. Joining marks the new replica until it becomes a voter.
+	// Leaving marks the old replica until it is removed.
 	Joining bool `json:"joining,omitempty"`
 	Leaving bool `json:"leaving,omitempty"`
-	// Reset is set on the survivor of a Rebuild until its group is complete again.
+	// Reset is set on the replica from which its group is being rebuilt (see Rebuild), until the group is complete
+	// again.
 	Reset Reset `json:"reset,omitzero"`
 }
 
 // Leadership is what a replica reports while it leads. It is zero for a follower.
 type Leadership struct {
 	Term uint64 `json:"term"`
-	// State is the worker's state in this term.
+	// State is the state of the worker that this replica runs while it is the leader.
 	State WorkerState `json:"state"`
-	// Settled is the Generation that the group's membership has reached, or 0 during a change.
+	// Settled is the membership version (see Generation) that the Raft group has fully applied, or 0 while a membership
+	// change is in progress.
 	Settled uint64 `json:"settled,omitempty"`
 }
 
@@ -45,8 +49,8 @@ type Health struct {
 	Reason  string `json:"reason,omitempty"`
 }
 
-// DataDamaged is the prefix of Worker.Reason for an unreplicated worker that has found damaged data. The worker may
-// still be running.
+// DataDamaged is the prefix of Worker.Reason when an unreplicated worker has found that its data is damaged. It does
+// not imply that the worker has stopped.
 const DataDamaged = "its data is damaged"
 
 // NoUndamagedCopy is the advice shown when every copy of a running worker's data is damaged.
@@ -60,11 +64,12 @@ const DivergedFile = "DIVERGED"
 // FirstReplica is the ID of the replica that bootstraps its group.
 const FirstReplica = 1
 
-// LeaderIncarnation returns the incarnation of a replicated worker in a term.
+// LeaderIncarnation computes Worker.Incarnation for a replicated worker from its instance number and Raft term, so that
+// each new leader has a higher value.
 func LeaderIncarnation(instance, term uint64) uint64 { return instance<<32 | term }
 
-// Generation returns a number that identifies the desired membership of a group: the highest replica ID. Every
-// membership change adds a replica with a higher ID, so every change increases the number.
+// Generation returns the version number of a replica group's desired membership. The highest replica ID serves as the
+// version, because every membership change adds a replica with a higher ID.
 func Generation(group []Replica) (generation uint64) {
 	for _, r := range group {
 		generation = max(generation, r.ID)
@@ -72,7 +77,8 @@ func Generation(group []Replica) (generation uint64) {
 	return generation
 }
 
-// Preferred returns the ID of the replica that should lead a group, so that the module's leaders are spread out.
+// Preferred returns the ID of a group's preferred leader: the first replica that is not leaving. Groups are ordered so
+// that a module's preferred leaders are spread across the nodes.
 func Preferred(group []Replica) uint64 {
 	for _, r := range group {
 		if !r.Leaving {
@@ -113,7 +119,8 @@ func (i *Instance) Nodes() (names []string) {
 	return slices.Compact(names)
 }
 
-// Leader returns the replica that leads a worker, or nil. A deposed leader's last report does not count.
+// Leader returns the leader among a worker's replicas, or nil if there is none. It ignores a replica that claims
+// leadership in an outdated Raft term.
 func (i *Instance) Leader(worker int) (leader *Replica) {
 	if !i.Replicated() {
 		return nil
@@ -140,7 +147,7 @@ func (i *Instance) Voters(worker int, states ...WorkerState) (count int) {
 	return count
 }
 
-// derive updates a replicated Worker from its replicas.
+// derive recomputes a replicated worker's entry in i.Workers from the states of its replicas.
 func (i *Instance) derive(worker int) {
 	w, group := &i.Workers[worker], i.Replicas[worker]
 	if l := i.Leader(worker); l != nil {
@@ -167,8 +174,8 @@ func (i *Instance) derive(worker int) {
 	}
 }
 
-// restart resets the states of the instance's workers and replicas, but keeps their nodes. It is used for an instance
-// that takes over the data of another instance.
+// restart resets the states of the instance's workers and replicas, without moving them to other nodes. It prepares an
+// instance that reuses its predecessor's data, as in an update.
 func (i *Instance) restart() {
 	for n, w := range i.Workers {
 		i.Workers[n] = Worker{Node: w.Node, State: Starting}
@@ -183,7 +190,7 @@ func (i *Instance) restart() {
 	}
 }
 
-// replacing reports whether a group of the instance is changing its members.
+// replacing reports whether any of the instance's replicas is being replaced.
 func (i *Instance) replacing() bool {
 	for r := range i.processes {
 		if r.Joining || r.Leaving {

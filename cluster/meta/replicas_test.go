@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// replicated is a cluster with the module "m".
+// The replicated type is a test fixture: the state of a cluster with one replicated module, named "m".
 type replicated struct {
 	*testing.T
 	s *State
@@ -59,7 +59,7 @@ func report(instance, id uint64, state WorkerState) *Report {
 	return &Report{Module: "m", Instance: instance, Replica: id, Incarnation: 1, State: state, Address: fmt.Sprint(id)}
 }
 
-// reportState reports the state of replicas of worker 0.
+// reportState applies a Report with the given state for each of the listed replicas of worker 0.
 func (c *replicated) reportState(instance uint64, state WorkerState, ids ...uint64) {
 	c.Helper()
 	for _, id := range ids {
@@ -67,7 +67,7 @@ func (c *replicated) reportState(instance uint64, state WorkerState, ids ...uint
 	}
 }
 
-// lead reports a leader whose group has the wanted members.
+// lead applies a Report in which the given replica is the leader of worker 0, with no membership change pending.
 func (c *replicated) lead(instance, id, term uint64, state WorkerState) {
 	c.Helper()
 	at := slices.IndexFunc(c.module().Instances, func(i *Instance) bool { return i.Number == instance })
@@ -138,7 +138,8 @@ func TestWorkerFollowsLatestLeader(t *testing.T) {
 	c.do(&Gone{Node: "c"})
 	c.expect(Running, Down)
 	c.refuses(&Update{Module: "m", Source: []byte("y")}, "a majority of the replicas of worker 0")
-	c.refuses(&Report{Module: "m", Instance: 1, State: Serving}, "has no replica 0") // a report from an earlier release
+	// Earlier releases send no replica ID.
+	c.refuses(&Report{Module: "m", Instance: 1, State: Serving}, "has no replica 0")
 }
 
 func TestUpdateNeedsQuorum(t *testing.T) {
@@ -197,7 +198,8 @@ func TestReplaceReplicas(t *testing.T) {
 	c.do(damaged)
 	c.do(damaged)
 	c.expectGroup("d4+ a1- b2 c5+ c3-")
-	// Replica 5 never had any data, so replacing it again would not help.
+	// Report the replacement (replica 5) as damaged too. It must not be replaced in turn: it never had any data, so
+	// that would not help.
 	damaged.Replica = 5
 	c.do(damaged)
 
@@ -232,8 +234,8 @@ func TestObservedReplicas(t *testing.T) {
 	c := running(t)
 	moved, leader := report(1, 3, Serving), report(1, 2, Serving)
 	moved.Incarnation, moved.Address, leader.Leads = 2, "elsewhere", Leadership{Term: 3, State: Serving}
-	// Replica 1 leads in term 2, and reports that it is a follower. The report is ignored if it dates from before the
-	// election, but applies if it was made after the replica had led in term 2.
+	// In the committed state, replica 1 is the leader in term 2. An uncommitted report says that it is a follower. The
+	// report must be ignored if it predates that term (Led is 0), and applied if it follows it (Led is 2).
 	follows := report(1, 1, Serving)
 	for led, want := range map[uint64]WorkerState{0: Serving, 2: Starting} {
 		follows.Led = led

@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// Report updates the state of a worker. The worker's supervisor sends one whenever the committed state is out of
-// date.
+// Report is the Action that records a worker's state. The worker's supervisor submits one whenever the cluster's
+// metadata differs from the actual state of the process.
 type Report struct {
 	Module      string      `json:"module"`
 	Instance    uint64      `json:"instance"`
@@ -21,14 +21,16 @@ type Report struct {
 	State       WorkerState `json:"state"`
 	Address     string      `json:"address,omitempty"`
 	Reason      string      `json:"reason,omitempty"`
-	// Refuses is set if the worker itself has reported that it cannot run.
+	// Refuses is set if the worker process has explicitly reported that it cannot run the module, as opposed to
+	// crashing.
 	Refuses bool `json:"refuses,omitempty"`
-	// Replica is the ID of the reporting replica, or 0. Leads and Damaged are copied to the Replica's fields of the
-	// same names.
+	// These fields apply to replicated workers. Replica is the ID of the reporting replica, or 0 without replication.
+	// See Replica.Leads and Replica.Damaged for the others.
 	Replica uint64     `json:"replica,omitempty"`
 	Leads   Leadership `json:"leads,omitzero"`
 	Damaged bool       `json:"damaged,omitempty"`
-	// Led is the last term in which the process has led. It orders the reports of one process.
+	// Led is the last Raft term in which this process was the leader. It shows whether a follower's report was made
+	// before or after a given term as leader.
 	Led uint64 `json:"led,omitempty"`
 }
 
@@ -78,7 +80,8 @@ func (r *Report) outdated() error {
 }
 
 func (r *Report) stoppedWhileCopying(node string) string {
-	// Do not suggest a retry for damaged data, because it would fail in the same way.
+	// The message below advises retrying the operation. Omit that advice if the data is damaged, because a retry would
+	// fail in the same way.
 	if strings.Contains(r.Reason, DataDamaged) {
 		return describeWorker(r.Worker, node) + ": " + r.Reason
 	}
@@ -86,12 +89,14 @@ func (r *Report) stoppedWhileCopying(node string) string {
 		describeWorker(r.Worker, node), cmp.Or(r.Reason, "the worker restarted"))
 }
 
-// refusesUpdate reports whether a worker cannot run the new code of an update that can be rolled back.
+// refusesUpdate returns true if this Report should trigger a rollback: a worker cannot run the updated module, and the
+// previous version is still available.
 func (r *Report) refusesUpdate(m *Module, i *Instance) bool {
 	return r.State == Down && r.Refuses && m.State == Updating && i == m.Now() && !i.Leaving && m.Before != nil
 }
 
-// noteServing advances the epochs of a worker's threads if another process has begun to serve them.
+// noteServing increments Assignment.Epoch for a worker's threads if a new process has started to serve them. The last
+// argument is the worker's previous state.
 func (i *Instance) noteServing(worker int, before Worker) {
 	if w := i.Workers[worker]; w.State != Serving || before.State == Serving && w.Incarnation == before.Incarnation {
 		return
@@ -103,15 +108,16 @@ func (i *Instance) noteServing(worker int, before Worker) {
 	}
 }
 
-// describeWorker names the worker that caused a failure, in the format that Blamed parses.
+// describeWorker names a worker for a failure message. The Blamed function parses this format.
 func describeWorker(worker int, node string) string {
 	return fmt.Sprintf("worker %d on %s", worker, node)
 }
 
 var blame = regexp.MustCompile(`\bworker (\d+) on ([-.\w]+)(:| ended)`)
 
-// Blamed extracts the responsible worker and its node from the reason for a failed operation. This locates the
-// worker's log even after the instance is gone. ok is false if the reason names no worker.
+// Blamed parses the failure message of an operation, and returns the worker and node that it names. Callers use them to
+// find the worker's log after the failed instance has been removed. The last result is false if the message names no
+// worker.
 func Blamed(why string) (worker int, node string, ok bool) {
 	m := blame.FindStringSubmatch(why)
 	if m == nil {
@@ -121,8 +127,8 @@ func Blamed(why string) (worker int, node string, ok bool) {
 	return worker, m[2], err == nil
 }
 
-// copying reports whether a scaling is still copying data. In this phase, the scaling fails if it loses one of its
-// worker processes. The old workers can resume with their own data until the new workers serve.
+// copying reports whether a scaling operation is still copying data from the old workers to the new ones. If a worker
+// process is lost in this phase, the scaling fails and the old workers resume.
 func (m *Module) copying() bool {
 	return m.State == Scaling && m.Next() != nil && !(m.Now().all(Ended, Lost) && m.Next().all(Copied))
 }
@@ -130,7 +136,7 @@ func (m *Module) copying() bool {
 // rollBack rolls back an update whose workers cannot run, by restoring the previous instance.
 func (d *draft) rollBack(m *Module, i *Instance, why string) {
 	before := m.Before.clone()
-	before.Replicas = i.clone().Replicas // the groups may have changed since the update began
+	before.Replicas = i.clone().Replicas // keep the current replicas, which may have changed during the update
 	before.restart()
 	before.Assignments, before.Leaving = i.Assignments, false
 	d.number(before)
@@ -139,7 +145,9 @@ func (d *draft) rollBack(m *Module, i *Instance, why string) {
 	m.Reason = "the update failed and was rolled back: " + why
 }
 
-// failInstance handles the loss of a worker of instance i. It abandons the instance if nothing depends on it yet.
+// failInstance is called when a worker of the given instance has failed. If the launch, update or scaling that created
+// the instance can still be abandoned, failInstance marks that operation as failed and discards the instance. Otherwise
+// it does nothing.
 func (d *draft) failInstance(m *Module, i *Instance, why string) {
 	switch {
 	case m.State == Launching:
@@ -179,7 +187,8 @@ func (d *draft) advance(m *Module) {
 
 const nodeGone = "its node is unavailable"
 
-// Gone is the Action that marks the workers of an unavailable node as Lost. They report again when the node returns.
+// Gone is the Action that marks the workers of an unavailable node as Lost. If the node returns, new Reports replace
+// that state.
 type Gone struct {
 	Node string `json:"node"`
 }
@@ -210,7 +219,8 @@ func (g *Gone) apply(d *draft) (uint64, error) {
 	return 0, nil
 }
 
-// markLost marks the processes on a node as Lost. It reports whether an operation that needs the instance has to fail.
+// markLost marks the instance's processes on a node as Lost. It returns true if the loss is fatal to a launch, update
+// or scaling that needs the instance.
 func (i *Instance) markLost(m *Module, node string) (fatal bool) {
 	if i.Replicated() {
 		return i.loseReplicas(m, node)
@@ -233,7 +243,8 @@ func (i *Instance) hasProcessOn(node string) bool {
 	return false
 }
 
-// SetMetadata replaces a module's ModuleMetadata if the stored metadata still has the given Version.
+// SetMetadata is the Action that replaces a module's ModuleMetadata. It is a compare-and-swap: it fails unless Version
+// matches the stored version.
 type SetMetadata struct {
 	Module  string `json:"module"`
 	Version uint64 `json:"version"`
@@ -262,7 +273,8 @@ type SetOption struct {
 	Value  json.RawMessage `json:"value"`
 }
 
-// Note adds an entry to the operation log for an operation that did not go through the conductors.
+// Note is an Action that only adds an entry to the operation log. It records an operation that a client performed
+// directly on the workers, such as pausing a topology.
 type Note struct {
 	Module string `json:"module"`
 	What   string `json:"what"`

@@ -5,15 +5,16 @@ import (
 	"strconv"
 )
 
-// Restore launches a module whose workers wait for the data of a backup. It accepts any replication factor.
+// Restore is the Action that launches a module from a backup. The new workers wait for the client to send them the
+// data. Unlike a plain Launch, it accepts a replication factor above 1.
 //
-// It adds the field "restore" to the Args, with the number of the new instance. Later instances may inherit the Args,
-// but ignore the field because their number differs.
+// The action sets Args.Restore to the number of the new instance, which tells that instance's workers to wait. Later
+// instances may inherit the Args, but ignore the field because their number differs.
 type Restore struct {
 	Launch
-	// Instance is the instance that was backed up, possibly in another cluster. The data contains the module's ID and
-	// worker incarnations, which were derived from instance numbers up to this one. To avoid reusing them, the cluster
-	// assigns only higher instance numbers after the restore.
+	// Instance is the number of the instance that was backed up, possibly in another cluster. After the restore, this
+	// cluster assigns only higher instance numbers. Module IDs and worker incarnations are derived from instance
+	// numbers, and new ones must not collide with those in the restored data.
 	Instance uint64   `json:"instance"`
 	Options  []Option `json:"options,omitempty"`
 	// From is the ID of the cluster that was backed up. It is empty for a backup of an earlier release.

@@ -18,8 +18,8 @@ import (
 //	launch {"module": "todo", "tasks": 4}       an action, with its fields as they are stored
 //	report todo/1/0 running                     worker 0 of instance 1 reports its state
 //
-// "again" sends the last command a second time. The output of each command is the changed modules, or the reason for
-// its refusal. "log" shows the operations. An omitted source defaults to the word "source".
+// The directive "again" repeats the last command, and "log" prints the operation log. Each command prints the modules
+// that it changed, or the reason why it was refused. A command that omits the module's source code gets a placeholder.
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/scripts", func(t *testing.T, path string) {
 		s := &State{}

@@ -16,9 +16,8 @@ type State struct {
 	Cluster string `json:"cluster"`
 	// Version increases with every change.
 	Version uint64 `json:"version"`
-	// Last is the number of the newest instance. Numbers are never reused, so they explain why an instance is missing
-	// from this state: if its number is above Last, it was created later, and otherwise it has been removed
-	// permanently.
+	// Last is the highest instance number assigned so far. Numbers are never reused. An instance that is missing from
+	// this state is therefore either newer than the state (its number exceeds Last) or permanently removed.
 	Last    uint64             `json:"last_instance"`
 	Modules map[string]*Module `json:"modules"`
 	Log     []Operation        `json:"log"`
@@ -37,11 +36,13 @@ type Module struct {
 	Reason string      `json:"reason,omitempty"` // why the last launch, update or scaling failed
 	// Instances holds the current instance, followed by its successor during an update or scaling.
 	Instances []*Instance `json:"instances,omitempty"`
-	// Before is the instance to restore if the update in progress fails. It is nil if no rollback is possible.
+	// The Before field holds the previous instance during an update, for a rollback. It is nil if no rollback is
+	// possible.
 	Before   *Instance      `json:"before,omitempty"`
 	Options  []Option       `json:"options,omitempty"`
 	Metadata ModuleMetadata `json:"kept"`
-	// RestoredFrom is the ID of the cluster whose backup the module was launched from, if that is known.
+	// RestoredFrom is set if the module was restored from a backup. It is the ID of the cluster that wrote the backup,
+	// if known.
 	RestoredFrom string `json:"restored_from,omitempty"`
 }
 
@@ -61,8 +62,8 @@ const (
 // Instance is one deployment of a module. Each launch, update and scaling creates a new one.
 type Instance struct {
 	Number uint64 `json:"number"`
-	// Store is the number of the instance that created this instance's data. It equals Number, except after an
-	// update.
+	// Store is the number of the instance that created the data that this instance uses. A launch or scaling creates
+	// new data, so Store equals Number. An update reuses the data, and keeps its predecessor's Store.
 	Store uint64 `json:"store"`
 	// StoreID identifies the launch or scaling that created the instance's data. It is empty if an earlier release
 	// created the data.
@@ -72,15 +73,16 @@ type Instance struct {
 	Threads     int             `json:"threads"`
 	Replication int             `json:"replication_factor"`
 	Args        json.RawMessage `json:"args,omitempty"`  // arguments for the workers
-	Needs       []string        `json:"needs,omitempty"` // modules whose objects it mirrors
+	Needs       []string        `json:"needs,omitempty"` // other modules that this module mirrors
 	Workers     []Worker        `json:"workers"`
 	Assignments []Assignment    `json:"groups"` // indexed by thread
 	Deployment
 	// Replicas lists the replicas of each worker. It is nil at replication factor 1.
 	Replicas [][]Replica `json:"replicas,omitempty"`
-	// Leaving is set when the workers should finish their in-flight work and stop.
+	// Leaving tells the instance's workers to finish their in-flight work and stop.
 	Leaving bool `json:"leaving,omitempty"`
-	// Impaired lists the instance's impaired nodes. It is set only by State.WithImpairments, never in a committed state.
+	// Impaired lists the disk and network faults of the instance's nodes. It is never stored in Raft;
+	// State.WithImpairments fills it in on a copy of the state.
 	Impaired Impairments `json:"impaired_nodes,omitempty"`
 }
 
@@ -144,16 +146,15 @@ type Operation struct {
 	Module string     `json:"module"` // "" for a cluster-wide operation
 	Ended  *time.Time `json:"ended,omitempty"`
 	Failed string     `json:"failed,omitempty"` // the reason, if the operation failed
-	// SameSource is set for an update that deployed the code that was already running.
+	// SameSource is set if the operation is an update that did not change the module's source code.
 	SameSource bool `json:"same_source,omitempty"`
-	// Completed is set when the replicas that the operation asked for have joined their groups. The Ended field then
-	// holds the time at which they joined.
+	// Completed applies to operations that add replicas. It is set once the new replicas have joined their groups, and
+	// the Ended field is then updated to that time.
 	Completed bool `json:"completed,omitempty"`
 }
 
-// Requested reports whether the operation is still waiting for new replicas to join. The Ended field does not show
-// this, because it is set as soon as the replicas are requested. They may take long to copy their data, or may never
-// finish.
+// Requested reports whether the operation has requested new replicas that have not joined their groups yet. The Ended
+// field cannot be used to tell, because it is set when the request is made, before the replicas have copied any data.
 func (o Operation) Requested() bool {
 	verbs := []string{"replace the ", "move replicas ", "rebuild "}
 	return !o.Completed && slices.ContainsFunc(verbs, func(verb string) bool { return strings.HasPrefix(o.What, verb) })
@@ -235,7 +236,7 @@ type draft struct {
 	at        time.Time
 	by        string
 	operation uint64 // the number of the operation that the command started
-	// replicates is set by the actions that accept a replication factor above 1.
+	// The replicates flag permits a replication factor above 1. Actions such as LaunchReplicated set it.
 	replicates bool
 }
 
@@ -283,7 +284,7 @@ func (d *draft) end(module, failed string) {
 	}
 }
 
-// complete marks a module's requests for new replicas as fulfilled.
+// complete sets Operation.Completed in the module's log entries that were waiting for new replicas.
 func (d *draft) complete(module string) {
 	d.Log = slices.Clone(d.Log)
 	for n := range d.Log {
@@ -303,7 +304,7 @@ func (d *draft) keepSource(source []byte) string {
 	return hash
 }
 
-// dropSources forgets the sources that nothing refers to.
+// dropSources deletes the stored source code that no module instance refers to any more.
 func (d *draft) dropSources() {
 	used := map[string]bool{}
 	for _, m := range d.Modules {

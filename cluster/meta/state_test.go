@@ -70,8 +70,8 @@ func TestWriteStored(t *testing.T) {
 	}
 }
 
-// TestTokensAreNotLost checks that a state uses the newer format only if it has tokens. Earlier releases must reject
-// such a state, because they would drop the tokens.
+// TestTokensAreNotLost checks that a state with access tokens gets a newer format version, so that earlier releases
+// reject it instead of dropping the tokens. A state without tokens must keep the base version.
 func TestTokensAreNotLost(t *testing.T) {
 	s := &State{}
 	f := func(want string, a Action) {
@@ -109,9 +109,9 @@ func TestNewerFormats(t *testing.T) {
 	}
 }
 
-// TestRandomCommands applies random commands to a state and to a replica of it. The replica decodes each command, and
-// is sometimes restored from a snapshot. The test checks that both stay equal, that earlier states are never modified,
-// and that the invariants hold.
+// TestRandomCommands applies random commands to two copies of a state. The second copy acts like a Raft follower: it
+// decodes each command, and is sometimes restored from a snapshot. The copies must stay equal, earlier states must
+// never be modified, and the invariants must hold.
 func TestRandomCommands(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		nodes := []string{"a", "b", "c"}
@@ -203,7 +203,7 @@ func encode(t *rapid.T, s *State) []byte {
 	return b
 }
 
-// checkState checks the invariants of a state and of the transition to it.
+// checkState checks the invariants of s, including those that relate it to the previous state.
 func checkState(t *rapid.T, before, s *State) {
 	if s != before && s.Version != before.Version+1 || s.Last < before.Last {
 		t.Fatalf("version %d and instance %d came after %d and %d", s.Version, s.Last, before.Version, before.Last)

@@ -11,7 +11,8 @@ import (
 	"unicode/utf8"
 )
 
-// Role defines what a token's holder may do over HTTP. Each role includes the permissions of the preceding ones.
+// Role defines what a token's holder may do over HTTP. Admin includes the permissions of Append, which includes those
+// of Read.
 type Role string
 
 // The roles of tokens.
@@ -37,8 +38,8 @@ type Token struct {
 	Name string `json:"name,omitempty"`
 	Role Role   `json:"role"`
 	By   string `json:"by"`
-	// Made and Until are the creation and expiry times, by the leader's clock. If Until is nil, the token is valid
-	// until it is revoked.
+	// The Made field is the creation time and the Until field is the expiry time, both by the lead conductor's clock. A
+	// token with no expiry time is valid until it is revoked.
 	Made  time.Time  `json:"made"`
 	Until *time.Time `json:"until,omitempty"`
 }
@@ -60,7 +61,7 @@ type CreateToken struct {
 	Hash string `json:"hash"`
 	Name string `json:"name,omitempty"`
 	Role Role   `json:"role"`
-	// For is the token's lifetime. 0 means that it does not expire.
+	// The For field is the token's lifetime, or 0 if the token does not expire.
 	For time.Duration `json:"for,omitempty"`
 }
 
@@ -100,7 +101,8 @@ func (c *CreateToken) apply(d *draft) (uint64, error) {
 // RevokeToken immediately revokes the token with the given ID or name.
 type RevokeToken struct {
 	Token string `json:"token"`
-	// Over is set if the token is being removed because it has expired.
+	// The Over flag is set if the token is being removed because it has expired. It affects only the entry in the
+	// operation log.
 	Over bool `json:"over,omitempty"`
 }
 

@@ -10,7 +10,7 @@ type Member struct {
 	Name string `json:"name,omitempty"`
 }
 
-// Position describes the Raft state in a store.
+// Position summarizes a conductor's stored Raft state: its term, the end of its log, and the voters.
 type Position struct {
 	// Term is the current term. LastTerm and LastIndex identify the last log entry.
 	Term      uint64 `json:"term"`
@@ -20,7 +20,7 @@ type Position struct {
 	Voters []Member `json:"voters"`
 }
 
-// Behind reports whether the other log is more up to date. As in a Raft election, it compares the terms of the last
+// Behind reports whether p's log is less up to date than o's. As in a Raft election, it compares the terms of the last
 // entries, and then their indexes.
 func (p Position) Behind(o Position) bool {
 	return p.LastTerm < o.LastTerm || p.LastTerm == o.LastTerm && p.LastIndex < o.LastIndex

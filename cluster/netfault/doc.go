@@ -6,7 +6,7 @@
 // nodes. A process sends its node's name with every gRPC call and link. The server refuses calls and links that cross a
 // partition, and closes existing ones when a partition begins.
 //
-// A single link between two nodes can be cut in the same way. Gossip still crosses such a link.
+// A partition can also separate just two nodes (see [LinkName]). That kind of partition does not block gossip.
 //
 // The CLI and client programs are not nodes, so they always reach both sides. If the variable is not set, the package
 // has no effect.

@@ -19,20 +19,20 @@ import (
 	"google.golang.org/grpc/tap"
 )
 
-// Variable names the environment variable that enables partitions. Its value is NODE=FOLDER, and workers inherit it
-// from their node. The folder has an empty file named after each isolated node, and one for each cut link, named by
-// LinkName.
+// Variable is the name of the environment variable that enables simulated partitions. Its value is NODE=DIR, where NODE
+// is this process's node. Each empty file in DIR is a fault: "node1" isolates that node, and "node1+node2" disconnects
+// the two. Workers inherit the variable from their node.
 const Variable = "RAMAWORKSHOP_CUT"
 
-// MaxDelay is the longest time that a process takes to notice a change in the directory.
+// MaxDelay is the longest time that a process takes to notice that a simulated partition has begun or ended.
 const MaxDelay = 200 * time.Millisecond
 
-// agent is the prefix of the user agent with which a call names its cluster and node. gRPC appends its own user
-// agent.
+// Outgoing calls identify their origin in the user agent, as "ramaworkshop-node/CLUSTER/NODE". This constant is the
+// prefix. gRPC appends its own user agent.
 const agent = "ramaworkshop-node/"
 
-// cluster returns an ID for the local cluster. The ID is needed because different clusters may have the same node names
-// and reuse each other's ports.
+// cluster returns an ID for this process's local cluster. It distinguishes callers from another cluster on the same
+// machine, whose nodes may have the same names.
 func (s *Side) cluster() string { return strconv.FormatUint(xxhash.Sum64String(s.folder), 36) }
 
 // Side tracks which nodes this process is partitioned from. A nil *Side is never partitioned.
@@ -44,7 +44,7 @@ type Side struct {
 	open     map[*stream]bool
 }
 
-// stream is an open call from another node.
+// A stream is an incoming call from another node. It is tracked so that a new partition can cancel it.
 type stream struct {
 	from string
 	end  context.CancelFunc
@@ -76,10 +76,11 @@ var Self = sync.OnceValue(func() *Side {
 	return s
 })
 
-// LinkName returns the name of the file that cuts the link between two nodes.
+// LinkName returns the name of the marker file that disconnects two nodes from each other, such as "node1+node2".
 func LinkName(a, b string) string { return min(a, b) + "+" + max(a, b) }
 
-// IsolatedNodes returns the names of the isolated nodes and of the cut links.
+// IsolatedNodes lists the marker files in the partition directory. Each name is either an isolated node or a
+// disconnected pair of nodes (see LinkName).
 func IsolatedNodes(folder string) []string {
 	entries, _ := os.ReadDir(folder) // without the folder, no node is isolated
 	var out []string
@@ -89,7 +90,7 @@ func IsolatedNodes(folder string) []string {
 	return out
 }
 
-// reload rereads the folder and cancels the streams that now cross a partition.
+// reload rereads the partition marker files, and cancels the open calls that now cross a partition.
 func (s *Side) reload() {
 	off := IsolatedNodes(s.folder)
 	s.mu.Lock()
@@ -105,7 +106,7 @@ func (s *Side) reload() {
 	}
 }
 
-// partitionedFrom reports whether this node is partitioned from other. s.mu is held.
+// partitionedFrom reports whether a partition separates this node from the named node. The caller holds s.mu.
 func (s *Side) partitionedFrom(other string) bool {
 	return other != s.node && (slices.Contains(s.isolated, s.node) || slices.Contains(s.isolated, other) ||
 		slices.Contains(s.isolated, LinkName(s.node, other)))
@@ -146,7 +147,7 @@ func (s *Side) ServerOptions() []grpc.ServerOption {
 	return []grpc.ServerOption{grpc.InTapHandle(s.enter)}
 }
 
-// enter is the gRPC tap handler. It runs before each incoming call.
+// enter runs before each incoming gRPC call, and rejects the call if it crosses a partition.
 func (s *Side) enter(ctx context.Context, call *tap.Info) (context.Context, error) {
 	who, _, _ := strings.Cut(strings.Join(call.Header.Get("user-agent"), " "), " ")
 	ctx, err := s.Admit(ctx, who)
@@ -156,9 +157,9 @@ func (s *Side) enter(ctx context.Context, call *tap.Info) (context.Context, erro
 	return ctx, nil
 }
 
-// Admit returns an error if a caller is on the other side of a partition. The caller is identified by its Agent string.
-// Otherwise Admit returns a context that is canceled with ctx, or when a partition later separates the caller from this
-// node.
+// Admit checks an incoming call, whose origin is given as a Side.Agent string. It returns an error if a partition
+// separates the caller from this node. Otherwise it returns a child of ctx that is canceled if such a partition begins
+// later.
 func (s *Side) Admit(ctx context.Context, who string) (context.Context, error) {
 	who, isNode := strings.CutPrefix(who, agent)
 	cluster, from, _ := strings.Cut(who, "/")

@@ -26,8 +26,7 @@ import (
 // MaxSize is the size of the largest binary.
 const MaxSize = 1 << 30
 
-// The errors of Verify, besides those of the file system. Each text completes a sentence that starts with the file's
-// name.
+// Store.Verify returns these errors. Their messages are meant to follow a file name, as in "FILE is missing".
 var (
 	ErrMissing = errors.New("is missing")
 	ErrCorrupt = errors.New("does not match its checksum")
@@ -81,10 +80,10 @@ func (s Store) Verify(b meta.Binary) error {
 	return nil
 }
 
-// Renew is like Verify, but also protects the binary from Collect as if it had just been stored.
+// Renew verifies a binary, and also updates its modification time so that Collect does not delete it as old.
 func (s Store) Renew(b meta.Binary) error {
 	now := time.Now()
-	_ = os.Chtimes(s.Path(b), now, now) // Verify reports a missing file
+	_ = os.Chtimes(s.Path(b), now, now) // if the file is missing, the Verify call below reports it
 	return s.Verify(b)
 }
 
@@ -108,8 +107,8 @@ func (s Store) Put(b meta.Binary, content io.Reader) error {
 	if err != nil {
 		return err
 	}
-	// Wait for any fork in progress by acquiring ForkLock. The child may have inherited the open file, and Linux
-	// refuses to execute a file that is still open for writing.
+	// Wait for any fork in progress before publishing the binary. A forked child may still hold a copy of the
+	// descriptor that wrote the file, and Linux refuses to execute a file that is open for writing.
 	syscall.ForkLock.RLock()
 	err = os.Rename(f.Name(), s.Path(b))
 	syscall.ForkLock.RUnlock()
@@ -136,7 +135,7 @@ func fill(f *os.File, b meta.Binary, content io.Reader) error {
 }
 
 // Collect deletes the files that were last stored or renewed before the given time, including temporary files left by a
-// crash. It never deletes a binary whose hash is in keep.
+// crash. The first argument is the set of hashes of binaries that must not be deleted.
 func (s Store) Collect(keep map[string]bool, before time.Time) error {
 	entries, err := os.ReadDir(s.Dir)
 	if errors.Is(err, fs.ErrNotExist) {

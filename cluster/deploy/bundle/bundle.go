@@ -20,12 +20,13 @@ import (
 // Source is the deployable source code of a module: the Go files of its package.
 type Source struct {
 	Files []File `json:"files"`
-	// Renamed maps substitute names to the original names (see inspect.Declarations.Renamed). It is set only for a
-	// compiled module.
+	// Renamed is set only for a compiled module, whose Source declares the types of several packages in one package. It
+	// maps the names used there, such as model_User, to the originals, such as model.User.
 	Renamed map[string]string `json:"renamed,omitempty"`
 	// Excluded are the names of the files that build constraints exclude.
 	Excluded []string `json:"-"`
-	// Configure, if set, is called by Load with the module's name, before the module's function runs.
+	// Configure, if set, supplies the module's deployment configuration, such as its settings. Load calls it before
+	// running the function that defines the module.
 	Configure func(module string) (ramabridge.Deployment, error) `json:"-"`
 }
 
@@ -75,7 +76,8 @@ func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 	defer late.Stop()
 	configure := func(module string) (d ramabridge.Deployment, err error) {
 		if s.Configure != nil {
-			late.Stop() // time spent waiting for the cluster does not count
+			// Pause the load timeout while Configure runs, because it may wait for the cluster.
+			late.Stop()
 			d, err = s.Configure(module)
 			late.Reset(loadTimeout)
 		}
@@ -85,7 +87,7 @@ func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 		m, err := s.load(name, stdout, configure, func(why error) {
 			select {
 			case crashed <- why:
-				select {} // block forever; the caller of Load exits the process
+				select {} // this callback must not return; the process exits soon
 			case <-over:
 				fmt.Fprintln(stdout, why)
 				os.Exit(2)
@@ -98,13 +100,14 @@ func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 		return l.m, l.err
 	case why := <-crashed:
 		return nil, why
-	case <-late.C: // the goroutine leaks, but the process exits soon
+	// The loading goroutine leaks on a timeout. That is acceptable, because the process exits soon afterwards.
+	case <-late.C:
 		return nil, fmt.Errorf("loading the module timed out after %v: check for an infinite loop in an init function, in "+
 			"a package variable's initializer, or in the function that defines the module", loadTimeout)
 	}
 }
 
-// loadTimeout is the time limit for a source to define its module.
+// loadTimeout limits how long Load lets the interpreted program run to define its module.
 var loadTimeout = 20 * time.Second
 
 // check type-checks the source. A non-nil error has the type Problems.
@@ -120,8 +123,8 @@ func (s *Source) check() (*interp.Checked, error) {
 	return checked, nil
 }
 
-// load is Load without the time limit. The crash callback is called if a goroutine of the program panics, and must not
-// return.
+// load implements Load, without the timeout. If a goroutine of the interpreted program panics, load calls the crash
+// callback, which must never return.
 func (s *Source) load(
 	name string, stdout io.Writer, configure func(module string) (ramabridge.Deployment, error), crash func(why error),
 ) (*engine.Module, error) {
@@ -158,7 +161,7 @@ func (s *Source) load(
 	return ramabridge.Deployed(def, d)
 }
 
-// LoadPacked loads the module of a worker. It is a process.Loader.
+// LoadPacked unpacks a source and loads its module. Workers use it as their process.Loader.
 func LoadPacked(packed []byte, name string, d ramabridge.Deployment, stdout io.Writer) (*engine.Module, error) {
 	s, err := Unpack(packed)
 	if err != nil {

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// TestSourceSignsAndLogs checks that a module can use the signature packages, and slog writes to the output that the
-// worker provides.
+// TestSourceSignsAndLogs checks that an interpreted module can use signing packages such as crypto/ed25519, and that
+// its log/slog messages go to the worker's output.
 func TestSourceSignsAndLogs(t *testing.T) {
 	s := &Source{Files: []File{{Name: "signer.go", Text: `package signer
 

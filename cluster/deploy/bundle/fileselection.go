@@ -13,9 +13,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// LoadNeeded is like Load, for a module that may share package main with a command. The command's files may import
-// packages that modules cannot use. If the whole source does not load, LoadNeeded omits the files that the module
-// does not need and prints a notice. It returns the source to deploy.
+// LoadNeeded is like Load, but also handles a package main that contains both a module and a command-line program. The
+// program's files may import packages that modules cannot use. If the whole package fails to load, LoadNeeded retries
+// with only the files that the module needs, and prints a notice. It returns the module and the source to deploy.
 func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Source, error) {
 	m, err := s.Load(name, stdout)
 	if !errors.As(err, new(Problems)) {
@@ -25,8 +25,8 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 	if c == nil {
 		return nil, s, cmp.Or(s.checkCgo(), err)
 	}
-	// An initializer that calls a function of the package may change state in the standard library. Keep each file with
-	// such an initializer, provided that the selected files still type-check.
+	// Also select each file in which a variable initializer calls a function with side effects, because the call may
+	// change standard library state that the module relies on. Skip the file if adding it causes type errors.
 	for i, f := range c.files {
 		if !c.taken[i] && slices.ContainsFunc(f.initializers, c.usesEffects) {
 			more := &selection{source: s, files: c.files, taken: slices.Clone(c.taken)}
@@ -53,8 +53,8 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 	return m, less, err
 }
 
-// checkCgo returns an error if the source needs cgo. That error takes precedence, because the lack of cgo may be the
-// cause of the source's other errors.
+// checkCgo returns an error if the source needs cgo. Callers report this error instead of any type errors, which may be
+// caused by the lack of cgo.
 func (s *Source) checkCgo() error {
 	names := s.cgoFiles()
 	if names == nil {
@@ -70,12 +70,13 @@ type selection struct {
 	source *Source
 	files  []*fileSummary
 	taken  []bool
-	// reasons has an explanation for each file that was selected only because of its initializers.
+	// The reasons field holds messages for the user. Each explains why a file was selected because of a variable
+	// initializer.
 	reasons []string
 }
 
-// newSelection selects the files needed by the module in the named package variable. If the name is "", it selects the
-// files that any module needs. It returns nil if the source is not a package main with such a module.
+// newSelection selects the files that a module needs. The module is identified by the name of its package variable, and
+// "" means all modules. The result is nil if the source is not a package main or does not define that module.
 func newSelection(s *Source, variable string) *selection {
 	c := &selection{source: s, taken: make([]bool, len(s.Files))}
 	for _, f := range s.Files {
@@ -97,8 +98,8 @@ func newSelection(s *Source, variable string) *selection {
 	return c
 }
 
-// take selects file i. It also selects the files that file i refers to, and the files that declare methods on its
-// types.
+// take adds file i to the selection, together with its dependencies: the files that declare the names it uses, and the
+// files that declare methods on its types.
 func (c *selection) take(i int) {
 	if c.taken[i] {
 		return
@@ -111,8 +112,8 @@ func (c *selection) take(i int) {
 	}
 }
 
-// takeEffects selects the files whose initializers may affect the module. Such an initializer either exists only for
-// its side effects, or may change a variable in the selected files.
+// takeEffects adds files to the selection if their variable initializers may affect the module. This applies to an
+// initializer such as "var _ = register()", and to one that may modify a variable in an already selected file.
 func (c *selection) takeEffects() {
 	for i, f := range c.files {
 		for _, in := range f.initializers {
@@ -134,15 +135,15 @@ func (c *selection) takeEffects() {
 	}
 }
 
-// usesEffects reports whether an initializer names a function of the package that has side effects.
+// usesEffects reports whether a variable initializer refers to a package-level function that has side effects.
 func (c *selection) usesEffects(in initializer) bool {
 	return slices.ContainsFunc(c.files, func(f *fileSummary) bool {
 		return slices.ContainsFunc(in.refers, func(name string) bool { return f.effects[name] })
 	})
 }
 
-// reaches follows the given references transitively. It returns the name of a variable in the selected files that the
-// referenced code may change, or "" if there is none.
+// reaches determines whether code that uses the given names may modify a variable in the selected files, directly or
+// indirectly. It returns that variable's name, or "" if there is none.
 func (c *selection) reaches(refers []string, seen set) string {
 	for _, name := range refers {
 		if seen[name] {

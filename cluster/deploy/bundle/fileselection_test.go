@@ -17,9 +17,9 @@ var Counts = Module("Counts", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// TestCommandsAreLeftOut checks that a module may share a package with a command that uses unsupported imports. The
-// command's files are omitted, unless the module refers to them, they declare methods of its types, or they run code at
-// initialization.
+// TestCommandsAreLeftOut checks which files are deployed when a module shares its package with a command-line program
+// that has unsupported imports. A file is omitted unless the module refers to it, it declares methods of the module's
+// types, or it runs code at initialization.
 func TestCommandsAreLeftOut(t *testing.T) {
 	const main = "package main\n\nimport \"os\"\n\nfunc main() { os.Exit(size(\"\")) }\n"
 	const size = "package main\n\nfunc size(s string) int { return len(s) }\n"
@@ -53,8 +53,8 @@ func TestCommandsAreLeftOut(t *testing.T) {
 	}
 }
 
-// TestMistakesBesideCommands checks that an error in the module is reported instead of the errors in the command's
-// files.
+// TestMistakesBesideCommands uses a package that contains both a faulty module and a command-line program. It checks
+// that the module's error is reported, and not the program's unsupported imports.
 func TestMistakesBesideCommands(t *testing.T) {
 	s := &Source{Files: []File{
 		{"counts.go", counts}, {"main.go", "package main\n\nimport \"os\"\n\nfunc main() { os.Exit(0) }\n"},

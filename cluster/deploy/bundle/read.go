@@ -19,7 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
-// ErrExcluded is the error of a directory in which no Go file belongs to the build.
+// ErrExcluded is returned if build constraints exclude every Go file in a directory.
 var ErrExcluded = errors.New("build constraints exclude all Go files")
 
 // Read is ReadFor with the platform of this machine.
@@ -29,8 +29,8 @@ func Read(path string) (*Source, error) { return ReadFor(path, runtime.GOOS+"/"+
 // platform (GOOS/GOARCH), with cgo disabled and with the tags in GOFLAGS. Like the go command, it ignores build
 // constraints if path names a single file.
 //
-// Files that import "C" are included, so that LoadNeeded can report them. They are omitted if CGO_ENABLED is 0 or the
-// package has a fallback file with a !cgo constraint.
+// Although cgo is disabled, files that import "C" are normally read, so that LoadNeeded can report an error about them.
+// They are skipped if the user has set CGO_ENABLED=0, or if the package has a fallback file with a !cgo constraint.
 func ReadFor(path, platform string) (*Source, error) {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -118,7 +118,8 @@ var (
 	tagsFlag   = regexp.MustCompile(`(?:^|\s)(?:--?tags=(\S*)|["']--?tags=([^"']*))`)
 )
 
-// buildTags returns the tags in GOFLAGS, which may have been saved with "go env -w". It needs no go command.
+// buildTags returns the build tags that GOFLAGS specifies, either in the environment or in the file that "go env -w"
+// writes. It works even if Go is not installed.
 func buildTags() (tags []string) {
 	flags, file := os.Getenv("GOFLAGS"), os.Getenv("GOENV")
 	if dir, err := os.UserConfigDir(); file == "" && err == nil {

@@ -10,16 +10,18 @@ import (
 // may import packages whose types are not available.
 type fileSummary struct {
 	names, uses set
-	// effects are the file's functions that make a call only for its side effects.
+	// The effects set names the file's functions that are assumed to have side effects, because they contain a call
+	// whose results are unused.
 	effects set
 	// receiverTypes holds the receiver types of the file's methods.
 	receiverTypes set
-	// hasInit is set if the file has an init function, and module is set if it may define the module.
+	// The hasInit flag is set if the file has an init function. The module flag is set if the file may define the
+	// module to deploy.
 	hasInit, module bool
-	// refers maps each function, method and variable of the file to the references in it.
+	// The refers field maps each of the file's functions, methods and variables to the names that its declaration uses.
 	refers map[string][]string
-	// state holds the references that may change a variable of this file. For example, it holds "=x", which stands for
-	// an assignment to x.
+	// The state set lists the uses of names that could modify one of this file's variables. "=x" stands for an
+	// assignment to x. A plain "x" stands for any use of x, which matters if x may be a map or a pointer, for example.
 	state set
 	// initializers lists the variable initializers that call a function.
 	initializers []initializer
@@ -28,17 +30,19 @@ type fileSummary struct {
 type initializer struct {
 	variable string
 	refers   []string
-	// discarded is set if the initializer is evaluated only for its side effects.
+	// The discarded flag is set for an initializer whose value is unused, as in "var _ = register()".
 	discarded bool
 }
 
-// A reference is a package-level name, or a name with one of these prefixes.
+// Each use of a name is recorded as a string. These prefixes mark special uses: "=x" for an assignment to x, and ".m"
+// for a selector such as v.m.
 const (
 	assigned = "=" // a variable that is assigned, or whose address is taken
 	method   = "."
 )
 
-// summarizeFile examines a file. own is the name of the module's variable, or "" if that is not known.
+// summarizeFile collects the names that a file declares and uses. The second argument names the variable that holds the
+// module, or is "" if that is unknown.
 func summarizeFile(f *ast.File, own string) *fileSummary {
 	d := &fileSummary{names: set{}, uses: set{}, effects: set{}, receiverTypes: set{}, state: set{},
 		refers: map[string][]string{}}
@@ -94,8 +98,9 @@ func (d *fileSummary) addVariables(f *ast.File, spec *ast.ValueSpec, own string)
 		variable, d.module = n.Name, d.module || n.Name == own
 		d.state[assigned+n.Name] = true
 		if isModule || n.Name == own {
-			// Do not follow references through a module variable. Code that uses a module does not change the module,
-			// and does not run the module's code in this process.
+			// Do not record the names that a module's definition uses. Code that merely refers to the module variable
+			// neither modifies the module nor runs its handlers in this process, so it causes no side effects through
+			// those names.
 			continue
 		}
 		d.refers[n.Name] = refers
@@ -106,14 +111,14 @@ func (d *fileSummary) addVariables(f *ast.File, spec *ast.ValueSpec, own string)
 		}
 	}
 	if !isModule && slices.ContainsFunc(spec.Values, calls) {
-		// Do not count a typed blank variable as discarded. A declaration such as "var _ fmt.Stringer = Size(0)" is
-		// only a compile-time assertion.
+		// "var _ = f()" exists only for its side effects. A declaration with a type, such as "var _ fmt.Stringer =
+		// Size(0)", is a compile-time assertion instead.
 		discarded := variable == "_" && spec.Type == nil
 		d.initializers = append(d.initializers, initializer{variable, refers, discarded})
 	}
 }
 
-// references returns the references in a part of a file.
+// references returns the package-level names and selectors that a syntax node uses.
 func references(f *ast.File, code ast.Node) (refers []string) {
 	add := func(prefix string, e ast.Expr) {
 		// Skip local names. A package-level name is either unresolved or found in the file's scope.
@@ -147,7 +152,8 @@ func references(f *ast.File, code ast.Node) (refers []string) {
 	return refers
 }
 
-// calls reports whether evaluating an expression may call a function. A conversion to a named type looks like a call.
+// calls reports whether evaluating an expression may call a function. It also returns true for a conversion such as
+// Size(0), which has the same syntax as a call.
 func calls(e ast.Expr) (found bool) {
 	ast.Inspect(e, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -197,7 +203,7 @@ func receiver(t ast.Expr) string {
 	}
 }
 
-// makesModule reports whether v is a call of Module, with or without a package qualifier.
+// makesModule reports whether an expression is a call such as rama.Module(...) or Module(...).
 func makesModule(v ast.Expr) bool {
 	call, ok := v.(*ast.CallExpr)
 	if !ok {

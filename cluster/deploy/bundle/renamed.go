@@ -8,10 +8,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// The source of a compiled module declares the types of all its packages in one package, so some types are renamed.
+// This file translates type names for compiled modules. The generated Source of a compiled module declares the types of
+// several packages in a single package, so a type such as model.User is renamed to model_User.
 
-// qualified matches a qualified name. It also matches string and rune literals, so that names inside them are
-// skipped.
+// This pattern matches a qualified name such as model.User. It also matches whole string and rune literals, so that
+// text inside a literal is not mistaken for a name.
 var qualified = regexp.MustCompile(`"(?:\\.|[^"\\])*"|\x60[^\x60]*\x60|'(?:\\.|[^'\\])*'|[\pL_][\pL\d_]*\.[\pL\d_]+`)
 
 // Local rewrites a Go expression to use the names that the source declares. For example, model.User becomes model_User.

@@ -14,16 +14,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Declarations is a Go file with the types and constants of a compiled module. It has no functions and imports only
-// the DSL, so the CLI can interpret it to read a record such as Follow{From: "ann"}.
+// Declarations is a generated Go file that declares the types and constants of a compiled module. The CLI interprets
+// this file in order to parse records that the user types, such as Follow{From: "ann"}. The file has no functions and
+// imports only the DSL.
 type Declarations struct {
 	Text string `json:"text"`
 	// Renamed maps the substitute names in Text, such as model_User, to the original names, such as model.User.
 	Renamed map[string]string `json:"renamed,omitempty"`
 }
 
-// Declare returns declarations for the given types and constants, and for all types that they refer to. The constants
-// are keyed by qualified name. Names from package pkg stay unchanged unless they are reserved.
+// Declare generates Go declarations for the given types and constants, and for all types that they refer to. The
+// constants are keyed by qualified name. Names from package pkg are declared unchanged, unless they are reserved. Other
+// names get a prefix, as in model_User.
 func Declare(pkg string, types []reflect.Type, constants map[string]any, reserved []string) *Declarations {
 	d := &declarer{pkg: pkg, names: map[reflect.Type]string{}, taken: map[string]bool{}, renamed: map[string]string{}}
 	for _, name := range append([]string{"rama", "ops", "any"}, reserved...) {
@@ -76,7 +78,7 @@ type declarer struct {
 
 var notInIdentifier = regexp.MustCompile(`[^\pL\p{Nd}_]`)
 
-// identifier returns an unused identifier for a qualified name.
+// identifier converts a qualified name, such as model.User, to an identifier that the generated file does not use yet.
 func (d *declarer) identifier(qualified string) string {
 	name, own := strings.CutPrefix(qualified, d.pkg+".")
 	if !own || d.taken[name] || notInIdentifier.MatchString(name) {
@@ -89,7 +91,8 @@ func (d *declarer) identifier(qualified string) string {
 	return name
 }
 
-// refer returns the expression for a type, and declares the type if it has a name.
+// refer returns the Go source that denotes t in the generated file. For a named type, it also generates the
+// declaration.
 func (d *declarer) refer(t reflect.Type) string {
 	switch {
 	case d.names[t] != "":
@@ -108,7 +111,8 @@ func (d *declarer) refer(t reflect.Type) string {
 	return name
 }
 
-// opaque reports whether the Rama value of a type cannot be derived from the type's structure alone.
+// opaque reports whether a generated declaration cannot reproduce how t converts to a Rama value. Examples are
+// interfaces and structs whose fields are all unexported.
 func opaque(t reflect.Type) bool {
 	switch t.Kind() {
 	case reflect.Interface, reflect.Func, reflect.Chan, reflect.UnsafePointer:

@@ -1,11 +1,11 @@
 // Package inspect checks a module against a cluster before the module is deployed.
 //
-// The CLI checks an interpreted module in its own process, with [Check.Run]. It cannot load a compiled module, which
-// may be built for another platform. Instead a node runs the binary with [Argument] and an [Input], and the binary
-// prints a [Response].
+// The CLI checks an interpreted module in its own process, with [Check.Run]. A compiled module may be built for another
+// platform, so a node checks it instead: the node runs the binary with the command-line argument [Argument], writes an
+// [Input] to it, and reads a [Response].
 //
-// The JSON encodings are part of api.Protocol. [Response.Protocol] and the framing never change, so that a binary of
-// any release can be identified.
+// The JSON encodings of these types are versioned by api.Protocol. [ResponsePrefix] and the [Response.Protocol] field
+// must never change, so that the version of any binary can be determined.
 package inspect
 
 import (
@@ -35,11 +35,12 @@ type Input struct {
 	Request json.RawMessage `json:"request"`
 }
 
-// Request asks a binary to describe its module or, with Check, to check it.
+// Request asks a compiled module's binary to describe its module. If the Check field is set, the binary runs that check
+// instead.
 type Request struct {
 	// Variable names the package variable that holds the module. It is passed to Select.
 	Variable string `json:"variable,omitempty"`
-	// Reserved are the names that the Declarations must not declare.
+	// Reserved lists identifiers that the generated Declarations must avoid.
 	Reserved []string `json:"reserved,omitempty"`
 	Check    *Check   `json:"check,omitempty"`
 }
@@ -60,7 +61,8 @@ type Check struct {
 	Tasks    int               `json:"tasks"`
 	Threads  int               `json:"threads"`
 	Workers  int               `json:"workers"`
-	// After and Delete are passed to engine.Launch. With Restore, After is the metadata in the backup.
+	// The After field is the metadata of the module's existing data: from the running version, or from the backup if
+	// Restore is set. The Delete field lists the depots and PStates to delete. See engine.Launch.
 	After   []byte   `json:"after,omitempty"`
 	Delete  []string `json:"delete,omitempty"`
 	Restore bool     `json:"restore,omitempty"`
@@ -76,7 +78,7 @@ type Result struct {
 	Readings *engine.Readings `json:"readings,omitempty"`
 }
 
-// Run checks a module that was defined with c.Settings.
+// Run checks that a module can be deployed as c describes. The module must have been loaded with c.Settings.
 func (c *Check) Run(cluster *engine.Router, m *engine.Module) (r *Result, err error) {
 	l := engine.Launch{Tasks: c.Tasks, Threads: c.Threads, Workers: c.Workers, After: c.After, Delete: c.Delete}
 	r = &Result{Settings: m.Settings, Migrates: m.Migrates()}
@@ -99,8 +101,8 @@ func (c *Check) Run(cluster *engine.Router, m *engine.Module) (r *Result, err er
 var errNoModule = errors.New("the source does not define a module: declare one in a package variable, such as var " +
 	`Words = Module("Words", func(setup *Setup, topologies *Topologies) { ... })`)
 
-// Select returns the module in a package variable. The variable's name may be qualified, and may be "" if the package
-// has only one module.
+// Select picks a module from a map that is keyed by the names of package variables. The requested name may have a
+// package qualifier, and may be "" if there is only one module.
 func Select[M any](modules map[string]M, variable string) (m M, err error) {
 	own := variable[strings.LastIndex(variable, ".")+1:]
 	names := slices.Sorted(maps.Keys(modules))

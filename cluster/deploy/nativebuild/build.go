@@ -45,8 +45,8 @@ type builder struct {
 	overlay map[string]string
 }
 
-// Build compiles a package directory, or a single Go file, for a GOOS/GOARCH. It returns the binary, which is in the
-// directory temp. Notices about omitted files are written to notes.
+// Build compiles a package directory, or a single Go file, for a GOOS/GOARCH. It writes the binary to the given
+// temporary directory and returns its path. The io.Writer receives notices about files that the build omits.
 func Build(ctx context.Context, source, platform, temp string, notes io.Writer) (binary string, err error) {
 	b := &builder{temp: temp, overlay: map[string]string{}}
 	if err := b.locate(source); err != nil {
@@ -80,7 +80,7 @@ func Build(ctx context.Context, source, platform, temp string, notes io.Writer) 
 	binary = filepath.Join(temp, "module")
 	args := []string{"-buildvcs=false", "-o", binary}
 	if !strings.Contains(settings.GOFLAGS, "-ldflags") {
-		// These flags speed up linking. Stack traces and profiles still have their symbols.
+		// Omit debug information to speed up linking. Stack traces and profiles still show function names.
 		args = append(args, "-ldflags=-s -w")
 	}
 	if _, err := b.run(ctx, "build", append(args, target)...); err != nil {
@@ -92,7 +92,8 @@ func Build(ctx context.Context, source, platform, temp string, notes io.Writer) 
 	return binary, nil
 }
 
-// locate finds the directory of the source. For a single file, it leaves out the directory's other Go files.
+// locate sets b.dir to the package directory. If the source is a single file, locate also excludes the directory's
+// other Go files from the build.
 func (b *builder) locate(source string) error {
 	info, err := os.Stat(source)
 	if err != nil {
@@ -151,8 +152,8 @@ func (b *builder) goCommand(ctx context.Context, args ...string) ([]byte, error)
 	return nil, errors.New(b.diagnostics(stderr.String()))
 }
 
-// diagnostics returns the output of the go command without package headings, and with the names of the user's files in
-// place of their rewritten copies.
+// diagnostics prepares the go command's output for the user. It removes package headings, and replaces the paths of
+// temporary overlay copies with those of the user's original files.
 func (b *builder) diagnostics(output string) string {
 	for file, content := range b.overlay {
 		if relative, err := filepath.Rel(b.dir, content); err == nil && content != "" {

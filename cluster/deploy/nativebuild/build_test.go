@@ -60,7 +60,8 @@ func TestLayouts(t *testing.T) {
 	const shop, vendored = "shop 1 3 3\n", "package shop\nimport _ \"" + mainPackage + "\"\n"
 	const broken = "package main\nimport _ \"" + library + "/rama\"\nfunc main() { x() }\n"
 	const cgo = "package shop\nimport \"C\"\nfunc sum() {}\n"
-	// The application uses v1.0.0 of dep. Package native imports a module that requires v1.1.0.
+	// These files create a version conflict. The application requires dep.test/dep v1.0.0, but the package rama/native,
+	// which the build adds, indirectly requires v1.1.0.
 	upgrade := map[string]string{
 		"app/go.mod": layout["app/go.mod"] + "require dep.test/dep v1.0.0\nreplace dep.test/dep => ../dep\n" +
 			"replace dep.test/gateway => ../gateway\n",
@@ -74,7 +75,7 @@ func TestLayouts(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		source string
-		change map[string]string // "" removes a file
+		change map[string]string // files to add or replace; empty content removes the file
 		vendor bool
 		want   string // the binary's output, or a part of the error
 	}{

@@ -14,7 +14,7 @@ const enableCgo = "set the environment variable CGO_ENABLED=1; the nodes then ne
 type cgoUse struct {
 	// files lists all files that import "C".
 	files []string
-	// unreplaced lists the cgo files in the user's own packages that have no fallback for builds without cgo.
+	// The unreplaced field lists the cgo files of those user packages that have no pure Go fallback.
 	unreplaced []string
 }
 
@@ -26,7 +26,8 @@ func (b *builder) findCgo(ctx context.Context) (use cgoUse) {
 	}
 	with := *b
 	with.env = append(slices.Clone(b.env), "CGO_ENABLED=1")
-	packages, _ := with.list(ctx, "-e", ".") // the build reports any errors
+	// Ignore errors here, because "go build" reports them later.
+	packages, _ := with.list(ctx, "-e", ".")
 	reached := map[string]bool{}
 	for n, p := range slices.Backward(packages) {
 		isUsers := reached[p.ImportPath] && p.Module != nil && p.Module.Path != library
@@ -48,9 +49,11 @@ func (b *builder) findCgo(ctx context.Context) (use cgoUse) {
 	return use
 }
 
-// hasFallback reports whether p, which was listed with cgo enabled, has files that are built only without cgo.
+// hasFallback reports whether a package has a pure Go fallback: files that are built only when cgo is disabled. The
+// argument must come from a "go list" run with cgo enabled.
 func (b *builder) hasFallback(ctx context.Context, p listedPackage) bool {
-	without, _ := b.list(ctx, "-e", p.ImportPath) // the build reports any errors
+	// Ignore errors here, because "go build" reports them later.
+	without, _ := b.list(ctx, "-e", p.ImportPath)
 	return len(without) > 0 && slices.ContainsFunc(without[len(without)-1].GoFiles, func(name string) bool {
 		return !slices.Contains(p.GoFiles, name)
 	})
@@ -75,7 +78,7 @@ func (u cgoUse) check() error {
 		"CGO_ENABLED=0", strings.Join(u.unreplaced, ", "), enableCgo)
 }
 
-// explain adds the omitted files to the error of a build.
+// explain appends a note to a build error that lists the files omitted because cgo is disabled.
 func (u cgoUse) explain(err error) error {
 	if len(u.files) == 0 {
 		return err

@@ -20,8 +20,9 @@ const (
 	importPrefix  = "ramaworkshop_"
 )
 
-// generate adds the generated code to the overlay, and returns the main package. One generated file is added to the
-// user's package, so that it can refer to unexported names.
+// generate creates the source code that turns the user's package into a worker binary, adds it to the build overlay,
+// and returns the package to build. One generated file is placed in the user's package, so that it can refer to
+// unexported names.
 func (b *builder) generate(packages []listedPackage) (target string, err error) {
 	root := packages[len(packages)-1]
 	var imports, variables, named, constants strings.Builder
@@ -85,8 +86,8 @@ func (b *builder) addOverlay(file string, content []byte) (err error) {
 	return err
 }
 
-// partOf reports whether package p belongs to the same application as the root package, and the root package may import
-// p.
+// partOf reports whether p is one of the application's own packages, as opposed to a dependency. It returns false for
+// an internal package that the root package may not import.
 func partOf(p, root listedPackage) bool {
 	below := func(path, parent string) bool { return strings.HasPrefix(path+"/", parent+"/") }
 	if p.Module == nil || !p.Module.Main || p.Module.Path == library && !below(p.ImportPath, root.ImportPath) {
@@ -99,7 +100,8 @@ func partOf(p, root listedPackage) bool {
 // packageDecls lists the package-level names that the generated code refers to.
 type packageDecls struct{ variables, types, constants []string }
 
-// scan returns the declarations of a package. It also removes a main function from the build, by renaming it.
+// scan returns the package-level declarations of a package. If the package has a main function, scan disables it in the
+// overlay, because the binary gets a generated one.
 func (b *builder) scan(p listedPackage) (d packageDecls, err error) {
 	specs := map[string]*ast.TypeSpec{}
 	for _, name := range slices.Concat(p.GoFiles, p.CgoFiles) {
@@ -111,7 +113,7 @@ func (b *builder) scan(p listedPackage) (d packageDecls, err error) {
 		fset := token.NewFileSet()
 		f, err := parser.ParseFile(fset, name, text, parser.SkipObjectResolution)
 		if err != nil {
-			continue // the compiler reports the error
+			continue // skip the file; the compiler will report its error
 		}
 		for _, decl := range f.Decls {
 			switch decl := decl.(type) {
@@ -133,7 +135,9 @@ func (b *builder) scan(p listedPackage) (d packageDecls, err error) {
 }
 
 func (d *packageDecls) add(decl *ast.GenDecl, specs map[string]*ast.TypeSpec) {
-	typed := false // tracked across specs, because a constant without a value inherits the previous type
+	// The flag carries over from one spec to the next, because a constant without a value inherits the previous
+	// constant's type.
+	typed := false
 	for _, spec := range decl.Specs {
 		switch spec := spec.(type) {
 		case *ast.TypeSpec:
@@ -150,7 +154,8 @@ func (d *packageDecls) add(decl *ast.GenDecl, specs map[string]*ast.TypeSpec) {
 				case decl.Tok == token.VAR:
 					d.variables = append(d.variables, name.Name)
 				case typed || n < len(spec.Values) && isString(spec.Values[n]):
-					// Untyped numeric constants are left out, because their values may not fit any Go type.
+					// Include only typed constants and strings. An untyped numeric constant may be too large for any Go
+					// type.
 					d.constants = append(d.constants, name.Name)
 				}
 			}
@@ -163,8 +168,9 @@ func isString(e ast.Expr) bool {
 	return ok && literal.Kind == token.STRING
 }
 
-// concrete reports whether a type is known to be neither generic nor an interface. Interfaces are excluded because some
-// can be used only as constraints. The function follows at most depth declarations.
+// concrete reports whether the named type is known to be neither generic nor an interface, so that generated code can
+// safely use it. (Some interfaces are valid only as constraints.) The depth argument limits how many definitions of the
+// form "type A B" are followed.
 func concrete(name string, specs map[string]*ast.TypeSpec, depth int) bool {
 	spec := specs[name]
 	if spec == nil {

@@ -48,7 +48,7 @@ type listedPackage struct {
 	}
 }
 
-// list returns the packages that args name, each after all packages that it depends on.
+// list runs "go list -deps" with the given arguments. In the result, each package follows its dependencies.
 func (b *builder) list(ctx context.Context, args ...string) (packages []listedPackage, err error) {
 	args = append([]string{"-deps", "-json=Dir,ImportPath,Name,GoFiles,CgoFiles,Imports,Module"}, args...)
 	out, err := b.run(ctx, "list", args...)
@@ -65,8 +65,9 @@ func (b *builder) list(ctx context.Context, args ...string) (packages []listedPa
 	return packages, nil
 }
 
-// resolve lists the packages of the source. It also configures the go command to find mainPackage and its dependencies.
-// A tidy go.mod lacks those dependencies, because the application does not import them.
+// resolve lists the user's package and its dependencies. It also makes the dependencies of rama/native, which the
+// generated code imports, available to the build. The user's go.mod normally lacks them, because the application does
+// not import rama/native.
 func (b *builder) resolve(ctx context.Context, s settings) ([]listedPackage, error) {
 	text, err := os.ReadFile(s.GOMOD)
 	if err != nil {
@@ -110,11 +111,11 @@ func (b *builder) resolve(ctx context.Context, s settings) ([]listedPackage, err
 	return packages, b.copyModule(mod, root)
 }
 
-// checkVersions returns an error if building the target would select different dependency versions than building the
-// user's own packages. It must be called after generate, because the go command considers the requirements of
-// mainPackage only if the main module imports that package.
+// checkVersions returns an error if adding the generated code would change the version of one of the application's
+// dependencies. It must be called after builder.generate, because the go command ignores the requirements of
+// rama/native until the generated code imports that package.
 func (b *builder) checkVersions(ctx context.Context, own []listedPackage, target string) error {
-	all, err := b.list(ctx, "-e", target) // the build reports errors in packages
+	all, err := b.list(ctx, "-e", target) // with -e, broken packages are left for "go build" to report
 	if err != nil {
 		return err
 	}
@@ -140,13 +141,14 @@ func (b *builder) checkVersions(ctx context.Context, own []listedPackage, target
 		strings.Join(changes, "\n  "), b.dir, strings.Join(upgrades, " "))
 }
 
-// isStub reports whether a directive replaces the library with stubs. A workshop folder has such stubs, which contain
-// only declarations, for use by editors.
+// isStub reports whether a go.mod directive replaces the ramaworkshop library with stubs. A learner's workshop folder
+// has declaration-only stubs for use by editors.
 func isStub(r *modfile.Replace) bool {
 	return r.Old.Path == library && strings.Contains(filepath.ToSlash(r.New.Path), ".ramaworkshop/stubs/")
 }
 
-// replaceStubs makes the build of a workshop folder use the source from which this program was built.
+// replaceStubs makes the build use the real ramaworkshop library instead of a workshop folder's declaration-only stubs.
+// It uses the source tree from which this program was built.
 func (b *builder) replaceStubs(mod *modfile.File) error {
 	_, file, _, _ := runtime.Caller(0)
 	root := filepath.Join(filepath.Dir(file), "..", "..", "..")
@@ -161,9 +163,9 @@ func (b *builder) replaceStubs(mod *modfile.File) error {
 	return b.copyModule(mod, root)
 }
 
-// copyModule makes the go command use a copy of go.mod, extended with the requirements of the library. root is the
-// library's directory. The go command could resolve the requirements itself, but would download other modules to rule
-// out ambiguous imports. go.sum is copied and extended too, so that no checksum database is needed.
+// copyModule makes the build use temporary copies of go.mod and go.sum, extended with the entries of the ramaworkshop
+// library in the given directory. If the go command had to add those entries itself, it would download unrelated
+// modules and query the checksum database.
 func (b *builder) copyModule(mod *modfile.File, root string) error {
 	text, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	if err != nil {
