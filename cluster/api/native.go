@@ -2,20 +2,10 @@ package api
 
 import (
 	"context"
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"net"
-	"net/netip"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
-
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/peer"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -79,41 +69,6 @@ type Inspected struct {
 	Failed   string          `json:"failed,omitempty"`
 	// Output is what the module's code has printed.
 	Output string `json:"output,omitempty"`
-}
-
-// SecretName is the name of a node's secret file. A node that does not use TLS lets a caller manage compiled modules
-// only if the caller can read this file. See Proof.
-const SecretName = "native-secret"
-
-// Proof returns a token with which a caller proves that it can read a node's secret file.
-//
-// The token is valid only for the address that the caller has connected to. Otherwise a fake server could obtain a
-// token from a caller and replay it to the real node.
-func Proof(secret []byte, node net.Addr) string {
-	address, _ := netip.ParseAddrPort(node.String()) // a TCP address always parses
-	mac := hmac.New(sha256.New, secret)
-	fmt.Fprint(mac, address.Addr().Unmap(), " ", address.Port())
-	return hex.EncodeToString(mac.Sum(nil))
-}
-
-// Prove returns the token that authorizes this process to manage compiled modules on the node (see Proof). A client
-// that uses TLS is authorized by its certificate, so it gets an empty token.
-func (c *Client) Prove(ctx context.Context) (string, error) {
-	if c.secure {
-		return "", nil
-	}
-	var node peer.Peer
-	file, err := call[string](ctx, c, "SecretFile", &Empty{}, grpc.Peer(&node))
-	if err != nil {
-		return "", err
-	}
-	secret, err := os.ReadFile(filepath.Join(filepath.Dir(file), SecretName))
-	if err != nil {
-		return "", &meta.Refusal{Kind: meta.ErrUnauthorized.Kind, Text: fmt.Sprintf("only the owner of the node at %s may "+
-			"manage compiled modules, and this user cannot read the node's secret (%v): run the command as the user that "+
-			"runs the node, or give the nodes certificates with --tls-dir", c.address, err)}
-	}
-	return Proof(secret, node.Addr), nil
 }
 
 // Peer returns a client of another node, with the same certificates. The caller closes it.

@@ -1,21 +1,14 @@
 package deploy
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
-	"sync"
-	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/backup"
-	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/inspect"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
-	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
 // Backup adds a backup of a running module to a directory. It fails if the directory belongs to another cluster.
@@ -103,152 +96,4 @@ func withMetadata(encoded json.RawMessage, metadata []byte) (json.RawMessage, er
 	}
 	args.After, args.Delete, args.Restore = metadata, nil, 0
 	return json.Marshal(args)
-}
-
-// Restore launches a module from a backup, and waits until the module runs. The caller must have verified the backup.
-// The Launched argument can override the backup's numbers of threads, workers and replicas, but not its number of
-// tasks.
-func (c *Cluster) Restore(
-	ctx context.Context, d *backup.Dir, b *backup.Manifest, l Launched, changes Changes,
-) (*meta.Module, error) {
-	threads := cmp.Or(l.Threads, b.Threads)
-	action := &meta.Restore{Instance: b.Instance, Options: b.Options, From: b.Cluster, Launch: meta.Launch{
-		Module: b.Module, Source: b.Source, Needs: b.Needs, Tasks: b.Tasks, Threads: threads,
-		Workers: cmp.Or(l.Workers, min(b.Workers, threads)), Replication: cmp.Or(l.Replication, b.Replication),
-	}}
-	m := &checkedModule{}
-	err := c.checkRestore(ctx, b)
-	if err == nil {
-		action.Settings, err = changes.apply(b.Settings)
-	}
-	if err == nil && (len(b.Needs) > 0 || b.Binary != nil || !changes.empty()) {
-		m, err = c.checkCode(ctx, d, b, action.Settings)
-	}
-	if err == nil {
-		err = c.checkOffsets(ctx, b)
-	}
-	if err == nil {
-		action.Args, err = withMetadata(b.Args, b.Metadata)
-	}
-	if err == nil {
-		action.Binary = m.binary
-		action.Nodes, err = m.nodes(ctx, c)
-	}
-	var launched meta.Answer
-	if err == nil {
-		launched, err = c.submit(ctx, action)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("restore %s: %w", b.Module, err)
-	}
-	return c.sendBackup(ctx, d, b, launched)
-}
-
-// checkRestore returns an error if the backup cannot be restored into this cluster.
-func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
-	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
-	if err != nil {
-		return err
-	}
-	if m := seen.State.Modules[b.Module]; m != nil && m.State != meta.Failed {
-		return fmt.Errorf(`the module already exists (state: %s). To replace its data with the backup, run "ramaworkshop `+
-			`destroy %s" first`, m.State, b.Module)
-	}
-	for _, name := range b.Needs {
-		if m := seen.State.Modules[name]; m == nil || m.State == meta.Failed || m.State == meta.Destroying {
-			return fmt.Errorf("the module depends on module %s, which is not running: restore %[1]s first", name)
-		}
-	}
-	return nil
-}
-
-// checkOffsets checks the other modules' depots that the backed-up module reads. It returns an error if the backup's
-// read position in one of them is beyond the depot's current end.
-func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err error) {
-	partitions := map[[2]string][]engine.Partition{}
-	for _, read := range b.Mirrors {
-		depot := [2]string{read.Module, read.Depot}
-		if partitions[depot] == nil {
-			if partitions[depot], err = c.Partitions(ctx, read.Module, read.Depot); err != nil {
-				return err
-			}
-		}
-		var p engine.Partition // a missing partition counts as empty
-		if read.Partition < len(partitions[depot]) {
-			p = partitions[depot][read.Partition]
-		}
-		if p.Err != nil {
-			return p.Err
-		}
-		if read.Offset > p.End {
-			return fmt.Errorf("the backup has read partition %d of depot %s in module %s up to offset %d, but that "+
-				"partition ends at offset %d, so new records would be skipped. Restore %[3]s from a backup that is newer "+
-				"than this one, or select an older backup of %[6]s with --id",
-				read.Partition, read.Depot, read.Module, read.Offset, p.End, b.Module)
-		}
-	}
-	return nil
-}
-
-// checkCode loads the module that a backup contains, and checks it against this cluster. The module must accept its
-// settings, the objects that it mirrors must exist, and the mirrored depots must be the same ones as when the backup
-// was taken. For a compiled module, checkCode also uploads the binary to the nodes.
-func (c *Cluster) checkCode(
-	ctx context.Context, d *backup.Dir, b *backup.Manifest, settings map[string]string,
-) (*checkedModule, error) {
-	var args meta.Args
-	err := json.Unmarshal(b.Args, &args)
-	if err != nil {
-		return nil, fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
-	}
-	code := &Code{Variable: args.Module}
-	if b.Binary != nil {
-		code.Executable, code.Platform = d.Binaries().Path(*b.Binary), b.Binary.Platform
-	} else if code.Source, err = bundle.Unpack(b.Source); err != nil {
-		return nil, err
-	}
-	return c.check(ctx, code, func(string) (*inspect.Check, error) {
-		return &inspect.Check{
-			Settings: settings, Tasks: b.Tasks, Threads: b.Threads, Workers: b.Workers, After: b.Metadata, Restore: true,
-		}, nil
-	})
-}
-
-// failureLimit is how long Restore waits, after a failed transfer, for the conductors to mark the launch as failed.
-// Without the wait, an immediate retry by the user would find the old launch still in progress.
-const failureLimit = 10 * time.Second
-
-// sendBackup waits until all workers of a launch are prepared, sends them the backup, and waits for the outcome of the
-// launch.
-func (c *Cluster) sendBackup(
-	ctx context.Context, d *backup.Dir, b *backup.Manifest, launched meta.Answer,
-) (*meta.Module, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	var sending sync.WaitGroup
-	var sendErr error
-	begun := false
-	m, err := c.Node().Settled(ctx, b.Module, launched, c.Seen, func(m *meta.Module) {
-		i := m.Now()
-		unprepared := func(w meta.Worker) bool { return w.State != meta.Prepared || w.Address == "" }
-		if begun || i == nil || i.Number != launched.Instance || slices.ContainsFunc(i.Workers, unprepared) {
-			return
-		}
-		begun = true
-		place := &client.Place{Instance: i.Number, Identity: client.Identity{Store: i.StoreID}}
-		for _, w := range i.Workers {
-			place.Workers = append(place.Workers, client.Worker{Address: w.Address})
-		}
-		sending.Go(func() {
-			if err := backup.Send(ctx, c.Workers(), d, b, place, i.Threads); err != nil && ctx.Err() == nil {
-				sendErr = err
-				time.AfterFunc(failureLimit, cancel)
-			}
-		})
-	})
-	cancel()
-	if sending.Wait(); sendErr != nil {
-		return nil, fmt.Errorf("restore %s: %w", b.Module, sendErr)
-	}
-	return m, err
 }

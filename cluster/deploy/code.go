@@ -6,12 +6,10 @@ import (
 	"io"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/inspect"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
-	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 )
 
@@ -23,43 +21,6 @@ type Code struct {
 	// Variable is the package variable that holds the module, or "" if the package has only one module.
 	Variable string
 	Settings Changes
-}
-
-// Changes are changes to the settings of a module.
-type Changes struct {
-	Set   map[string]string
-	Unset []string
-}
-
-func (c Changes) empty() bool { return len(c.Set)+len(c.Unset) == 0 }
-
-// apply returns the given settings with the changes applied. It does not modify its argument.
-func (c Changes) apply(current map[string]string) (map[string]string, error) {
-	if c.empty() {
-		return current, nil
-	}
-	next := map[string]string{}
-	maps.Copy(next, current)
-	for _, key := range c.Unset {
-		if _, ok := current[key]; !ok {
-			return nil, fmt.Errorf("--unset %s: the module has no such setting%s", key,
-				suggest(key, slices.Sorted(maps.Keys(current)), "its settings are"))
-		}
-		delete(next, key)
-	}
-	maps.Copy(next, c.Set)
-	return next, meta.Deployment{Settings: next}.Check()
-}
-
-// suggest returns a hint to append to the error for an unknown setting key: either "did you mean ...?" or a list of the
-// known keys. The last argument is the phrase that introduces the list.
-func suggest(key string, known []string, list string) string {
-	if like := near.Name(key, known); like != "" {
-		return fmt.Sprintf("; did you mean %s?", like)
-	} else if len(known) > 0 {
-		return fmt.Sprintf("; %s %s", list, strings.Join(known, ", "))
-	}
-	return ""
 }
 
 // checkedModule is a module that has passed its checks and is ready to be submitted.

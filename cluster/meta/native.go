@@ -3,7 +3,6 @@ package meta
 import (
 	"regexp"
 	"slices"
-	"unicode/utf8"
 )
 
 // Binary identifies the executable of a compiled module. The nodes store the file itself, outside the Raft log.
@@ -41,34 +40,6 @@ func DeploymentOf(a Action) Deployment {
 }
 
 func (d Deployment) deployment() Deployment { return d }
-
-// maxSettingsBytes limits the total size of the keys and values in a module's settings.
-const maxSettingsBytes = 64 << 10
-
-var settingKey = regexp.MustCompile(`^[A-Za-z0-9][\w.-]*$`)
-
-// Check validates the settings and the description of the binary.
-func (d Deployment) Check() error {
-	if d.Binary != nil && (!ValidHash(d.Binary.Hash) || d.Binary.Size <= 0) {
-		return refuse(ErrSource, "invalid binary: expected a SHA-256 in hexadecimal and a positive size")
-	}
-	size := 0
-	var invalid []string
-	for key, v := range d.Settings {
-		if size += len(key) + len(v); !settingKey.MatchString(key) || !utf8.ValidString(v) {
-			invalid = append(invalid, key)
-		}
-	}
-	switch {
-	case invalid != nil:
-		return refuse(ErrSource, "invalid setting %.100q: a key consists of letters, digits, periods, hyphens and "+
-			"underscores, and a value must be valid UTF-8", slices.Min(invalid))
-	case size > maxSettingsBytes:
-		return refuse(ErrSource, "the settings have %d bytes, but the limit is %d because every conductor stores a copy",
-			size, maxSettingsBytes)
-	}
-	return nil
-}
 
 // Deployments yields the Deployment of each of the module's instances, including the previous instance that is kept for
 // a rollback.

@@ -2,7 +2,6 @@ package meta
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"regexp"
@@ -262,46 +261,5 @@ func (k *SetMetadata) apply(d *draft) (uint64, error) {
 			k.Version)
 	}
 	m.Metadata = ModuleMetadata{k.Version + 1, k.Bytes}
-	return 0, nil
-}
-
-// SetOption sets a dynamic option. Target names a depot or topology, or is "" for the whole module.
-type SetOption struct {
-	Module string          `json:"module"`
-	Target string          `json:"target,omitempty"`
-	Name   string          `json:"name"`
-	Value  json.RawMessage `json:"value"`
-}
-
-// Note is an Action that only adds an entry to the operation log. It records an operation that a client performed
-// directly on the workers, such as pausing a topology.
-type Note struct {
-	Module string `json:"module"`
-	What   string `json:"what"`
-}
-
-// maxNoteBytes is the length in bytes to which a note is truncated.
-const maxNoteBytes = 500
-
-func (n *Note) apply(d *draft) (uint64, error) {
-	if _, err := d.edit(n.Module); err != nil {
-		return 0, err
-	}
-	d.logFinished(n.Module, strings.ToValidUTF8(n.What[:min(len(n.What), maxNoteBytes)], ""))
-	return 0, nil
-}
-
-func (o *SetOption) apply(d *draft) (uint64, error) {
-	m, err := d.edit(o.Module)
-	if err != nil {
-		return 0, err
-	}
-	m.Options = slices.DeleteFunc(m.Options, func(old Option) bool { return old.Target == o.Target && old.Name == o.Name })
-	m.Options = append(m.Options, Option{o.Target, o.Name, o.Value})
-	what := o.Name
-	if o.Target != "" {
-		what = o.Target + " " + o.Name
-	}
-	d.logFinished(o.Module, fmt.Sprintf("set option %s to %s", what, o.Value))
 	return 0, nil
 }

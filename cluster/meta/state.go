@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/placement"
@@ -123,41 +122,10 @@ type Assignment struct {
 	Epoch uint64 `json:"epoch"`
 }
 
-// Option is a dynamic option that was set while a module was running. Target names a depot or topology, or is "" for
-// the whole module.
-type Option struct {
-	Target string          `json:"target,omitempty"`
-	Name   string          `json:"name"`
-	Value  json.RawMessage `json:"value"`
-}
-
 // ModuleMetadata is the engine's description of a module's stored data: the numbers and schemas of its objects.
 type ModuleMetadata struct {
 	Version uint64 `json:"version"`
 	Bytes   []byte `json:"bytes,omitempty"`
-}
-
-// Operation is an entry in the cluster's operation log.
-type Operation struct {
-	Number uint64     `json:"number"`
-	At     time.Time  `json:"at"`
-	By     string     `json:"by"`
-	What   string     `json:"what"`
-	Module string     `json:"module"` // "" for a cluster-wide operation
-	Ended  *time.Time `json:"ended,omitempty"`
-	Failed string     `json:"failed,omitempty"` // the reason, if the operation failed
-	// SameSource is set if the operation is an update that did not change the module's source code.
-	SameSource bool `json:"same_source,omitempty"`
-	// Completed applies to operations that add replicas. It is set once the new replicas have joined their groups, and
-	// the Ended field is then updated to that time.
-	Completed bool `json:"completed,omitempty"`
-}
-
-// Requested reports whether the operation has requested new replicas that have not joined their groups yet. The Ended
-// field cannot be used to tell, because it is set when the request is made, before the replicas have copied any data.
-func (o Operation) Requested() bool {
-	verbs := []string{"replace the ", "move replicas ", "rebuild "}
-	return !o.Completed && slices.ContainsFunc(verbs, func(verb string) bool { return strings.HasPrefix(o.What, verb) })
 }
 
 // A Done entry records the result of an applied command.
@@ -176,10 +144,7 @@ type Answer struct {
 	Operation uint64 `json:"operation,omitempty"`
 }
 
-const (
-	maxLogEntries = 1000
-	longestDone   = 500
-)
+const longestDone = 500
 
 // Source returns the source with the given hash, or nil if no instance refers to it.
 func (s *State) Source(hash string) []byte { return s.sources[hash] }
@@ -254,44 +219,6 @@ func (d *draft) edit(name string) (*Module, error) {
 	}
 	d.Modules[name] = &c
 	return &c, nil
-}
-
-// begin adds an operation to the log.
-func (d *draft) begin(module, what string) {
-	log := d.Log[max(0, len(d.Log)+1-maxLogEntries):]
-	d.operation = 1
-	if len(log) > 0 {
-		d.operation = log[len(log)-1].Number + 1
-	}
-	d.Log = append(slices.Clone(log), Operation{Number: d.operation, At: d.at, By: d.by, What: what, Module: module})
-}
-
-// logFinished adds an already finished operation to the log.
-func (d *draft) logFinished(module, what string) {
-	d.begin(module, what)
-	d.Log[len(d.Log)-1].Ended = &d.at
-}
-
-// end records the outcome of the module's operation in progress.
-func (d *draft) end(module, failed string) {
-	for i := len(d.Log) - 1; i >= 0; i-- {
-		if o := d.Log[i]; o.Module == module && o.Ended == nil {
-			o.Ended, o.Failed = &d.at, failed
-			d.Log = slices.Clone(d.Log)
-			d.Log[i] = o
-			return
-		}
-	}
-}
-
-// complete sets Operation.Completed in the module's log entries that were waiting for new replicas.
-func (d *draft) complete(module string) {
-	d.Log = slices.Clone(d.Log)
-	for n := range d.Log {
-		if o := &d.Log[n]; o.Module == module && o.Requested() {
-			o.Completed, o.Ended = true, &d.at
-		}
-	}
 }
 
 // keepSource stores a source and returns its hash.

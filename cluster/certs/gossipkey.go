@@ -1,0 +1,38 @@
+package certs
+
+import (
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// Gossip returns the gossip encryption key. The second argument is the value of the --encrypt flag. If it is empty, the
+// key is read from dir.
+func Gossip(dir, given string) ([]byte, error) {
+	from := "the --encrypt key"
+	if given == "" && dir != "" {
+		from = filepath.Join(dir, GossipKey)
+		b, err := os.ReadFile(from)
+		if errors.Is(err, fs.ErrPermission) {
+			return nil, permissionError(err)
+		}
+		if err != nil {
+			return nil, fmt.Errorf(`%w: every node needs the gossip key that "ramaworkshop tls init" created. Copy the key `+
+				"file to this node, or pass the key with --encrypt", err)
+		}
+		given = strings.TrimSpace(string(b))
+	}
+	if given == "" && dir == "" {
+		return nil, nil
+	}
+	key, err := base64.StdEncoding.DecodeString(given)
+	if err != nil || len(key) != 16 && len(key) != 24 && len(key) != 32 { // never include the key in the error
+		return nil, fmt.Errorf(`%s must be 16, 24 or 32 bytes, encoded in base64: copy the key from another node. For a new `+
+			`cluster, generate a key with "head -c 32 /dev/urandom | base64"`, from)
+	}
+	return key, nil
+}

@@ -1,0 +1,51 @@
+package client
+
+import (
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/trace"
+)
+
+// Greeting is the JSON handshake that a process sends when it opens a link to a worker.
+type Greeting struct {
+	// Wire is the caller's version of the message format (task.WireVersion).
+	Wire int `json:"wire"`
+	// Catalog is the newest format in which the client can read a module's catalog (the description of its objects). 0
+	// means the original format.
+	Catalog  int    `json:"catalog,omitempty"`
+	Module   string `json:"module"`
+	Instance uint64 `json:"instance"`
+	// Identity identifies the instance that the caller wants to reach.
+	Identity
+	// Worker and Sum are set only if the caller is another worker of the same instance. They are the caller's worker
+	// number and the checksum of its program.
+	Worker *int   `json:"worker,omitempty"`
+	Sum    uint64 `json:"sum,omitempty"`
+	// Metadata requests only the module's metadata.
+	Metadata bool `json:"kept,omitempty"`
+	// Busy requests only a report of the worker's blocked task threads.
+	Busy bool `json:"busy,omitempty"`
+	// Telemetry requests only the worker's metrics, as a telemetry.Worker.
+	Telemetry bool `json:"telemetry,omitempty"`
+	// Trace requests only the trace of a record. The zero Record requests the latest traces.
+	Trace *trace.Record `json:"trace,omitempty"`
+	// Profile requests only a profile of the worker's process, and names the kind of profile. The Lasts field is the
+	// sampling duration.
+	Profile string        `json:"profile,omitempty"`
+	Lasts   time.Duration `json:"lasts,omitempty"`
+	// Copy requests the data of the listed tasks, which the calling worker is taking over.
+	Copy []int `json:"copy,omitempty"`
+	// CopyFor accompanies Copy. It is the instance number of the calling worker.
+	CopyFor uint64 `json:"copy_for,omitempty"`
+	// CopyVerified accompanies Copy. It requests extra messages with which the caller can verify the copied data.
+	CopyVerified bool `json:"copy_verified,omitempty"`
+	// Check requests only a verification of the data. See AskCheck.
+	Check *Check `json:"check,omitempty"`
+	// Backup and Restore request that the link be used for a backup or a restore. See package backup.
+	Backup  bool `json:"backup,omitempty"`
+	Restore bool `json:"restore,omitempty"`
+	// Replica is the caller's replica ID, if the caller is a replica. Subscribe asks the receiving replica to send an
+	// Announcement whenever it starts or stops serving as leader.
+	Replica   uint64 `json:"replica,omitempty"`
+	Subscribe bool   `json:"subscribe,omitempty"`
+}

@@ -1,0 +1,85 @@
+package deploy
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+)
+
+// Scale changes a module's numbers of threads, workers and replicas, and waits for the result. A count of 0 keeps the
+// current value.
+func (c *Cluster) Scale(ctx context.Context, module string, l Launched) (*meta.Module, error) {
+	return c.scale(ctx, module, l, "")
+}
+
+// scale is like Scale, but places no workers on the node that the avoid argument names.
+func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid string) (*meta.Module, error) {
+	m, err := c.awaitAllWorkers(ctx, module)
+	if err != nil {
+		return nil, err
+	}
+	scale := &meta.Scale{Module: module, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication}
+	// Fetch the module's metadata from the current workers, for use by the new ones. Skip this if the module is not
+	// serving, because the conductors will reject the Scale command anyway.
+	if now := m.Now(); now != nil && m.State == meta.Running && now.Serves() {
+		var args meta.Args
+		if err := json.Unmarshal(now.Args, &args); err != nil {
+			return nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", module, err)
+		}
+		args.Delete = nil
+		soon, cancel := context.WithTimeout(ctx, restartTimeout)
+		args.After, err = c.ModuleMetadata(soon, module)
+		cancel()
+		if err == nil {
+			scale.Args, err = json.Marshal(args)
+		} else if m, err = c.awaitAllWorkers(ctx, module); err == nil && m.Now() != nil && m.Now().Serves() {
+			err = fmt.Errorf("scale %s: the module's workers are not responding; retry the command", module)
+		} // if the workers have stopped meanwhile, let the conductors reject the command
+		if err != nil {
+			return nil, err
+		}
+	}
+	if scale.Nodes, err = c.Node().Supervisors(ctx); err != nil {
+		return nil, err
+	}
+	scale.Nodes = slices.DeleteFunc(scale.Nodes, func(n string) bool { return n == avoid })
+	if now := m.Now(); now != nil && cmp.Or(l.Replication, now.Replication) > 1 {
+		return c.do(ctx, module, &meta.ScaleReplicated{Scale: *scale})
+	}
+	return c.do(ctx, module, scale)
+}
+
+// restartTimeout is how long Scale waits for a module's workers to be running before it proceeds. They may still be
+// restarting, for example after a previous Scale failed.
+const restartTimeout = 10 * time.Second
+
+// awaitAllWorkers waits until all workers of a module are running and returns the module. On timeout, it returns the
+// module in its current state.
+func (c *Cluster) awaitAllWorkers(ctx context.Context, module string) (*meta.Module, error) {
+	soon, cancel := context.WithTimeout(ctx, restartTimeout)
+	defer cancel()
+	q := api.StateQuery{Fresh: true}
+	for {
+		seen, err := c.Node().State(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		m, err := seen.State.Module(module)
+		now := (*meta.Instance)(nil)
+		if err == nil {
+			now = m.Now()
+		}
+		if now == nil || m.State != meta.Running || now.Serves() || soon.Err() != nil {
+			return m, err
+		}
+		if _, err := c.Node().Newer(soon, api.StateQuery{After: seen.State.Version}); err != nil && ctx.Err() != nil {
+			return nil, err
+		}
+	}
+}
