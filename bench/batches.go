@@ -156,13 +156,13 @@ func countPlain(lines []string) (float64, error) {
 	return float64(len(lines)*lineWords) / time.Since(start).Seconds(), nil
 }
 
-// sums returns a module that adds up the numbers of a depot into a total on one task. The body argument is the dataflow
-// that adds the numbers, either once per microbatch or one at a time.
+// sums returns a module that adds up the numbers in a depot. The body argument is the dataflow that writes the total to
+// the global PState $$sum.
 func sums(body ...Stmt) *ModuleDef {
 	return Module("Sums", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
-		// Disable the wait for new records between microbatches. The default wait is longer than a small Batch takes to
-		// run, so it would hide the cost of the Batch.
+		// Do not pause between microbatches to wait for new records. With small inputs, the default pause would
+		// dominate the measured time.
 		setup.SetOption("mb", "topology.microbatch.poll.new.data.frequency.millis", 0)
 		mb := topologies.Microbatch("mb")
 		mb.DeclarePState("$$sum", Long, Global)

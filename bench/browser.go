@@ -84,8 +84,8 @@ func openBrowser(path string) (b *browser, err error) {
 	if err == nil {
 		b.server = server
 	}
-	// Close the pipe ends that the browser has inherited. A reader never gets EOF while this process keeps a write end
-	// open.
+	// Close this process's copies of the pipe ends that the browser has inherited. Otherwise, reads from the pipe would
+	// not return EOF when the browser exits.
 	if err := errors.Join(err, told.Close(), answers.Close()); err != nil {
 		return b, err
 	}

@@ -37,7 +37,7 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// WorkerArg makes this program run as a worker when it is the only argument.
+// WorkerArg is the command-line argument that starts this program as a worker process. It must be the only argument.
 const WorkerArg = "cluster-worker"
 
 // deployed starts a node in this process, runs the module in separate worker processes, and returns a client.

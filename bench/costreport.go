@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// costReport measures how long after the verdict the cost report appears, for every exercise that has one. It times an
-// exercise's first report, which also has to measure the reference solution.
+// costReport measures the delay between an exercise's verdict and its cost report, for every exercise that has a cost
+// report. The delay includes the one-time work of measuring the reference solution.
 func costReport(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "cost-report", Unit: "ms", AtMost: 1000, Peer: "grading the same file",

@@ -22,7 +22,8 @@ const (
 	busyLoop = `while kill -0 "$PPID"; do :; done`
 )
 
-// falseElections counts the term changes of healthy replicas that compete with two busy loops for the CPU.
+// falseElections counts unnecessary Raft elections, which occur although no replica has failed. To provoke them, it
+// runs two busy loops that compete with the replicas for the CPU.
 func (s replicationSize) falseElections(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "false-elections", Unit: termChanges,
@@ -55,8 +56,8 @@ func (s replicationSize) falseElections(ctx context.Context) (Figure, error) {
 	return f, err
 }
 
-// termsAfterKill kills a leader, waits for the election, and returns the increase in the sum of the Raft terms. The
-// caller passes the previous sum. A positive result shows that the benchmark can detect an election.
+// termsAfterKill shows that the benchmark can detect an election. It kills a leader, waits for the election, and
+// returns how much the sum of the Raft terms has grown. The last argument is the sum before the kill.
 func (c *nodeCluster) termsAfterKill(ctx context.Context, before uint64) (float64, error) {
 	all, err := c.replicas(ctx, "Words", 0)
 	if err != nil {
@@ -98,8 +99,8 @@ func (c *nodeCluster) terms(ctx context.Context) (sum uint64, err error) {
 	return sum, err
 }
 
-// withBusyLoops calls run while the given number of processes execute busy loops. It uses processes because busy
-// goroutines would starve the nodes, which run in this process.
+// withBusyLoops calls the run function while count child processes keep the CPU busy. Busy goroutines would not work,
+// because they would starve the cluster's nodes, which run in this process.
 func withBusyLoops(count int, run func() error) (err error) {
 	for range count {
 		loop, failed := startChild(exec.Command("sh", "-c", busyLoop))

@@ -21,8 +21,8 @@ var waitingTimes = []string{
 // Check that every figure has a baseline, and that only the figures in waitingTimes have an absolute target. Running
 // the benchmarks takes many minutes, so the test inspects the Figure literals in the source instead.
 func TestEveryFigureHasABaseline(t *testing.T) {
-	// Mark these figures as seen in advance, because their names are computed at run time and cannot be read from the
-	// literals. The literals are still checked, under the name "".
+	// Collect the names of all figures, to check later that every benchmark has a figure. Start with the names that are
+	// computed at run time, because the test cannot find those in the source.
 	seen := []string{"cluster-1", "cluster-2", "tpcc", "tpcc-tcp", "tpcc-40"}
 	for _, b := range growths {
 		seen = append(seen, b.Name)

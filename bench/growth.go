@@ -14,9 +14,9 @@ var growths = slices.Concat(growthOfRows, growthOfValues, growthOfTasks, growthO
 type growth struct {
 	name, what   string
 	small, large int
-	// minRatio is the minimum ratio of the rate at the large size to the rate at the small size. It
-	// is about 1 for a constant-time operation. For work that grows with n, the rate is per
-	// element.
+	// minRatio is the target: the rate at the large size, divided by the rate at the small size, must be at least
+	// minRatio. A constant-time operation has a ratio of about 1. Operations that process all the data report their
+	// rate per element.
 	minRatio float64
 	// The open function prepares the data for one size. Each call of the returned op counts as n operations. The
 	// returned end function releases the resources.

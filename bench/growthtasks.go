@@ -50,8 +50,8 @@ func appends(
 		}}
 }
 
-// wide returns a function that launches a module with n depots. The module counts their records, either in one topology
-// per depot or in a single topology.
+// wide returns a function that launches a module that counts the records of n depots. If the topologies argument is 0,
+// each depot gets its own topology. Otherwise, all depots share one topology.
 func wide(topologies int) func(ctx context.Context, c *Cluster, n int) (func(), error) {
 	return func(ctx context.Context, c *Cluster, n int) (func(), error) {
 		return nil, c.Launch(ctx, Module("M", func(setup *Setup, ts *Topologies) {
@@ -93,7 +93,7 @@ func manyModules(ctx context.Context, c *Cluster, n int) (func(), error) {
 	return nil, c.Launch(ctx, one("M"), Launch{Tasks: 1})
 }
 
-// manyOpen appends n records, and blocks the processing of every second record.
+// manyOpen leaves many records in progress: it appends n records, and the topology blocks on half of them.
 func manyOpen(ctx context.Context, c *Cluster, n int) (func(), error) {
 	done := make(chan struct{})
 	wait := func(context.Context) int { <-done; return 0 }
@@ -104,7 +104,7 @@ func manyOpen(ctx context.Context, c *Cluster, n int) (func(), error) {
 	}))
 }
 
-// manyFailing appends n records. The processing of every second record fails on each retry.
+// manyFailing keeps a topology busy with retries: it appends n records, half of which fail on every attempt.
 func manyFailing(ctx context.Context, c *Cluster, n int) (func(), error) {
 	m := Module("M", func(setup *Setup, ts *Topologies) {
 		setup.SetOption("t", "topology.max.retries", 0)
@@ -118,7 +118,8 @@ func manyFailing(ctx context.Context, c *Cluster, n int) (func(), error) {
 	}))
 }
 
-// between appends n records. It alternates between a record that the given function appends and an ordinary record.
+// between appends n records in pairs. The callback appends the first record of each pair, and the second is an ordinary
+// record.
 func between(ctx context.Context, c *Cluster, n int, other func(d *Depot) error) error {
 	d := c.Depot("M", "*in0")
 	for range n / 2 {

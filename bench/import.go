@@ -66,8 +66,8 @@ func importLines(ctx context.Context, c *client.Opened, lines []byte, n int) (fl
 	return float64(n) / time.Since(start).Seconds(), err
 }
 
-// transferMemory measures the peak memory of the append and export commands on JSON Lines of roughly the given size in
-// bytes. Both commands stream their data, so they should need about as much memory as for a tenth of the data.
+// transferMemory returns a benchmark of the peak memory that the append and export commands use for about size bytes of
+// JSON Lines. Both commands stream their data, so their memory use should not grow with its size.
 func transferMemory(size int) func(context.Context) (Figure, error) {
 	return func(ctx context.Context) (Figure, error) {
 		f := Figure{
@@ -125,8 +125,8 @@ func (n *byteCounter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// commandMemory runs this program with arguments, and returns its peak memory in MB. It polls, because the maximum that
-// wait4 reports includes the memory of the parent.
+// commandMemory runs this program as a child process, and returns the child's peak memory in MB. It polls /proc,
+// because the peak that the wait4 system call reports includes the parent's memory.
 func commandMemory(ctx context.Context, stdin io.Reader, stdout io.Writer, args ...string) (peak float64, err error) {
 	exe, err := os.Executable()
 	if err != nil {

@@ -90,7 +90,9 @@ func monitored(ctx context.Context) (f Figure, err error) {
 	for i := range 5 {
 		var rate [2]float64
 		for n := range 2 {
-			with := (i+n)%2 == 0 // alternate the order, because the second run has more data
+			// Alternate whether the run with monitoring comes first or second, because the second run starts with more
+			// stored data.
+			with := (i+n)%2 == 0
 			if with {
 				if _, err := to.Launch(ctx, monitoring.Source(), monitoring.Module, one); err != nil {
 					return f, err

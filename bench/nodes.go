@@ -89,15 +89,16 @@ func (c *nodeCluster) close() (err error) {
 	return errors.Join(err, errors.Join(errs...))
 }
 
-// replicaProcess is a running replica. term is 0 for a follower.
+// replicaProcess is a running replica. The term field is its Raft term if it is a leader, and 0 otherwise.
 type replicaProcess struct {
 	pid  int
 	term uint64
 }
 
-// replicas returns the replica processes of a module, once all replicas are serving and every worker has a leader. It
-// also waits, for at most the balance duration, until each worker's preferred replica is the leader. A later leadership
-// transfer would disturb the measurement.
+// replicas returns the replica processes of a module, once all replicas are serving and every worker has a leader.
+//
+// Leadership eventually moves to each worker's preferred replica, which would disturb a measurement, so replicas also
+// waits for that move. The balance argument is the timeout for this second wait.
 func (c *nodeCluster) replicas(
 	ctx context.Context, module string, balance time.Duration,
 ) (all []replicaProcess, err error) {

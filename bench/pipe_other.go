@@ -7,6 +7,6 @@ import (
 	"os"
 )
 
-// waits always fails on non-Unix systems, where a child cannot inherit extra pipes. On Unix, it puts a pipe into
-// blocking mode.
+// waits is a stub that always fails. The Unix version prepares an extra pipe for a child process, but on other systems
+// a child cannot inherit extra pipes.
 func waits(*os.File) error { return errors.ErrUnsupported }

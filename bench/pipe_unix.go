@@ -7,5 +7,6 @@ import (
 	"syscall"
 )
 
-// waits puts a pipe end into blocking mode, which programs not written in Go expect.
+// waits puts one end of a pipe into blocking mode, because child processes that are not written in Go expect blocking
+// I/O.
 func waits(end *os.File) error { return syscall.SetNonblock(int(end.Fd()), false) }

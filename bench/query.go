@@ -124,7 +124,7 @@ func selectOutside(ctx context.Context) (f Figure, err error) {
 		return f, err
 	}
 	const count, requests = 10, 2000
-	keys := make([]string, 1000) // the words that flood appends
+	keys := make([]string, 1000) // the keys to select; the flood function stores them
 	for i := range keys {
 		keys[i] = fmt.Sprint("word-", i)
 	}

@@ -61,7 +61,7 @@ func (s replicationSize) replicaIdle(ctx context.Context) (Figure, error) {
 	return f, err
 }
 
-// cpuShares returns the percentage of one core that each process uses during the next period.
+// cpuShares observes the processes for the given period, and returns the CPU use of each as a percentage of one core.
 func cpuShares(ctx context.Context, processes []replicaProcess, period time.Duration) (shares []float64, err error) {
 	began := time.Now()
 	before := make([]time.Duration, len(processes))

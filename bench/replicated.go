@@ -104,8 +104,8 @@ func (c *todoCluster) connect(context.Context) (todoConn, error) {
 
 func (c *todoCluster) stop() error { return c.close() }
 
-// todoReplicated compares the to-do app at factor 3 with PostgreSQL. Both acknowledge when two of three copies are
-// durable.
+// todoReplicated compares the throughput of the to-do app at replication factor 3 with that of replicated PostgreSQL.
+// Both systems acknowledge a write when two of its three copies are durable.
 func (s replicationSize) todoReplicated(ctx context.Context) (f Figure, err error) {
 	f = Figure{
 		Name: "todo-replicated", Unit: "/s", AtLeast: 2,

@@ -55,7 +55,8 @@ func timeSaves(ctx context.Context, g *program.Grader, all []*exercises.Exercise
 		var searches atomic.Bool
 		for i := range times {
 			text := fmt.Appendf(slices.Clone(e.Solution), "\n// save %d\n", i)
-			// Give the grader's next child process time to start. A learner would not save again any sooner.
+			// Pause between saves, as a learner would. The grader uses this time to start the child process for its
+			// next job.
 			time.Sleep(150 * time.Millisecond)
 			start := time.Now()
 			if err := os.WriteFile(folder.File(e), text, 0o644); err != nil {

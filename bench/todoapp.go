@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// The commands of the to-do application. The depot stores them, so they also serve as its events.
+// These types are the commands that clients of the to-do app append to its depot.
 type (
 	AddItem struct {
 		List, Item int64
@@ -25,8 +25,8 @@ type (
 	}
 )
 
-// todoApp stores the lists. A command changes an item and increments the list's version, which the
-// ack returns.
+// todoApp is a module that stores to-do lists. Each command changes one item and increments the list's version number.
+// The client receives the new version number in the ack.
 var todoApp = Module("TodoApp", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*commands", HashBy("list"))
 	s := topologies.Stream("todo")

@@ -10,9 +10,8 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 )
 
-// postgresConn is a session on the benchmark's own server, which needs neither a password nor TLS. To keep the build
-// short, it uses pgx's low-level protocol package instead of pgconn. pgconn imports pgtype, which takes longer to
-// compile than Pebble's main package.
+// postgresConn is a minimal client for the benchmark's own PostgreSQL server, without passwords or TLS. It uses pgx's
+// low-level protocol package, because the full client (pgconn) is slow to compile.
 type postgresConn struct {
 	socket net.Conn
 	front  *pgproto3.Frontend

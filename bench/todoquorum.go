@@ -38,7 +38,7 @@ func (q *postgresQuorum) start(ctx context.Context, dir string) error {
 		if err != nil {
 			return err
 		}
-		// The primary knows a standby by its cluster_name.
+		// Set cluster_name, because the primary uses that setting to identify the standby.
 		standby := &postgres{bin: q.bin, settings: []string{"cluster_name=" + name, "hot_standby=off"}}
 		if err := standby.serve(dir, data); err != nil {
 			return err
@@ -65,8 +65,8 @@ func (q *postgresQuorum) checkStreaming(ctx context.Context) error {
 	return err
 }
 
-// verify checks that a commit needs exactly one standby. It stops the standbys, so the servers cannot be used
-// afterward.
+// verify checks that commits succeed with one standby running, and block with none. It stops both standbys, so call it
+// last.
 func (q *postgresQuorum) verify(ctx context.Context) error {
 	if err := q.checkStreaming(ctx); err != nil {
 		return err
@@ -90,7 +90,8 @@ func (q *postgresQuorum) commit(ctx context.Context) error {
 	return err
 }
 
-// checkCommitBlocks returns an error unless a commit waits for a standby. No standby may be running.
+// checkCommitBlocks checks that a commit blocks while no standby can confirm it. The caller must first stop all
+// standbys.
 func (q *postgresQuorum) checkCommitBlocks(ctx context.Context) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)

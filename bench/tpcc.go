@@ -25,7 +25,7 @@ type tpccBenchmark struct {
 	name    string
 	scale   tpcc.Scale
 	remote  bool // the module runs in a worker process
-	perCPU  bool // the figure counts CPU-seconds instead of seconds
+	perCPU  bool // report transactions per CPU-second, not per second
 	atLeast float64
 	round   time.Duration
 }
@@ -38,8 +38,8 @@ const (
 // tpccSystem is a loaded database and its clients.
 type tpccSystem struct {
 	execute []func(context.Context, any) (int64, error) // one function for each client
-	// The idle channel holds the TPC-C terminals that no client is using. Clients take them in turn, so all warehouses
-	// are used even if there are few clients.
+	// The idle channel is a queue of the unused TPC-C terminals (transaction generators). Clients rotate through the
+	// terminals, so that even a few clients cover all warehouses.
 	idle chan *tpcc.Terminal
 
 	// The totals since the last reset.
@@ -72,7 +72,9 @@ func (s *tpccSystem) run(ctx context.Context, clients int, d time.Duration) erro
 	}
 	all.Wait()
 	s.elapsed += time.Since(began)
-	settleCPU(d) // flushes and compactions must not slow down the other system's round
+	// Wait for background flushes and compactions to finish, so that they do not slow down the system that is measured
+	// next.
+	settleCPU(d)
 	s.cpu += machineCPU() - cpu
 	return cmp.Or(errs...)
 }
@@ -204,8 +206,9 @@ func sameResults(ctx context.Context, ours, peer *tpccSystem) error {
 	return nil
 }
 
-// compare warms up both systems, finds the number of connections at which PostgreSQL is fastest, and runs alternating
-// rounds. It reports totals, because a median would ignore the rounds in which compactions run.
+// compare measures the engine and PostgreSQL in alternating rounds. It first warms up both, and finds the number of
+// connections at which PostgreSQL is fastest. The result covers all rounds, because a median would hide the slow rounds
+// in which compactions run.
 func (b tpccBenchmark) compare(ctx context.Context, f *Figure, ours, peer *tpccSystem) error {
 	if err := errors.Join(ours.run(ctx, tpccClients, b.round), peer.run(ctx, tpccClients, b.round)); err != nil {
 		return err
@@ -213,7 +216,8 @@ func (b tpccBenchmark) compare(ctx context.Context, f *Figure, ours, peer *tpccS
 	peer.reset()
 	connections, best := 0, -1.0
 	for n := 4; n <= tpccClients; n *= 2 {
-		// The engine runs too, so that both systems have the same time to fill their caches.
+		// Only PostgreSQL is being tuned here, but run the engine too, so that both systems have the same time to fill
+		// their caches.
 		if err := errors.Join(ours.run(ctx, tpccClients, b.round/2), peer.run(ctx, n, b.round/2)); err != nil {
 			return err
 		}

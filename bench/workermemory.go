@@ -22,7 +22,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// documentsSource stores each document in a depot and in a subindexed map.
+// documentsSource is the source code of a module that stores each document in a depot and in a subindexed map.
 const documentsSource = `package documents
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"
@@ -162,7 +162,8 @@ type documents struct {
 	shelves *PState
 }
 
-// storeAndRead fills a shelf with documents. It then reads the shelf and the whole depot, page by page.
+// storeAndRead stores a range of documents under one PState key (the shelf). It then reads that key's documents and the
+// whole depot, page by page.
 func (d documents) storeAndRead(ctx context.Context, shelf string, from, to int) error {
 	const page = 1000
 	if err := appendDocuments(ctx, d.depot, shelf, from, to); err != nil {
@@ -192,8 +193,8 @@ func (d documents) storeAndRead(ctx context.Context, shelf string, from, to int)
 	return nil
 }
 
-// selectFirst runs four concurrent selects of the whole shelf "first". Two iterate over its values, and two read it as
-// one range.
+// selectFirst runs four concurrent selects of all documents under the PState key "first". Two iterate over the
+// documents, and two read them as one range.
 func (d documents) selectFirst(ctx context.Context, count int) error {
 	paths := [][]Nav{{Key("first"), MapVals}, {Key("first"), SortedMapRangeFrom(0), MapVals}}
 	return inParallel(4, 0, 4, func(i int) error {

@@ -68,14 +68,14 @@ func New(dir string) ([]string, error) {
 	return wrote, nil
 }
 
-// HasTemplateStart reports whether the start file is still the one that New wrote.
+// HasTemplateStart reports whether the exercise's start file is still the unedited template that [New] created.
 func (e *Exercise) HasTemplateStart() bool {
 	text, err := skeleton.ReadFile("skeleton/start.go.txt")
 	return err == nil && string(trimTag(text)) == string(e.Start)
 }
 
-// checkIDUnused returns an error if a lesson or exercise of the course already has the ID. The
-// numeric prefix is not part of the ID.
+// checkIDUnused returns an error if the ID of the new exercise in dir is already used by a lesson or exercise of the
+// course. The ID is the directory's name without its numeric prefix.
 func checkIDUnused(dir string) error {
 	course, id := filepath.Dir(filepath.Dir(dir)), lessons.Name(filepath.Base(dir))
 	// Do not count the exercise's own lesson as a conflict. The author may have written the lesson first.

@@ -20,9 +20,9 @@ func (e *CompileError) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// The of method returns the errors to show to the learner. These are the errors in main.go and in the learner's other
-// files (beside). If those files have none, each error in the grader is reported as a missing or mismatched declaration
-// in main.go.
+// The "of" method returns the compiler errors to show to the learner: those in main.go and in the learner's other
+// files, which the argument lists. If only the grader has errors, they are reported as missing or mismatched
+// declarations in main.go.
 func (e *CompileError) of(beside []File) []dataflow.Mistake {
 	var own, missing []dataflow.Mistake
 	for _, m := range e.Mistakes {
@@ -39,8 +39,8 @@ func (e *CompileError) of(beside []File) []dataflow.Mistake {
 			missing = append(missing, m)
 		}
 	}
-	// Do not report unused imports while declarations are missing, because those declarations will probably use the
-	// imports. The interpreter does the same.
+	// If the learner has yet to write some declarations, hide errors about unused imports, as the interpreter does. The
+	// missing code will probably use those imports.
 	if len(missing) > 0 {
 		own = slices.DeleteFunc(own, func(m dataflow.Mistake) bool {
 			return strings.HasSuffix(m.Text, " imported and not used")
@@ -69,8 +69,8 @@ func (e *ToolError) Error() string {
 // positionedLine matches a compiler message that has a source position.
 var positionedLine = regexp.MustCompile(`^(?:\./)?([^:\s]+\.go)(:\d+(?::\d+)?): (.*)$`)
 
-// compileError returns a CompileError if the output has positions in the program's files, and
-// otherwise a ToolError. A line that starts with a tab continues the previous message.
+// compileError converts the output of a failed go command to an error. The result is a CompileError if the output
+// refers to lines of the program's files, and a ToolError otherwise.
 func compileError(output string, files map[string][]byte) error {
 	var out []dataflow.Mistake
 	inMessage := false

@@ -25,8 +25,8 @@ func (e *Exercise) withWorkload(chapter []File) []File {
 	return append(slices.Clip(chapter), File{unused(workloadFile, chapter), e.Workload})
 }
 
-// withGraderBody returns a copy of e whose Grade function consists of the given statement. Cost measurements run as
-// graders, so that they use the same sandbox, limits and compiler.
+// withGraderBody returns a copy of e whose Grade function consists of the given Go statement. This lets a cost
+// measurement run as a grading job, with the same sandbox, limits and compiler.
 func (e *Exercise) withGraderBody(statement string) *Exercise {
 	m := &Exercise{ID: e.ID, Chapter: e.Chapter, Dir: e.Dir, Grader: fmt.Appendf(nil, `package main
 
@@ -44,9 +44,9 @@ type referenceCost struct {
 	report *cost.Report
 }
 
-// Cost measures the cost of a passing answer, and compares it with the cost of the solution. It returns nil if the
-// exercise has no workload, or if the workload fails with this answer. An error indicates a problem with the machine,
-// not with the answer.
+// Cost measures the cost of a learner's passing file, and compares it with the cost of the reference solution. It
+// returns nil if the exercise has no workload, or if the workload fails with this file. A non-nil error indicates a
+// problem with the machine, never with the file.
 func (e *Exercise) Cost(ctx context.Context, g Grader, file []byte, o Options) (*cost.Report, error) {
 	if e.Workload == nil {
 		return nil, nil
@@ -79,7 +79,8 @@ func (e *Exercise) measure(ctx context.Context, g Grader, file []byte, o Options
 	case v.Cost == nil:
 		v.Cost = limitExceededReport(v)
 	case v.Cost.Scale != nil && reference != nil && reference.Scale != nil:
-		// Drop the cost notes if the exercise has a budget, because any trade-off within the budget is acceptable.
+		// If the exercise sets a cost budget, drop the notes that compare the learner's design with the reference
+		// solution. Any design within the budget is acceptable.
 		if v.Cost.Compare(reference); e.hasBudget() {
 			v.Cost.Notes = []cost.Note{}
 		}
@@ -120,8 +121,8 @@ func limitExceededReport(v *Verdict) *cost.Report {
 	return nil
 }
 
-// CostEvent finds the expensive event that the note n describes, by repeating the measurement with a journal. It
-// returns the journal and the ID of the event's entry. The ID is 0 if the journal ends before that event.
+// CostEvent locates the expensive event that cost note n refers to. It repeats the measurement with journaling enabled,
+// and returns the journal and the ID of the event's entry. The ID is 0 if the journal ends before that event.
 func (e *Exercise) CostEvent(
 	ctx context.Context, g Grader, file []byte, o Options, n cost.Note,
 ) (entries []*journal.Entry, event int64, err error) {

@@ -41,7 +41,8 @@ func (e *Exercise) readText(text string) error {
 		return s[from:]
 	}
 	shown := headings(d.Text)
-	// Find the headings in the original text too, because d.Text lacks the <!-- for: ... --> comments.
+	// Each hint may have a <!-- for: ... --> comment that ties it to a check. Parsing has removed those comments from
+	// d.Text, so locate the hints in the original text too.
 	var written [][]int
 	if strings.Contains(text, "<!--") {
 		written = headings(text)
@@ -63,9 +64,9 @@ func (e *Exercise) readText(text string) error {
 	return err
 }
 
-// NextHint returns the index of the next hint to show, or -1 if seen already lists all hints. The checks argument comes
-// from the latest verdict. Hints for a failing check come first, and hints for a passing check come last. Within each
-// group, hints keep their order in exercise.md.
+// NextHint returns the index of the next hint to show, or -1 if none is left. Its arguments are the indexes of the
+// hints already shown, and the checks of the latest verdict. Hints for a failing check come first, and hints for a
+// passing check come last. Otherwise, hints keep their order in exercise.md.
 func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
 	rank := func(i int) int {
 		switch {

@@ -100,7 +100,7 @@ func TestHintsMustNameChecksThatExist(t *testing.T) {
 		}
 	}
 	for _, e := range exercises.All().Exercises {
-		// Test only cluster exercises. Proof checks the hints of all other exercises against the solution's verdict.
+		// Skip exercises that need no cluster, because Proof already validates their hints.
 		if e.Commands == "" {
 			continue
 		}

@@ -105,8 +105,9 @@ func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 				in.calls = append(in.calls, in.watch(id))
 			}
 		}
-		// Register the integer constants outside Main. If the file has task globals, also skip the functions that do
-		// not define the module, because their constants are most likely cache sizes.
+		// Register the integer constants outside Main, so that the grader can test whether one of them limits how many
+		// record IDs the module remembers. If the file has task globals, also skip helper functions, whose constants
+		// are most likely cache sizes.
 		if fn, ok := d.(*ast.FuncDecl); !ok || fn.Name.Name != "Main" && (!hasGlobals || definesModule(fn.Type)) {
 			in.registerNumbers(d)
 		}
@@ -170,8 +171,9 @@ func evalInt(e ast.Expr, depth int) constant.Value {
 	return constant.MakeUnknown()
 }
 
-// usedByClient reports whether the grader uses a package-level name, either directly or through a learner's function
-// such as Main. Such a variable is client state, so it must survive the simulated crash of a worker.
+// usedByClient reports whether client-side code uses a package-level name. Client-side code is the grader and the
+// learner's functions that it calls, such as Main. Its variables must not be reset when the grader simulates a worker
+// crash.
 func (in *instrumenter) usedByClient(name string) bool {
 	if in.client != nil {
 		return in.client[name]

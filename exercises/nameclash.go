@@ -11,16 +11,17 @@ import (
 	"strings"
 )
 
-// GraderFor returns the grader's files, with grader.go first. It renames the declarations and files that clash with the
-// learner's main.go (file) or other files (beside). Clashes are possible because all the files form one package, and
-// the learner may use any name that the exercise does not reserve.
+// GraderFor returns the grader's files, with grader.go first, ready to be compiled in one package with the learner's
+// code. Its arguments are the learner's main.go and other files. Any grader declaration or file whose name the learner
+// also uses is renamed.
 func (e *Exercise) GraderFor(file []byte, beside ...File) []File {
 	files := append([]File{{"grader.go", e.Grader}}, e.Helpers()...)
 	for i := range files {
 		files[i].Name = unused(files[i].Name, beside)
 	}
 	fset := token.NewFileSet()
-	// Both sets contain the learner's package-level names. The set taken also contains the names of imports.
+	// Collect the learner's names. The "own" set holds the package-level declarations, and the "taken" set holds those
+	// plus the names of imported packages.
 	taken, own := map[string]bool{}, map[string]bool{}
 	for _, f := range append([]File{{"main.go", file}}, beside...) {
 		p, _ := parser.ParseFile(fset, f.Name, f.Text, 0) // syntax errors are reported elsewhere
@@ -55,7 +56,8 @@ func (e *Exercise) GraderFor(file []byte, beside ...File) []File {
 	return files
 }
 
-// The unused function adds prefixes to name until it differs from the names of all the files.
+// The unused function returns a file name that none of the files has, by prepending "its_" to the given name as often
+// as needed.
 func unused(name string, files []File) string {
 	for slices.ContainsFunc(files, func(f File) bool { return f.Name == name }) {
 		name = "its_" + name
@@ -134,9 +136,9 @@ func renameEdits(fset *token.FileSet, files []*ast.File, taken map[string]bool) 
 			}
 		}
 		ast.Inspect(f, func(n ast.Node) bool {
-			// Resolve unexported keys in literals of imported types, such as desk in M{desk: 1}. The type checker skips
-			// these keys because they might be field names, but an unexported key cannot name a field of an imported
-			// type.
+			// Resolve identifiers that are map keys, such as x in rama.M{x: 1}. The imports are stubs, so the type
+			// checker cannot tell whether x is a variable or a struct field, and skips it. If x is unexported, it
+			// cannot be a field of an imported type.
 			if pair, ok := n.(*ast.KeyValueExpr); ok {
 				if key, ok := pair.Key.(*ast.Ident); ok && !key.IsExported() && info.Uses[key] == nil {
 					_, info.Uses[key] = pkg.Scope().Innermost(key.Pos()).LookupParent(key.Name, key.Pos())

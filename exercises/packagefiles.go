@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
-// Beside reads the other files that the go command would build together with a Go file. It excludes
+// Beside reads the other source files in the same package directory as the given Go file. Like go build, it skips
 // tests, editors' temporary files and files for other platforms.
 func Beside(path string) ([]File, error) {
 	dir, own := filepath.Split(path)
@@ -70,7 +70,8 @@ func packageOf(text []byte) string {
 	return f.Name.Name
 }
 
-// Strangers returns an error for each file in beside that declares a different package than the learner's file does.
+// Strangers finds files that do not belong in the learner's package. It takes the name and text of the learner's file,
+// and returns an error for each of the other files whose package clause differs.
 func Strangers(own string, text []byte, beside []File) []dataflow.Mistake {
 	want := packageOf(text)
 	var out []dataflow.Mistake

@@ -12,8 +12,8 @@ import (
 // numbers and any text before the first "@@" line. Each hunk is located by its context lines and removed lines, which
 // must occur exactly once in the solution.
 //
-// The solution and the result have no build tag. A hunk may still contain the tag, because "diff -u" includes it as
-// context for a change near the top of the file.
+// Neither the solution argument nor the result has the build tag that the file has on disk. The tag is added
+// temporarily, because a hunk near the top of the file may include it as context.
 func changed(solution, changes string) (string, error) {
 	solution = buildTag + "\n\n" + solution
 	old := strings.Split(solution, "\n")
@@ -77,8 +77,8 @@ func indexLines(lines, some []string) int {
 	return -1
 }
 
-// splitHunk returns the old and new lines of a hunk. The first line of change is the rest of the @@
-// header.
+// splitHunk returns the old and new lines of a hunk of a unified diff. It skips the first line of its input, which is
+// the rest of the hunk's @@ header.
 func splitHunk(change string) (from, to []string, err error) {
 	_, change, _ = strings.Cut(change, "\n")
 	for line := range strings.SplitSeq(change, "\n") {

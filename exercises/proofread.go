@@ -19,7 +19,7 @@ import (
 const WordsFile = "words.txt"
 
 // Proofread returns the problems in a course's texts, with their positions: likely misspellings, broken links and
-// references, and overlong lines. It calls wide to find the overlong lines of each text.
+// references, and overlong lines. The caller supplies the function that finds the overlong lines of a text.
 func Proofread(files fs.FS, wide func(text string) []string) ([]string, error) {
 	p := &proofreader{files: files, names: map[string]bool{}}
 	if err := p.read(); err != nil {
@@ -107,8 +107,8 @@ const jargon = `async autoscaling backend boolean codec config cron dataflow ded
 	regex repo runtime schemas serialize sharding sharded shards stateful stateless stderr stdin stdout
 	struct structs substring sync timestamp tuple tuples unary unicode upsert upserts uuid varint yaml`
 
-// extendDictionary adds the words from the course's code and names, the built-in glossary, and the author's WordsFile
-// to the dictionary.
+// extendDictionary adds words to the spelling dictionary from three sources: the course's own code and names, the
+// built-in glossary, and the author's [WordsFile].
 func (p *proofreader) extendDictionary() error {
 	for _, t := range p.texts {
 		for _, code := range noProse.FindAllString(t.text, -1) {

@@ -46,7 +46,7 @@ func ParseDocument(text string) (Document, error) {
 			}
 		case endsLine:
 			kept = before
-		// No space precedes the comment, so keep the space after it to separate the words.
+		// Removing the HTML comment must not join two words. There is no space before it, so keep the space after it.
 		case !startsLine && before == kept:
 			after = text[at[1]:]
 		}

@@ -38,8 +38,8 @@ func ExerciseDirs(fsys fs.FS, chapter string) ([]string, error) {
 }
 
 // contentDirs returns the subdirectories of parent that contain the marker file, such as chapter.md. It also returns
-// numbered subdirectories without that file, so that the caller reports the file as missing. Directories that hold only
-// assets are left out.
+// numbered subdirectories (such as 01-intro) that lack the marker, so that the caller can report the missing file.
+// Directories that hold only assets, such as images, are left out.
 func contentDirs(fsys fs.FS, parent, marker string) ([]string, error) {
 	entries, err := ordered(fsys, parent)
 	var dirs []string

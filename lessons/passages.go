@@ -5,13 +5,13 @@ import (
 	"slices"
 )
 
-// conditionalPassage matches the text from a marker such as <!-- if lesson: ID --> to <!-- end -->. This text is shown
-// only on routes that include the named chapter, lesson or exercise. Each marker is on its own line, and passages do
-// not nest.
+// conditionalPassage matches lesson text between a marker such as <!-- if lesson: ID --> and <!-- end -->. The text is
+// shown only if the learner's [Route] includes the named chapter, lesson or exercise. Each marker is on its own line,
+// and passages do not nest.
 var conditionalPassage = regexp.MustCompile(`(?ms)^ *<!-- if (chapter|lesson|exercise): (\S+) -->$.*?^ *<!-- end -->\n`)
 
-// On returns the lesson as shown on route r. It removes the exercises that r skips, and the passages about skipped
-// material. If r skips the lesson itself, the lesson is returned unchanged.
+// On returns the lesson adapted to route r, a shortened version of the course. It removes the exercises that r skips,
+// and the passages about skipped material. A lesson that is not part of r is returned unchanged.
 func (l *Lesson) On(r *Route) *Lesson {
 	if r == nil || !r.HasLesson(l.Chapter, l.ID) {
 		return l
@@ -39,7 +39,8 @@ func (r *Route) filter(source string) string {
 		if m := conditionalPassage.FindStringSubmatch(text); r.includes(m[1], m[2]) {
 			return text
 		}
-		// Leave an empty comment, which ParseDocument removes together with the extra blank line.
+		// Replace the passage with an empty HTML comment. ParseDocument then removes that comment along with the
+		// leftover blank line.
 		return "<!-- -->\n"
 	}))
 	return d.Text

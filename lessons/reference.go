@@ -34,14 +34,15 @@ type Entry struct {
 	// omitted. In the entry for a whole package, Name is the package name.
 	Name    string
 	Section string
-	// Usage is Name, followed by any arguments that the Clojure and Java equivalents refer to. It is not Markdown.
+	// Usage is the name with placeholder arguments, in plain text. The Clojure and Java fields can refer to those
+	// placeholders.
 	Usage         string
 	Clojure, Java string
 	// Differs describes how Rama behaves differently. It is "" if no difference is known.
 	Differs    string
 	Definition string
-	// Example is input for the REPL, with the output in comments. Entries can share an example; ExampleOf names the
-	// entry that defines it.
+	// Example is sample input for the REPL, with its output in comments. If several entries share an example, ExampleOf
+	// is the name of the entry that defines it.
 	Example, ExampleOf string
 }
 

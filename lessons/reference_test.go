@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// publicName is a name that the stubs declare.
+// publicName describes an exported name of the DSL, as declared in the stub files that learners' editors use.
 type publicName struct {
 	doc             string
 	isType, isField bool
@@ -72,8 +72,8 @@ func publicNames(t *testing.T) map[string]publicName {
 
 func lastPart(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
 
-// TestEveryNameHasAnEntry checks that every public name, except for struct fields, has a reference entry. The doc
-// comment of the name's editor stub must include that entry.
+// TestEveryNameHasAnEntry checks that the DSL reference documents every exported name except struct fields. It also
+// checks that the stub files for learners' editors repeat each entry as a doc comment.
 func TestEveryNameHasAnEntry(t *testing.T) {
 	names := publicNames(t)
 	if len(names) < 600 {

@@ -70,7 +70,7 @@ func TermsOf(l *Lesson) []Term {
 	parts := strings.Split(l.Text, "\n\n")
 	for i, p := range parts {
 		if strings.HasSuffix(p, ":") && i+1 < len(parts) {
-			// Include the block that the colon introduces, such as a diagram.
+			// The paragraph ends with a colon, so also include the block after it, such as a diagram.
 			p += "\n\n" + parts[i+1]
 		}
 		for _, m := range bold.FindAllStringSubmatch(p, -1) {

@@ -5,13 +5,13 @@ type Committer interface {
 	// Commit returns when an encoded batch is durable on a quorum and has been applied to the local store. It must not
 	// keep the slice. After an error, the batch may or may not be committed.
 	Commit(batch []byte) error
-	// Confirm blocks until a quorum confirms that no other writer has taken over. Only confirmations made after the
-	// call began count.
+	// Confirm blocks until a quorum confirms that this replica is still the only writer. It must not rely on
+	// confirmations from before the call.
 	Confirm() error
 }
 
-// Through returns a handle: a DB that reads from db, but passes its writes to c. The first error of c stops the handle
-// permanently and leaves db running. Closing a handle has no effect.
+// Through returns a replicated view of db: a second DB that reads from db, but passes its writes to c. After the first
+// error from c, the view fails permanently, while db itself keeps working. Closing the view has no effect.
 func (db *DB) Through(c Committer) *DB {
 	handle := &DB{p: db.p, opts: Options{Dir: db.opts.Dir}, fail: newFailure(), log: c}
 	handle.fail.ofHandle = true
@@ -21,8 +21,8 @@ func (db *DB) Through(c Committer) *DB {
 // Replicated reports whether db was returned by Through, so that its writes are replicated.
 func (db *DB) Replicated() bool { return db.log != nil }
 
-// Confirm checks that all reads so far have seen the latest committed data. That is always the case unless db is
-// replicated (see Through).
+// Confirm returns nil if all reads so far have seen the latest committed data. For a replicated DB (see [DB.Through]),
+// it checks with a quorum that no other replica has taken over. Reads from an unreplicated DB are never stale.
 func (db *DB) Confirm() error {
 	if err := db.fail.get(); err != nil || db.log == nil {
 		return err

@@ -17,14 +17,15 @@ import (
 // Next to an Intake of the destination DB. Batches of existing data are interleaved with batches of new writes, until
 // End is called.
 //
-// A write may be sent twice: first as existing data, and then as a new write. In that case, all later writes follow it.
+// A write may be sent twice: first as existing data, and then as a new write. The repeat is harmless, because all later
+// writes are sent after it.
 type Copy struct {
 	db     *DB
 	module uint32
 	tasks  []int // sorted
 
-	// remaining lists the tasks that have not been fully copied. Only the goroutine that calls Next uses this group of
-	// fields.
+	// The remaining field lists the tasks that have not been fully copied. This field and the ones grouped with it need
+	// no lock, because only the goroutine that calls Next uses them.
 	remaining []int
 	// nextKey is the key at which copying resumes in the task remaining[0].
 	nextKey []byte
@@ -99,7 +100,8 @@ func (c *Copy) End() {
 	c.notifyChange()
 }
 
-// Caught reports whether Next has returned all of the initial data, so that only new writes remain.
+// Caught reports whether the copy has caught up: Next has returned all of the existing data, and only new writes
+// remain.
 func (c *Copy) Caught() bool { return len(c.remaining) == 0 }
 
 func (c *Copy) notifyChange() {
@@ -186,7 +188,8 @@ func (c *Copy) readPart() ([]byte, error) {
 	return bytes.Clone(pebbleBatch(b).Repr()), nil
 }
 
-// wrote queues the writes of a batch that the source DB has applied. It blocks while the queue is too large.
+// The source DB calls the wrote method after applying a batch. The method queues the batch's writes for Next, and
+// blocks while the queue is too large.
 func (c *Copy) wrote(encoded []byte, writes int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

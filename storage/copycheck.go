@@ -12,10 +12,10 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// A Copy is verified in two steps. First, both stores take a snapshot at the same position in the stream of batches,
-// and the digests of the snapshots are compared. Writes continue meanwhile. Second, a checksum of the whole stream
-// verifies the writes after that position. Only the second step delays the switch to the copy, and it takes constant
-// time.
+// A Copy is verified in two steps, so that the slow part does not block writes. First, while writes continue, the
+// source and the destination compare digests of snapshots taken at the same point in the stream of batches. Second,
+// after writes have stopped, they compare a running checksum of the stream, which covers the later writes and takes
+// constant time.
 //
 // Each verification message begins with one of the following bytes, which distinguishes it from an encoded batch. A
 // batch begins with a zero.

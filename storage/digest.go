@@ -23,9 +23,9 @@ func (d *digest) add(key, val []byte) {
 	d.Write(val)
 }
 
-// Digest hashes roughly the given number of bytes of the export. Call it only on an export that has not been read yet.
-// The from argument is the first key to hash, and the skip argument is a key to omit. The second result is the key at
-// which hashing stopped, or nil at the end of the data.
+// Digest hashes about size bytes of the export, starting at the key "from" and omitting the key "skip". It returns the
+// hash and the key at which to continue, which is nil at the end of the data. Call it only on an export that has not
+// been read yet.
 func (e *Export) Digest(from, skip []byte, size int) (sum uint64, next []byte, err error) {
 	d := newDigest()
 	e.begun, e.valid = true, e.it.SeekGE(from)

@@ -88,9 +88,9 @@ func (d *disk) OpenReadWrite(name string, c vfs.DiskWriteCategory, opts ...vfs.O
 	return d.open(name, false, func() (vfs.File, error) { return d.FS.OpenReadWrite(name, c, opts...) })
 }
 
-// syncDir makes the directory entries durable. It must run before a marker file is created, because Pebble syncs the
-// directory only afterwards. A power loss could otherwise leave a marker that names a missing file, and the store would
-// not open.
+// syncDir makes the directory's entries durable. Call it before creating one of Pebble's marker files, which point to
+// other files such as the manifest. Otherwise, a power loss could keep the marker but lose its target, and the store
+// would not open.
 func (d *disk) syncDir() error {
 	f, err := d.FS.OpenDir(d.dir)
 	if err != nil {
@@ -151,8 +151,9 @@ func (d *disk) RemoveAll(name string) error {
 	return d.FS.RemoveAll(name)
 }
 
-// List stops the DB on an error and reports an empty directory, because pebble.Open leaks goroutines if it fails
-// partway. The empty result is safe, since a stopped DB writes nothing.
+// List lists a directory. On an error, it stops the DB and pretends that the directory is empty, because pebble.Open
+// leaks goroutines if it fails partway. Pebble cannot overwrite existing files as a result, since a stopped DB discards
+// all writes.
 func (d *disk) List(name string) ([]string, error) {
 	ls, err := d.FS.List(name)
 	if err != nil && !d.isOutside(name) {
@@ -162,8 +163,9 @@ func (d *disk) List(name string) ([]string, error) {
 	return ls, err
 }
 
-// Lock locks the directory and checks the logs. The check is made here because Pebble takes the lock before it reads
-// any file. Lock returns its errors to Pebble, because two processes could write to an unlocked directory.
+// Lock locks the directory, and checks that the write-ahead logs have lost no data. The check belongs here because
+// Pebble calls Lock before it reads any file. Unlike write errors, Lock's errors are not hidden from Pebble, which must
+// not continue without the lock.
 func (d *disk) Lock(name string) (io.Closer, error) {
 	if err := d.fail.get(); err != nil {
 		return nil, err
@@ -194,14 +196,14 @@ type file struct {
 	name     string
 	log      bool
 	table    bool
-	// The tracked flag is set if the file is a log or a manifest, whose synced length is recorded in SYNCED. The extent
-	// field then identifies the file.
+	// The tracked field is true for write-ahead logs and manifests, whose synced lengths are recorded in the file
+	// SYNCED. The extent field is this file's entry there.
 	tracked bool
 	extent  extent
 
 	size, synced int64 // bytes written so far, and at the last SyncData
-	// These fields are used only for a log. The reserved field is the allocated disk space. The length field is the
-	// file's length, which exceeds the bytes written (size) if the log was recycled.
+	// These fields apply only to a write-ahead log: its preallocated disk space, and its length on disk. The length can
+	// exceed the bytes written (f.size), because Pebble reuses old log files.
 	reserved, length int64
 }
 
@@ -246,7 +248,8 @@ func (f *file) Sync() error { return f.modify(func() error { return f.recordSync
 
 // recordSync records the file's length in SYNCED after a successful sync. err is the result of that sync.
 func (f *file) recordSync(err error) error {
-	// A log of at most oldLogHeader bytes is not recorded. It holds only its trailer, so deleting it loses no data.
+	// Do not record an empty log, which holds only an end marker of at most oldLogHeader bytes. Losing such a file
+	// loses no data.
 	if err != nil || !f.tracked || f.extent.length == f.size || f.size <= oldLogHeader {
 		return err
 	}
@@ -273,7 +276,8 @@ func (f *file) removed() bool {
 	if info, err := f.File.Stat(); err != nil || !unlinked(info) {
 		return false
 	}
-	// Confirm that the name is gone, because some file systems do not report link counts.
+	// A link count of 0 suggests that the file was deleted, but some file systems do not report link counts. Confirm
+	// that the path no longer exists.
 	_, err := f.d.FS.Stat(f.name)
 	return errors.Is(err, fs.ErrNotExist)
 }
@@ -282,8 +286,8 @@ func (f *file) SyncTo(length int64) (full bool, err error) {
 	return full, f.modify(func() (err error) { full, err = f.File.SyncTo(length); return err })
 }
 
-// Preallocate ignores Pebble's request, which is for the maximum size (70 MB) of every log. file.reserve allocates the
-// space incrementally instead.
+// Preallocate does nothing, because Pebble would reserve the maximum size (70 MB) for every write-ahead log. The
+// reserve method allocates the space incrementally instead.
 func (f *file) Preallocate(int64, int64) error { return nil }
 
 func (f *file) Prefetch(int64, int64) error { return nil }
@@ -329,8 +333,8 @@ type readFile struct {
 	name string
 }
 
-// ReadAt reports every error as corruption, because Pebble backs off from corrupt tables but retries other errors
-// immediately. A short read is also corruption, because Pebble reads only ranges that must exist in the table.
+// ReadAt marks every read error as corruption, so that Pebble backs off instead of retrying immediately. That includes
+// short reads, because Pebble only asks for bytes that the table must contain.
 func (f *readFile) ReadAt(p []byte, off int64) (int, error) {
 	n, err := f.File.ReadAt(p, off)
 	if err == nil {

@@ -56,8 +56,8 @@ func (e *Export) err() error {
 // Close releases the export.
 func (e *Export) Close() { _ = e.it.Close() } // Next has reported any error
 
-// Import replaces the contents of a store by writing sorted tables and installing them. Only the keys built by
-// ReplicaKey are preserved. A store supports one Import at a time.
+// Import replaces the contents of a store by writing sorted tables and installing them. Of the old contents, only the
+// replica's own state (see [ReplicaKey]) survives. A store supports one Import at a time.
 type Import struct {
 	db     *DB
 	tables []string

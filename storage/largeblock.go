@@ -12,9 +12,8 @@ const largeBlock = 16 << 10
 
 // checkLargeBlock verifies the checksum of a large read from a table, which is always one block and its trailer.
 //
-// The check keeps a corrupt block from reaching Pebble. After a mismatch, Pebble searches for the flipped bit by
-// computing up to 327,680 checksums of the block. For a block of several megabytes, that search takes minutes and
-// cannot be cancelled.
+// Pebble would detect a bad checksum too, but it would then search for the flipped bit by computing up to 327,680
+// checksums. For a block of several megabytes, that search takes minutes and cannot be cancelled.
 func checkLargeBlock(name string, b []byte, offset int64) error {
 	if len(b) < largeBlock || filepath.Ext(name) != ".sst" {
 		return nil

@@ -39,9 +39,9 @@ func Corruption(err error) string {
 	return "a file is corrupt or missing"
 }
 
-// checkLogs checks the current manifest and the logs that are still needed. It returns a *lostDataError if one of these
-// files has fewer intact bytes than were synced. Otherwise it returns the extents of the files, and the worst tailKind
-// among the logs.
+// checkLogs checks that the current manifest and the write-ahead logs still in use contain all their synced data. If
+// one does not, it returns a *lostDataError. Otherwise, it returns the extents of those files, and the worst kind of
+// damage found at the end of a log.
 func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, rest tailKind, err error) {
 	names, err := files.List(dir)
 	if err != nil {

@@ -119,9 +119,9 @@ func scanChunks(r io.Reader, log uint32, record func(start []byte)) (intact int6
 	return intact, rest, nil
 }
 
-// firstNeededLog parses a manifest record, and returns the number of the oldest log that has not been flushed to
-// tables. It returns 0 if the record lacks that field. The parser skips only the comparer's name, because no other
-// field can come first.
+// firstNeededLog returns the number of the oldest write-ahead log that has not been flushed to tables, according to a
+// manifest record. It returns 0 if the record lacks that field. The field is at the start of the record, preceded at
+// most by the name of the key comparer.
 func firstNeededLog(record []byte) uint64 {
 	const comparerTag, logTag = 1, 2
 	if len(record) > 1 && record[0] == comparerTag {

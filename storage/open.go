@@ -55,7 +55,8 @@ const (
 func Open(o Options) (*DB, error) {
 	db := &DB{opts: o, write: pebble.Sync, fail: newFailure()}
 	db.fail.restart = o.Restart
-	// Give the whole budget to the block cache, because Pebble subtracts the write buffers from the cache's size.
+	// Use the whole memory budget as the cache size. This does not exceed the budget, because Pebble takes the memory
+	// for its write buffers out of the cache.
 	memory := cmp.Or(o.Memory, defaultMemory)
 	po := &pebble.Options{
 		Logger:                      logger{},
@@ -77,8 +78,8 @@ func Open(o Options) (*DB, error) {
 			po.Levels[i].Compression = func() *sstable.CompressionProfile { return sstable.NoCompression }
 		}
 	} else {
-		// Compact less often. Compactions compete with the tasks for CPU time, and a few large compactions rewrite less
-		// data than many small ones.
+		// Compact less often than Pebble does by default. Compactions compete with the tasks for CPU time, and a few
+		// large compactions rewrite less data than many small ones.
 		po.L0CompactionThreshold = 8
 		var err error
 		if o.Disk != nil {
@@ -118,8 +119,8 @@ func Open(o Options) (*DB, error) {
 		err = s.cause
 	}
 	if err == nil && isNew {
-		// Flush a new store to make Pebble start another log. The first log uses Pebble's oldest format, in which
-		// corruption looks like the end of the log.
+		// Flush a new store, so that Pebble switches to a second write-ahead log before any data is written. The first
+		// log always uses an old format, in which corruption cannot be distinguished from the end of the file.
 		err = pebbleDB(db).Flush()
 	}
 	if err != nil {

@@ -16,28 +16,29 @@ import (
 )
 
 const (
-	// reclaimDelay is the longest time that a range deletion stays in the write buffer before it is flushed. The
-	// reclaimer then sweeps once there has been no flush for reclaimDelay/2, or after maxDelayFactor*reclaimDelay at
-	// the latest.
+	// reclaimDelay controls how soon the disk space of a deleted range is freed. Pebble flushes the deletion within
+	// reclaimDelay. The reclaimer then waits for a pause in flushes of half that time, but no longer than
+	// maxDelayFactor*reclaimDelay.
 	reclaimDelay   = 10 * time.Second
 	maxDelayFactor = 6
 	// A range is compacted if that rewrites at most maxRewritten bytes for each byte that it frees.
 	maxRewritten = 8
-	// edgeBytes approximates the live data that shares tables with the two ends of a range.
+	// edgeBytes estimates how much live data must be rewritten to compact a deleted range. The tables at both ends of
+	// the range also hold live keys.
 	edgeBytes = 4 << 20
 	// maxSweepBytes limits the bytes that are merged into one compaction, so that other compactions are not blocked for
 	// long.
 	maxSweepBytes = 64 << 20
 	// maxLogs is how many old write-ahead logs Pebble keeps for reuse.
 	maxLogs = maxMemTables + 1
-	// smallLogs is the total size of the write-ahead logs up to which shrinkLogs is not worth running.
+	// smallLogs is the threshold for shrinkLogs. Write-ahead logs of at most this total size are not worth shrinking.
 	smallLogs = 256 << 10
 )
 
 // reclaimer frees the disk space of deleted ranges. Pebble alone frees it only when later writes cause compactions.
 //
-// The reclaimer finds the deleted ranges by reading Pebble's tables rather than by inspecting batches. It therefore
-// also covers a follower's writes, and deletions that preceded a restart.
+// The reclaimer finds the deleted ranges by reading Pebble's table files. It thus sees all deletions, including those
+// that arrived through replication or were made before a restart.
 type reclaimer struct {
 	delay   time.Duration
 	flushed chan struct{}
@@ -148,9 +149,8 @@ func (r *reclaimer) sweep(ctx context.Context, db *DB) (freed bool, err error) {
 	return freed, err
 }
 
-// deletedRanges returns the range deletions in the tables, sorted and without overlaps. It skips the last level.
-// Deleted data remains in that level only while a snapshot needs it, and Pebble frees the data when the snapshot is
-// closed.
+// deletedRanges returns the range deletions in Pebble's tables, sorted and without overlaps. It skips the bottom level
+// of the LSM tree, where Pebble frees deleted data by itself once no snapshot needs it.
 func (r *reclaimer) deletedRanges(ctx context.Context, db *DB) ([]keyRange, error) {
 	levels, err := pebbleDB(db).SSTables()
 	if err != nil {

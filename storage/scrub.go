@@ -16,10 +16,12 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Scrub reads the logs, the manifest and the tables of a store on disk, bypassing the block cache, and verifies their
-// checksums. It returns the size of those files. An error that matches ErrCorrupt is also recorded for Damage.
+// Scrub verifies the checksums of a store's logs, manifest and tables by reading them from disk, bypassing the block
+// cache. It returns the total size of those files. If it finds corruption, it returns an error that matches
+// [ErrCorrupt], and [DB.Damage] reports the corruption too.
 //
-// If pause is not nil, Scrub calls it between files with the time spent on the previous file.
+// The optional pause callback lets the caller throttle the scrub. It is called between files, with the time spent on
+// the previous file.
 func (db *DB) Scrub(ctx context.Context, pause func(worked time.Duration)) (size int64, err error) {
 	if db.synced == nil {
 		return 0, nil
@@ -59,7 +61,8 @@ func (db *DB) scrubLogs() (size int64, err error) {
 			}
 			return size, err
 		}
-		// Check a second time before reporting the loss, because the file may have become obsolete during the check.
+		// Report a file only if it fails two checks in a row. A single failure can mean that Pebble stopped using the
+		// file during the check.
 		if l.name() != suspect {
 			suspect = l.name()
 			continue
@@ -111,7 +114,8 @@ func (db *DB) scrubTable(ctx context.Context, name string) (size int64, err erro
 	case errors.As(err, new(syscall.Errno)): // a system error, such as too many open files
 		return 0, err
 	}
-	// Remove the file number from Pebble's message. A reader without the block cache does not know the real number.
+	// Remove the placeholder file number 000000 from Pebble's message. The table was opened directly, so Pebble does
+	// not know its real number.
 	return 0, corrupt{fmt.Errorf("%s is corrupt: %s", name, strings.ReplaceAll(err.Error(), "pebble: file 000000: ", ""))}
 }
 

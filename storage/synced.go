@@ -18,9 +18,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// The file SYNCED records how much of each log and manifest has been synced, so that Open can detect lost writes.
-// Pebble alone would open the store without those writes. It treats damage in its newest log or its manifest as the end
-// of the file, and does not notice a missing log.
+// The file SYNCED records how much of each write-ahead log and manifest has been synced, so that Open can detect lost
+// writes. Pebble would lose such writes silently: it treats damage in its newest log or its manifest as the end of the
+// file, and does not notice a missing log.
 //
 // SYNCED is updated after each sync and before the write is acknowledged, so it never overstates a length. After a
 // process crash, it is exact. After a power loss, it can be out of date by up to syncedDelay, because SYNCED itself is
@@ -38,8 +38,8 @@ const (
 	trackedLogs, trackedManifests = 24, 2
 )
 
-// SyncedFile is the name of the file that records what has been synced. If the file is deleted, Open accepts a store
-// that has lost synced writes.
+// SyncedFile is the name of the file that records how much of each log has been synced. Open uses it to reject a store
+// that has lost writes, so deleting the file forces Open to accept such a store.
 const SyncedFile = "SYNCED"
 
 // extent is the synced part of a log or a manifest.
@@ -106,9 +106,9 @@ func (s *synced) open() error {
 		if s.extents, rest, err = checkLogs(s.d.FS, s.d.dir, s.extents); err != nil {
 			return s.explain(err)
 		}
-		// Mark the store as torn (see DB.Torn) unless a killed process explains the end of the log. A kill can leave
-		// one incomplete chunk (brokenTail), which is harmless if SYNCED is up to date. A kill cannot leave intact
-		// chunks after a damaged one (holedTail).
+		// Decide whether damage at the end of the log may have lost an acknowledged write (see DB.Torn). Damage
+		// followed by intact chunks (holedTail) is always suspect. A single incomplete chunk (brokenTail) is normal
+		// after a process crash, and is suspect only if the SYNCED file may be out of date.
 		s.torn = s.torn || rest == holedTail || rest == brokenTail && !exact
 	}
 	if s.file, err = s.d.FS.OpenReadWrite(s.path(), vfs.WriteCategoryUnspecified); err != nil {
@@ -251,9 +251,9 @@ func (s *synced) Close() error {
 	return f.Close()
 }
 
-// Torn reports whether Open found an incomplete or damaged write at the end of a log, beyond the length recorded as
-// synced. Usually a power loss interrupted the write. However, the write could also have been acknowledged just before
-// the power loss, and damaged later. Torn returns true, even across restarts, until ClearTorn is called.
+// Torn reports whether the store may have lost an acknowledged write, because Open found a damaged write at the end of
+// a log. Usually a power loss interrupted that write before it was acknowledged, but the store cannot prove this. Once
+// true, Torn stays true, even across restarts, until [DB.ClearTorn] is called.
 func (db *DB) Torn() bool {
 	if db.synced == nil {
 		return false

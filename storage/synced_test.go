@@ -141,7 +141,8 @@ func TestLogsOfClosedStoreMayBeDeleted(t *testing.T) {
 // assumes that the machine has restarted.
 type rebootedFS struct{ vfs.FS }
 
-// Check when Torn reports damage to writes that SYNCED does not cover, as can happen after a power loss.
+// TestTorn checks which kinds of damage at the end of a log make DB.Torn return true. The damaged writes are newer than
+// the SYNCED file, as can happen after a power loss.
 func TestTorn(t *testing.T) {
 	db := openForTest(t, Options{Dir: t.TempDir()})
 	fill(t, db, 0, 5, 100)

@@ -5,7 +5,7 @@ import "runtime"
 // Every acknowledged write waits for a sync of the log. This file keeps those syncs short.
 
 const (
-	// smallSync is the size below which a sync is dominated by the file system's metadata rather than by the data.
+	// smallSync is the number of bytes below which a sync spends most of its time on file system metadata.
 	smallSync = 64 << 10
 	// tableSync is the number of bytes written to a table between two syncs. Syncing a whole table at once would block
 	// the disk for several milliseconds, and delay the syncs of the log.

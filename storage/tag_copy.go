@@ -2,6 +2,6 @@
 
 package storage
 
-// checksCopies is false only with the build tag broken_copy, which introduces a bug to verify that the tests detect it.
-// A Copy then misses large batches, and is not verified.
+// checksCopies is true in normal builds. The build tag broken_copy sets it to false, to prove that the tests catch a
+// deliberate bug: a Copy that misses large batches and is not verified.
 const checksCopies = true

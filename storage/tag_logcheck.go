@@ -2,6 +2,6 @@
 
 package storage
 
-// checksLogs is false only with the build tag broken_logcheck, which introduces a bug to verify that the tests detect
-// it. A store then opens although its logs have lost synced writes.
+// checksLogs is true in normal builds. The build tag broken_logcheck sets it to false, to prove that the tests catch a
+// deliberate bug: a store that opens although its logs have lost synced writes.
 const checksLogs = true

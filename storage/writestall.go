@@ -11,9 +11,9 @@ import (
 // maxSublevels is the number of L0 sublevels at which writes stall until a compaction finishes.
 const maxSublevels = 12
 
-// levels blocks writes while Pebble's level 0 has too many sublevels. It replaces Pebble's own stall, which lasts
-// forever if a corrupt table cannot be compacted. This implementation lets writes continue in that case, at the cost of
-// slower reads.
+// The levels type stalls writes while level 0 of Pebble's LSM tree has too many sublevels. It replaces Pebble's
+// built-in write stall, which would block forever if a corrupt table cannot be compacted. Here, writes continue in that
+// case, at the cost of slower reads.
 type levels struct {
 	needsCheck atomic.Bool // the number of sublevels must be checked
 

@@ -27,9 +27,9 @@ func (t *T) Retried() bool {
 		case e.Kind == journal.Launch:
 			return false
 		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks && e.Partition > 0:
-			// Clear the partition, because in a microbatch's entry that field holds the number of records. The case
-			// condition skips empty microbatches, because clusters from earlier launches keep adding them to the
-			// journal.
+			// This entry starts a microbatch. Its Partition field holds the number of records, which must not be part
+			// of the map key. Empty microbatches are ignored, because idle clusters from earlier launches keep running
+			// them.
 			r.partition = 0
 		case e.Kind == journal.Event && e.Offset >= 0 && findEntry(entries, e.Cause, journal.Hop) == nil:
 		default:
@@ -43,8 +43,8 @@ func (t *T) Retried() bool {
 	return false
 }
 
-// Reran reports whether the current run of Explore injects the fault "rerun". If a check fails in such a run, Explore
-// appends an explanation of reruns to the finding.
+// Reran reports whether the current run of [T.Explore] injects the fault "rerun", which processes already finished
+// records again. If a check fails in such a run, Explore adds an explanation of that fault to the message.
 func (t *T) Reran() bool {
 	return t.trial != nil && slices.ContainsFunc(t.trial.faults, func(f sched.Fault) bool { return f.Kind == sched.Rerun })
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Shares checks that the load is spread across the tasks. Call it last, after the other checks have passed. tasks is
-// the module's task count, and pstates are the PStates that should store each item only once.
+// Shares checks that all tasks share the module's load. Its arguments are the module's task count and the PStates that
+// should store each item on only one task. Call it after the other checks have passed.
 //
 // Shares detects two mistakes that still give correct results. If a depot is partitioned by a key that the records
 // lack, all records go to one task. If a write follows AllPartition, every task repeats the write.
@@ -28,10 +28,11 @@ func (t *T) Shares(tasks int, pstates ...string) (held bool) {
 	return held
 }
 
-// Spread checks that the given PStates are partitioned across the tasks by their top-level keys.
-// Call it last, after the other checks have passed. It detects answers that use Global to get
-// correct results without a hop. tasks is the module's task count. Use it only if the exercise
-// specifies the partitioning, because small data can legitimately be kept on one task.
+// Spread checks that the given PStates are partitioned by their top-level keys across the module's tasks. It catches a
+// learner who avoids partitioning by declaring everything Global.
+//
+// Call it after the other checks have passed. Use it only if the exercise asks for partitioning, because keeping small
+// data on one task is otherwise a valid design.
 func (t *T) Spread(tasks int, pstates ...string) (held bool) {
 	t.Check("the data is spread across the tasks", func(c *C) {
 		for _, name := range pstates {

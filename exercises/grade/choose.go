@@ -13,9 +13,9 @@ type Choice struct {
 	Code, Why string
 }
 
-// Choose checks a multiple-choice question, which the learner answers by setting a variable to one
-// of several constants. The name of the correct constant is also accepted as a string. Any other
-// string fails with a list of the choices.
+// Choose checks a multiple-choice question, which the learner answers by setting a variable to one of several string
+// constants. A learner who puts the correct constant's name in quotes also passes. For an unknown string, the failure
+// message lists the choices.
 func (c *C) Choose(variable, answer string, choices []Choice) {
 	var names []string
 	for _, o := range choices {

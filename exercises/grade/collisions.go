@@ -66,9 +66,9 @@ func explainCollision(o outcome) outcome {
 
 var decrementOfNil = regexp.MustCompile(`(\bDec\b.*); if the value can be missing, default it to 0:.* an expression`)
 
-// withoutDefaultAdvice rewrites the engine's error for decrementing nil, which advises a default of 0. For a module
-// that has passed the simpler checks, that advice is misleading: the default would only turn the error into a count of
-// -1.
+// withoutDefaultAdvice rewrites the engine's error message for decrementing a missing count. The engine suggests
+// defaulting to 0, but that would only produce a count of -1. The new message asks the learner to find out why the
+// count is missing.
 func withoutDefaultAdvice(finding string) string {
 	return decrementOfNil.ReplaceAllString(finding, "$1; no count is stored at this key, so check why your code "+
 		"expects one: for example, two different records may share a key in another PState")
@@ -128,16 +128,17 @@ func (r keyedRecord) field(name string) string {
 // maxFormats is the maximum number of candidate formats that inferFormat tries for one writeSite.
 const maxFormats = 20
 
-// inferFormat infers how the module built paths from record fields, for example as room + ":" + id. A format is
-// accepted if it reproduces all the paths from the records of one depot, and if its last key joins several fields.
-// inferFormat returns the format and that depot's records, or nil if no format is accepted.
+// inferFormat guesses how the learner's module builds PState paths from record fields, for example as room + ":" + id.
+// It looks for a format that reproduces all the given paths from one depot's records, and whose last key joins several
+// fields. It returns the format and that depot's records, or nil if no format fits.
 //
-// The record that produced paths[0] is in records[:before]. The last of these records is tried first, because in a
-// stream topology it is the most likely source.
+// The last argument is the number of records that were appended before paths[0] was written. One of them must have
+// produced that path. The most recent is the most likely, so it is tried first.
 func inferFormat(paths [][]string, records []keyedRecord, before int) (pathFormat, []keyedRecord) {
 	tried := 0
 	for _, r := range slices.Concat(records[max(0, before-1):before], records[:before]) {
-		// Try each rotation of the fields, because splitKey picks the first field if several have the same value.
+		// If several fields have the same value, splitKey matches the first of them. Rotate the fields so that each
+		// gets a turn at being first.
 		for shift := range r.fields {
 			var format pathFormat
 			for _, key := range paths[0] {

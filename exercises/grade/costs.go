@@ -34,9 +34,9 @@ func (t *T) ReportCost(scenario func(w *Workload)) {
 	t.cost = combine(runs[0], runs[1], runs[2])
 }
 
-// RecordCost runs a scenario once and records the run as the result's journal. The run argument selects the scale, and
-// comes from the Run field of a cost note. Afterward, Result.Cost identifies the journal entries of the expensive
-// events.
+// RecordCost runs a scenario once with journaling enabled, so that its expensive events can be inspected. Afterward,
+// Result.Cost holds the journal IDs of those events. The run argument selects the workload's scale; pass the Run field
+// of a cost.Note.
 func (t *T) RecordCost(scenario func(w *Workload), run string) {
 	t.cost = &t.recordRun(scenario, cost.Run(run)).report
 	t.NoError(workloadRuns, nil)
@@ -104,9 +104,9 @@ func BudgetCodes() []string {
 	return codes
 }
 
-// Budget checks that a scenario stays within the limits, both in a run with 800 items and in a run with 64 tasks.
-// busiestShare is the largest fraction of the work that one task may do during Workload.Spread; 0 means no limit. Call
-// Budget last, because it does nothing after a failed check.
+// Budget checks that a scenario's costs stay within the given limits. It measures twice: with 800 data items, and with
+// 64 tasks. busiestShare is the largest fraction of the work that one task may do during Workload.Spread; 0 means no
+// limit. Budget does nothing if an earlier check has failed.
 //
 // The finding explains the first limit that is exceeded. Its code names that limit, as in "over-budget-rows-read" or
 // "over-budget-balance". The code is "too-expensive" if the run had to be aborted.
@@ -115,8 +115,8 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 		return
 	}
 	const check = "the design stays within the budget"
-	// Record the failure directly. T.Check would add unrelated errors and warnings from earlier fault runs to the
-	// finding.
+	// The exceeded function fails the budget check. It bypasses T.Check, which would add unrelated errors from earlier
+	// fault-injection runs to the message.
 	exceeded := func(n cost.Note, event int64) {
 		c := Check{Name: check, Status: NotYet, Code: n.Code, Event: event}
 		c.Finding, c.At = placed(n.Text, n.At)
@@ -142,8 +142,8 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 		n.Code, n.Text = budgetCode(what), "The results are correct. "+n.Text
 		exceeded(n, n.Event(&t.recordRun(scenario, n.Run).report))
 	}
-	// Order the counters so that a cause is reported before its effects. For example, reading many rows also increases
-	// the bytes read and the length of the event.
+	// Only the first exceeded limit is reported, so check causes before their effects. For example, reading too many
+	// rows also increases the bytes read.
 	order := []cost.Counter{
 		cost.RowsWritten, cost.BytesWritten, cost.RowsRead, cost.BytesRead, cost.Hops, cost.Tasks, cost.BytesSent,
 		cost.LongestEvent,

@@ -144,8 +144,8 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 	return d, "", ""
 }
 
-// lacksQuorum reports whether too few nodes are reachable to elect a leader, without contacting the cluster. With more
-// than five nodes it always returns false, because only some of the nodes vote.
+// lacksQuorum reports whether too few nodes are reachable to elect a leader. It looks only at the local processes. In a
+// cluster of more than five nodes, not every node votes, so lacksQuorum cannot tell and returns false.
 func lacksQuorum(nodes []*local.Node) bool {
 	reachable := 0
 	for _, n := range nodes {
@@ -187,8 +187,9 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 	for _, w := range i.Workers {
 		out.Workers = append(out.Workers, Worker{w.Node, string(w.State), w.Reason})
 	}
-	// Derive the number of restarts from the highest epoch. The epoch increases when an instance is created and
-	// whenever a worker starts, so subtract 2 for each launch, restore, update and scaling.
+	// Compute the number of worker restarts from the highest epoch, a counter that grows with every worker start. Each
+	// launch, restore, update or scaling also adds 2 (one for the new instance, and one for its first start), so
+	// subtract those.
 	epochs := 0
 	for _, g := range i.Assignments {
 		epochs = max(epochs, int(g.Epoch))
@@ -208,8 +209,8 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 	return out
 }
 
-// Objects returns the names of a module's PStates and of the depots that clients append to. Use it
-// for a module that the learner designed.
+// Objects returns the names of a module's PStates and of the depots that clients append to. It lets a grader inspect a
+// module whose names the learner chose.
 func (d *Deployed) Objects(module string) (depots, pstates []string, err error) {
 	ctx, cancel := context.WithTimeout(d.ctx, requestTimeout)
 	defer cancel()

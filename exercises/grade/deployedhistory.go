@@ -26,7 +26,8 @@ type Fault struct {
 	// Restarted is the time at which the node was started again and rejoined the cluster, or the zero time if it has
 	// not.
 	Restarted time.Time
-	// Served is set if the node ran a worker of the module, or the leader of a replicated worker.
+	// Served is set if the node was serving the module when the fault occurred: it ran either an unreplicated worker or
+	// a leader replica.
 	Served bool
 }
 

@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	// maxWindow is the largest constant in the learner's source that LateDuplicates tests as a possible limit.
+	// maxWindow is the largest deduplication window (number of remembered IDs) that LateDuplicates tests for.
 	maxWindow = 20_000
 	// cappedSet is the capacity to which LateDuplicates reduces bounded sets, so that they overflow quickly.
 	cappedSet    = 20
 	windowMargin = 5
-	// windowTime limits the time spent on appending records. Without it, a correct answer that slows down as its data
-	// grows could exceed the grader's time limit.
+	// windowTime limits how long LateDuplicates appends records. Otherwise, a correct but slow module could exceed the
+	// grader's time limit.
 	windowTime = 3 * time.Second
 )
 
@@ -34,13 +34,14 @@ type Duplicates struct {
 	Read func(c *rama.Cluster) (any, error)
 }
 
-// LateDuplicates fails a check with the code "old-duplicate" if a module remembers only a limited number of IDs. It
-// treats each constant n up to 20,000 in the learner's source as a possible limit, and resends a record after more than
-// n other records. It also shrinks bounded sets so that they overflow. If the source has no such constants or sets, the
-// module is not run.
+// LateDuplicates checks that a module still recognizes a duplicate after many other records. A module that remembers
+// only the latest n IDs fails with the finding code "old-duplicate".
 //
-// Call LateDuplicates after checking that the module ignores an immediate duplicate. It always returns true, because a
-// failed check stops the grader.
+// To guess n, LateDuplicates tries each integer constant up to 20,000 in the learner's source. It also shrinks the
+// module's bounded sets so that they overflow. If the source has neither, the module is not run.
+//
+// Call LateDuplicates after checking that the module ignores an immediate duplicate. It returns true if the check
+// passes. Otherwise, it stops the grader and does not return.
 func (t *T) LateDuplicates(check string, d Duplicates) bool {
 	if statusOf(t.checks) != Passed {
 		t.stop("")
@@ -74,9 +75,10 @@ func (t *T) LateDuplicates(check string, d Duplicates) bool {
 	return true
 }
 
-// findDedupLimit returns the first of the limits beyond which the module fails to recognize a duplicate. For each
-// limit, it appends more than that many records, resends an earlier record, and checks whether the result changes. The
-// limits must be in ascending order. Errors are ignored, because the grader's other checks explain them.
+// findDedupLimit finds out whether the module remembers only a limited number of record IDs. For each candidate limit,
+// it appends more than that many records and resends an early one. It returns the first limit at which the duplicate
+// takes effect. The limits must be in ascending order. Errors are ignored, because the grader's other checks report
+// them.
 func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit number, forgot bool) {
 	run := &T{ctx: t.ctx, seed: t.seed}
 	env := runenv.Get()
@@ -102,7 +104,8 @@ func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit n
 		return result, settled && err == nil
 	}
 	sent := 0
-	// Each round repeats a different record, because a repetition can make the module remember that ID for longer.
+	// Resend a different record for each limit, because resending a record may refresh its ID in the module's list of
+	// recent IDs.
 	for i, limit := range limits {
 		total := i + limit.n + windowMargin
 		before, ok := resultAfter(sent, total)

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// clicksModule represents a learner's answer. It is correct unless a record is processed twice.
+// clicksModule stands in for a learner's code. It has a deliberate bug: a retried record is counted twice.
 var clicksModule = rama.Module("Clicks", func(setup *rama.Setup, topologies *rama.Topologies) {
 	setup.DeclareDepot("*clicks", rama.Random)
 	s := topologies.Stream("count")

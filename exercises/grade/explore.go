@@ -75,8 +75,8 @@ func (t *T) Explore(faults string, k int, scenario func(t *T)) (runs int) {
 const notDeterministic = "not-deterministic"
 
 // Separately runs a scenario once, without faults and with its own clusters. To keep large scenarios cheap, it records
-// a journal only if the scenario fails or reads the journal. It always returns true, because a failed check stops the
-// grader.
+// a journal only if the scenario fails or reads the journal. It returns true if all checks pass. Otherwise, it stops
+// the grader and does not return.
 func (t *T) Separately(scenario func(t *T)) bool {
 	t.Explore("stop", 0, scenario)
 	return true
@@ -141,7 +141,8 @@ type exploration struct {
 	parent   *T
 	ctx      context.Context
 	scenario func(t *T)
-	// alwaysRecord makes all further runs record a journal. It is set once a passing run has read its journal.
+	// alwaysRecord is set once the scenario turns out to read the journal even when it passes. All later runs then
+	// record a journal from the start.
 	alwaysRecord bool
 	failed       *T // the last run that failed
 }
@@ -204,7 +205,8 @@ const rerunExplanation = "In a rerun, a stream topology processes records again 
 func (t *T) adoptFailedRun(failed *T, r sched.SearchResult) {
 	checks, passedBefore := failed.checks, len(t.checks) > 0
 	switch {
-	// The run's checks are meaningless, because its cluster was shut down while they ran.
+	// The search aborted this run by shutting down its cluster. Discard the run's check results, which may only reflect
+	// the shutdown.
 	case errors.Is(r.Err, sched.ErrAbandoned):
 		checks = []Check{{
 			Name: "it runs to completion", Status: NotYet, Code: "endless",

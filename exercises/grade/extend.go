@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Extend returns a copy of m with additional sources. It calls add to define them on the stream topology that declares
-// the named PState. A grader can use these sources to change the PState while the learner's events are in progress. If
-// no stream topology declares the PState, no sources are added.
+// Extend returns a copy of the learner's module m to which a grader has added its own sources, so that the grader can
+// write to one of the module's PStates. The add callback defines the sources on the stream topology that declares the
+// named PState. If there is no such topology, nothing is added.
 func Extend(m *rama.ModuleDef, pstate string, add func(setup *rama.Setup, s *rama.StreamTopology)) *rama.ModuleDef {
 	extended := *m
 	extended.Define = func(setup *rama.Setup, topologies *rama.Topologies) {
@@ -33,7 +33,7 @@ func Extend(m *rama.ModuleDef, pstate string, add func(setup *rama.Setup, s *ram
 }
 
 // Variables returns the sorted names of the dataflow variables, such as "*x", in a statement and in the definitions
-// that it calls. Unlike Binds, it includes names that look as if GenVar had generated them.
+// that it calls. The result includes generated names (see rama.GenVar), which [T.Binds] omits.
 func Variables(s rama.Stmt) []string {
 	names, visited := map[string]bool{}, map[uintptr]bool{}
 	var walk func(v reflect.Value)

@@ -5,8 +5,9 @@ import (
 	"sync"
 )
 
-// Hooks registers the variables and constants of the learner's source for the current or next call of Run. Only the
-// code that exercises.Instrument generates should call its methods. Their first argument is a source position.
+// Hooks lets instrumented learner code report its variables and constants to the grader. Only the code that
+// exercises.Instrument generates should call its methods. Registrations apply to the current or next call of [Run]. The
+// "at" argument of each method is a source position.
 type Hooks struct{}
 
 // answerFacts holds the variables and constants that were registered through Hooks.
@@ -20,7 +21,8 @@ type answerFacts struct {
 	capSets   bool
 }
 
-// answer describes the file that is being graded. It is global, like runenv, so only one Run may be active at a time.
+// The answer variable holds what Hooks has registered about the file being graded. Because it is global, only one call
+// of Run may be active at a time.
 var (
 	answer  answerFacts
 	hooksMu sync.Mutex // guards answer, because a learner's Main can define modules concurrently
@@ -74,7 +76,8 @@ func (Hooks) Number(at string, n int64) {
 	}
 }
 
-// SetLimit registers the limit of a bounded set, and returns the limit to use in its place.
+// SetLimit registers the capacity that the learner gave a bounded set, and returns the capacity to use. LateDuplicates
+// uses this hook to shrink the set.
 func (Hooks) SetLimit(at string, limit int) int {
 	hooksMu.Lock()
 	defer hooksMu.Unlock()

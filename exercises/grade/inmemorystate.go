@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// memory configures which of the learner's task globals and Go variables are reset during one run of a grader. The zero
-// value resets nothing. In the lists of names, a leading * marks a task global.
+// The memory type configures a grader run that tests whether the learner's module depends on in-memory state. It lists
+// the Go variables and task globals to reset; the names of task globals start with *. The zero value resets nothing.
 type memory struct {
 	// isolate lists the variables that are reset to their initial state for each new cluster.
 	isolate []string
@@ -30,7 +30,8 @@ type memory struct {
 	failed   bool
 }
 
-// enoughRequests is the number of requests after which a brief run omits large scenarios.
+// enoughRequests is the number of client requests after which a shortened grader run (see memory.brief) skips large
+// scenarios.
 const enoughRequests = 20
 
 func (m *memory) isBrief() bool { return m != nil && m.brief }
@@ -56,9 +57,9 @@ func (m *memory) attach(s *sched.Sim) {
 	}
 }
 
-// onLaunch records the names of a newly launched module's task globals, and takes a snapshot of the variables in
-// m.lose. A simulated restart restores this snapshot instead of the initial values, because a real restart would run
-// the module's function again.
+// onLaunch records the names of a newly launched module's task globals, and takes a snapshot of the variables listed in
+// m.lose. A simulated worker restart resets the variables to this snapshot, because a real restart would also leave
+// them as they are just after a launch.
 func (m *memory) onLaunch(module *task.Program) {
 	for _, g := range module.Globals {
 		if !slices.Contains(m.globals, g.Name) {
@@ -117,11 +118,12 @@ func (o outcome) failsBefore(other outcome) bool {
 		other.Status == NotYet && o.memory.requests < other.memory.requests && (a.Finding != b.Finding || a.Got != b.Got))
 }
 
-// withCause returns o with only its first failed check, whose finding now states the given cause. From the original
-// finding, it keeps the description of the compared values but drops the advice, which assumes a different cause.
+// withCause rewrites a failed outcome to blame the given cause. It keeps only the first failed check. In that check's
+// message, it keeps the description of the compared values, and drops the grader's advice, which assumed a different
+// cause.
 func (o outcome) withCause(code, at, text string) outcome {
 	c := o.failure()
-	// Keep the whole finding of a model comparison, because it contains no advice.
+	// A "differs-from-model" message only describes the wrong value and gives no advice, so all of it can be kept.
 	if c.Code == "differs-from-model" && !strings.Contains(c.Finding, "\n") {
 		text += "\n" + c.Finding
 	} else if first := firstSentence.FindString(c.Finding); c.Want != "" && first != "" {
@@ -134,10 +136,10 @@ func (o outcome) withCause(code, at, text string) outcome {
 
 var firstSentence = regexp.MustCompile(`^[^;\n]*?\.(\s|$)`)
 
-// checkMemory tests whether an answer depends on in-memory state, which a crash would lose. If the answer has a task
-// global or has modified a Go variable, checkMemory runs the grader again and resets that state between requests. An
-// answer that uses the state only as a cache still passes. The results are the outcome to report, and whether in-memory
-// state caused a failure.
+// checkMemory tests whether the learner's module depends on in-memory state, which a crash would lose. If the module
+// has a task global or has modified a Go variable, checkMemory grades it again, resetting that state between requests.
+// State that is only a cache passes this test. checkMemory returns the outcome to report, and true if in-memory state
+// caused a failure.
 func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outcome) (outcome, bool) {
 	if graded.memory.requests == 0 || graded.Status == CouldNotJudge {
 		return graded, false
@@ -186,9 +188,9 @@ func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outco
 	return graded, false
 }
 
-// narrowSuspects finds the variable or task global whose loss causes a failure. It preserves each suspect in turn while
-// the others are reset, and returns the first suspect whose preservation avoids the failure. If no single suspect does,
-// it returns all suspects.
+// narrowSuspects finds the Go variable or task global that a module cannot afford to lose. For each suspect, it reruns
+// the test with all the other suspects reset. If the module passes, that suspect is the culprit and is returned alone.
+// If no run passes, all suspects are returned.
 func narrowSuspects(suspects []string, survivesLossOf func(others []string) bool) []string {
 	for i := range suspects {
 		if len(suspects) > 1 && survivesLossOf(slices.Concat(suspects[:i], suspects[i+1:])) {

@@ -10,9 +10,9 @@ import (
 	"time"
 )
 
-// SourceOf finds the file in the learner's folder that defines a module. If several files match, it picks the most
-// recently modified. source is the argument for "deploy --source": the file's directory if the file is main.go, and
-// otherwise the file itself. source is "" if no file matches.
+// SourceOf finds the most recently modified file in the learner's folder that defines a module. It returns a path for
+// "deploy --source", and the file's text. For a main.go, the path is that of its directory. The path is "" if no file
+// matches.
 func (t *T) SourceOf(module string) (source, text string) {
 	if t.folder == "" {
 		return "", ""

@@ -8,9 +8,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Migrate applies a migration to the value old, so that a grader can test the migration before it is deployed. It uses
-// the migration that m declares for the values of the named map PState. ok is false if there is no such migration. That
-// is not necessarily a mistake, because a completed migration may be removed.
+// Migrate lets a grader test a migration before it is deployed. It applies the migration that m declares for the values
+// of the named map PState to one value, and returns the migrated value.
+//
+// ok is false if m declares no such migration. That need not be a mistake, because learners may remove a migration once
+// it has completed.
 func (t *T) Migrate(m *rama.ModuleDef, name string, old any) (made any, ok bool, err error) {
 	def, err := ramabridge.Module(m)
 	if err != nil {

@@ -7,11 +7,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// RequestedFaults runs a program like T.In, and also returns the faults that were requested, such as "partition
-// leader", whether or not they occurred.
+// RequestedFaults runs a program as [T.In] does. It also returns the faults that the simulator was asked to inject,
+// such as "partition leader", including those that never occurred.
 func (t *T) RequestedFaults(h History, program func(ctx context.Context) error) (faults []string, err error) {
 	err = t.In(h, func(ctx context.Context) error {
-		// All simulations of a run share one fault plan, so get the plan from a new simulation.
+		// Create a throwaway simulator to get access to the fault plan, which all simulators of the run share.
 		plan := runenv.Get().Scheduler(h.Seed).(*sched.Sim).Plan
 		err := program(ctx)
 		for _, f := range plan.Requested() {

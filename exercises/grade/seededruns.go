@@ -20,8 +20,8 @@ type History struct {
 	Seed uint64
 	// Faults lists the faults to inject, in the syntax of rama.Faults. It may be empty.
 	Faults string
-	// Forgets makes all PStates discard their writes. Use it to detect a program that never checks its results, because
-	// such a program still succeeds.
+	// Forgets makes all PStates discard their writes. A program that verifies its results then fails, so this option
+	// exposes a program that verifies nothing.
 	Forgets bool
 }
 
@@ -44,8 +44,8 @@ func (h History) Options() string {
 }
 
 // In runs a program in the simulation that h configures, and returns the program's error. The run's journal and output
-// replace those recorded so far. If h.Forgets is set, the run is not recorded, because the stepper would show only
-// empty PStates.
+// replace those recorded so far. The exception is a run that discards its writes (h.Forgets), which is not worth
+// showing to the learner.
 func (t *T) In(h History, program func(ctx context.Context) error) error {
 	var faults []sched.Fault
 	if h.Faults != "" {

@@ -9,12 +9,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// DiagnoseSign diagnoses a variable name that lacks its sigil, and reports whether it found this common mistake. For
-// example, HashPartition("k1") hashes the string "k1" instead of the variable "*k1".
+// DiagnoseSign diagnoses a dataflow variable whose leading sign (its sigil, such as *) is missing, and reports whether
+// it found one. For example, HashPartition("k1") hashes the string "k1" instead of the variable "*k1".
 //
-// It searches partition keys, written paths, written values and results for a string that equals a variable's name. It
-// ignores the string if the variable ever had that string as its value. It also detects the opposite mistake, a sigil
-// in a depot's HashBy key. fields lists strings that are meant literally, such as the keys of FixedKeys.
+// DiagnoseSign searches partition keys, writes and results for a string such as "k1" when a variable "*k1" exists,
+// unless "k1" was ever that variable's value. Pass any intentional literals, such as the keys of FixedKeys, as
+// arguments to exempt them.
+//
+// It also detects the opposite mistake: HashBy("*k") on a depot whose records have the key "k".
 func (t *T) DiagnoseSign(fields ...string) bool {
 	entries := t.recorded()
 	values := map[string][]any{}

@@ -48,15 +48,16 @@ const (
 	Probes int = 8
 	// SpreadKeys is the number of times that Spread calls each function.
 	SpreadKeys int = 256
-	// maxWork is the amount of work at which a run is aborted. Unlike a timeout, this limit is deterministic. It is
-	// high enough for a design that scans all earlier items for each new item.
+	// maxWork is the total number of rows, hops and kilobytes at which a measurement is aborted. Unlike a timeout, this
+	// limit is deterministic. It is high enough to measure a design with quadratic cost.
 	maxWork = 1_000_000
 )
 
 var errTooExpensive = errors.New("the run is too expensive")
 
-// Launch launches a module. Later calls of Append, Query and Select use this module. items describes the things that
-// Size counts, such as "messages in the room". All modules of one run share a cluster.
+// Launch launches a module, which later calls of Append, Query and Select then use. The items argument is the cost
+// report's name for the data that w.Size counts, such as "messages in the room". All modules of one run share a
+// cluster.
 func (w *Workload) Launch(m *rama.ModuleDef, items string) {
 	if w.cluster == nil {
 		w.cluster = w.t.Cluster()
@@ -65,8 +66,8 @@ func (w *Workload) Launch(m *rama.ModuleDef, items string) {
 	w.check(w.cluster.Launch(w.t.ctx, m, rama.Launch{Tasks: w.Tasks}))
 }
 
-// T returns the run's T, which provides a context and creates clusters. A scenario may create its own clusters instead
-// of calling Launch. It then runs only once, and its report lists the operations on those clusters.
+// T returns the [T] of the current run. A scenario can use it to create its own clusters instead of calling Launch.
+// Such a scenario is measured only once, not at three scales, and its report lists the operations on those clusters.
 func (w *Workload) T() *T { return w.t }
 
 // Cluster returns the cluster on which Launch has launched the modules.
@@ -120,8 +121,10 @@ func (w *Workload) Load(n int, f func(i int)) {
 }
 
 // Probe measures the cost of an operation. It calls f(0) to f(Probes-1), and counts all the work caused by each call as
-// one operation. name is a depot's name, "query NAME" or "select $$name". noun is the word that cost notes use for the
-// operation, such as "message" in "Each message ...".
+// one operation.
+//
+// The name argument identifies the operation: a depot's name, "query NAME" or "select $$name". The noun argument is the
+// report's word for it, such as "message" in "Each message ...".
 func (w *Workload) Probe(name, noun string, f func(i int)) {
 	m := w.meters[0]
 	m.Reset()

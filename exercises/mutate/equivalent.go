@@ -10,7 +10,7 @@ import (
 // reason. Blank lines and lines that start with # are ignored.
 const EquivalentFile = "equivalent.txt"
 
-// equivalent is a mutant in an EquivalentFile.
+// An equivalent is an entry of an [EquivalentFile]: a mutant that is still a correct solution, and the reason why.
 type equivalent struct {
 	key, reason string
 	line        int

@@ -28,8 +28,9 @@ type Mutant struct {
 	Text []byte
 }
 
-// Mutants returns the mutants of a solution in source order. It mutates only the lines that differ from the start file,
-// and never the function Main. If those lines yield no mutants, it mutates the enclosing Go statements instead.
+// Mutants returns the mutants of a solution in source order. It mutates only the lines that the learner has to write
+// (those that differ from the start file), and never the function Main. If those lines yield no mutants, it mutates the
+// enclosing Go statements instead.
 func Mutants(start, solution []byte) ([]Mutant, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, "solution.go", solution, parser.SkipObjectResolution)
@@ -209,8 +210,8 @@ type edit struct {
 	with     string
 	// imports is an import declaration that the new code needs.
 	imports string
-	// relatedPos is optional. An edit normally applies only if it starts on a line that the learner writes, but it also
-	// applies if relatedPos is on such a line.
+	// relatedPos is an optional second position that the edit concerns. The edit becomes a mutant only if its start or
+	// relatedPos is on a line that the learner has to write.
 	relatedPos token.Pos
 }
 

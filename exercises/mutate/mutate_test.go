@@ -46,7 +46,8 @@ func TestOperators(t *testing.T) {
 				`drop-write in Bid: LocalTransform("$$p", ...)`, `drop-partitioner in Bid: GlobalPartition()`,
 				`drop-write in Bid: LocalClear("$$p")`, `insert-hop in Bid: before LocalTransform("$$p", ...)`,
 			}},
-		// No hop is inserted between these writes, because a microbatch would commit them atomically anyway.
+		// Expect no mutant that inserts a hop between these writes. A microbatch commits both writes atomically, with
+		// or without a hop.
 		{`mb.Source("*a", "%a", LocalClear("$$p"), LocalClear("$$p"))`, []string{
 			`drop-write in *a: LocalClear("$$p")`, `drop-write in *a: LocalClear("$$p") #2`,
 		}},

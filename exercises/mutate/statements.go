@@ -55,9 +55,11 @@ func (s *source) accessOf(stmt ast.Node) (a access, hops bool) {
 	return a, hops
 }
 
-// insertHops records mutants that insert a hop between two statements that access PStates. The hop leads to the same
-// task, so the data stays in place, but the two statements are no longer atomic. In a microbatch topology, a hop is
-// inserted only between a read and a later write, because a microbatch commits all its writes together.
+// insertHops records mutants that break the atomicity of two PState accesses by inserting a hop between them. The hop
+// leads back to the same task, so it changes nothing else.
+//
+// A microbatch commits all its writes together regardless of hops. In a microbatch topology, a hop is therefore
+// inserted only between a read and a later write.
 func (s *source) insertHops(block *ast.CallExpr) {
 	var before access
 	var previous ast.Expr

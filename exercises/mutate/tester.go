@@ -23,7 +23,7 @@ const (
 	TimedOut     Outcome = "timed-out"     // the mutant did not finish, so it cannot pass
 	Invalid      Outcome = "invalid"       // the mutant does not compile or launch, so it does not test the grader
 	Equivalent   Outcome = "equivalent"    // the mutant passed, and the EquivalentFile explains why
-	Survived     Outcome = "survived"      // the mutant passed without an explanation
+	Survived     Outcome = "survived"      // the mutant passed, and the EquivalentFile does not list it
 	GraderDefect Outcome = "grader-defect" // the grader could not judge the mutant
 )
 
@@ -50,7 +50,8 @@ type Report struct {
 	Problems []string `json:"problems,omitempty"`
 }
 
-// Failed reports whether the exercise has a problem, a survivor or a grader defect.
+// Failed reports whether the exercise needs its author's attention: r.Problems is not empty, or the grader wrongly
+// passed a mutant, or it could not judge one.
 func (r *Report) Failed() bool {
 	return len(r.Problems) > 0 || slices.ContainsFunc(r.Mutants, func(m Result) bool {
 		return m.Outcome == Survived || m.Outcome == GraderDefect
@@ -120,7 +121,8 @@ func (t *Tester) Test(ctx context.Context, e *exercises.Exercise) (*Report, erro
 		}
 		entry := slices.IndexFunc(allowed, func(a equivalent) bool { return a.key == m.Key })
 		o := exercises.Options{Timeout: timeout}
-		// A mutant that is listed as equivalent should finish, so allow extra time in case the machine is busy.
+		// A mutant that the EquivalentFile lists is expected to pass. Give it extra time, so that a busy machine does
+		// not make it time out.
 		if entry >= 0 {
 			o.Timeout += time.Minute
 		}

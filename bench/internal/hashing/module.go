@@ -1,5 +1,5 @@
-// Package hashing is a module that spends its time in a Go function. The benchmark "native" runs it in process, and
-// also deploys this file compiled.
+// Package hashing defines a CPU-bound Rama module. The benchmark "native" compares the module's speed in the
+// benchmark's own process with its speed when it is deployed as a compiled binary.
 package hashing
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"

@@ -51,8 +51,8 @@ func (p trip) counted(key any) (w grade.Write, ok bool) {
 	return grade.Write{}, false
 }
 
-// The before method returns the keys that were hashed before a write, by the depot and then by partitioners. The last
-// key determined the task of the write.
+// The before method returns the partitioning keys that routed the record to write w: first the depot's key, then the
+// key of each hop. The last key determined the task on which w ran.
 func (p trip) before(w grade.Write) L {
 	keys := L{}
 	if p.record.Key != nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// checkEdges runs the scenarios with unusual data. Their findings show the expected and the actual value, but do not
-// name a cause.
+// checkEdges tests the to-do app with edge cases. A failure shows the learner the expected and the actual value,
+// without diagnosing the cause.
 func checkEdges(t *grade.T, level int) {
 	for _, scenario := range []func(r *run){func(r *run) { r.edges() }, func(r *run) { r.overlaps() }} {
 		r := launch(t, 4, level, once)
@@ -198,9 +198,9 @@ var listLoader = Module("TodoAppModule", func(setup *Setup, topologies *Topologi
 	s.Source("*listDepot", Keys("*listID", "*list"), LocalTransform("$$lists", Key("*listID"), TermVal("*list")))
 })
 
-// existingLists tests commands that are resent after their list has changed. The learner may not have written the
-// handlers for those changes yet. The function therefore stores the changed lists with listLoader, and then replaces
-// listLoader with the learner's module in an update.
+// existingLists tests commands that a client resends after the list has been modified. The learner's module may not be
+// able to modify lists yet. The grader therefore stores modified lists with its own module, listLoader, and then
+// updates that module to the learner's.
 func existingLists(t *grade.T, level int) {
 	const loading = "the grader can store lists"
 	r := newRun(t, 4, level, unchecked)
@@ -245,7 +245,8 @@ func existingLists(t *grade.T, level int) {
 	r.do(AddTodo{shared, milk, "milk"})
 }
 
-// details formats a command's name, content or value for a finding. The describe function omits these fields.
+// details formats a command's name, content or value field as a suffix for an error message, such as ` with the name
+// "Home"`.
 func details(command any) string {
 	for _, field := range []string{"name", "content", "value"} {
 		if v := grade.Field(command, field); v != nil {

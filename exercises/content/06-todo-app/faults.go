@@ -8,15 +8,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// searchFaults tests each handler with one fault at every possible place. It starts with the newest handler.
+// searchFaults tests each command handler with one fault at every possible point. It starts with the handler of the
+// current exercise, and works backward.
 func searchFaults(t *grade.T, level int) {
 	for i := level - 1; i >= 0; i-- {
 		searchHandler(t, level, handlers[i], "stop; lose; double; delay")
 	}
 }
 
-// searchReruns tests the newest handler with the fault "rerun", which repeats finished records, including the setup
-// commands. This search runs last, because the other checks have more specific findings for most mistakes.
+// searchReruns tests the current exercise's handler with the fault "rerun", which processes already finished records
+// again. Call it last, because the other checks explain most mistakes better.
 func searchReruns(t *grade.T, level int) { searchHandler(t, level, handlers[level-1], "rerun") }
 
 func searchHandler(t *grade.T, level int, handler, faults string) {
@@ -26,7 +27,8 @@ func searchHandler(t *grade.T, level int, handler, faults string) {
 	}
 }
 
-// searchCommand runs one command under each fault. If shared is set, the list first gets a second owner.
+// searchCommand tests one command with each of the given faults. If the shared argument is true, the command's to-do
+// list has two owners instead of one.
 func searchCommand(t *grade.T, level int, handler, faults string, shared bool) {
 	t.Explore(faults, 1, func(t *grade.T) {
 		var r *run

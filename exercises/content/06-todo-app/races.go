@@ -14,8 +14,8 @@ import (
 const atomicity = "Other events can run at every partitioner, even one that leads to the same task. A read and the " +
 	"write that depends on it must be in the same event."
 
-// The races method appends groups of concurrent commands. The expected result of a group does not depend on the order
-// of its commands, except when two registrations compete for a username.
+// The races method tests groups of concurrent commands. Each group has the same expected result in any order. The
+// exception is two registrations of one username, of which either may win.
 func (r *run) races() {
 	for _, user := range []string{"alice", "bob", "carol"} {
 		r.registerTwice(user)
@@ -69,8 +69,8 @@ func (r *run) together(commands ...any) {
 	r.compareConcurrent()
 }
 
-// describeAll describes concurrent commands for a finding. It returns false if the commands must be skipped, because a
-// check has failed or one of their handlers is not written yet.
+// describeAll prepares the description of concurrent commands for use in error messages. It returns false if the caller
+// should skip the commands, because a check has already failed or a command belongs to a later exercise.
 func (r *run) describeAll(commands ...any) bool {
 	var described []string
 	for _, c := range commands {

@@ -21,9 +21,9 @@ func everyFault(t *grade.T, scenario func(t *grade.T)) {
 	}
 }
 
-// invokedInside detects an Invoke that is nested in another Invoke. A normal Invoke hops to each task once per
-// microbatch, but a nested Invoke does so for every record. The function counts the hops after the given journal ID,
-// and returns the source position and ID of the first excess hop.
+// invokedInside detects a microbatch that emits its records repeatedly, because one Invoke statement is nested in
+// another. The symptom is more than one Invoke hop per task and microbatch. The function searches the journal after the
+// given ID, and returns the source position and ID of the first excess hop.
 func invokedInside(t *grade.T, since int64, microbatches int) (at string, event int64) {
 	times := map[string]int{}
 	for _, h := range t.Hops() {

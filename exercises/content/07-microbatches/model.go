@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// plenty is an item count that should exceed any fixed limit in an answer.
+	// The constant plenty is a number of items that is large enough to expose a hard-coded limit in a learner's code.
 	plenty = 110
 	// huge is an integer that neither int32 nor float64 can represent exactly.
 	huge = 1<<53 + 1

@@ -14,9 +14,9 @@ import (
 
 const tasks = 4
 
-// everyFault runs a scenario once for each place at which a single fault can occur. It tries lost messages first,
-// because they are the easiest faults to follow in the stepper. It always returns true, because a failed check stops
-// the grader.
+// everyFault runs a scenario once for each point at which a single fault can occur. It tries lost messages first,
+// because they are the easiest faults for a learner to follow. It always returns true: if a check fails, the grader
+// stops and everyFault does not return.
 func everyFault(t *grade.T, scenario func(t *grade.T)) bool {
 	for _, faults := range []string{"lose", "stop", "double; delay; rerun"} {
 		t.Explore(faults, 1, scenario)

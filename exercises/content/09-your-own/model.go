@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// plenty is an item count that should exceed any fixed limit in an answer.
+	// The constant plenty is a number of items that is large enough to expose a hard-coded limit in a learner's code.
 	plenty = 110
 	// huge is an integer that neither int32 nor float64 can represent exactly.
 	huge = 1<<53 + 1
@@ -89,9 +89,11 @@ func quoted(key any) any {
 	return Value(key)
 }
 
-// The ambiguous function returns pairs of strings that expose keys built by concatenation. For example, ("a:b", "c")
-// and ("a", "b:c") both give "a:b:c". The pairs cover both orders and common separators, including none. Each pair's
-// second string is unique. Use a single task, so that all keys share a partition.
+// The ambiguous function returns pairs of strings that collide if a module joins them into one key. For example,
+// ("a:b", "c") and ("a", "b:c") both give "a:b:c". The pairs cover the common separators, and no two have the same
+// second string.
+//
+// Launch the module with a single task, because keys collide only within a partition.
 func ambiguous() (pairs [][2]string) {
 	for i, sep := range []string{"", ":", "/", "-", "|", " ", ".", "_", ",", "#"} {
 		a, b, c := "a"+strconv.Itoa(i), "b", "c"+strconv.Itoa(i)

@@ -17,7 +17,7 @@ import (
 // app is the module that this chapter deploys.
 const app = "TodoAppModule"
 
-// These are the commands that findings suggest, wrapped to fit the width of a verdict.
+// The grader's messages suggest these shell commands to the learner. They are wrapped to fit on the screen.
 const (
 	launch = `
   ramaworkshop deploy --action launch --source 06-todo-app/remove-list \
@@ -82,10 +82,12 @@ func (d deployed) away() *grade.Worker {
 	return nil
 }
 
-// The answers constant is the timeout for reads. Reads need a timeout because a task on a dead node never responds.
+// This constant is how long the grader waits for the cluster to answer a read. A task on a dead node would never
+// answer.
 const answers = 2 * time.Second
 
-// The one method reads one value from the app. A timeout fails a check and ends the grader.
+// The method "one" selects a single value from a PState of the app. On a timeout, it fails a check and stops the
+// grader.
 func (d deployed) one(pstate string, path ...Nav) any {
 	ctx, cancel := context.WithTimeout(d.t.Context(), answers)
 	defer cancel()
@@ -94,7 +96,7 @@ func (d deployed) one(pstate string, path ...Nav) any {
 	return got
 }
 
-// The all method reads all values that a path visits.
+// The method "all" selects every value at a path in a PState of the app.
 func (d deployed) all(pstate string, path ...Nav) []any {
 	ctx, cancel := context.WithTimeout(d.t.Context(), answers)
 	defer cancel()

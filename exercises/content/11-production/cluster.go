@@ -15,7 +15,7 @@ import (
 // app is the module that this chapter replicates.
 const app = "TodoAppModule"
 
-// These are the commands that findings suggest, wrapped to fit the width of a verdict.
+// The grader's messages suggest these shell commands to the learner. They are wrapped to fit on the screen.
 const (
 	launch = `
   ramaworkshop deploy --action launch --source 06-todo-app/remove-list \

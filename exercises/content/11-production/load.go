@@ -67,8 +67,8 @@ func (p production) lastLoad() (o observed, ok bool) {
 	}, true
 }
 
-// failedOver checks that the learner killed or partitioned a leader's node while the load generator ran. kind is "kill"
-// or "partition". The again argument holds the instructions for repeating the attempt.
+// failedOver checks that the learner took down a leader's node while the load generator ran. The kind argument says
+// how: "kill" or "partition". The last argument is the retry advice to show if the check fails.
 func (p production) failedOver(o observed, kind, again string) bool {
 	return p.check("a new leader took over during the load", func() (code, why string) {
 		code, why = "no-failover", fmt.Sprintf(`The last complete load ran from %s to %s, and no "ramaworkshop cluster %s" `+

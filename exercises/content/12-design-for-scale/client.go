@@ -30,7 +30,8 @@ func everyFault(t *grade.T, scenario func(t *grade.T)) {
 	}
 }
 
-// send appends records to a depot, each exactly once, and waits until they are processed. They share a microbatch.
+// send appends each record to a depot exactly once, and waits until all are processed. A microbatch topology receives
+// them in a single microbatch.
 func (c client) send(depot string, records ...any) {
 	c.t.Together(c.c, c.m, func() {
 		for _, r := range records {

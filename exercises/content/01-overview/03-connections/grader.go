@@ -44,7 +44,8 @@ func Grade(t *grade.T) {
 	}
 }
 
-// awaitBatches waits for the module's microbatch topologies, if it has any, because an append does not wait for them.
+// awaitBatches waits until the module's microbatch topologies, if any, have processed all records. An append waits only
+// for stream topologies.
 func awaitBatches(t *grade.T) {
 	if t.Batched(Connections, "") {
 		t.Settle()
@@ -54,17 +55,17 @@ func awaitBatches(t *grade.T) {
 // change is an event in which a connection opens or closes.
 type change struct{ depot, server string }
 
-// run holds one launch of the module and the expected number of open connections of each server. Each expected number
-// is a range, because a retried record may count twice.
+// A run is the state of one test of the module. It tracks the lowest and highest acceptable connection count of each
+// server. The two can differ because a retried record may be counted twice.
 type run struct {
 	t     *grade.T
 	c     *Cluster
 	tasks int
 	what  string
-	// stops is the number of the event before which a crash interrupts each record, or 0 for no crash.
+	// If the stops field is n > 0, the grader injects a crash before the nth event that each record causes.
 	stops       int
 	slow        bool
-	written     int // the number of writes in earlier runs
+	written     int // the number of journaled writes to skip, which belong to earlier tests
 	least, most map[string]int
 }
 

@@ -68,7 +68,7 @@ type bank struct {
 	t     *grade.T
 	c     *Cluster
 	tasks int
-	// again makes the grader resend some transfers, as a client does after a lost ack.
+	// If the again field is set, the grader resends some transfers, as a client does after a lost ack.
 	again bool
 	sent  map[string]L
 }
@@ -187,9 +187,9 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	return "", ""
 }
 
-// The alike function detects a module that deduplicates transfers by amount instead of by ID. Given the missing
-// transfer r, it returns the ID of a stored transfer with the same amount, or "". It also returns "" if the statement
-// contains any amount twice, because that rules out this mistake.
+// The alike function detects a module that dropped transfer r because it deduplicates by amount instead of by ID. It
+// returns the ID of a transfer in the bank statement that has the same amount as r. It returns "" if there is none, or
+// if the statement repeats any amount.
 func alike(r any, statement []any) (id string) {
 	seen := map[string]bool{}
 	for _, s := range statement {
@@ -204,7 +204,7 @@ func alike(r any, statement []any) (id string) {
 	return id
 }
 
-// The shown function formats an element of a statement, quoting strings.
+// The shown function formats an entry of a bank statement for a message. Strings are quoted.
 func shown(v any) string {
 	if s, ok := v.(string); ok {
 		return fmt.Sprintf("%q", s)
@@ -273,7 +273,7 @@ func (b *bank) together(account string) bool {
 	return len(partitions) == 1
 }
 
-// manyAccounts checks that many different accounts reach all tasks.
+// manyAccounts appends transfers for many accounts, and checks that every task receives some of them.
 func manyAccounts(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Bank, Launch{Tasks: 8, Threads: 1}))

@@ -103,7 +103,8 @@ func underFault(t *grade.T) {
 	t.Settle()
 	m.failed, m.least["bob"], m.most["bob"] = true, 1, 2
 	if strings.Contains(t.Faults(), "double") {
-		// Allow one more count, because a duplicated hop counts the order twice and can also cause a retry.
+		// Raise the highest acceptable order count. A duplicated message between tasks counts the order twice, and can
+		// also cause a retry that counts it again.
 		m.most["bob"]++
 	}
 	if (err != nil || m.numbered(what, o, acks)) && m.counted(what) {
@@ -111,7 +112,8 @@ func underFault(t *grade.T) {
 	}
 }
 
-// awaitBatches waits for the module's microbatch topologies, if it has any, because an append does not wait for them.
+// awaitBatches waits until the module's microbatch topologies, if any, have processed all records. An append waits only
+// for stream topologies.
 func awaitBatches(t *grade.T) {
 	if t.Batched(Invoices, "") {
 		t.Settle()
@@ -122,18 +124,19 @@ type order struct{ shop, customer string }
 
 func (o order) record() M { return M{"shop": o.shop, "customer": o.customer} }
 
-// market holds one launch of the module, the invoice numbers that each shop has issued, and each customer's expected
-// order count. The expected count is a range, because a retried record may count twice.
+// A market is the state of one test of the module. It tracks the invoice numbers that each shop has issued, and the
+// lowest and highest acceptable order count of each customer. The two can differ because a retried order may be counted
+// twice.
 type market struct {
 	t     *grade.T
 	c     *Cluster
 	tasks int
 	what  string
 	rush  bool
-	// stops is the number of the event before which a crash interrupts an order, or 0 for no crash.
+	// If the stops field is n > 0, the grader injects a crash before the nth event that an order causes.
 	stops       int
 	failed      bool
-	written     int // the number of writes in earlier runs
+	written     int // the number of journaled writes to skip, which belong to earlier tests
 	given       map[string]L
 	least, most map[string]int
 }
@@ -254,8 +257,9 @@ func (m *market) together() bool {
 	return false
 }
 
-// countedPerTask reports whether the module numbers invoices per task instead of per shop. In that case, number equals
-// the order count of all shops on the task, and its PState path contains neither the shop nor the customer.
+// countedPerTask reports whether the module mistakenly shares one invoice counter among all shops on a task. There are
+// two signs: the invoice number equals those shops' total order count, and it is stored under neither the shop's nor
+// the customer's key.
 func (m *market) countedPerTask(o order, number any) bool {
 	orders := 0
 	for shop, given := range m.given {
@@ -295,7 +299,8 @@ func (m *market) rushes() bool {
 		m.least[o.customer]++
 		m.most[o.customer]++
 	}
-	// Relax the checks as after a failure, because concurrent orders may be numbered in any order.
+	// Concurrent orders may be numbered in any order. Set m.failed, although nothing has failed, so that the checks do
+	// not expect a specific invoice number.
 	m.failed = true
 	for i, f := range waiting {
 		acks, err := f.Wait(m.t.Context())
@@ -407,7 +412,7 @@ func (m *market) explain(err error) {
 	}
 }
 
-// manyShops checks that many different shops reach all tasks.
+// manyShops appends orders for many shops, and checks that every task receives some of them.
 func manyShops(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Invoices, Launch{Tasks: 8, Threads: 1}))

@@ -93,7 +93,8 @@ func underFault(t *grade.T) {
 	s.look(fmt.Sprintf("After %v and then corrected the price to %d", old, now.price), now)
 }
 
-// awaitBatches waits for the module's microbatch topologies, if it has any, because an append does not wait for them.
+// awaitBatches waits until the module's microbatch topologies, if any, have processed all records. An append waits only
+// for stream topologies.
 func awaitBatches(t *grade.T) {
 	if t.Batched(Prices, "") {
 		t.Settle()
@@ -115,11 +116,11 @@ type site struct {
 	t     *grade.T
 	c     *Cluster
 	tasks int
-	// stops is the number of the event before which a crash is injected, or 0 for no crash.
+	// If the stops field is n > 0, the grader injects a crash before the nth event that a record causes.
 	stops  int
 	prices map[string]map[string]map[int]int
 
-	// written and set count the PState writes and the price records of earlier runs.
+	// The numbers of journaled PState writes and price records that belong to earlier tests.
 	written, set int
 }
 
@@ -288,8 +289,8 @@ func sameElements(got []any, want L) bool {
 	return len(left) == 0
 }
 
-// The mistake method diagnoses wrong prices for a day. To find out how the learner's path selects days, it tests on
-// which days the most recently appended price, p, is returned.
+// The mistake method diagnoses a query that returned the wrong prices for a day. It infers the bug in the learner's
+// path by querying several days to see which of them return p, the last price appended.
 func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	has := func(day int) bool {
 		vs, err := s.c.PState("Prices", "$$prices").Select(s.t.Context(), PricesOn(p.product, day)...)
@@ -317,7 +318,7 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	case event != 0:
 		d("written-elsewhere", "the price was written on task %d. The path starts with the product, so clients read from "+
 			"the task that the product hashes to.", task)
-	// Give no diagnosis if the crash caused no retry, because the findings below do not apply.
+	// The remaining diagnoses for a crash blame a retry. Give no diagnosis if nothing was retried.
 	case s.stops > 0 && !s.t.Retried():
 	case s.stops > 0 && !on && len(landed) > 1:
 		d("no-order", "the old price is back. The record with the old price was retried after the correction had been "+
@@ -405,7 +406,7 @@ func (s *site) explain(err error) {
 	}
 }
 
-// manyProducts checks that many different products reach all tasks.
+// manyProducts appends prices for many products, and checks that every task receives some of them.
 func manyProducts(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Prices, Launch{Tasks: 8, Threads: 1}))

@@ -24,8 +24,8 @@ func Grade(t *grade.T) {
 		o.written, o.put, o.sent = len(t.Writes("$$inbox")), len(t.Records("*members")), len(t.Records("*mails"))
 		o.members, o.mails = map[string][]string{}, map[string]L{}
 		someone := "carol"
-		// Use a different member in later runs. This exposes a module that keeps the members from an earlier run
-		// outside its PStates.
+		// After the first test, change one group member. This exposes a module that keeps members outside its PStates,
+		// where they survive from one test cluster to the next.
 		if o.written > 0 {
 			someone = "erin"
 		}
@@ -45,7 +45,8 @@ func Grade(t *grade.T) {
 	t.Separately(joinAtOnce)
 }
 
-// awaitBatches waits for the module's microbatch topologies, if it has any, because an append does not wait for them.
+// awaitBatches waits until the module's microbatch topologies, if any, have processed all records. An append waits only
+// for stream topologies.
 func awaitBatches(t *grade.T) {
 	if t.Batched(Mail, "") {
 		t.Settle()
@@ -168,7 +169,8 @@ func underFault(t *grade.T) {
 	o.look("After a message was sent to all", text)
 }
 
-// office holds one launch of the module, the members of each group, and each person's expected mail.
+// An office is the state of one test of the Mail module: the cluster, the members of each group, and each person's
+// expected mail.
 type office struct {
 	t       *grade.T
 	c       *Cluster
@@ -235,8 +237,8 @@ func (o *office) spreads() bool {
 	return len(tasks) != 1 && o.t.Spread(o.tasks, "$$inbox") && o.t.Shares(o.tasks, names...)
 }
 
-// ofGroup reports whether a write stores data under a group's name. The name may be anywhere in the path, or a key of
-// the written map, because a module may nest its groups under another key.
+// ofGroup reports whether a PState write uses a mail group's name as a key. The learner chooses the PState's layout, so
+// the name may be anywhere in the write's path, or among the keys of the written map.
 func (o *office) ofGroup(w grade.Write) bool {
 	keys := w.Path
 	below, _ := w.New.(map[any]any)
@@ -436,8 +438,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	}
 }
 
-// The landed method looks for a *members record of the group that arrived on the wrong task and never hopped to the
-// group's task. It returns the task on which the record arrived, or -1.
+// The landed method detects a missing partitioner. It looks for a record in the depot *members that was never routed to
+// its group's task. It returns the task on which the record stayed, or -1.
 func (o *office) landed(group string) int {
 	members, mail := o.t.Records("*members")[o.put:], o.t.Records("*mails")[o.sent]
 	for _, h := range o.t.Hops() {

@@ -13,7 +13,7 @@ import (
 
 const (
 	libraryTasks = 8
-	// quiet is long enough for all processing to finish, including retries.
+	// The quiet period is how long the grader waits for all processing to finish, including retries.
 	quiet = 2 * time.Minute
 )
 
@@ -59,11 +59,12 @@ func lentAgain(t *grade.T) {
 		d.takes(command)
 		t.Settle()
 	}
-	// Check only consistency, because the exercise allows a rerun to lend the book to carol again.
+	// Check only that the PStates agree, not who has the book. If a fault causes carol's Borrow to be processed again,
+	// the exercise allows her to get the book back.
 	d.consistent("Emma")
 }
 
-// apply applies a command to the model.
+// apply records a Borrow or Return command in d.lentTo, the grader's model of the expected state.
 func (d *desk) apply(book, reader string, borrows bool) {
 	switch had := d.lentTo[book]; {
 	case borrows && had == "":
@@ -272,8 +273,8 @@ func (d *desk) interrupted(command any) {
 	})
 }
 
-// neverLent appends concurrent Borrow and Return commands of a single reader. It checks that no response is "lent",
-// because no other reader ever has these books.
+// neverLent checks that a reader is never refused with the response "lent" when no other reader has the book. It sends
+// one reader's Borrow and Return commands concurrently.
 func (d *desk) neverLent() (ok bool) {
 	d.t.Slow(time.Second)
 	var futures []*Future

@@ -63,9 +63,8 @@ func ask(t *grade.T) {
 	})
 }
 
-// plays is the test data. The record {"Waterloo", "bob"} occurs twice, so that different mistakes give different
-// counts. The correct count for both "Waterloo" and "bob" is 3. A module that drops duplicates counts 2, and a module
-// that always writes 1 counts 1.
+// The plays variable is the test data. One record occurs twice, so that the grader can tell mistakes apart. The correct
+// count for "Waterloo" is 3, but a module that drops duplicates counts 2, and a module that never increments counts 1.
 var plays = []Play{
 	{"Waterloo", "bob"}, {"Yesterday", "alice"}, {"Waterloo", "carol"}, {"Waterloo", "bob"}, {"Hallelujah", "dave"},
 	{"Yesterday", "bob"},
@@ -79,7 +78,8 @@ type radio struct {
 	all    int
 	loads  int // the number of calls of play
 	failed bool
-	// repeated is set on later clusters, which run only after the first cluster has passed its checks.
+	// repeated is set if the module has already passed on another cluster. A wrong count then suggests that the
+	// module keeps state in Go variables.
 	repeated bool
 }
 
@@ -202,7 +202,7 @@ func (r *radio) afterStop(more bool) {
 	}
 }
 
-// The miscounted method diagnoses a count that is wrong on the first cluster, which has no faults.
+// The miscounted method diagnoses a play count that is wrong although no fault was injected.
 func (r *radio) miscounted(pstate, key string, got, want int) {
 	if r.t.DiagnoseSign() {
 		return
@@ -337,7 +337,8 @@ func (r *radio) refused(err error) {
 	}
 }
 
-// manyPlays compares the counts of many plays with a model. Songs and listeners have the same names.
+// manyPlays appends many plays and checks the counts. It uses the same strings as song names and as listener names, to
+// detect a module that mixes up the two.
 func manyPlays(t *grade.T) {
 	c, pick, names := launch(t).c, picker(t), append([]string{""}, lookalikes...)
 	songs, listeners := map[string]int{}, map[string]int{}

@@ -48,8 +48,8 @@ func (o *office) leavesEmpty() bool {
 	return vans() > before
 }
 
-// ask checks the multiple-choice question, after the other checks have passed. NoVan is correct if the learner's module
-// records no van for an empty microbatch.
+// ask checks the learner's answer to the multiple-choice question. The choice NoVan is accepted only if it is true of
+// the learner's own module, that is, if leavesEmpty is false.
 func ask(t *grade.T, leavesEmpty bool) {
 	noVan := grade.Choice{Name: "NoVan", Text: NoVan}
 	if leavesEmpty {
@@ -69,7 +69,8 @@ func ask(t *grade.T, leavesEmpty bool) {
 	})
 }
 
-// office holds a test cluster and the state of the current load, which is the parcels of one microbatch.
+// An office is the state of one test of the Parcels module. In its fields, a "load" is the parcels of one microbatch,
+// which leave in one van.
 type office struct {
 	t      *grade.T
 	c      *Cluster
@@ -95,8 +96,8 @@ func launch(t *grade.T) *office {
 	return o
 }
 
-// send appends a load of parcels in one microbatch. If stop is not 0, it is the number of the event before which a
-// crash is injected.
+// send appends parcels so that one microbatch processes them all. If the stop argument is n > 0, a crash is injected
+// before the nth event.
 func (o *office) send(stop int, load []string) {
 	ctx := o.t.Context()
 	// Advance the clock, so that this van's departure time differs from the launch time and from the previous
@@ -112,8 +113,8 @@ func (o *office) send(stop int, load []string) {
 	if hops := o.t.Hops(); len(hops) > 0 {
 		o.begun = hops[len(hops)-1].Event
 	}
-	// Compute the record count to wait for from the topology's own count. The number of appends could be too low,
-	// because a topology with two sources counts each record twice.
+	// Wait until the topology's count of processed records has grown by len(load). Start from the count that the
+	// topology reports, which exceeds the number of earlier appends if two sources read the depot.
 	processed := int(info.Records) + len(load)
 	o.van = info.ID + 1
 	leave := func() {
@@ -200,8 +201,8 @@ func (o *office) anotherTime(k *grade.C, at, now int64, made []grade.Write) {
 		"ops.NowMillis(), which returns the current time whenever the statement runs.", at, now)
 }
 
-// laterTime returns the second write that changed a van's departure time, or the zero Write. The first change is
-// allowed, because a module may update the time once after loading the van.
+// laterTime detects a module that keeps changing a van's departure time. One change is allowed, so it returns the write
+// that made the second change, or the zero Write if there is none.
 func (o *office) laterTime(ws []grade.Write) grade.Write {
 	changed := false
 	for _, w := range ws {

@@ -23,9 +23,8 @@ func Grade(t *grade.T) {
 			"tell whether to add it, count it or store it.")
 	}
 	t.NoError("the module launches", err)
-	// In the first three microbatches, each customer orders only once, because the order of records is guaranteed only
-	// between microbatches. A customer's first, largest and last amounts all differ, so that a wrong aggregator is
-	// detected.
+	// Each inner slice is one microbatch. A customer appears only once per microbatch, because its records may be
+	// processed in any sequence. A customer's first, largest and last amounts all differ, to detect a wrong aggregator.
 	for _, orders := range [][]Order{
 		{{"NO", "alice", 500}, {"DE", "bob", 300}, {"SE", "carol", 400 + int(t.Seed()%100)}},
 		{{"DE", "alice", 900}, {"NO", "bob", 700}, {"NO", "carol", 800}},
@@ -37,8 +36,7 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	// Repeat the same orders, first without a crash and then with a crash at a later event each
-	// time.
+	// Append the same orders several times: first without a crash, and then with a crash before event 4, 8, 12 and 16.
 	for stop := 0; stop <= 16; stop += 4 {
 		s.stop = stop
 		if s.take([]Order{{"NO", "bob", 150}, {"SE", "alice", 250}}); s.failed {
@@ -78,7 +76,7 @@ type shop struct {
 	cents     int
 	each      Set   // the cents of each order
 	latest    int   // the total cents of the latest orders
-	size      int   // the number of those orders
+	size      int   // the number of orders in the latest microbatch
 	stop      int   // the event before which the first attempt crashes; 0 for no crash
 	again     bool  // whether the injected crash occurred
 	begun     int64 // the journal ID of the last hop before the latest orders
@@ -323,7 +321,8 @@ func (s *shop) ofAll() {
 	s.check("total of all orders", got, s.cents, "$$cents should be the total of all orders in cents.")
 }
 
-// returnsToTask0 reports whether the latest microbatch made at least two GlobalPartition hops per order.
+// returnsToTask0 reports whether the orders of the latest microbatch each hopped to task 0 more than once. This
+// suggests that the module reads and writes the total in separate events.
 func (s *shop) returnsToTask0() bool {
 	hops := 0
 	for _, h := range s.t.Hops() {
@@ -356,7 +355,8 @@ func (s *shop) fails(text string) {
 	}
 }
 
-// manyOrders compares the statistics of many orders with a model. Countries and customers have the same names.
+// manyOrders appends many orders and checks the statistics. It uses the same strings as country names and as customer
+// names, to detect a module that mixes up the two.
 func manyOrders(t *grade.T) {
 	c, pick, names := t.Cluster(), picker(t), append([]string{""}, lookalikes...)
 	t.NoError("the module launches", c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 2}))

@@ -53,8 +53,8 @@ func Grade(t *grade.T) {
 			t.Pass(time.Duration(2*minute-NowMillis()%minute+offset) * time.Millisecond)
 			a.lists(0, CreateList{id(10 + int(offset%2)), "alice", "on time"})
 		}
-		// Slow down the hops and run several microbatches near the end of a minute. The minute then almost certainly
-		// changes during one of the hops.
+		// Test a microbatch that starts in one minute and finishes in the next. To make that almost certain, run
+		// several microbatches just before the end of a minute, on a slow network.
 		a.slow = true
 		for i := range 6 {
 			t.Pass(2*time.Minute - time.Duration(NowMillis()%minute)*time.Millisecond - slowest)
@@ -119,7 +119,7 @@ type app struct {
 	begun  int64          // the journal ID of the last hop before the current microbatch
 	until  int64          // the minute in which the latest commands were counted
 	want   map[string]int // the expected counts of the latest commands
-	slow   bool           // whether each hop is delayed, by at most the constant slowest
+	slow   bool           // whether the simulated network delays each hop
 	failed bool
 
 	launched int64 // the minute of the launch
@@ -136,8 +136,8 @@ func (a *app) users(commands ...any) {
 	}
 }
 
-// The lists method appends commands to *listDepot in one microbatch. If stop is not 0, it is the number of the event
-// before which a crash is injected.
+// The lists method appends commands to *listDepot so that one microbatch processes them all. If the stop argument is n
+// > 0, a crash is injected before the nth event.
 func (a *app) lists(stop int, commands ...any) {
 	if a.failed {
 		return
@@ -153,7 +153,8 @@ func (a *app) lists(stop int, commands ...any) {
 		a.append("*listDepot", command)
 		want[TypeName(command)]++
 	}
-	// Remember the last hop of the topology "core", so that diagnoses examine only the hops of "analytics".
+	// Record the current position in the journal. The hops so far belong to the topology "core", and diagnoses must
+	// examine only the later hops of "analytics".
 	hops := a.t.Hops()
 	a.begun = hops[len(hops)-1].Event
 	from = NowMillis() / minute
@@ -312,7 +313,8 @@ func sorted(m map[string]int) []string {
 // The strayed method diagnoses a count that was written on the wrong task. It infers the mistake from the last hop to
 // that task.
 func (a *app) strayed(w grade.Write, home int) {
-	// last is the last hop to the task of the write. The variable above is the last hop before Invoke, if any.
+	// Find two hops: the most recent hop to the task of the write ("last"), and the most recent hop before the Invoke
+	// statement emitted the records ("above").
 	var last, above grade.Hop
 	invoked := false
 	for _, h := range a.t.Hops() {
@@ -378,7 +380,8 @@ func (a *app) fails(text string) {
 	}
 }
 
-// manyCommands counts repeated commands and commands that have no effect, on several days, and then checks each day.
+// manyCommands checks that the module also counts duplicate commands and commands that have no effect. It sends them
+// over several simulated days.
 func manyCommands(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: tasks, Threads: 2}))

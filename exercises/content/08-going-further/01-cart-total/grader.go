@@ -23,7 +23,7 @@ var customers = []string{"alice", "dave", "bob", "carol"}
 
 func Grade(t *grade.T) {
 	if !(&shop{t: t, tasks: 1}).right() {
-		// With a single task, the partitioning cannot be wrong, so the mistake is in the sum.
+		// The totals are wrong even with one task, so there is no point in testing the partitioning yet.
 		return
 	}
 	s := &shop{t: t, tasks: 16}
@@ -35,8 +35,8 @@ func Grade(t *grade.T) {
 		Why: `The query does not start on an arbitrary task. Its first statement is HashPartition("*customer"), and ` +
 			"*customer is a parameter of the query. The client can therefore send the request directly to the cart's task."}
 	for customer, task := range s.begins() {
-		// The correct choice depends on where the learner's query starts. For example, a query that uses Select can
-		// start on any task.
+		// Grade the multiple-choice answer against the learner's own query. If that query did not start on the cart's
+		// task, accept onAnyTask and reject atTheCart.
 		if task != grade.TaskOf(customer, s.tasks) {
 			onAnyTask.Code = ""
 			atTheCart.Code, atTheCart.Why = "hops-to-the-cart", "The query would start on the cart's task only if its first "+

@@ -15,7 +15,8 @@ import (
 
 const tasks = 4
 
-// The first of these songs is played once, the second twice, and so on. The last three are on three different tasks.
+// The songs are in ascending order of plays: the first is played once, the second twice, and so on. The top three hash
+// to different tasks.
 var songs = []string{"Jolene", "Imagine", "Waterloo", "Lola", "Dancing Queen", "Hurt", "Fernando"}
 
 func Grade(t *grade.T) {
@@ -259,8 +260,8 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	}
 }
 
-// manySongs ranks many songs on a single task. The keys of the top three songs are at the start, in the middle and at
-// the end of the key order.
+// manySongs checks the ranking of many songs on one task. The top three songs sort first, in the middle and last by
+// name, so the query must scan all songs to find them.
 func manySongs(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Radio, Launch{Tasks: 1, Threads: 1}))

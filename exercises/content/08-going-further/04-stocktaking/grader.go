@@ -141,7 +141,7 @@ func right(t *grade.T, tasks int) bool {
 	})
 }
 
-// The reports function invokes the query and returns whether the result is correct.
+// The reports function runs the "report" query, and returns true if the result is correct.
 func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 	// Repeat the query, because it starts on a random task.
 	for range 5 {

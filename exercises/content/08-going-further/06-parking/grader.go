@@ -62,9 +62,9 @@ var lastSerial int
 
 // newTicket returns a ticket with the next serial number.
 //
-// In a learner's file from an earlier release, Ticket has no Serial field. The field is set through JSON so that the
-// grader still compiles with such a file. The *tickets handler in such a file also cannot be expected to survive a
-// rerun.
+// The Serial field is set through JSON, so that the grader also compiles with a learner's file from an earlier release,
+// whose Ticket has no such field. Without serial numbers, that file cannot be expected to handle a ticket that is
+// processed twice.
 func newTicket(car string, minutes int) Ticket {
 	lastSerial++
 	ticket := Ticket{Car: car, Minutes: minutes}
@@ -120,7 +120,7 @@ func (p *parking) right(after time.Duration, when string, want ...int) bool {
 	return Equal(got, want) && p.t.Spread(tasks, "$$until", "$$fines") && p.left(want)
 }
 
-// The later method parks a car long after the launch.
+// The later method checks that a ticket bought long after the module's launch expires on time.
 func (p *parking) later() (ok bool) {
 	p.t.Pass(10 * time.Minute)
 	p.park(5)
@@ -339,7 +339,7 @@ func (p *parking) nobody() {
 			}
 		}
 	}
-	// Find out whether the tick handler processed only one of the two cars on some task.
+	// Each task has two cars. Find out whether the tick handler processed one of a task's cars but skipped the other.
 	one := false
 	for i := range tasks {
 		one = one || seen[cars[i]] != seen[cars[i+tasks]]
@@ -411,7 +411,8 @@ func manyCars(t *grade.T) {
 	m.stored(c.PState("Parking", "$$fines"), "$$fines", "ann", 12)
 }
 
-// betweenTicks lets a ticket expire long before the first tick is due.
+// betweenTicks checks that only the once-a-minute tick issues fines. A car whose ticket has expired must have no fine
+// before the first tick.
 func betweenTicks(t *grade.T) {
 	p := launch(t)
 	p.park(0)

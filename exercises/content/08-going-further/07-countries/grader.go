@@ -35,7 +35,8 @@ func Grade(t *grade.T) {
 	}
 	t.NoError("the module Shop launches", err)
 	register("carol", "dave")
-	// Give Shop time to catch up, in case the answer mirrors the depot of Users.
+	// The learner's Shop module may subscribe to the depot of the Users module. Give it time to process the existing
+	// records.
 	t.Pass(2 * time.Second)
 	want := map[string]int{}
 	if !sells(t, c, want) {
@@ -58,7 +59,8 @@ func Grade(t *grade.T) {
 		}
 		k.Equal(got, want["DE"], "$$sales should contain the total in cents of all orders from DE.")
 	})
-	// The Spread check rejects an answer that changes how the module Users partitions $$countries.
+	// t.Spread checks that $$countries is still distributed over all 8 tasks, because the learner must not change the
+	// partitioning of the Users module.
 	if Equal(got, want["DE"]) && t.Spread(8, "$$countries") &&
 		t.Shares(tasks, "$$sales") && unknown(t, c, want) && concurrent(t, c, want["SE"]) && t.Separately(manyOrders) {
 		ask(t)

@@ -9,8 +9,8 @@ import (
 )
 
 func Workload(w *grade.Workload) {
-	// Launch both modules before any user registers. An answer that keeps its own copy of the users' data might
-	// otherwise miss some users.
+	// Launch both modules before any user registers. The learner's Shop module may keep its own copy of the users, and
+	// could miss those who registered before its launch.
 	w.Launch(Users, "customers")
 	users := w.Cluster().Depot("Users", "*users")
 	w.Launch(Shop, "customers")

@@ -85,8 +85,8 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 	return Equal(got, want)
 }
 
-// followsEmpty calls Follow for a room that is not yet in the PState. It then tests the departures of the room's only
-// member and of a non-member.
+// followsEmpty tests the learner's Follow function on a chat room that does not exist yet. It also checks the
+// notifications when the room's only member leaves, and when a non-member leaves.
 func followsEmpty(t *grade.T, c *Cluster) bool {
 	told := make(chan string, 100)
 	p, err := Follow(t.Context(), c, "attic", func(text string) { told <- text })
@@ -113,8 +113,8 @@ func followsEmpty(t *grade.T, c *Cluster) bool {
 	return Equal(got, want)
 }
 
-// receive collects notifications. It stops at the notification for the member named "the last one", or after 3 seconds
-// without a notification.
+// receive collects notifications from the channel. It stops at the end marker (a notification about a member named "the
+// last one"), or after 3 seconds of silence.
 func receive(p *Proxy, told chan string) (got []string) {
 	for p != nil && p.Active() {
 		select {
@@ -184,7 +184,8 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 			"who left is in the diff's Path.")
 	case !has("bob comes") && !strings.Contains(all, "erin"):
 		t.Diagnose("other-text", `Expected the message "bob comes" when Bob joined, but the first message was %q.`, got[0])
-	// The messages mention erin, who stays in the room throughout, so they must list all members.
+	// The messages mention erin, who neither joined nor left. The learner's code is therefore reporting the whole
+	// member list.
 	case !has("bob comes"):
 		t.Diagnose("tells-everybody", "Your messages report the whole value instead of what changed. Use the callback's "+
 			`Diff argument: its Kind is "setAdd" or "setRemove", and its Path contains the member.`)
@@ -235,7 +236,8 @@ func followsTwo(t *grade.T, c *Cluster) bool {
 		feed(t, c.Depot("Chat", "*changes"), change)
 		want[room] = append(want[room], text)
 	}
-	// Keep this number small, because a correct answer that compares whole sets is slow in a large room.
+	// Add only a few guests. A valid solution may compare the whole member set on every change, which is slow for a
+	// large chat room.
 	for i := range 20 {
 		toggle(0, fmt.Sprint("guest ", i))
 	}

@@ -115,8 +115,8 @@ func (s *shop) right(when string) bool {
 	return true
 }
 
-// The idempotent method checks that the migration leaves a price in cents unchanged. While a large PState is being
-// rewritten, a read can apply the migration to a value that is already migrated.
+// The idempotent method checks that the euros-to-cents migration leaves an already converted price unchanged. This is
+// required because a read may apply the migration again while the PState is being rewritten.
 func (s *shop) idempotent() (ok bool) {
 	s.t.Check("the migration leaves prices in cents unchanged", func(k *grade.C) {
 		for _, price := range []int{320, 1, 0, 79_000_043, huge} {

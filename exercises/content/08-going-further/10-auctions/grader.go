@@ -145,12 +145,12 @@ func (h *hall) later() (ok bool) {
 	return ok
 }
 
-// The deadline method bids just before and just after the end of an auction. The end does not coincide with a full
-// minute.
+// The deadline method tests bids just before and just after an auction ends. The auction ends partway through a minute.
 func (h *hall) deadline() bool {
 	margin := int64(1) // in milliseconds
 	if h.t.Batched(Auctions, "") {
-		// Allow a larger margin, because a microbatch starts some time after the append.
+		// Bid a full second away from the deadline, because a microbatch topology processes a bid some time after it is
+		// appended.
 		margin = 1000
 	}
 	h.t.Pass(20 * time.Second)
@@ -163,8 +163,8 @@ func (h *hall) deadline() bool {
 		return false
 	}
 	if margin == 1 && latest == h.ends[bike] {
-		// At exactly the end time, the module may treat the auction as open or as closed. If the module already reports
-		// a winner, check that a higher bid no longer counts.
+		// At exactly the end time, the module may treat the auction as open or as closed. If it reports a winner, the
+		// auction is closed, so place a higher bid that must be ignored.
 		if h.until(latest); !Equal(h.ask(), M{}) {
 			h.bid(bike, "dave", 250)
 		}
@@ -316,8 +316,8 @@ func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 	}
 }
 
-// The elsewhere method fails the check if an item has the wrong result and one of its bids never reached the item's
-// task.
+// The elsewhere method diagnoses a partitioning mistake. It fails the check if an auction has the wrong result, and one
+// of its bids never reached the task that stores the item.
 func (h *hall) elsewhere(k *grade.C, when string, answer map[any]any, want M) {
 	if !h.readsAllTasks() {
 		return

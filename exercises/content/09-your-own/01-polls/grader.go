@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// The polls lunch and dinner hash to the same task, and so do the voters alice and dave. This causes a collision if a
-// module omits the poll or the voter from a key.
+// Choose poll names so that lunch and dinner hash to the same task, as the voters alice and dave do. If a module
+// forgets the poll or the voter in a PState key, their data then collides and a check fails.
 var lunch, dinner, trip = nameOn("lunch", "alice", 1), nameOn("dinner", "alice", 1), nameOn("trip", "alice", 2)
 
 var options = []string{"soup", "pizza", "rice", "sea"}
@@ -250,7 +250,8 @@ func (p *polls) unlisted(by string, got []any, want Set) {
 	p.t.Diagnose(code, "%s, $$voters has the wrong polls for %s. %s", p.what, by, text)
 }
 
-// manyVotes compares the result of many votes with a model. Some people vote again 40 days later.
+// manyVotes appends many votes, and compares the PStates with the expected results. Some people vote again after 40
+// simulated days.
 func manyVotes(t *grade.T) {
 	p := &polls{t: t, c: singleTask(t, Polls), choices: map[string]map[string]string{}}
 	pick, choices := picker(t), []string{"soup", "Soup", "soup ", ""}

@@ -13,7 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// docs and home are short codes. docs hashes to the same task as the code "go", and home hashes to a different task.
+// These variables are short-link names. The first hashes to the same task as the short link "go", and the second to a
+// different task.
 var docs, home = nameOn("docs", "go", 0), nameOn("home", "go", 1)
 
 func Grade(t *grade.T) {
@@ -96,7 +97,7 @@ func (l *links) claim(code, url string) (ok bool) {
 	return ok
 }
 
-// race has several clients claim one code at the same time. Any of them may win.
+// race has several clients request the same short link at the same time. Any of them may win.
 func (l *links) race() (ok bool) {
 	t := l.t
 	urls := []string{"https://a.example", "https://b.example", "https://c.example", "https://d.example"}
@@ -125,7 +126,8 @@ func (l *links) race() (ok bool) {
 	return ok
 }
 
-// The unclaimed method clicks on a code that has no link. That click may or may not count, but it must not fail.
+// The unclaimed method records a click on a short link that was never created. The module may count or ignore the
+// click, but must not fail.
 func (l *links) unclaimed() (ok bool) {
 	_, err := l.t.Deliver(l.c.Depot("Links", "*clicks"), "typo")
 	l.t.Settle()
@@ -193,7 +195,8 @@ func (l *links) read(pstate, key string) any {
 	return selectAll(l.t, l.c, "Links", pstate, Key(key))[0]
 }
 
-// manyLinks creates many links and compares them with a model. After 40 days, it requests their short codes again.
+// manyLinks creates many short links and checks the stored data. After 40 simulated days, it tries to claim the same
+// links again.
 func manyLinks(t *grade.T) {
 	const url = "https://go.dev/doc"
 	c, urls, clicks := singleTask(t, Links), map[string]string{}, map[string]int{}

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// The kitchen and the garden hash to the same task, and so do alice and dave. This causes a collision if a module omits
-// the room or the person from a key.
+// Choose room names so that kitchen and garden hash to the same task, as alice and dave do. If a module forgets the
+// room or the person in a PState key, their data then collides and a check fails.
 var (
 	kitchen, garden = nameOn("kitchen", "alice", 1), nameOn("garden", "alice", 1)
 	attic           = nameOn("attic", "alice", 2)
@@ -262,7 +262,8 @@ func (c *chat) crowd() bool {
 	return c.overviews("People joined rooms while messages were being sent there")
 }
 
-// manyMessages compares many rooms and messages with a model. Some messages are resent 40 days later.
+// manyMessages sends many messages to many rooms, and compares the results with the expected ones. It resends some
+// messages after 40 simulated days.
 func manyMessages(t *grade.T) {
 	c := &chat{t: t, c: singleTask(t, Chat), said: map[string][]string{}, ids: map[string]bool{}}
 	pick, texts, joined := picker(t), []string{"", "Tea?", "tea?", " Tea? "}, map[string][]string{}

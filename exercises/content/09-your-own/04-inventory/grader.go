@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// The products tea and rice hash to the same task, and so do the customers alice and dave. This causes a collision if a
-// module omits the product or the customer from a key.
+// Choose product names so that tea and rice hash to the same task, as the customers alice and dave do. If a module
+// forgets the product or the customer in a PState key, their data then collides and a check fails.
 var tea, rice, soap = nameOn("tea", "alice", 1), nameOn("rice", "alice", 1), nameOn("soap", "alice", 2)
 
 func Grade(t *grade.T) {
@@ -320,7 +320,8 @@ func (s *shop) duplicates() bool {
 	return m.equal(got, L{"o0", "o1", "o2"}, "$$orders has the wrong orders for alice.")
 }
 
-// manyOrders compares many orders and arrivals with a model. Some records are resent 40 days later.
+// manyOrders appends many orders and stock arrivals, and compares the results with the expected ones. It resends some
+// records after 40 simulated days.
 func manyOrders(t *grade.T) {
 	s := &shop{t: t, c: singleTask(t, Inventory), stock: map[string]int{}, filled: map[string]bool{}}
 	pick, arrived, orders := picker(t), map[string]bool{}, map[string][]string{}
@@ -345,7 +346,8 @@ func manyOrders(t *grade.T) {
 	for _, pair := range ambiguous() {
 		arrive(pair[1], pair[0], 3)
 	}
-	// Test the same key collisions for orders. Use upper case to get IDs and products that are still unused.
+	// Test orders with product and ID pairs that collide if a module joins them into one key. Convert them to upper
+	// case, because the lower-case names are already in use.
 	for _, pair := range ambiguous() {
 		product, id := strings.ToUpper(pair[0]), strings.ToUpper(pair[1])
 		arrive("for "+id, product, 3)

@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// mostSites limits the exhaustive fault search to programs with at most this many hops and writes.
+// mostSites is the maximum number of hops and writes for which the grader tries a fault at every possible point.
 const mostSites = 60
 
 // faults are the kinds of faults to inject.
@@ -24,8 +24,8 @@ func again(h grade.History) string {
 	return "\n  ramaworkshop run 09-your-own/own-idea " + strings.Replace(h.Options(), " --faults", " \\\n    --faults", 1)
 }
 
-// comparedAsGo detects a likely misuse of ==. It returns a number that Main read from a PState and also printed in its
-// error. Such a number may be correct, but == fails if the types differ, as with int64 and int.
+// comparedAsGo detects a likely type mismatch in the learner's Main: PStates return int64, which is never == to an int
+// inside an interface. It returns a number that Main read from a PState and then reported as wrong in err.
 func comparedAsGo(t *grade.T, err error) (n int64, ok bool) {
 	if err == nil {
 		return 0, false

@@ -17,7 +17,8 @@ func Grade(t *grade.T) {
 				w.Node, w.State, up)
 			return
 		}
-		// Also accept the configuration to which a later exercise scales the app.
+		// A later exercise scales the app to 4 threads and 3 workers. Accept that too, so that this exercise still
+		// passes afterward.
 		if d.scaled() && m.Tasks == 4 && m.Threads == 4 && len(m.Workers) == 3 {
 			ok = true
 			return
@@ -31,8 +32,8 @@ func Grade(t *grade.T) {
 		}
 		ok = true
 	})
-	// Compare the deployed source only if the app has not been updated, because later exercises deploy it from other
-	// directories.
+	// Check that the cluster runs the learner's to-do app from the remove-list exercise. Skip that check after an
+	// update, because later exercises deploy other versions.
 	if updated, _ := d.updated(); !ok || !updated && !d.runsFile("06-todo-app/remove-list") {
 		return
 	}

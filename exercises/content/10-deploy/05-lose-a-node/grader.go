@@ -108,8 +108,8 @@ func createdAt(id UUIDValue) (millis int64) {
 	return millis
 }
 
-// signsUp inspects the named users during an outage. The first result is a user who has a profile, and the second is a
-// user whose worker is down. Each result is "" if there is no such user.
+// signsUp shows how an outage affects the sign-ups of the named users. It returns one user who has a profile, and one
+// user whose worker is down. Either result is "" if no user qualifies.
 func (d deployed) signsUp(names ...string) (there, waits string) {
 	for _, name := range names {
 		thread := grade.TaskOf(name, d.app.Tasks) % d.app.Threads

@@ -32,8 +32,8 @@ func Grade(t *grade.T) {
 	there, greeted, migrated := false, false, false
 	for _, u := range d.users() {
 		there = there || u.name == "dave"
-		// Look for a user who got the default location. If the user's location was edited, the default is no longer
-		// visible, so accept any such user who signed up after the update.
+		// Look for evidence that the updated app gives new users the default location "somewhere". An edit overwrites
+		// the default, so also accept a user with an edited location who signed up after the update.
 		greeted = greeted || !edited[u.name] && u.place == "somewhere" ||
 			edited[u.name] && d.SourceChanged(app) && u.since.After(d.UpdatedAt(app))
 		migrated = migrated || grade.Field(u.place, "city") != nil // the next exercise migrates locations

@@ -167,7 +167,8 @@ func rejectsOtherKeys(t *grade.T) {
 	})
 }
 
-// mapType is the advice for a type assertion to the wrong map type, which compiles but never succeeds.
+// mapType is a hint for a learner who type-asserts a stored map to the wrong Go type. Such an assertion compiles, but
+// never succeeds.
 const mapType = "A stored map arrives as map[any]any, not as map[string]any or M."
 
 // The migrates function tests the learner's migration function on sample profiles, before an update applies it to real

@@ -99,7 +99,8 @@ func Grade(t *grade.T) {
 	})
 }
 
-// stillCounts checks, in a separate cluster, that the module in the learner's file still counts reads correctly.
+// stillCounts checks that the learner's modified module still counts how often each article is read. It uses a test
+// cluster, not the learner's cluster.
 func stillCounts(t *grade.T) (ok bool) {
 	const articles, each = 64, 2
 	c := t.Cluster()
@@ -124,7 +125,7 @@ func stillCounts(t *grade.T) (ok bool) {
 	return ok && t.Balanced(4, "*reads", "$$reads") && hopsSpread(t, articles*each)
 }
 
-// hopsSpread checks that no partitioner in the topology has sent all reads to a single task.
+// hopsSpread checks that no partitioner in the topology has sent all records to the same task.
 func hopsSpread(t *grade.T, reads int) (ok bool) {
 	byStatement := map[string][]grade.Hop{}
 	for _, hop := range t.Hops() {
@@ -177,11 +178,11 @@ func (d *deployed) runs(name, launch string) (ok bool) {
 	return ok
 }
 
-// The some constant is the sample size for measuring the distribution of *reads.
+// This constant is the number of records to sample when measuring how the depot *reads is distributed across tasks.
 const some = 500
 
-// shares counts the records of *reads on each task, in two samples: the oldest records (first) and the newest records
-// (latest). last is the time of the newest record.
+// The shares method returns how many records of the depot *reads each task has, once for a sample of the oldest records
+// and once for a sample of the newest. It also returns the time of the newest record.
 func (d deployed) shares() (first, latest []int, last time.Time) {
 	type read struct {
 		at   int64

@@ -69,11 +69,11 @@ func Grade(t *grade.T) {
 	})
 }
 
-// The given variable lists the modules of earlier exercises, which do not count as the learner's own.
+// These modules were deployed in earlier exercises, so they do not count as the learner's own module.
 var given = []string{app, "Monitoring", "Reads"}
 
-// The furthest method returns the learner's own module, or nil. If there are several, it prefers the one with the most
-// steps completed, and then the most recently launched.
+// The furthest method returns the module that the learner wrote and deployed for this exercise, or nil. If there are
+// several, it picks the one that has completed the most steps of the exercise. The latest launch breaks a tie.
 func (d deployed) furthest() (m *grade.DeployedModule) {
 	var most int
 	for i := range d.Modules {

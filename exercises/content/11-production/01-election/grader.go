@@ -58,7 +58,8 @@ func Grade(t *grade.T) {
 	if !asked {
 		return
 	}
-	// The questions do not ask who wins, because the stepper and a seeded run can elect different replicas.
+	// The ask function checks one of the learner's answers. No question asks which replica wins the election, because
+	// the winner that the learner sees in the stepper may differ from the winner in the grader's run.
 	ask := func(check, variable string, answer, want int, code, why string) bool {
 		t.Check(check, func(k *grade.C) {
 			if answer == -1 {

@@ -57,8 +57,9 @@ func Grade(t *grade.T) {
 
 var millis = regexp.MustCompile(`\b\d{13}\b`)
 
-// frankExisted checks frank's sign-up time, which the learner has saved in frank.txt. The time must be after alice's
-// sign-up and before the app was destroyed.
+// frankExisted checks that the learner signed up the user frank, whose profile the restore has since discarded. The
+// evidence is the sign-up time that the learner saved in frank.txt. It must be after alice's sign-up, and before the
+// app was destroyed.
 func (p production) frankExisted() bool {
 	const again = " Repeat the exercise: back up the app, sign up frank, save frank.txt, destroy the app and restore it."
 	text, err := p.t.ReadFile("frank.txt")

@@ -33,7 +33,7 @@ func Grade(t *grade.T) {
 				"instead. To start again, run:" + startDrill
 		}
 		return "", ""
-	}) || !p.diagnosed(drill) || !p.complete(drilled) { // diagnosed runs first, as later findings reveal the fault
+	}) || !p.diagnosed(drill) || !p.complete(drilled) { // diagnosis first: later messages reveal the fault
 		return
 	}
 	if hot := drill.Cause == "hot partition"; hot || p.SourceChanged(drilled) {
@@ -44,8 +44,8 @@ func Grade(t *grade.T) {
 	p.check("the module has its totals and no backlog", p.billed)
 }
 
-// The diagnosed method checks the learner's diagnosis of the drill. If the diagnosis is wrong, the finding explains how
-// to rule it out, without revealing the actual fault.
+// The diagnosed method checks the learner's guess about which fault the drill injected into the cluster. For a wrong
+// guess, the message explains how to rule it out, without revealing the actual fault.
 func (p production) diagnosed(drill grade.Drill) bool {
 	const ask = ` "ramaworkshop nodes --cluster ADDRESS"`
 	symptoms := map[string]string{

@@ -46,8 +46,8 @@ func Grade(t *grade.T) {
 	t.Budget(Workload, 0.2, grade.Limit{Operation: "*readings", Hops: 4, RowsWritten: 60, BytesWritten: 2000}, query, long)
 }
 
-// manyRanges compares range sums with a model. The readings and the ends of the ranges are close to the bucket
-// boundaries that an answer is likely to use.
+// manyRanges checks the sums of meter readings over many time ranges. A learner's module probably pre-aggregates
+// readings into time buckets, so the test uses times near the boundaries of likely bucket sizes.
 func manyRanges(t *grade.T) {
 	c, random := launch(t, Meters), rand.New(rand.NewSource(t.Seed()))
 	edges := []int{0, 1, minutes - 1}

@@ -140,7 +140,8 @@ func similarNames(t *grade.T) {
 			room, name := pair[0], pair[1]
 			c.send("*messages", message(room, name), message(room, "second"), message(room, "third"))
 			read, want := "second", 1
-			// Give colliding pairs different read positions, so that a collision changes the result.
+			// Of two (room, reader) pairs whose joined keys would collide, let one have read more messages than the
+			// other. A collision then causes a wrong unread count.
 			if strings.HasSuffix(room, "y") || room == z {
 				read, want = name, 2
 			}
