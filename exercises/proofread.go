@@ -1,7 +1,6 @@
 package exercises
 
 import (
-	"errors"
 	"fmt"
 	"io/fs"
 	"net/url"
@@ -14,9 +13,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/spelling"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
-
-// WordsFile is the file in which authors list additional words for the spelling check.
-const WordsFile = "words.txt"
 
 // Proofread returns the problems in a course's texts, with their positions: likely misspellings, broken links and
 // references, and overlong lines. The caller supplies the function that finds the overlong lines of a text.
@@ -100,34 +96,6 @@ var (
 	typeThis = regexp.MustCompile(`ramaworkshop (?:lesson|hint|solution|reset|skip|check) ([a-z0-9]+(?:-[a-z0-9]+)*)`)
 )
 
-// jargon lists programming terms that dictionaries lack.
-const jargon = `async autoscaling backend boolean codec config cron dataflow dedupe deserialize enum failover frontend
-	goroutine goroutines grep hashmap hostname idempotent inode int json kernel latencies linter localhost
-	lookup metadata middleware mutex namespace offline online pipelining plugin proto rebalance refactor
-	regex repo runtime schemas serialize sharding sharded shards stateful stateless stderr stdin stdout
-	struct structs substring sync timestamp tuple tuples unary unicode upsert upserts uuid varint yaml`
-
-// extendDictionary adds words to the spelling dictionary from three sources: the course's own code and names, the
-// built-in glossary, and the author's [WordsFile].
-func (p *proofreader) extendDictionary() error {
-	for _, t := range p.texts {
-		for _, code := range noProse.FindAllString(t.text, -1) {
-			p.words.Know(code)
-		}
-		p.words.Names(maskNonProse(t.text))
-	}
-	for _, t := range lessons.Terms() {
-		p.words.Know(t.Word)
-	}
-	p.words.Know(jargon)
-	b, err := fs.ReadFile(p.files, WordsFile)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	p.words.Know(string(b))
-	return nil
-}
-
 // maskNonProse replaces everything except prose with spaces, so that offsets are preserved.
 func maskNonProse(text string) string { return blankRanges(text, noProse.FindAllStringIndex(text, -1)) }
 
@@ -142,13 +110,6 @@ func blankRanges(text string, ranges [][]int) string {
 		}
 	}
 	return string(b)
-}
-
-func (p *proofreader) checkSpelling(t courseText) {
-	for _, d := range p.words.Check(maskNonProse(t.text)) {
-		p.addProblem(t, d.At, "unknown word %q; did you mean %q? If the spelling is correct, add the word to "+
-			"%s", d.Word, d.Meant, WordsFile)
-	}
 }
 
 // checkLinks reports broken links within the course. External links are not checked.

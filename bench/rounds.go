@@ -1,0 +1,26 @@
+package bench
+
+// alternate measures a result and its baseline in alternating rounds, and sets the figure to the medians.
+func (f *Figure) alternate(measure, baseline func() (float64, error)) error {
+	return f.alternateRounds(1, 5, measure, baseline)
+}
+
+// alternateRounds is like [Figure.alternate], but takes the numbers of warm-up rounds and of measured rounds.
+func (f *Figure) alternateRounds(warmUp, rounds int, measure, baseline func() (float64, error)) error {
+	var ours, peer, ratios []float64
+	for i := range warmUp + rounds {
+		a, err := measure()
+		if err != nil {
+			return err
+		}
+		b, err := baseline()
+		if err != nil {
+			return err
+		}
+		if i >= warmUp {
+			ours, peer, ratios = append(ours, a), append(peer, b), append(ratios, a/b)
+		}
+	}
+	f.Value, f.PeerValue, f.Ratio = median(ours), median(peer), median(ratios)
+	return nil
+}
