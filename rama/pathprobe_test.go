@@ -25,14 +25,14 @@ func NewTestPStateIn(db *storage.DB, id uint32, s Schema) *TestPState {
 // KnowingLists runs the transform on p, to find out at which steps Key meets a missing list. The returned path
 // substitutes an empty List for nil at those steps, and can be run only once.
 func KnowingLists(p *TestPState, ns []Nav) []Nav {
-	var sawAbsentList bool
+	var seen observations
 	var absentList []bool // for each visit of a Key, whether it found a missing list
-	watch := withFunc("View", func(v any) any { return spyOn(v, &sawAbsentList) })
+	watch := withFunc("View", func(v any) any { return spyOn(v, &seen) })
 	// These two probes run before each Key, and record whether it will visit a missing list. They cannot tell from
 	// their argument, which is nil for any missing structure. Instead they rely on the spy wrapper, which sets
-	// sawAbsentList when the path checks whether the list exists.
-	reset := withFunc("Pred", func(any) any { sawAbsentList = false; return true })
-	record := withFunc("Pred", func(any) any { absentList = append(absentList, sawAbsentList); return true })
+	// seen.absentList when the path checks whether the list exists.
+	reset := withFunc("Pred", func(any) any { seen.absentList = false; return true })
+	record := withFunc("Pred", func(any) any { absentList = append(absentList, seen.absentList); return true })
 	// Ignore the error, because the transform runs only to record the visits.
 	_ = p.Transform(asNavs(append([]path.Nav{watch}, beforeKeys(navs(ns), reset, record)...))...)
 	visits := 0
@@ -42,6 +42,16 @@ func KnowingLists(p *TestPState, ns []Nav) []Nav {
 		}
 		return v
 	})))
+}
+
+// ReadsKeysAfterNilField runs the transform ns on p, and reports whether it writes nil to a subindexed field and then
+// reads keys. A plain value is not a model of such a transform: a Map keeps the key, whereas a PState does not.
+func ReadsKeysAfterNilField(p *TestPState, ns []Nav) bool {
+	var seen observations
+	watch := withFunc("View", func(v any) any { return spyOn(v, &seen) })
+	// Ignore the error, because the transform runs only to be observed.
+	_ = p.Transform(append([]Nav{navigator{watch}}, ns...)...)
+	return seen.readAfterDrop
 }
 
 func withFunc(name string, f func(any) any) path.Nav {
@@ -76,40 +86,86 @@ func beforeKeys(p []path.Nav, probes ...path.Nav) (out []path.Nav) {
 	return out
 }
 
-// spy wraps a stored structure. It sets *sawAbsentList whenever the structure, or a structure nested in it, turns out
-// to be a missing list.
-type spy struct {
-	path.Struct
-	sawAbsentList *bool
+// observations records what a path did with stored structures.
+type observations struct {
+	absentList    bool // the last structure that was tested for existence is a missing list
+	droppedNil    bool // nil was written to a subindexed field, which leaves its key absent
+	readAfterDrop bool // keys were listed, counted or tested after that write
 }
 
-func spyOn(v any, sawAbsentList *bool) any {
+// spy wraps a stored structure, and the structures nested in it, to make observations.
+type spy struct {
+	path.Struct
+	seen *observations
+}
+
+func spyOn(v any, seen *observations) any {
 	if s, ok := v.(path.Struct); ok {
-		return spy{s, sawAbsentList}
+		return spy{s, seen}
 	}
 	return v
 }
 
 func (s spy) Present() (bool, error) {
 	present, err := s.Struct.Present()
-	*s.sawAbsentList = !present && s.Shape() == path.ShapeList
+	s.seen.absentList = !present && s.Shape() == path.ShapeList
 	return present, err
 }
 
 func (s spy) Get(k any) (any, bool, error) {
 	v, ok, err := s.Struct.Get(k)
-	return spyOn(v, s.sawAbsentList), ok, err
+	return spyOn(v, s.seen), ok, err
 }
 
 func (s spy) Scan(b path.Bounds, backward bool, visit func(k, v any) (bool, error)) error {
-	return s.Struct.Scan(b, backward, func(k, v any) (bool, error) { return visit(k, spyOn(v, s.sawAbsentList)) })
+	s.seen.readAfterDrop = s.seen.droppedNil
+	return s.Struct.Scan(b, backward, func(k, v any) (bool, error) { return visit(k, spyOn(v, s.seen)) })
 }
 
 func (s spy) Put(k, v any) error {
 	if in, ok := v.(spy); ok {
 		v = in.Struct
 	}
-	return s.Struct.Put(k, v)
+	err := s.Struct.Put(k, v)
+	s.seen.droppedNil = s.seen.droppedNil || err == nil && droppedNil(s.Struct, k, v)
+	return err
+}
+
+func (s spy) Has(k any) (bool, error) {
+	s.seen.readAfterDrop = s.seen.droppedNil
+	return s.Struct.Has(k)
+}
+
+func (s spy) Len() (int, error) {
+	s.seen.readAfterDrop = s.seen.droppedNil
+	return s.Struct.Len()
+}
+
+// droppedNil reports whether v, which was just written to s at k, is or contains a nil whose key was not stored.
+func droppedNil(s path.Struct, k, v any) bool {
+	if v == nil {
+		has, _ := s.Has(k)
+		return !has
+	}
+	elem, _, _ := s.Get(k)
+	nested, ok := elem.(path.Struct)
+	if !ok {
+		return false
+	}
+	dropped := false
+	switch v := v.(type) {
+	case *value.Map:
+		for k, e := range v.All() {
+			dropped = dropped || droppedNil(nested, k, e)
+		}
+	case *value.List:
+		var i int64
+		for e := range v.All() {
+			dropped = dropped || droppedNil(nested, i, e)
+			i++
+		}
+	}
+	return dropped
 }
 
 func (s spy) Is(other path.Struct) bool {

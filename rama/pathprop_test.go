@@ -308,6 +308,9 @@ func TestRandomPathsAgree(t *testing.T) {
 			return ""
 		}
 		if diff := difference(nav); diff != "" && difference(KnowingLists(holding(), nav)) != "" {
+			if branches.MatchString(fmt.Sprint(nav)) && ReadsKeysAfterNilField(holding(), nav) {
+				return // see TestNilSubindexedFieldIsAbsent
+			}
 			t.Fatalf("transform %s\n%s", where(), diff)
 		}
 	})

@@ -146,3 +146,12 @@ func TestReplacementEqualsALaterElement(t *testing.T) {
 	m.set(All, First, Term(ops.Inc))
 	m.get(L{L{3, "x"}, L{4, "y"}}, All)
 }
+
+// TestNilSubindexedFieldIsAbsent checks that writing nil to a subindexed field removes its key immediately, so that
+// the next branch of the same path does not see it. An ordinary field keeps its key.
+func TestNilSubindexedFieldIsAbsent(t *testing.T) {
+	s := newStates(t, MapSchema(String, FixedKeys{"a": SetSchema(Long).Subindexed(), "b": Long}))
+	s.set(Key("x"), TermVal(M{"a": Set{1}, "b": 1}))
+	s.set(Key("x"), MultiPath(Path(Key("a")), Path(NotSelected(Must("a")), Key("b"))), TermVal(nil))
+	s.get(L{M{"b": nil}}, Key("x"), Whole(nil))
+}
