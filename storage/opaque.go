@@ -6,9 +6,9 @@ import "github.com/cockroachdb/pebble/v2"
 // interfaces, and their method signatures never mention those objects. TestGenericsStayHidden in internal/lint checks
 // this.
 //
-// For each importing package, the Go compiler recompiles the methods of every generic type that is reachable from an
-// imported type. Pebble has many generic types, which would add about a second for each package that depends on
-// storage.
+// Each package that depends on storage would otherwise take about a second longer to compile. Pebble has many generic
+// types. If an imported type leads to a generic type, the compiler recompiles the generic type's methods in every
+// importing package.
 
 func pebbleDB(db *DB) *pebble.DB { return db.p.(*pebble.DB) }
 

@@ -33,8 +33,8 @@ type Options struct {
 	// Tap, if set, is called with each batch before it is applied, on the goroutine that calls
 	// Apply.
 	Tap func(b *Batch)
-	// Restart is the recovery advice in the error message for a failed write. The default is "close and reopen the
-	// cluster".
+	// Restart tells the user how to recover from a failed write. It becomes part of the error message. The default is
+	// "close and reopen the cluster".
 	Restart string
 	// Disk, if not nil, is a simulated disk that is used instead of the machine's file system. Dir is a directory on
 	// that disk.

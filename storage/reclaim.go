@@ -17,11 +17,11 @@ import (
 
 const (
 	// reclaimDelay controls how soon the disk space of a deleted range is freed. Pebble flushes the deletion within
-	// reclaimDelay. The reclaimer then waits for a pause in flushes of half that time, but no longer than
+	// reclaimDelay. The reclaimer then waits until there has been no flush for reclaimDelay/2. That wait lasts at most
 	// maxDelayFactor*reclaimDelay.
 	reclaimDelay   = 10 * time.Second
 	maxDelayFactor = 6
-	// A range is compacted if that rewrites at most maxRewritten bytes for each byte that it frees.
+	// maxRewritten limits the cost of compacting a deleted range, in bytes rewritten per byte freed.
 	maxRewritten = 8
 	// edgeBytes estimates how much live data must be rewritten to compact a deleted range. The tables at both ends of
 	// the range also hold live keys.
@@ -82,8 +82,8 @@ func (r *reclaimer) start(db *DB) {
 			// Ignore the error. The next sweep tries again, and ordinary reads and writes report a damaged or failing
 			// disk.
 			freed, _ := r.sweep(ctx, db)
-			// Check the logs even if the sweep freed nothing. Data that was deleted while still in the write buffer
-			// never reaches a table, but still occupies space in the logs.
+			// Consider shrinking the write-ahead logs even if the sweep freed nothing. The sweep sees only tables. Data
+			// that was deleted before a flush never reaches a table, but still occupies the logs.
 			logs := pebbleDB(db).Metrics().WAL
 			if quiet && (freed || logs.Size < smallLogs/4) && logs.PhysicalSize+logs.ObsoletePhysicalSize > smallLogs {
 				r.shrinkLogs(ctx, db)
@@ -221,7 +221,8 @@ func (r *reclaimer) shrinkLogs(ctx context.Context, db *DB) {
 	}
 }
 
-// reusingLogs is a file system that deletes an old log instead of reusing it while discard is set.
+// reusingLogs is a file system that controls the reuse of old write-ahead logs. While discard is true, it deletes them
+// instead.
 type reusingLogs struct {
 	vfs.FS
 	discard *atomic.Bool

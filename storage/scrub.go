@@ -111,7 +111,7 @@ func (db *DB) scrubTable(ctx context.Context, name string) (size int64, err erro
 		return 0, corrupt{fmt.Errorf("%s is missing", name)}
 	case errors.As(err, &read):
 		return 0, corrupt{read}
-	case errors.As(err, new(syscall.Errno)): // a system error, such as too many open files
+	case errors.As(err, new(syscall.Errno)): // a system error (such as too many open files) is not corruption
 		return 0, err
 	}
 	// Remove the placeholder file number 000000 from Pebble's message. The table was opened directly, so Pebble does

@@ -82,7 +82,7 @@ type synced struct {
 	buf     [syncedSize]byte
 	timer   *time.Timer // set while a sync is scheduled
 
-	syncing sync.Mutex // held instead of mu during a sync, so that writers can continue
+	syncing sync.Mutex // held during a sync; mu stays unlocked so that writers can continue
 }
 
 // bootID identifies the machine's current boot. It is 0 if that is unknown.
@@ -94,8 +94,8 @@ var bootID = sync.OnceValue(func() uint64 {
 	return xxhash.Sum64(id)
 })
 
-// open checks the store's logs against SYNCED, and then rewrites that file. It is called when the directory has been
-// locked, before Pebble changes any file.
+// open checks the store's logs against the SYNCED file, and then rewrites SYNCED. It runs after the directory is locked
+// and before Pebble changes any file.
 func (s *synced) open() error {
 	exact, err := s.load()
 	if err != nil {
@@ -106,9 +106,9 @@ func (s *synced) open() error {
 		if s.extents, rest, err = checkLogs(s.d.FS, s.d.dir, s.extents); err != nil {
 			return s.explain(err)
 		}
-		// Decide whether damage at the end of the log may have lost an acknowledged write (see DB.Torn). Damage
-		// followed by intact chunks (holedTail) is always suspect. A single incomplete chunk (brokenTail) is normal
-		// after a process crash, and is suspect only if the SYNCED file may be out of date.
+		// Set torn if damage at the end of the log may have lost an acknowledged write. A holedTail (damage followed by
+		// intact chunks) always counts. A brokenTail (one incomplete chunk) is normal after a process crash, so it
+		// counts only if the lengths in SYNCED are not known to be exact.
 		s.torn = s.torn || rest == holedTail || rest == brokenTail && !exact
 	}
 	if s.file, err = s.d.FS.OpenReadWrite(s.path(), vfs.WriteCategoryUnspecified); err != nil {
@@ -142,9 +142,11 @@ func (s *synced) explain(err error) error {
 		"after the damage; the data was not modified", l, when, SyncedFile)}
 }
 
-// load reads SYNCED, and reports whether the file is known to be up to date. That is the case if the machine has not
-// rebooted since the file was written. The file may be missing (an earlier release wrote the store) or empty (its
-// creation was interrupted).
+// load reads the SYNCED file. exact is true if the machine has not rebooted since the file was written, which proves
+// that the file is up to date.
+//
+// A missing file is not an error, because earlier releases did not write it. An empty file is not an error either: its
+// creation was interrupted.
 func (s *synced) load() (exact bool, err error) {
 	f, err := s.d.FS.Open(s.path())
 	if errors.Is(err, fs.ErrNotExist) {
@@ -203,7 +205,7 @@ func (s *synced) update(change func()) error {
 	return s.write()
 }
 
-// record notes that a file has been synced.
+// record stores the synced length of a log or manifest in the SYNCED file.
 func (s *synced) record(e extent) error {
 	return s.update(func() {
 		oldest, count := -1, 0
@@ -230,7 +232,7 @@ func (s *synced) sync() {
 	s.timer = nil
 	s.mu.Unlock()
 	if f != nil {
-		_ = s.d.modify(s.path(), f.SyncData) // a failure stops the DB
+		_ = s.d.modify(s.path(), f.SyncData) // on failure, modify stops the DB
 	}
 }
 
@@ -246,14 +248,15 @@ func (s *synced) Close() error {
 	}
 	if s.timer != nil {
 		s.timer.Stop()
-		_ = s.d.modify(s.path(), f.SyncData) // a failure stops the DB
+		_ = s.d.modify(s.path(), f.SyncData) // on failure, modify stops the DB
 	}
 	return f.Close()
 }
 
-// Torn reports whether the store may have lost an acknowledged write, because Open found a damaged write at the end of
-// a log. Usually a power loss interrupted that write before it was acknowledged, but the store cannot prove this. Once
-// true, Torn stays true, even across restarts, until [DB.ClearTorn] is called.
+// Torn reports whether the store may have lost an acknowledged write. It becomes true when Open finds a damaged write
+// at the end of a log. It stays true, even across restarts, until [DB.ClearTorn] is called.
+//
+// The usual cause is harmless: a power loss interrupted an unacknowledged write. The store cannot prove this, however.
 func (db *DB) Torn() bool {
 	if db.synced == nil {
 		return false

@@ -67,8 +67,8 @@ func overwrite(t *testing.T, name string, at int64, change func(b []byte)) {
 
 func flipBit(b []byte) { b[0] ^= 4 }
 
-// Check that, after any damage to the synced part of a log or manifest, the store either has all writes or refuses to
-// open.
+// TestLostWritesAreNoticed damages the synced part of a log or manifest. The store must then either open with all its
+// writes or refuse to open.
 func TestLostWritesAreNoticed(t *testing.T) {
 	for _, c := range []struct{ count, size int }{{40, 50}, {12, 9000}, {2, 60_000}} {
 		db := openForTest(t, Options{Dir: t.TempDir()})

@@ -5,7 +5,8 @@ import "runtime"
 // Every acknowledged write waits for a sync of the log. This file keeps those syncs short.
 
 const (
-	// smallSync is the number of bytes below which a sync spends most of its time on file system metadata.
+	// smallSync is the largest sync, in bytes, that counts as small. A small sync spends most of its time on file
+	// system metadata.
 	smallSync = 64 << 10
 	// tableSync is the number of bytes written to a table between two syncs. Syncing a whole table at once would block
 	// the disk for several milliseconds, and delay the syncs of the log.
@@ -41,6 +42,6 @@ func (f *file) padWithZeros() {
 // paceTable syncs a table that is being written, once about tableSync bytes of it are unsynced.
 func (f *file) paceTable() {
 	if f.size-f.synced >= tableSync && !f.d.simulated {
-		_ = f.SyncData() // a failure stops the DB
+		_ = f.SyncData() // on failure, SyncData stops the DB
 	}
 }

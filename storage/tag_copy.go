@@ -2,6 +2,6 @@
 
 package storage
 
-// checksCopies is true in normal builds. The build tag broken_copy sets it to false, to prove that the tests catch a
-// deliberate bug: a Copy that misses large batches and is not verified.
+// checksCopies is true in normal builds. The build tag broken_copy sets it to false to inject a bug, which the tests
+// must catch. With the bug, Copy misses large batches and does not verify its result.
 const checksCopies = true

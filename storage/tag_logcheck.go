@@ -2,6 +2,6 @@
 
 package storage
 
-// checksLogs is true in normal builds. The build tag broken_logcheck sets it to false, to prove that the tests catch a
-// deliberate bug: a store that opens although its logs have lost synced writes.
+// checksLogs is true in normal builds. The build tag broken_logcheck sets it to false to inject a bug, which the tests
+// must catch. With the bug, Open accepts logs that have lost synced writes.
 const checksLogs = true

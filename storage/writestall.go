@@ -11,9 +11,9 @@ import (
 // maxSublevels is the number of L0 sublevels at which writes stall until a compaction finishes.
 const maxSublevels = 12
 
-// The levels type stalls writes while level 0 of Pebble's LSM tree has too many sublevels. It replaces Pebble's
-// built-in write stall, which would block forever if a corrupt table cannot be compacted. Here, writes continue in that
-// case, at the cost of slower reads.
+// The levels type stalls writes while level 0 of Pebble's LSM tree has too many sublevels. If compaction fails, it lets
+// writes continue, at the cost of slower reads. Pebble's built-in write stall is not used, because it blocks forever
+// when a corrupt table cannot be compacted.
 type levels struct {
 	needsCheck atomic.Bool // the number of sublevels must be checked
 
@@ -41,7 +41,8 @@ func (l *levels) compactionEnded(failed bool) {
 	l.needsCheck.Store(true)
 }
 
-// wait blocks until L0 is below the limit, or no compaction can reduce it.
+// wait blocks while level 0 has at least maxSublevels sublevels. It returns early if the last compaction failed or no
+// compaction is running.
 func (l *levels) wait(db *DB) {
 	for l.needsCheck.Load() {
 		l.needsCheck.Store(false)

@@ -2,7 +2,7 @@ package tui
 
 import "github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 
-// These aliases expose types of the internal stepper package to callers that run programs for the stepper.
+// These aliases let other packages name types of the internal stepper package.
 type (
 	// Ran is the result of running a program's Main.
 	Ran = stepper.Ran

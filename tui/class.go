@@ -22,7 +22,7 @@ type ClassOptions struct {
 	Read func() *workshop.Class
 	// Print is called with each result of Read in plain mode, which draws no screen.
 	Print func(*workshop.Class) error
-	// HideNames starts the screen with the names hidden.
+	// HideNames hides the learners' names when the screen opens.
 	HideNames bool
 
 	In            io.Reader
@@ -36,7 +36,7 @@ type ClassOptions struct {
 // not send notifications of remote changes.
 const classPoll = 500 * time.Millisecond
 
-// WatchClass shows a class until the user quits or the context ends.
+// WatchClass shows the progress of a class of learners until the user quits or ctx is done.
 func WatchClass(ctx context.Context, o ClassOptions) error {
 	env := newSettings(o.Env, "", false, false).env
 	t := terminal{in: o.In, out: o.Out, env: env, plain: o.Plain, width: o.Width, height: o.Height}

@@ -20,8 +20,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// writeLearner writes the progress export of learner n. The learner has passed the given number of exercises, and has
-// been failing for n%12 minutes.
+// writeLearner writes the exported progress file of learner n. The passed argument is the number of exercises passed.
+// The learner has been failing the next exercise for n%12 minutes.
 func writeLearner(t testing.TB, dir string, n, passed int) {
 	all, now := exercises.All().Exercises, time.Now()
 	var records []string
@@ -162,7 +162,7 @@ func TestSharingIsShownAndCanBeStopped(t *testing.T) {
 
 func TestLessonFollowsTheRoute(t *testing.T) {
 	h := newHarness(t, 100, 200)
-	for _, want := range []bool{true, false, true} { // one value for each route: full, half-day, two-day
+	for _, want := range []bool{true, false, true} { // for the full, half-day and two-day routes, in that order
 		h.run(h.openItem(h.course.find("lesson:tasks")))
 		if h.draw(); strings.Contains(h.text(), "Now open the exercise") != want {
 			t.Errorf("on the route %v:\n%s", h.course.route, h.text())
@@ -190,7 +190,7 @@ func BenchmarkClass200(b *testing.B) {
 			}
 		})
 	}
-	// Measure the worst case, in which an export is written just after the directory was polled.
+	// Measure the worst-case delay: a learner's progress file is written just after the directory was polled.
 	b.Run("write-to-screen", func(b *testing.B) {
 		writeLearner(b, dir, 0, 0)
 		d := watchClass(b, dir).sees("200 learners")

@@ -19,7 +19,7 @@ const (
 	classMinWidth, classMinHeight = 50, 14
 	// classSlowRead is how long a read may take before the header warns that the screen is out of date.
 	classSlowRead = 5 * time.Second
-	// A learner whose exported progress file is older than classAway is marked as away.
+	// classAway is how old a learner's progress file must be before the learner is marked as away.
 	classAway = 5 * time.Minute
 	// classCell is the maximum width of a table cell that holds a learner's name, an exercise ID or a finding code.
 	classCell = 24
@@ -171,7 +171,7 @@ type classGroup struct {
 	stuck    int
 }
 
-// groups groups the learners by their current exercise, in course order. It omits empty groups.
+// groups returns one group of learners per exercise, in course order. It omits exercises that nobody is working on.
 func (m *classModel) groups() (out []classGroup) {
 	all := make([]classGroup, len(m.Catalog.Exercises)+2)
 	for _, l := range m.class.Learners {
@@ -189,7 +189,7 @@ func (m *classModel) groups() (out []classGroup) {
 	return slices.DeleteFunc(all, func(g classGroup) bool { return g.names == nil })
 }
 
-// groupBars returns a bar chart with bars of at most the given width. Stuck learners are the shaded part of a bar.
+// groupBars draws one bar per group, at most width cells long. The shaded part of a bar represents stuck learners.
 func groupBars(groups []classGroup, width int) []string {
 	most := width
 	for _, g := range groups {
@@ -205,8 +205,8 @@ func groupBars(groups []classGroup, width int) []string {
 	return classTable(rows)
 }
 
-// groupRows draws a bar for each group of learners, followed by their names unless names are hidden. The names wrap
-// onto further lines if the section fills the screen.
+// groupRows draws a bar for each group of learners. Unless HideNames is set, the learners' names follow the bar. The
+// names wrap only if the section is expanded to fill the screen.
 func (m *classModel) groupRows(groups []classGroup) (rows []string) {
 	if m.HideNames {
 		return groupBars(groups, m.Width-classCell-8)
@@ -221,8 +221,8 @@ func (m *classModel) groupRows(groups []classGroup) (rows []string) {
 	return rows
 }
 
-// groupColumns draws a bar for each group of learners, without their names, in columns of at most h rows. Bars that do
-// not fit in the columns are appended below them.
+// groupColumns draws a bar for each group of learners, without names. It arranges the bars in columns of at most h
+// rows. Any remaining bars go below the columns.
 func groupColumns(groups []classGroup, w, h int) []string {
 	columns := min((len(groups)+h-1)/h, w/classCell)
 	width := w / columns

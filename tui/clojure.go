@@ -20,14 +20,14 @@ type translator func(ctx context.Context, files []exercises.File) (*program.Tran
 type clojureView struct {
 	on               bool
 	source, solution *translation
-	// popup is the overlay that shows the solution in Clojure. diff is the Go overlay that popup has replaced.
+	// popup and diff are the two overlays that show the solution: popup in Clojure, and diff in Go.
 	popup, diff *overlay
 }
 
-// translation is a translation of Go source to Clojure. When it finishes, either the lines field or the problem field
-// (an error message) is set.
+// translation is the result of translating Go source to Clojure. On success, lines is set. On failure, problem holds
+// the error message. Both are empty while the translation runs.
 type translation struct {
-	of      any // the translated source: a *stepper.SourceFile or an *exercises.Exercise
+	of      any // the Go input: a *stepper.SourceFile or an *exercises.Exercise
 	lines   []stepper.TranslatedLine
 	problem string
 }
@@ -55,8 +55,8 @@ func clojureAction() *action {
 	}
 }
 
-// followClojure keeps the Clojure view in sync with the screen. It translates the visible Go code in advance, so that
-// switching languages is immediate, and it shows an open solution in the selected language.
+// followClojure keeps the Clojure view in sync with the screen. If the solution is open, it is switched to the selected
+// language. Visible Go code is translated in advance, so that switching to Clojure is immediate.
 func (m *model) followClojure() tea.Cmd {
 	b, v := m.bench, &m.clojure
 	switch {
@@ -122,7 +122,7 @@ func translated(ctx context.Context, translate translator, files []exercises.Fil
 	return t
 }
 
-// status returns the progress or error message to show in place of the translation, or nil if the translation is ready.
+// status returns nil if the translation is ready. Otherwise it returns an error or progress message to display.
 func (t *translation) status(w int) []string {
 	switch {
 	case t != nil && t.lines != nil:

@@ -128,8 +128,7 @@ func (f *fakeCluster) watched() int {
 	return f.watches
 }
 
-// set updates the fake cluster by calling the change function on a copy of the current snapshot. The copy's timestamp
-// is s seconds on the test clock.
+// set replaces the fake cluster's snapshot with a modified copy (see nextSnapshot), and notifies the watchers.
 func (f *fakeCluster) set(s int, change func(now *clusterview.Snapshot, words *meta.Module)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -138,7 +137,8 @@ func (f *fakeCluster) set(s int, change func(now *clusterview.Snapshot, words *m
 	f.changed = make(chan struct{})
 }
 
-// nextSnapshot copies a snapshot, calls the change function on the copy, and returns the copy.
+// nextSnapshot returns a copy of a snapshot, modified by the change function. The copy's timestamp is second s of the
+// test clock.
 func nextSnapshot(
 	was clusterview.Snapshot, s int, change func(now *clusterview.Snapshot, words *meta.Module),
 ) clusterview.Snapshot {
@@ -243,8 +243,8 @@ func TestClusterObjects(t *testing.T) {
 	f.mu.Lock()
 	f.here = true
 	f.mu.Unlock()
-	// Check the 7 key. While a depot is displayed, it returns to the cluster overview. From another pane, it opens the
-	// cluster pane as the learner left it.
+	// Check the 7 key. While the cluster pane shows a depot, 7 returns to the cluster overview. While another pane has
+	// the focus, 7 reopens the cluster pane with its last view.
 	d.press("o").sees("*words of").press("o").sees("*empty of").press("7").sees("● worker 1").press("o").sees("*words of")
 	d.press("1").sees("▸1 Task").press("7").sees("*words of").press("7").sees("● worker 1")
 

@@ -35,7 +35,8 @@ func (m *model) onCluster() bool {
 // isOnCluster reports whether e is a cluster exercise. e may be nil.
 func isOnCluster(e *exercises.Exercise) bool { return e != nil && e.Commands != "" }
 
-// feelCluster starts watching the cluster when a cluster exercise is opened, and stops when the exercise is closed.
+// feelCluster starts or stops m.pulse, the watcher for cluster changes. The watcher runs only while a cluster exercise
+// is open.
 func (m *model) feelCluster() tea.Cmd {
 	if m.pulse != nil {
 		if m.onCluster() && m.pulse.of == m.bench {
@@ -56,7 +57,7 @@ func (m *model) feelCluster() tea.Cmd {
 	})
 }
 
-// next waits for the next change. After cancellation, it returns nil once the watcher has stopped.
+// next waits for the cluster to change, and returns a pulseMsg. It returns nil when the watcher has stopped.
 func (p *pulse) next() tea.Msg {
 	if _, ok := <-p.told; !ok {
 		return nil
@@ -64,7 +65,7 @@ func (p *pulse) next() tea.Msg {
 	return pulseMsg{p}
 }
 
-// The felt method handles a change to the cluster: it regrades the exercise and waits for the next change.
+// felt() handles a change to the cluster. It regrades the exercise and waits for the next change.
 func (m *model) felt(msg pulseMsg) tea.Cmd {
 	next := m.jobs.do(func(context.Context) tea.Msg { return msg.from.next() })
 	if msg.from != m.pulse {
@@ -82,7 +83,8 @@ func (m *model) gradeOnCluster(e *exercises.Exercise) tea.Cmd {
 	return m.gradeAgain(e)
 }
 
-// gradeAgain regrades the most recently graded file. If a grading is in progress, the new one starts after it.
+// gradeAgain regrades exercise e with the same file contents as last time. If grading is in progress, gradeAgain marks
+// the attempt as stale, so that it is regraded afterwards.
 func (m *model) gradeAgain(e *exercises.Exercise) tea.Cmd {
 	a := m.attempt(e)
 	if a.grading {

@@ -21,11 +21,11 @@ type (
 	}
 )
 
-// clusterWatch is a running watch that feeds a workbench's cluster pane. It watches either the whole cluster or a
+// clusterWatch watches the cluster and sends updates to the cluster pane. It watches either the whole cluster or a
 // single depot or PState.
 type clusterWatch struct {
 	of     *bench
-	object int // see clusterview.View.ObjectNumber
+	object int // which depot or PState is watched; see clusterview.View.ObjectNumber
 	ctx    context.Context
 	end    context.CancelFunc
 	seen   chan any
@@ -46,8 +46,8 @@ func (m *model) findCluster(asked bool) tea.Cmd {
 	return m.jobs.do(func(context.Context) tea.Msg { return clusterHereMsg{m.cluster.Exists(), asked} })
 }
 
-// foundCluster handles the result of findCluster. If a cluster exists, it adds the cluster pane. It never removes the
-// pane, because the pane itself reports that a cluster is gone.
+// foundCluster handles the result of findCluster, and adds the cluster pane if a cluster exists. If the cluster is
+// gone, the pane stays and reports that.
 func (m *model) foundCluster(msg clusterHereMsg) {
 	m.hasCluster = msg.here
 	b := m.bench
@@ -112,7 +112,7 @@ func (m *model) nextSight(w *clusterWatch) tea.Cmd {
 	})
 }
 
-// The saw method applies one result of the cluster watch, and waits for the next result.
+// saw() passes an update from the cluster watch to the cluster pane, and waits for the next update.
 func (m *model) saw(msg sightMsg) tea.Cmd {
 	if msg.from != m.watching {
 		return nil

@@ -10,8 +10,8 @@ type Console interface {
 	Reread(ctx context.Context) error
 	// Complete returns the completions at an offset in text. See PromptOptions.Complete.
 	Complete(text string, at int) (from int, list []Completion)
-	// Steps returns the options for opening the most recent call typed at the prompt in the stepper. If there is
-	// nothing to step through, it returns a message for the user in the reason result.
+	// Steps returns the stepper options for the last call that was typed at the prompt. If there is nothing to step
+	// through, reason explains why to the user.
 	Steps() (o StepOptions, reason string, err error)
 	Close() error
 }
@@ -23,8 +23,8 @@ type ConsoleOptions struct {
 	Whole func(text string) bool
 }
 
-// ConsoleOpener starts a prompt with the declarations of a Go file in scope. The output callback receives all output,
-// during and between inputs. The returned history lists earlier inputs, oldest first.
+// ConsoleOpener starts a Console in which the declarations of a Go file are in scope. The output callback receives all
+// output, even while no input is running. history lists earlier inputs, oldest first.
 type ConsoleOpener func(ctx context.Context, file string, output func(Said)) (c Console, history []string, err error)
 
 // A Said value is one item of a prompt's output.

@@ -28,7 +28,8 @@ type (
 		seq      int
 		report   *cost.Report
 	}
-	// costEventMsg carries the journal of the run that a note in the cost report refers to, for display in the stepper.
+	// costEventMsg carries a journal for the stepper to show. The journal records the run that caused a note in the
+	// cost report.
 	costEventMsg struct {
 		exercise *exercises.Exercise
 		seq      int
@@ -56,7 +57,7 @@ func (m *model) measure(e *exercises.Exercise) tea.Cmd {
 	})
 }
 
-// The measured method shows a cost report, unless the file has been saved again since the measurement began.
+// measured() handles a finished cost report. It discards the report if the file was saved again during the measurement.
 func (m *model) measured(msg costMsg) {
 	a := m.attempt(msg.exercise)
 	if msg.seq != a.seq {
@@ -73,7 +74,8 @@ func (m *model) measured(msg costMsg) {
 	}
 }
 
-// lineCosts returns descriptions of the cost of a file's lines, by line number. Lines without a cost are omitted.
+// lineCosts maps each line number of a source file to descriptions of that line's cost. Lines without a cost are
+// omitted.
 func lineCosts(r *cost.Report, source *stepper.SourceFile) map[int][]string {
 	if r == nil {
 		return nil
@@ -154,9 +156,8 @@ func (m *model) showCostEvent(msg costEventMsg) {
 	}
 }
 
-// expensiveEntry locates an expensive statement in the journal, given the ID of the event that ran it and its source
-// position. It returns the ID of the statement's first entry, or else the event's own ID. It returns 0 if the journal
-// does not contain the event.
+// expensiveEntry returns the ID of the first journal entry that the given event produced at the given source position.
+// It returns 0 if the event is not in the journal. It returns the event's own ID if no entry has that position.
 func expensiveEntry(entries []*journal.Entry, event int64, at string) int64 {
 	if event < 1 || event > int64(len(entries)) {
 		return 0
@@ -234,8 +235,8 @@ func (p *plain) sayCostNotes(a *attempt) {
 	}
 }
 
-// cost implements the "cost" command of plain mode. "cost" prints the cost report, and "cost 2" opens the event that
-// caused the report's second note in the stepper.
+// cost implements the "cost" command of plain mode. Without an argument, it prints the cost report. With a note's
+// number, as in "cost 2", it jumps to the event that caused that note.
 func (p *plain) cost(args []string) error {
 	a := p.attempt
 	if a == nil || a.cost == nil {

@@ -77,8 +77,8 @@ func (v *costView) Render(w, h int, a *attempt) []string {
 
 const costLabelWidth = len("reference ")
 
-// loadLines draws column charts of the load per task for the answer and the reference solution, on a common scale. If
-// the pane is narrow, each column shows the busiest of several tasks.
+// loadLines draws two column charts of the load per task, on the same scale: one for the learner's answer and one for
+// the reference solution. In a narrow pane, several tasks share a column, which shows their maximum.
 func loadLines(r *cost.Report, w int) (lines []string) {
 	if len(r.TaskLoad) < 2 {
 		return nil
@@ -149,8 +149,8 @@ func operationLines(r *cost.Report, op *cost.Operation, w int) []string {
 	return lines
 }
 
-// growthLines draws four bars that show how one cost counter scales: the learner's answer and the reference solution,
-// each measured in the base run and in a scaled-up run.
+// growthLines draws four bars that show how counter c grows with the workload. The first two bars are the learner's
+// answer in the base run and in the scaled-up run. The last two are the reference solution in the same runs.
 func growthLines(op *cost.Operation, c cost.Counter, run cost.Run, what string, from, to, w int) []string {
 	values := []float64{
 		c.Of(op.In(cost.Base).Counts), c.Of(op.In(run).Counts), c.Of(op.ReferenceIn(cost.Base)), c.Of(op.ReferenceIn(run)),

@@ -41,7 +41,7 @@ func movesModule() *rama.ModuleDef {
 
 //line faultruns_test.go:43
 
-// movesRun simulates an example program that moves three chairs. The program continues if an append fails.
+// movesRun simulates an example program with the given faults. It moves three chairs, and continues if an append fails.
 func movesRun(_ context.Context, faults string) (Ran, error) {
 	return runMoves(rama.Launch{Tasks: 4, Threads: 2}, faults)
 }
@@ -114,8 +114,8 @@ func TestFutures(t *testing.T) {
 	}
 }
 
-// TestFaultsAddUp checks that a second fault is injected in addition to the first, and that going back restores the
-// previous run.
+// TestFaultsAddUp checks that injecting a second fault keeps the first fault. The user must also be able to go back to
+// the previous run.
 func TestFaultsAddUp(t *testing.T) {
 	o := movesOptions(t)
 	d := startStepper(t, 120, 36, o).press("F", "n", "t").sees("If hop 1 is duplicated").press("s").sees("This is the run with hop 1 duplicated")

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// This file watches the source files of a recorded run. When they change, the run stays on the screen, and a notice
-// names the key that reruns the program.
+// This file watches the source files of a recorded run. When a file changes, the old run stays on the screen, and a
+// notice tells the user how to rerun the program.
 
 // versions holds two versions of a run's source files: the version that ran, and the version saved most recently.
 type versions struct {
@@ -52,8 +52,8 @@ func (v versions) stale() bool {
 	return v.saved != nil && !slices.EqualFunc(v.saved, v.ran, exercises.File.Equal)
 }
 
-// root returns the workbench on which the user started. That is b itself, unless b was opened to step through a call
-// typed at the prompt.
+// root returns the workbench on which the user started. Stepping through a call from the prompt opens a nested
+// workbench, whose from field points to its parent.
 func (b *bench) root() *bench {
 	for b.from != nil {
 		b = b.from
@@ -61,7 +61,7 @@ func (b *bench) root() *bench {
 	return b
 }
 
-// The resaved method records that the run's files were saved again, and shows a notice.
+// resaved() handles a change to the run's source files. It stores the new contents and shows a notice.
 func (m *model) resaved(files resavedMsg) tea.Cmd {
 	b := m.bench.root()
 	b.versions.saved = files
@@ -77,7 +77,7 @@ func (m *model) resaved(files resavedMsg) tea.Cmd {
 	return b.versions.next(m.jobs, files)
 }
 
-// staleSays returns the end of the notice "main.go has changed ...", including the keys that rerun the file.
+// staleSays returns the warning that a file has changed since the run, with the keys that rerun the file.
 func (m *model) staleSays() string {
 	how := "press x to rerun"
 	if m.predicting() {

@@ -60,8 +60,9 @@ func TestSavedWhileStepping(t *testing.T) {
 	}
 }
 
-// TestJournalPlaces checks the scroll positions of the Journal pane's two views. The output view must end at the most
-// recently printed line, and the list of entries must keep its position when the user switches views.
+// TestJournalPlaces checks scrolling in the Journal pane, which shows either the program's output or the list of
+// entries. The output must end at the last printed line. The list must keep its position when the user switches away
+// and back.
 func TestJournalPlaces(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)

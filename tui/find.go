@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// lineWith returns the index of the first line that contains a search phrase, or -1. The phrase may be wrapped across
-// lines, so if "a b c" is not found, lineWith tries "a b" and then "a".
+// lineWith returns the index of the first line that contains word, or -1. word may be a phrase that wraps across lines.
+// If "a b c" is not found, lineWith therefore tries "a b" and then "a".
 func lineWith(lines []string, word string) int {
 	word = strings.ToLower(strings.TrimSpace(word))
 	for ; word != ""; word = strings.TrimSpace(word[:strings.LastIndex(word, " ")+1]) {
@@ -22,8 +22,8 @@ func lineWith(lines []string, word string) int {
 	return -1
 }
 
-// text returns the instructions of an exercise, or the text of a lesson as it appears on the given route through the
-// course.
+// text returns an exercise's instructions or a lesson's text. A lesson's text depends on the learner's route through
+// the course.
 func (i item) text(route *lessons.Route) string {
 	if i.exercise != nil {
 		return i.exercise.Task

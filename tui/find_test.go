@@ -46,7 +46,7 @@ func TestNames(t *testing.T) {
 	}
 }
 
-// TestWhole checks that the enter key shows the whole of a pane's truncated content.
+// TestWhole checks that the enter key shows a pane's content without truncation.
 func TestWhole(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.save(countsID, solution(h))

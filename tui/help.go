@@ -4,7 +4,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// helpOverlay lists the keys of a scope, and what the signs mean.
+// helpOverlay returns the help screen. It lists the keys that work in scope s, and explains the symbols.
 func helpOverlay(m *model, s scope) *overlay {
 	return &overlay{kind: onHelp, title: "Keys", text: func(w int) []string {
 		return helpLines(m.keys, s, w)
@@ -36,7 +36,7 @@ func helpLines(k keymap, s scope, w int) []string {
 	return append(out, "", draw.Muted.Render("Mouse: click to select, wheel to scroll, shift+drag to select text."))
 }
 
-const helpKeys = 16 // cells for the keys in the help
+const helpKeys = 16 // width of the help screen's key column, in cells
 
 func helpLine(a *action, w int) []string {
 	lead := "  " + draw.Key.Render(draw.Pad(a.labels(), helpKeys-2)) + "  "

@@ -23,12 +23,12 @@ func (m *model) nextHint() tea.Cmd {
 			return nil
 		}
 		m.lay(hintsOverlay(e, m.progress.seen[e.ID], m.offerSolution(), &markdown.Renderer{Backticks: m.set.plainCode}))
-		m.over.Scroll.Top = far // the latest hint is the last
+		m.over.Scroll.Top = far // scroll to the newest hint, at the bottom
 		return nil
 	})
 }
 
-// hintsOverlay shows the hints that were seen, the latest last.
+// hintsOverlay shows the hints that the learner has revealed, oldest first.
 func hintsOverlay(e *exercises.Exercise, seen []int, offer string, md *markdown.Renderer) *overlay {
 	n := len(seen)
 	o := &overlay{kind: onHints, title: fmt.Sprintf("Hint %d of %d", n, len(e.Hints))}

@@ -89,8 +89,8 @@ func faultKeys() []*action {
 	})
 }
 
-// futuresKeys returns the key bindings of the view that compares a program's two "futures": its runs with and without a
-// fault.
+// futuresKeys returns the key bindings for comparing two runs of a program, one with a fault and one without. These
+// runs are called "futures".
 func futuresKeys() []*action {
 	seek := func(d int, none string) func(m *model) tea.Cmd {
 		return func(m *model) tea.Cmd {
@@ -146,8 +146,8 @@ func (m *model) faultReason() string {
 	return "Injecting a fault requires a rerun, and this program cannot be rerun."
 }
 
-// openFaults opens the fault menu. If the run used real threads, it is first repeated as a simulation, because
-// injecting a fault requires a reproducible run.
+// openFaults opens the fault menu. Injecting a fault requires a reproducible, simulated run. If the run was not
+// simulated (Chances is nil), openFaults first repeats it as a simulation.
 func (m *model) openFaults() tea.Cmd {
 	if m.bench.repeat.Chances == nil {
 		return m.startFaultRun(sched.Fault{})
@@ -194,8 +194,8 @@ func (m *model) faultLines(w int) []string {
 // futureMsg carries the result of rerunning the program as a simulation, usually with an injected fault.
 type futureMsg struct {
 	seq int
-	// The comparison field pairs the original run with the rerun. It is nil if no fault was injected. In that case, the
-	// next two fields hold the rerun and the position at which the stepper should open it.
+	// If a fault was injected, comparison pairs the original run with the rerun. Otherwise comparison is nil, the ran
+	// field holds the rerun, and the at field is the journal position to open.
 	comparison *stepper.FaultRuns
 	ran        Ran
 	at         int
@@ -279,7 +279,7 @@ func (m *model) layFutures() {
 	m.lay(&overlay{kind: onFutures, title: "Compare runs", wide: true, both: stepper.NewFaultRunsView(m.bench.futures)})
 }
 
-// stepFuture closes the comparison of the runs with and without a fault, and opens the selected run in the stepper.
+// stepFuture closes the "Compare runs" overlay, and opens the selected run in the stepper.
 func (m *model) stepFuture() {
 	v := m.over.both
 	m.over = nil

@@ -93,7 +93,8 @@ func (m *model) goOnSearching(msg searchMsg) tea.Cmd {
 	return m.searching()
 }
 
-// The searching method returns the command that continues the active search, or nil.
+// searching() returns a command that triggers the next step of the outline's search. It returns nil if no search is in
+// progress.
 func (m *model) searching() tea.Cmd {
 	if m.over == nil || m.over.outline == nil || m.over.outline.Search == nil || m.over.outline.Search.Done() {
 		return nil
@@ -102,8 +103,9 @@ func (m *model) searching() tea.Cmd {
 	return func() tea.Msg { return searchMsg{s} }
 }
 
-// selectionOutline returns a title, and a function that builds the detail view of the selected row. The function is nil
-// if there is nothing to open. Building is deferred because the footer calls selectionOutline for every frame.
+// selectionOutline returns the title of the selected row's detail view, and a function that builds that view. The
+// function is nil if there is nothing to open. The view is built lazily, because the footer calls selectionOutline for
+// every frame.
 func (m *model) selectionOutline() (title string, of func() *valueview.Outline) {
 	b := m.bench
 	mod, here := b.travel.Module(""), b.travel.Current()

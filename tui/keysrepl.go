@@ -2,7 +2,7 @@ package tui
 
 import tea "charm.land/bubbletea/v2"
 
-// replKeys returns the actions of the prompt. All other keys edit the input.
+// replKeys returns the key bindings of the prompt pane. Keys without a binding edit the input.
 func replKeys() []*action {
 	typed := func(id, long, key string, code rune, mod tea.KeyMod) *action {
 		return &action{id: "repl." + id, keys: []string{key}, in: onRepl, long: long, do: func(m *model) tea.Cmd {

@@ -106,7 +106,7 @@ func BenchmarkKeyToFrame(b *testing.B) {
 }
 
 // BenchmarkFirstFrame measures the time from the start of the workshop to its first frame. It fails if even the fastest
-// start exceeds the promised 100 ms.
+// start takes more than 100 ms.
 func BenchmarkFirstFrame(b *testing.B) {
 	var took []time.Duration
 	for b.Loop() {

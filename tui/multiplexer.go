@@ -16,8 +16,8 @@ const (
 	elsewhere // in a separate window
 )
 
-// sideOf chooses where the terminal multiplexer should open the editor. It splits the window only if the workshop's
-// half would still have the minimum size.
+// sideOf chooses where the terminal multiplexer opens the editor. It splits the window only if half of the window is
+// still large enough for the workshop.
 func sideOf(w, h int) side {
 	switch {
 	case w > 2*minWidth:

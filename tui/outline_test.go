@@ -69,8 +69,8 @@ func TestOutlineOfLongThings(t *testing.T) {
 	h.press("G", "up").has("▸     the end").press("/").typed("the end").press("enter", "enter").has("▸     the end")
 }
 
-// TestRowSelection checks that the up and down keys select a partition or PState location, that enter opens it, and
-// that stepping moves the selection to the current entry.
+// TestRowSelection checks the selection in the Partitions and PStates panes. The up and down keys move it, and enter
+// opens the selected row. Stepping moves the selection to the current entry's row.
 func TestRowSelection(t *testing.T) {
 	h := newHarness(t, 120, 40).open(countsID)
 	h.save(countsID, solution(h)).press("3", "0", "]", "]")

@@ -6,16 +6,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// palette is the list of everything that can be done.
+// palette is the command palette, a searchable list of the available actions.
 type palette struct {
 	open   bool
 	input  draw.Input
 	cursor int
 	scroll draw.Scroll
-	from   scope // where it was opened
+	from   scope // the key scope that was active when the palette opened
 }
 
-// actions are those that the text lets through, in the order of the table.
+// actions returns the actions that match the typed text, in keymap order.
 func (p *palette) actions(m *model) []*action {
 	var out []*action
 	want := strings.ToLower(p.input.String())
@@ -30,7 +30,7 @@ func (p *palette) actions(m *model) []*action {
 	return out
 }
 
-// Render draws the palette and says where it is.
+// Render returns the palette's lines and its rectangle on the screen.
 func (p *palette) Render(m *model, w, h int) ([]string, rect) {
 	r := rect{w: overlayWidth(w), h: max(8, min(h-4, 20))}
 	r.x, r.y = (w-r.w)/2, 1

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// TestLookingAheadKeepsThePlace checks that merely browsing a later lesson does not change the item that the course
-// suggests next. Working on that lesson does change it.
+// TestLookingAheadKeepsThePlace checks which lesson or exercise the course suggests next. Browsing ahead must not
+// change the suggestion. Reading on with the n key, or saving an answer, must change it.
 func TestLookingAheadKeepsThePlace(t *testing.T) {
 	next := func(h *harness) string { return h.course.items[h.course.next(h.progress)].id() }
 	h := newHarness(t, 80, 24)
@@ -119,8 +119,8 @@ func TestJournalStaysWithItsEntry(t *testing.T) {
 	}
 }
 
-// TestLongLinesOfPanes checks that the footer shows the key that scrolls right if a line is too long, and that a pane
-// with only short lines does not scroll.
+// TestLongLinesOfPanes checks horizontal scrolling. If a line is too long for the pane, the footer must show the key
+// that scrolls right. If all lines fit, the pane must not scroll.
 func TestLongLinesOfPanes(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.bench.source = stepper.NewSourceFile("main.go", "short\n"+strings.Repeat("x", 80)+"end\n")

@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// maxListed limits how many differing PState locations and journal entries are printed when two runs are compared.
+// maxListed limits the lists of differences that are printed when two runs are compared. It applies to both PState
+// values and journal entries.
 const maxListed = 8
 
 // fault injects a fault at the current entry and prints the outcome.
@@ -51,7 +52,8 @@ func (p *plain) fault(args []string) error {
 	return nil
 }
 
-// rerunSimulated replaces a run on real threads with a simulated rerun. It reports whether the rerun succeeded.
+// rerunSimulated replaces a run on real threads with a simulated rerun. It returns false if the rerun fails or has no
+// place to inject a fault.
 func (p *plain) rerunSimulated() bool {
 	p.say("Rerunning as a simulation, so that the run is reproducible.")
 	ran, err := p.repeat.Under(p.ctx, "")
@@ -131,8 +133,8 @@ func (p *plain) printComparison(f *stepper.FaultRuns) {
 	p.say(`Type "future" to step through the new run (%s). To reproduce that run: %s`, f.Label(), f.Command)
 }
 
-// The "future" command toggles between the original run and the run with the injected fault. It goes to the position
-// where they diverge.
+// future implements the "future" command, which toggles between the original run and the run with the injected fault.
+// The stepper moves to the position where the runs diverge.
 func (p *plain) future([]string) error {
 	if p.futures == nil {
 		p.say(`There is no other run to switch to. Type "fault" to inject a fault first.`)

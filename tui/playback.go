@@ -105,7 +105,7 @@ func (m *model) nextFrame(seq int) tea.Cmd {
 	return m.set.later(frameTime, func(time.Time) tea.Msg { return flyMsg{seq} })
 }
 
-// The sees method reports whether a pane is on the screen.
+// sees reports whether the given pane is visible.
 func (m *model) sees(id paneID) bool {
 	if m.screen != benchScreen || m.tooSmall() {
 		return false
@@ -118,7 +118,7 @@ func (m *model) sees(id paneID) bool {
 	return false
 }
 
-// play goes through the entries by itself, or stops.
+// play starts or stops automatic playback of the journal.
 func (m *model) play() tea.Cmd {
 	b := m.bench
 	if b.playing != 0 {
@@ -138,7 +138,7 @@ func (m *model) play() tea.Cmd {
 	return m.nextTick(m.runs)
 }
 
-// playOn takes the next step.
+// playOn advances playback by one tick, and schedules the next tick.
 func (m *model) playOn(seq int) tea.Cmd {
 	b := m.bench
 	if b == nil || b.playing != seq {

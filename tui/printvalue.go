@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// PrintValue prints a value on one line if it fits, and otherwise as a tree. Long values are abbreviated unless the
-// last argument is true.
+// PrintValue prints a value on one line if it fits, and otherwise as a tree. A long tree is abbreviated unless the
+// "all" argument is true.
 func PrintValue(w io.Writer, v any, all bool) error {
 	out, cells := printer(w), printWidth(w)
 	if line := valueview.Format(v); draw.Width(line) <= cells || valueview.IsLeaf(v) {

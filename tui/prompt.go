@@ -107,13 +107,13 @@ type promptEditor struct {
 	done  bool
 
 	back  int    // position in the history; 0 is the new input
-	draft string // the input before browsing the history, used as a prefix filter
+	draft string // text typed before browsing the history; only entries with this prefix are shown
 
 	offer *offer // nil if no completions are shown
 	hint  string
 	theme *draw.Theme
 
-	lineStarts map[int]int    // maps each screen row that starts a line to that line's index
+	lineStarts map[int]int    // input line index, keyed by the screen row on which the line starts
 	ruler      textarea.Model // measures how many rows a wrapped line takes
 	ctx        context.Context
 }
@@ -123,7 +123,7 @@ type offer struct {
 	text     string // the input before completion
 	from, at int
 	list     []Completion
-	chosen   int // -1 for none
+	chosen   int // index into list, or -1 if nothing is selected
 }
 
 // maxCompletions is the maximum number of completions shown at once.
@@ -153,7 +153,8 @@ func newWriting(o PromptOptions) *promptEditor {
 
 func (m *promptEditor) resize() {
 	if m.w > 0 {
-		// Reserve rows for the completions, but give the input about half of a small window.
+		// Limit the input's height to leave rows for the completions. In a small window, still allow the input about
+		// half of the rows.
 		m.area.MaxHeight = max(1, m.h-maxCompletions-2, (m.h-1)/2)
 		m.area.SetWidth(m.w)
 		m.ruler.SetWidth(m.area.Width())
@@ -251,8 +252,8 @@ func (m *promptEditor) press(name string) (cmd tea.Cmd, known bool) {
 	return nil, false
 }
 
-// browseHistory replaces the input with an older (step = 1) or newer (step = -1) entry of the history. It visits only
-// entries that start with the text that the user had typed.
+// browseHistory replaces the input with an older (step = 1) or newer (step = -1) history entry. If the user has typed
+// some text, only entries with that prefix are visited.
 func (m *promptEditor) browseHistory(step int) bool {
 	if m.back == 0 {
 		m.draft = m.area.Value()
@@ -338,7 +339,7 @@ func (m *promptEditor) tab(next bool) (tea.Cmd, bool) {
 	}, true
 }
 
-// take handles newly computed completions: it displays them, and inserts their common prefix into the input.
+// take displays the completions in o, and inserts their common prefix into the input.
 func (m *promptEditor) take(o *offer) {
 	if len(o.list) == 0 {
 		m.hint = "no completions"

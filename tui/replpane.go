@@ -35,7 +35,7 @@ type draft struct {
 }
 
 const (
-	// Pasted text is not displayed once it reaches pastedLines lines or pastedBytes bytes.
+	// Pasted text is hidden if it exceeds pastedLines lines or pastedBytes bytes.
 	pastedLines = 100
 	pastedBytes = 8 << 10
 	// redrawInterval is the minimum interval between redraws for program output.
@@ -87,7 +87,7 @@ func (m *model) openRepl() tea.Cmd {
 	}))
 }
 
-// serve starts the prompt, and runs its requests one at a time until the prompt exits.
+// serve opens the Console, and runs the requests from r.asks one at a time until the prompt exits.
 func (r *replPane) serve(open ConsoleOpener) {
 	r.said.running(true)
 	c, typed, err := open(r.ctx, r.file, r.said.say)
@@ -126,7 +126,7 @@ func (m *model) ask(r *replPane, f func(ctx context.Context, c Console) tea.Msg)
 	})
 }
 
-// complete requests completions from the console. It returns none while code is running.
+// complete requests completions from the console, and waits for them. It returns none if the prompt has exited.
 func (r *replPane) complete(text string, at int) (from int, list []Completion) {
 	done := make(chan struct{})
 	select {
@@ -157,7 +157,7 @@ func (m *model) listen(r *replPane) tea.Cmd {
 	})
 }
 
-// The heard method handles a message from the prompt's background goroutine, such as new output.
+// heard() handles a message from the prompt's background goroutine, such as new output.
 func (m *model) heard(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case replMsg:
@@ -166,8 +166,8 @@ func (m *model) heard(msg tea.Msg) tea.Cmd {
 		}
 		r := msg.of
 		r.said.mu.Lock()
-		// Load the saved input history only once. Later prompts share m.texts, so loading it again would create
-		// duplicates.
+		// Copy the saved input history (r.said.typed) into m.texts only once. All prompts share m.texts, so a second
+		// copy would create duplicates.
 		if r.said.typed != nil && !m.recalls {
 			m.recalls, m.texts = true, append(r.said.typed, m.texts...)
 			r.write.o.Typed = m.texts
@@ -307,7 +307,8 @@ func (m *model) backToPrompt() {
 	m.bench, m.prompts = m.bench.from, true
 }
 
-// minPromptWidth is the width that the prompt needs in order to leave the leftmost pane visible beside it.
+// minPromptWidth is the prompt's minimum width next to the leftmost pane. With less space, the prompt covers that pane
+// too.
 const minPromptWidth = 60
 
 // replRect returns the area of the prompt, which normally covers all panes. The first pane stays visible if it has the

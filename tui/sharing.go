@@ -35,8 +35,8 @@ func (m *model) warnAboutSharing(p *progress) {
 func stopSharingAction() *action {
 	return &action{
 		id: "home.unshare", keys: []string{"X"}, in: onHome, long: "stop sharing your progress with the teacher",
-		// Offer this action even if sharing appears to be off, because a command in another terminal may have just
-		// turned it on.
+		// This action is always available, even if sharing appears to be off. A command in another terminal may have
+		// just turned sharing on.
 		do: func(m *model) tea.Cmd {
 			var remove func() error
 			return m.change(func(f *workshop.Folder) (err error) {

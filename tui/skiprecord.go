@@ -8,8 +8,7 @@ import (
 	"charm.land/bubbletea/v2"
 )
 
-// skipReason returns a message that explains why the action "skip the failing record" is unavailable, or "" if it is
-// available.
+// skipReason explains to the user why a failing record cannot be skipped now. It returns "" if skipping is possible.
 func (m *model) skipReason() string {
 	b := m.bench
 	_, fails := b.travel.FailingRecord()
@@ -28,8 +27,7 @@ func (m *model) skipReason() string {
 	return "Skipping a record requires a rerun, and this program cannot be rerun."
 }
 
-// skipRecord reruns the program so that the topology skips the failing record after its first failure, without retrying
-// it.
+// skipRecord reruns the program. In the rerun, the topology skips the failing record instead of retrying it.
 func (m *model) skipRecord() tea.Cmd {
 	b := m.bench
 	f, _ := b.travel.FailingRecord()

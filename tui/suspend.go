@@ -13,9 +13,9 @@ import (
 	"github.com/charmbracelet/x/term"
 )
 
-// This file hands the terminal to an editor or the shell. Bubble Tea's event loop is blocked until the terminal is
-// returned, so it cannot handle a request to quit. If the workshop must exit during that time, the blocking call ends
-// the loop's goroutine with runtime.Goexit, and leaves the terminal alone.
+// This file hands the terminal to an editor or the shell. Meanwhile, Bubble Tea's event loop is blocked and cannot
+// handle a request to quit. To exit during that time, the workshop calls runtime.Goexit on the event loop's goroutine,
+// which leaves the terminal alone.
 
 // The lending type holds the workshop's state while it lends the terminal to an editor or the shell.
 type lending struct {
@@ -24,23 +24,23 @@ type lending struct {
 	state *term.State     // the terminal's state at the handover
 }
 
-// The given method saves the terminal's state when the terminal is handed to another program.
+// given() saves the terminal's settings. It is called before another program gets the terminal.
 func (l *lending) given() {
 	if isTerminal(l.tty, os.Stdin) {
 		l.state, _ = term.GetState(fileOf(l.tty, os.Stdin).Fd())
 	}
 }
 
-// The mended method restores the terminal settings that were saved before the editor started. An editor that is killed
-// cannot restore them itself.
+// mended() restores the terminal settings that given() saved. This is needed because a killed editor cannot restore
+// them.
 func (l *lending) mended() {
 	if l.state != nil {
 		_ = term.Restore(fileOf(l.tty, os.Stdin).Fd(), l.state)
 	}
 }
 
-// starter is a hook for starting a program, such as an editor, that takes over the terminal. Until the returned
-// function is called, the workshop does not react to keyboard signals such as ctrl+c, which are meant for that program.
+// starter is a hook for starting a program that takes over the terminal, such as an editor. Keyboard signals such as
+// ctrl+c are meant for that program, so the workshop ignores them until back() is called.
 type starter func(start func() error) (back func(), err error)
 
 // edit runs the learner's editor in the terminal. The done callback returns the message to send when the editor exits.
@@ -52,8 +52,8 @@ func (m *model) edit(file string, line int, done func(wrong string) tea.Msg) tea
 	e := &editorExec{Cmd: cmd, lending: lending{ctx: m.jobs.ctx, tty: m.set.tty}, start: m.set.lend}
 	return tea.Exec(e, func(err error) tea.Msg {
 		if e.back != nil {
-			// Resume signal handling only now that the workshop has the terminal again. Any earlier, a ctrl+c meant for
-			// the editor would have interrupted the workshop.
+			// Resume signal handling, now that the workshop has the terminal again. If it resumed earlier, a ctrl+c
+			// meant for the editor could interrupt the workshop.
 			e.back()
 		}
 		var stopped *exec.ExitError
@@ -78,12 +78,12 @@ type editorExec struct {
 	back  func()
 }
 
-// interruptedShell is the exit status of an editor that is a shell script and was interrupted by ctrl+c (128 + SIGINT).
+// interruptedShell is the exit status of a shell script after ctrl+c (128 + SIGINT). Some editors are shell scripts.
 const interruptedShell = 130
 
 const minEditorTime = 100 * time.Millisecond
 
-// toEnd is the grace period for the editor to exit after a termination request.
+// toEnd is how long the editor may take to exit after askToEnd.
 const toEnd = 5 * time.Second
 
 // Run implements tea.ExecCommand.
@@ -142,7 +142,8 @@ func toShell(ctx context.Context, tty any) tea.Cmd {
 	return tea.Exec(&pausing{lending{ctx: ctx, tty: tty}}, func(error) tea.Msg { return nil })
 }
 
-// The pausing type is a tea.ExecCommand that suspends the program, and returns when it is in the foreground again.
+// The pausing type is a tea.ExecCommand that suspends the workshop. Its Run method returns when the workshop is in the
+// foreground again.
 type pausing struct{ lending }
 
 // Run implements tea.ExecCommand.

@@ -11,9 +11,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// askToEnd sends SIGTERM to the editor. If the workshop leads its own process group, it signals the whole group, which
-// includes the editor's children. It never signals a group that it does not lead, because that group may contain the
-// workshop's parent.
+// askToEnd sends SIGTERM to the editor. If the workshop is not the process group leader, only the editor is signalled,
+// because the group may contain the workshop's parent. Otherwise the whole group is signalled, so that the editor's
+// children exit too.
 func askToEnd(editor *os.Process) {
 	if unix.Getpgrp() != os.Getpid() {
 		_ = editor.Signal(syscall.SIGTERM)
@@ -25,8 +25,8 @@ func askToEnd(editor *os.Process) {
 	_ = unix.Kill(0, syscall.SIGTERM)
 }
 
-// hasShell reports whether the workshop was started by a shell with job control, which can suspend and resume it. Such
-// a shell puts each job in its own process group, separate from the session leader's.
+// hasShell reports whether the workshop was started by a shell with job control, and can therefore be suspended. Such a
+// shell gives each job its own process group, so the group ID differs from the session ID.
 func hasShell() bool {
 	session, err := unix.Getsid(0)
 	return err == nil && session != unix.Getpgrp()
@@ -44,8 +44,8 @@ func (p *pausing) stop() bool {
 	case <-p.ctx.Done():
 		return false
 	}
-	// Poll until the process is in the foreground. Waiting for SIGCONT is not enough, because the shell's bg command
-	// also sends it, and a later fg sends no signal.
+	// Poll until the process is in the foreground. SIGCONT does not prove that, because the shell's bg command also
+	// sends SIGCONT. An fg command after bg sends no signal at all.
 	look := time.NewTicker(100 * time.Millisecond)
 	defer look.Stop()
 	for p.ctx.Err() == nil {

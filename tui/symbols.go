@@ -34,7 +34,7 @@ func statusSign(s grade.Status) sign {
 // StatusGlyph returns the glyph that is shown next to the name of a status.
 func StatusGlyph(s grade.Status) string { return statusSign(s).glyph }
 
-// legend lists, for the help screen, the glyphs that appear without a label.
+// legend explains the glyphs that the panes draw without a label. It appears on the help screen.
 var legend = []sign{
 	{draw.HereGlyph, "the selected row, or where the current journal entry happened", draw.Current},
 	{draw.EntryGlyph, "where the current entry happened, if a different row is selected", draw.Current},

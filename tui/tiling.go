@@ -33,8 +33,7 @@ func stacked(share int, top, bottom tiling) tiling {
 	return tiling{parts: []tiling{top, bottom}, share: share, stacked: true}
 }
 
-// The stepping method reports whether the learner is stepping through a run. The stepper's panes then take precedence
-// over the others.
+// stepping reports whether the learner is stepping through a run. If so, the layout favours the stepper's panes.
 func (a arrangement) stepping() bool { return a.asking || slices.Contains(stepPanes, a.focus) }
 
 // tiling chooses the layout for a window of w by h cells. While the learner reads the instructions, the Task pane gets
@@ -116,8 +115,8 @@ func (a arrangement) topHeight(t tiling, h int) int {
 	return max(minBoxHeight, min(n, h-minBoxHeight))
 }
 
-// place chooses which pane to show among those that share one box as tabs. It normally chooses the most recently
-// focused pane, but prefers the stepper's panes while the learner steps through a run.
+// place chooses the visible pane among a group of tabs. This is normally the most recently focused pane. While the
+// learner steps through a run, the stepper's panes take precedence.
 func (a arrangement) place(group []paneID) placed {
 	rank := func(id paneID) int {
 		if id == a.focus || a.stepping() && slices.Contains(stepPanes, id) {
@@ -154,7 +153,7 @@ func (m *model) measurePanes() {
 	b := m.bench
 	for _, p := range layout(m.w, m.h, b.arrangement).panes {
 		w, need := p.inner().w-2, 0
-		task, cost := b.task, b.cost // draw copies, because drawing changes the scroll position
+		task, cost := b.task, b.cost // copy the views, because Render changes their scroll positions
 		switch {
 		case !p.titled:
 		case p.id == taskPane:

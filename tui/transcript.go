@@ -28,8 +28,8 @@ type transcriptItem struct {
 }
 
 const (
-	// keptParts is the maximum number of items that a transcript keeps. Program output, at most a megabyte per input,
-	// is split into items of printedLines lines each.
+	// A long transcript is trimmed to its last keptParts items. Program output is split into items of printedLines
+	// lines each. One input prints at most a megabyte.
 	keptParts    = 500
 	printedLines = 40
 	// Display limits for long inputs, long lines and large values.
@@ -110,8 +110,8 @@ func (t *replTranscript) clear() {
 	t.parts = nil
 }
 
-// view returns the h visible rows of the transcript. The offset argument is the number of rows scrolled up from the
-// end. The second result is that offset, limited to the transcript's length.
+// view returns the h visible rows of the transcript, scrolled up from the end by offset rows. clamped is offset,
+// reduced if it would scroll past the first row.
 func (t *replTranscript) view(w, h, offset int) (rows []string, clamped int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -13,14 +13,14 @@ import (
 // Class summarizes the progress files that a group of learners have exported. Its strings come from those files, and
 // must be escaped before they are printed.
 type Class struct {
-	// Learners lists the stuck learners first, starting with the one who has been stuck longest. The other learners
-	// follow in course order.
+	// Learners lists all learners. Stuck learners come first, sorted by decreasing Minutes. The others follow in course
+	// order.
 	Learners []*Learner `json:"learners"`
 	// Findings lists the checks that learners are currently failing, with the most common first.
 	Findings []CommonFinding `json:"findings"`
 	Skipped  []SkippedFile   `json:"skipped"`
-	// Unreadable distinguishes a read failure from an empty class. It holds the error if no learner was found and one
-	// of the requested paths could not be read. That path is also listed in Skipped.
+	// Unreadable is an error message that distinguishes a read failure from an empty class. It is set if no learner was
+	// found and a requested path could not be read. That path is also listed in Skipped.
 	Unreadable string `json:"-"`
 }
 
@@ -56,7 +56,7 @@ type SkippedFile struct {
 	Reason string `json:"reason"`
 }
 
-// ReadClass reads a class once. See ClassReader for the parameters.
+// ReadClass reads the progress files of a class of learners once. See ClassReader for the parameters.
 func ReadClass(catalog *exercises.Catalog, paths []string, stuckAfter time.Duration) *Class {
 	return (&ClassReader{Catalog: catalog, Paths: paths, StuckAfter: stuckAfter}).Read()
 }
@@ -119,7 +119,8 @@ func newLearner(file string, x *export, catalog *exercises.Catalog, stuckAfter t
 
 // keepLatest fills in c.Learners. If a learner has exported several progress files, it keeps only the most recent.
 func (c *Class) keepLatest(all []*Learner) {
-	// The amount of work done breaks ties between exports that were written in the same second.
+	// work counts a learner's passes, skips, attempts and hints. If two exports have the same timestamp, the export
+	// with more work is taken to be newer.
 	work := func(l *Learner) int {
 		n := l.Passed + l.Skipped
 		for id := range l.export.Exercises {
@@ -156,8 +157,8 @@ func (l *Learner) sameAs(other *Learner) bool {
 	if l.folded != other.folded {
 		return false
 	}
-	// A learner who moves to another machine gets a new folder ID, but the imported progress keeps its timestamps. If
-	// both exports passed an exercise at the same instant, treat them as the same learner.
+	// Recognize a learner who has moved to another machine. The folder ID is then new, but imported progress keeps its
+	// timestamps. An identical PassedAt time therefore identifies the same learner.
 	for id := range a.Exercises {
 		if x, y := a.Record(id).PassedAt, b.Record(id).PassedAt; x != nil && y != nil && x.Equal(*y) {
 			return true

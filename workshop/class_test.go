@@ -22,7 +22,7 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// readClass writes files to a directory and reads them as a class.
+// readClass writes the given progress files to a temporary directory, and calls workshop.ReadClass on it.
 func readClass(t *testing.T, files map[string]string) *workshop.Class {
 	t.Helper()
 	dir := t.TempDir()

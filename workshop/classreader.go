@@ -21,8 +21,8 @@ import (
 // maxExport is the maximum size of an exported progress file. Progress for the whole course takes less than 200 kB.
 const maxExport = 1 << 20
 
-// ClassReader reads the exports of a class repeatedly, and parses only the files that have changed. It is not safe for
-// concurrent use.
+// ClassReader reads the progress files that learners have exported. On repeated reads, it parses only the files that
+// have changed. It is not safe for concurrent use.
 type ClassReader struct {
 	Catalog *exercises.Catalog
 	// Paths name files, or directories of files.
@@ -36,8 +36,8 @@ type ClassReader struct {
 type cachedExport struct {
 	export *export
 	info   fs.FileInfo
-	// recheck schedules one extra read of the file, even if it looks unchanged: with coarse timestamps, two quick
-	// writes can have the same modification time. It is zero once that read is done.
+	// recheck is the time at which to read the file once more, even if it looks unchanged. This catches a second write
+	// with the same coarse modification time. recheck is zero after that read.
 	recheck time.Time
 }
 

@@ -61,7 +61,7 @@ func (p *clusterPoller) leave() {
 	}
 }
 
-// fingerprint returns a fingerprint of the cluster's state, for comparison with the previous one.
+// fingerprint returns a string that changes when the cluster's state changes.
 func (p *clusterPoller) fingerprint(ctx context.Context) string {
 	c, err := local.At(p.dir)
 	if err != nil {
@@ -89,8 +89,8 @@ func (p *clusterPoller) fingerprint(ctx context.Context) string {
 
 var errNotAll = errors.New("a worker does not run")
 
-// writeState writes the cluster's state to b, including the depot sizes of modules whose workers are all
-// running.
+// writeState writes the cluster's state to b. It includes a module's depot sizes only if all of the module's workers
+// are running.
 func (p *clusterPoller) writeState(ctx context.Context, address string, b *strings.Builder) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*clusterPoll)
 	defer cancel()
@@ -143,7 +143,7 @@ func writeDepotSizes(ctx context.Context, c *client.Opened, m *meta.Module, b *s
 	}
 	sum := int64(0)
 	for _, d := range program.Depots {
-		if d.Mirror != nil || d.Every != 0 { // a tick depot stores nothing
+		if d.Mirror != nil || d.Every != 0 { // mirrors and tick depots store no records
 			continue
 		}
 		for i := range program.Partitions(d.Global) {

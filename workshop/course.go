@@ -17,8 +17,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// These files in the state directory identify a custom course. They hold either the path of the course's directory or a
-// copy of its archive. A workshop folder without them uses the built-in course.
+// These files in the state directory identify a custom course. courseFolder holds the path of the course's directory.
+// courseArchive is a copy of the course's zip archive. A workshop folder with neither file uses the built-in course.
 const (
 	courseFolder  = "course"
 	courseArchive = "course.zip"
@@ -48,7 +48,8 @@ func ReadCourse(source string) (*Course, error) {
 	return c, nil
 }
 
-// ReadDraft is ReadCourse for authors: it returns the valid parts of a course that has errors.
+// ReadDraft is like ReadCourse, but tolerates errors and returns the valid parts of the course. It is meant for course
+// authors.
 func ReadDraft(source string) (*Course, error) {
 	c, err := readSource(source)
 	if err != nil {
@@ -107,8 +108,8 @@ func readSource(source string) (*Course, error) {
 	return readCourse(source, files)
 }
 
-// archiveRoot returns the directory that contains an archive's chapters. In an archive of a repository, for example,
-// the chapters are one or two levels down. It returns "." unless there is exactly one such directory.
+// archiveRoot returns the directory that contains an archive's chapters, such as "repo-main/course". It returns "." if
+// there is no such directory, or more than one.
 func archiveRoot(files fs.FS) string {
 	for depth := 1; depth <= 4; depth++ {
 		found, _ := fs.Glob(files, strings.Repeat("*/", depth)+"chapter.md")
@@ -180,11 +181,12 @@ func (a courseFS) ReadFile(name string) ([]byte, error) {
 	return b, err
 }
 
-// Take enrols the learner in the course at the given source: it creates a workshop folder in dir, or updates an
-// existing one to the course's latest version. Each course needs its own folder.
+// Take sets up a workshop folder in dir for the course at source. If the folder exists, Take updates it to this version
+// of the course. Each course needs its own folder.
 func Take(dir, source string) (*Folder, error) { return TakeMatching(dir, source, MatchOutline) }
 
-// TakeMatching is Take with a choice of how closely the course must match the one in an existing folder.
+// TakeMatching is like Take. If dir already contains a course, the match argument sets how similar the new course must
+// be.
 func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	c, err := ReadCourse(source)
 	if err != nil {
@@ -207,9 +209,8 @@ func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	}
 	var notes []string
 	if !isNew && (!exists(f.state(handedOutFile)) || !exists(f.state(placesFile))) {
-		// The folder lacks the state files that describe its current course, and they are needed to recognize a new
-		// version of that course. Open creates them. Ignore a failure, because the current course may no longer be
-		// readable.
+		// Call Open to create the missing state files. checkSameCourse uses them to compare the installed course with
+		// the new course. Ignore a failure, because the installed course may no longer be readable.
 		if old, err := Open(dir); err == nil {
 			notes = old.Notes
 		}

@@ -9,14 +9,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// Match selects the rule for deciding whether a course is a new version of the one installed in a workshop folder. The
-// rules compare contents, because courses have no unique identifier.
+// Match is a rule for recognizing a new version of the course that is installed in a workshop folder. The rules compare
+// contents, because courses have no unique identifier.
 type Match int
 
 const (
-	// MatchStarts requires that most installed exercises have the same start file in the new course. A start file that
-	// is just the authoring template counts only if the chapter is also the same. If the new course comes from the same
-	// path as the installed one, MatchOutline applies instead.
+	// MatchStarts requires that most installed exercises have the same start file in the new course. Unrelated courses
+	// can share the unedited authoring template, so an exercise that uses it must also be in the same chapter.
+	//
+	// If both courses come from the same path, MatchOutline applies instead.
 	MatchStarts Match = iota
 	// MatchOutline requires that most installed exercises exist in the new course, each with either the same start file
 	// or the same chapter.
@@ -49,7 +50,7 @@ func (f *Folder) checkSameCourse(c *Course, source string, match Match) error {
 	}
 	installed := strings.TrimSpace(string(b))
 	samePath := sameFile(installed, source)
-	// No check is needed if the workshop folder already reads its course directly from this source directory.
+	// Skip the check for MatchAny, or if the folder already reads its course directly from the source directory.
 	if match == MatchAny || linked && samePath {
 		return nil
 	}

@@ -9,8 +9,8 @@ import (
 	"sync"
 )
 
-// About returns the first sentence of a DSL name's doc comment, or "" if the name does not exist. For a method or
-// field, the second argument is the name of its type.
+// About returns the first sentence of the doc comment for a name in a DSL package, or "" if the name does not exist.
+// For a method or field, the "of" argument names the type.
 func About(pkg, of, name string) string {
 	if of != "" {
 		name = of + "." + name

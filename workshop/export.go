@@ -40,8 +40,8 @@ type Position struct {
 	// DifferentAttempts is the number of distinct, compiling versions of the answer since the learner last made
 	// progress. See Plateau.
 	DifferentAttempts int `json:"different_attempts"`
-	// Since is when the learner last made progress, either on this exercise or by passing another. It is never earlier
-	// than this exercise's first failed verdict, and is nil if there has been none.
+	// Since is when the learner last made progress, either on this exercise or by passing another. It is nil until this
+	// exercise's first failed verdict, and is never earlier than that verdict.
 	Since   *time.Time `json:"since,omitempty"`
 	Finding *Finding   `json:"finding,omitempty"`
 }
@@ -53,7 +53,7 @@ type Finding struct {
 	Text  string `json:"text,omitempty"`
 }
 
-// Label returns the finding's code, or the name of the check if it has none. It returns "" for nil.
+// Label returns f.Code, or f.Check if the code is empty. It returns "" if f is nil.
 func (f *Finding) Label() string {
 	if f == nil {
 		return ""
@@ -68,8 +68,8 @@ func (r *Record) finding() *Finding {
 	return nil
 }
 
-// position returns the learner's current exercise: the unfinished exercise that they worked on most recently. If they
-// have passed an exercise since then, it is the next unfinished exercise after the passed one.
+// position returns the learner's current exercise. This is normally the unfinished exercise with the most recent
+// activity. If a pass is more recent than that activity, it is the first unfinished exercise after the passed exercise.
 func (p *Progress) position(c *exercises.Catalog, route *lessons.Route) *Position {
 	var passed, at *exercises.Exercise
 	var passedAt time.Time
@@ -129,9 +129,9 @@ func CheckReplaceable(file string) error {
 	return nil
 }
 
-// CheckOwner keeps a progress export from overwriting another learner's. It returns an error if the existing file
-// records a different learner name and a different folder ID. If only the folder ID differs, it merely warns, because
-// one learner may use two machines.
+// CheckOwner prevents overwriting another learner's progress export. It returns an error if the existing file has a
+// different folder ID and a different learner name. A different folder ID alone causes only a warning, because one
+// learner may use two machines.
 func (f *Folder) CheckOwner(file string) error {
 	s, _ := f.settings() // Open has already reported a damaged settings file
 	old, err := readExport(file, f.Catalog)
@@ -171,8 +171,7 @@ func (f *Folder) encodeExport(p *Progress, s settings) ([]byte, error) {
 		out.Route = route.ID
 	}
 	for _, r := range p.Exercises {
-		// Omit the fields that refer to this folder's history of the learner's files, because that history is not
-		// exported.
+		// Clear the fields that refer to saved versions of the learner's files. Those versions are not exported.
 		r.Undo, r.Redo, r.Graded, r.Plateau = nil, nil, "", nil
 	}
 	b, err := json.MarshalIndent(out, "", "  ")

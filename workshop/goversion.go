@@ -9,9 +9,9 @@ import (
 	"strings"
 )
 
-// language returns the Go language version to write in the folder's go.mod. It is the lower of two versions: the one
-// that the workshop supports, and the one installed on this machine. Editors then accept no newer syntax than the
-// workshop does, and the installed go command accepts the module.
+// language returns the Go version for the folder's go.mod. This is normally the version that the workshop supports, so
+// that editors reject newer syntax. If the installed Go is older, language returns the installed version, so that the
+// go command accepts the module.
 func (f *Folder) language() string {
 	tags := build.Default.ReleaseTags
 	here := tags[len(tags)-1]
@@ -21,9 +21,9 @@ func (f *Folder) language() string {
 	return strings.TrimPrefix(here, "go")
 }
 
-// installedGo returns the version of the go command, or "" if Go is not installed. Running the command is slow, so
-// installedGo prefers to read the toolchain's VERSION file. It runs the command only if that fails, as it does with a
-// version manager's wrapper script.
+// installedGo returns the version of the go command, or "" if Go is not installed. It first tries the toolchain's
+// VERSION file, which is faster than running the command. If that fails, for example because go is a version manager's
+// wrapper script, it runs "go env".
 func (f *Folder) installedGo() string {
 	path, err := exec.LookPath("go")
 	if err != nil {

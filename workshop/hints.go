@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// NextHint returns a hint that the learner has not seen, and the number of hints seen so far, including this one. Hints
-// for the checks that failed at the last grading come first. When all hints have been seen, it repeats the one shown
-// last.
+// NextHint returns a hint that the learner has not seen. It prefers hints for the checks that failed in the last
+// verdict. If all hints have been seen, it repeats the last. n is the number of hints seen, including the returned
+// hint.
 func (f *Folder) NextHint(e *exercises.Exercise) (hint string, n int, err error) {
 	if len(e.Hints) == 0 {
 		return "", 0, fmt.Errorf(`%s has no hints; run "ramaworkshop solution %s" to see a solution`, e.ID, e.ID)

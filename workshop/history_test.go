@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// steps performs a learner's actions, such as "reset" and "undo", on an exercise. Each action in the list is followed
-// by the contents that the exercise's file must have afterward.
+// steps performs a learner's actions on an exercise. The variadic arguments are pairs: an action such as "reset" or
+// "undo", and the expected contents of the exercise's file afterward.
 func steps(t *testing.T, f *workshop.Folder, e *exercises.Exercise, all ...string) {
 	t.Helper()
 	for i := 0; i < len(all); i += 2 {
@@ -49,7 +49,7 @@ func steps(t *testing.T, f *workshop.Folder, e *exercises.Exercise, all ...strin
 	}
 }
 
-// TestUndoAndRedo checks that redo restores whatever undo replaced, including edits since the reset that were never
+// TestUndoAndRedo checks that redo restores the file contents that undo replaced, even if those contents were never
 // graded.
 func TestUndoAndRedo(t *testing.T) {
 	f := open(t, t.TempDir())
@@ -78,8 +78,8 @@ func TestResetOfUneditedFile(t *testing.T) {
 	steps(t, f, e, "reset", "start", "undo", "nothing")
 }
 
-// TestDeletedFileComesBack checks that opening the folder restores the last graded version of a deleted file, with a
-// note.
+// TestDeletedFileComesBack checks that Open restores the last graded version of a deleted file, and notifies the
+// learner.
 func TestDeletedFileComesBack(t *testing.T) {
 	dir := t.TempDir()
 	f := open(t, dir)

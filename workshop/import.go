@@ -18,7 +18,7 @@ func (f *Folder) ImportFrom(r io.Reader) error {
 	return f.Import(b)
 }
 
-// Import adds exported progress to what is here; what is passed in either is passed.
+// Import merges exported progress into the folder's progress. An exercise counts as passed if it is passed in either.
 func (f *Folder) Import(b []byte) error {
 	in, err := parseProgress(b)
 	if err != nil {

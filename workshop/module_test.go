@@ -29,8 +29,8 @@ func goTool(dir, command string, packages ...string) (string, error) {
 	return string(out), err
 }
 
-// begin prepares the folder for go vet. Some exercises start with a file that has only imports, which vet would report
-// as unused, so begin replaces those files with their solutions.
+// begin prepares the folder for go vet. Some start files contain only imports, which vet would report as unused. begin
+// replaces those files with their solutions.
 func begin(t *testing.T, f *workshop.Folder) {
 	t.Helper()
 	for _, e := range f.Catalog.Exercises {
@@ -194,8 +194,7 @@ func TestModuleOfEarlierVersions(t *testing.T) {
 
 const own = "github.com/ramaworkshop/ramaworkshop/"
 
-// TestHoverTexts checks the doc comments that editors show for the DSL. Each must start with the name of its
-// declaration, and describe it.
+// TestHoverTexts checks the doc comments that editors show for the DSL. Each comment must start with the declared name.
 func TestHoverTexts(t *testing.T) {
 	for pkg, keep := range map[string][]string{
 		"rama": nil, "rama/ops": {own + "rama"}, "rama/aggs": {own + "rama"}, "exercises/grade": {own + "rama"},

@@ -30,8 +30,8 @@ func (p *Progress) nextAfter(c *exercises.Catalog, r *lessons.Route, after *exer
 // open reports whether the exercise is neither passed nor skipped.
 func (r *Record) open() bool { return r.PassedAt == nil && !r.Skipped }
 
-// placeFile is the format of the file that records the last open lesson or exercise. That file is separate from the
-// progress file, because it changes often and losing it does little harm.
+// placeFile is the format of place.json, which records the last open lesson or exercise. This information is kept out
+// of the progress file, because it changes often and losing it does little harm.
 type placeFile struct {
 	Version int    `json:"version"`
 	Item    string `json:"item"`
@@ -54,8 +54,8 @@ func (f *Folder) SetPlace(item string) error {
 	return f.Keep(placeName, append(b, '\n'))
 }
 
-// NextLesson returns the lesson to read next, or nil if no exercise is left. This is the lesson of the next exercise,
-// unless the learner has yet to finish the reading-only lessons that directly precede it.
+// NextLesson returns the lesson to read next, or nil if no exercise is left. This is normally the lesson of the next
+// exercise. If unread lessons without exercises directly precede that lesson, they come first.
 func (f *Folder) NextLesson(p *Progress) *lessons.Lesson {
 	next, route, place := f.Next(p), f.Route(), f.Place()
 	if next == nil {

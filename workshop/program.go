@@ -24,8 +24,8 @@ func (f *Folder) program(e *exercises.Exercise) (program, error) {
 	return readProgram(f.File(e))
 }
 
-// readProgram reads the files of a learner's answer. Unlike grading, it has no size limit, so that even an oversized
-// answer can be backed up.
+// readProgram reads the files of a learner's answer. It does not apply the grader's size limit, so that even an
+// oversized answer can be backed up.
 func readProgram(path string) (program, error) {
 	main, err := os.ReadFile(path)
 	if err != nil {
@@ -66,7 +66,7 @@ func store(dir, name string, p program) (string, error) {
 	return name, durable.Rename(tmp, filepath.Join(dir, name))
 }
 
-// The stored function loads a saved program from the file or directory that store created.
+// stored() loads a program that store() has saved. path is the saved file or directory.
 func stored(path string) (program, error) {
 	if strings.HasSuffix(path, ".go") {
 		main, err := os.ReadFile(path)

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// places maps the ID of each exercise to the ID of its chapter. The folder stores this map, so that the learner's files
-// can follow an exercise when the author renames its chapter or moves it to another one.
+// places maps each exercise ID to its chapter ID. The folder stores this map to detect when the author renames a
+// chapter or moves an exercise. The learner's files are then moved to match.
 type places map[string]string
 
 const placesFile = "places.json"
@@ -28,8 +28,8 @@ func placesOf(c *exercises.Catalog) places {
 	return p
 }
 
-// recordedPlaces returns the stored map of exercises to chapters. It returns nil if that file is damaged or missing.
-// Folders from earlier releases do not have the file.
+// recordedPlaces reads the map of exercises to chapters from placesFile. It returns nil if the file is damaged or
+// missing. Earlier releases did not write the file.
 func (f *Folder) recordedPlaces() places {
 	var p places
 	if b, err := f.Kept(placesFile); err != nil || json.Unmarshal(b, &p) != nil {
@@ -44,8 +44,8 @@ func (f *Folder) recordPlaces() error {
 	return writeChanged(f.state(placesFile), b)
 }
 
-// exerciseDirs maps each exercise ID to the numbered chapter directories that contain a main.go for it. Each list is
-// sorted by the modification time of main.go, newest first.
+// exerciseDirs maps each exercise ID to the numbered chapter directories that contain ID/main.go. Each list is sorted
+// by the modification time of main.go, newest first.
 func (f *Folder) exerciseDirs() (map[string][]string, error) {
 	chapters, err := os.ReadDir(f.Dir)
 	found, saved := map[string][]string{}, map[[2]string]time.Time{}
@@ -69,7 +69,8 @@ func (f *Folder) exerciseDirs() (map[string][]string, error) {
 }
 
 // relocate moves the learner's files after a course update has moved an exercise to another chapter. It never
-// overwrites a file. If both chapters contain the exercise, it adds a note that says which copy is not graded.
+// overwrites a file. If the exercise has files in both the old and the new chapter, a note tells the learner which copy
+// is not graded.
 func (f *Folder) relocate() error {
 	found, err := f.exerciseDirs()
 	if err != nil {
@@ -84,8 +85,8 @@ func (f *Folder) relocate() error {
 			continue
 		}
 		for _, old := range found[e.ID] {
-			// Leave this directory alone if it is already the right chapter. Also leave it if the exercise is known to
-			// have been in a different chapter, because it is then a copy that the learner made.
+			// Skip the directory if it is the exercise's current chapter. Also skip it if it is not the exercise's
+			// recorded chapter: it then holds a copy that the learner made.
 			if old == now || known && lessons.Name(old) != was {
 				continue
 			}

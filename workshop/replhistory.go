@@ -10,14 +10,14 @@ import (
 	"slices"
 )
 
-// Typed is the history of the inputs typed at the REPL. It is stored in the workshop folder, so a REPL outside such a
-// folder keeps none.
+// Typed is the REPL's input history. It is stored in the workshop folder. Outside a workshop folder, no history is
+// stored.
 type Typed struct{ path string }
 
 // historySize is the number of REPL inputs to keep. The history may grow to twice this size before it is trimmed.
 const historySize = 1000
 
-// TypedIn returns the history of a workshop folder. If dir is "", the history stores nothing.
+// TypedIn returns the REPL input history of the workshop folder dir. If dir is "", the history stores nothing.
 func TypedIn(dir string) Typed {
 	if dir == "" {
 		return Typed{}

@@ -22,8 +22,8 @@ func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Res
 	if result.Status == grade.CouldNotJudge {
 		return nil
 	}
-	// Do not store the checks of an unedited start file, because the learner has not made an attempt yet. Cluster
-	// exercises are an exception, because they are solved without editing the file.
+	// Store the checks of a failed verdict only if the learner has made an attempt, by editing the start file. Cluster
+	// exercises (e.Commands != "") need no edit, because they are solved with shell commands.
 	answer := program{file, beside}
 	untouched := answer.equal(f.start(e))
 	var checks []grade.Check
@@ -54,8 +54,8 @@ func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Res
 // maxFinding is the length limit, in characters, of a finding in the progress file.
 const maxFinding = 300
 
-// summarize shortens a verdict's checks for the progress file. It keeps each check's name, status and finding code. Of
-// the messages, it keeps only the start of the first failure's.
+// summarize shortens a verdict's checks for the progress file. It keeps each check's name, status and finding code.
+// Only the first failed check keeps its message, truncated to maxFinding characters.
 func summarize(checks []grade.Check) []grade.Check {
 	var out []grade.Check
 	first := slices.IndexFunc(checks, failed)

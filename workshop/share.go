@@ -72,9 +72,9 @@ func (s Sharing) String() string {
 	return value.Escape(fmt.Sprintf("Your progress is shared as %s in %s.", s.Name, s.File))
 }
 
-// Share turns sharing on: it exports the progress to a new file in dir, now and after every change. Any previously
-// shared file is removed. If the first export fails, the setting is unchanged. Call FlushSharing before the process
-// exits.
+// Share turns sharing on. It exports the progress to a new file in dir, and updates that file after every change. Any
+// previously shared file is removed. If the first export fails, the sharing settings are unchanged. Call FlushSharing
+// before the process exits.
 func (f *Folder) Share(dir string) error {
 	if dir == "" {
 		return errors.New("the directory name is empty: specify the directory that your teacher gave you")
@@ -116,8 +116,8 @@ func (f *Folder) removeShared(t shareTarget) error {
 	err := withShareTimeout(func() error {
 		err := os.Remove(f.sharedFile(t))
 		if errors.Is(err, fs.ErrNotExist) {
-			// The shared file was not found. Count that as success only if its directory exists, because otherwise the
-			// file may still be on an unmounted drive.
+			// A missing file counts as removed only if the shared directory exists. If the directory is missing too,
+			// the file may be on an unmounted drive.
 			_, err = os.Stat(t.Dir)
 		}
 		return err
@@ -145,8 +145,8 @@ func withShareTimeout(do func() error) error {
 	}
 }
 
-// shareProblem turns an error from writing the shared progress file into a short message for the learner, without the
-// name of the temporary file that was being written.
+// shareProblem converts an error from writing the shared progress file to a short message for the learner. The message
+// omits the temporary file's name.
 func shareProblem(err error) string {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -159,8 +159,8 @@ func shareProblem(err error) string {
 	return cmp.Or(errors.Unwrap(err), err).Error()
 }
 
-// setShareProblem records whether the latest export to the shared directory failed, and why. A failure to record this
-// is ignored, so that it does not interrupt the learner.
+// setShareProblem records why the latest export to the shared directory failed. A nil err clears the record. Its own
+// I/O errors are ignored, so that the learner is not interrupted.
 func (f *Folder) setShareProblem(err error) {
 	if err != nil {
 		_ = os.WriteFile(f.state(shareProblemFile), []byte(shareProblem(err)), 0o644)
@@ -170,7 +170,7 @@ func (f *Folder) setShareProblem(err error) {
 	_ = os.Remove(f.state(shareReportedFile))
 }
 
-// ShareWarning returns a message on the first call after sharing has started to fail, and otherwise "".
+// ShareWarning returns a warning if sharing is failing. It returns the warning only once per outage, and "" otherwise.
 func (f *Folder) ShareWarning() string {
 	s := f.Sharing()
 	if s.Problem == "" {

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// Skip marks exercises as skipped, except for those that are passed.
+// Skip marks the given exercises as skipped. An exercise that is already passed stays passed.
 func (f *Folder) Skip(es ...*exercises.Exercise) error { return f.setSkipped(es, nil) }
 
 func (f *Folder) setSkipped(skip, reopen []*exercises.Exercise) error {
@@ -27,8 +27,8 @@ func (f *Folder) setSkipped(skip, reopen []*exercises.Exercise) error {
 	})
 }
 
-// SkipTo moves the learner to the start of a chapter. It skips the exercises of earlier chapters, and reopens the
-// skipped exercises of this chapter and later ones. It returns the chapter's first lesson on the route, or nil.
+// SkipTo moves the learner to the start of a chapter. It marks the exercises of earlier chapters as skipped, and clears
+// that mark on all other exercises. It returns the chapter's first lesson on the learner's route, or nil.
 func (f *Folder) SkipTo(chapter *lessons.Chapter) (*lessons.Lesson, error) {
 	earlier := f.Chapters[:slices.Index(f.Chapters, chapter)]
 	var skip, reopen []*exercises.Exercise

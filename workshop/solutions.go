@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// HoldSolutions hides the solutions of the given exercises, or releases them if the second argument is false. It is not
+// HoldSolutions hides the solutions of the given exercises if hold is true, and releases them otherwise. It is not
 // access control: learners can release the solutions themselves.
 func (f *Folder) HoldSolutions(es []*exercises.Exercise, hold bool) error {
 	return f.changeSettings(func(s *settings) {

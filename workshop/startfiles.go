@@ -12,8 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// startDigests maps each exercise ID to the digests of every version of its start file that the learner has received,
-// with the current version last. A learner's file that matches any of them has not been edited.
+// startDigests maps each exercise ID to the digests of its start file. There is one digest per version that the learner
+// has received, and the current version is last. A learner's file counts as unedited if it matches any of these
+// digests.
 type startDigests map[string][]string
 
 const handedOutFile = "handed-out.json"
@@ -46,7 +47,7 @@ func (h startDigests) has(e *exercises.Exercise, p program) bool {
 	return len(p.beside) == 0 && (slices.Contains(h[e.ID], d) || strings.Contains(releasedStarts, "\n"+e.ID+" "+d))
 }
 
-// refresh replaces the files that the learner has not edited with the course's current start files.
+// refresh updates unedited exercise files to the course's current start files.
 func (f *Folder) refresh() error {
 	known := f.readStartDigests()
 	if !slices.ContainsFunc(f.Catalog.Exercises, func(e *exercises.Exercise) bool { return !known.current(e) }) {

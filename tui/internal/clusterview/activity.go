@@ -62,7 +62,7 @@ type meters struct {
 // trendLength is the number of samples in a sparkline.
 const trendLength = 16
 
-// add records a sample, unless it is nil or has been added already.
+// add records a sample and updates the rates. It ignores a nil sample and a repeat of the last sample.
 func (ms *meters) add(a *Activity) {
 	if a == nil || a == ms.last {
 		return
@@ -94,8 +94,8 @@ func (ms *meters) add(a *Activity) {
 	ms.last, ms.workers, ms.trends = a, workers, trends
 }
 
-// lookup returns the latest sample of worker n. It returns false if there is no sample, if the worker is unavailable,
-// or if the worker has restarted since the sample was taken.
+// lookup returns the meter of worker n. It returns false if the worker has not been sampled, is unavailable, or has
+// restarted since the last sample.
 func (ms *meters) lookup(i *meta.Instance, n int) (meter, bool) {
 	m, ok := ms.workers[workerKey{i.Number, n}]
 	if !ok || !status.Available(i.Workers[n]) || m.incarnation != i.Workers[n].Incarnation {
@@ -104,8 +104,8 @@ func (ms *meters) lookup(i *meta.Instance, n int) (meter, bool) {
 	return m, true
 }
 
-// refine updates the health evidence for a replicated module with the latest activity samples, which are more recent.
-// They show which workers respond, and the state of each worker's replicas.
+// refine adds the latest activity sample to e, the evidence about a replicated module's health. The sample is more
+// recent than e. It shows which workers respond, and the state of each worker's replicas.
 func (ms *meters) refine(e status.Evidence, m *meta.Module) status.Evidence {
 	i := m.Now()
 	if i == nil || !i.Replicated() || ms.last == nil {

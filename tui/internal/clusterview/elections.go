@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// electedFor is how long the picture highlights a new leader.
+// electedFor is how long the cluster pane highlights a newly elected leader.
 const electedFor = 5 * time.Second
 
 // justElected reports whether the replicas of worker n elected a leader in the last few seconds.
@@ -59,8 +59,8 @@ func groupChanges(m *meta.Module, was, now *meta.Instance, at time.Time) (out []
 	// Add elections last, so that they appear at the top of the history, which lists the newest event first.
 	for n, g := range after {
 		who, last := fmt.Sprintf("worker %d of %s", n, m.Name), was.Workers[n]
-		// Distinguish a voluntary handover from a failover. If the previous leader is now a healthy follower, it has
-		// neither crashed nor been partitioned, so it must have stepped down.
+		// Find out whether the previous leader stepped down voluntarily. It did if it is now a healthy follower, which
+		// rules out a crash or a partition.
 		steppedDown := slices.ContainsFunc(g.Replicas, func(r status.Replica) bool {
 			return r.Node == last.Node && r.Condition == status.Follower && r.Reason == ""
 		})

@@ -52,8 +52,8 @@ func pollConnected[S any](
 		}
 		s, complete := sample(ctx, c, seen.State)
 		wait := pause
-		// Wait longer after a slow sample, to limit the load on the cluster. An incomplete sample does not count: it
-		// was slow because a worker timed out, which causes no load.
+		// Wait ten times as long as the sample took, to limit the load on the cluster. Do this only if all workers
+		// responded, because time spent waiting for an unresponsive worker causes no load.
 		if complete {
 			wait = max(wait, 10*time.Since(began))
 		}

@@ -17,12 +17,12 @@ type Event struct {
 	// Text describes the event in one line.
 	Text string
 	bad  bool
-	// The elected field identifies the worker that got a new leader, if the event is an election.
+	// For an election event, elected identifies the worker whose replicas chose a new leader.
 	elected workerKey
 }
 
-// maxEvents limits the stored events that the view derives by comparing snapshots. Entries of the cluster's operations
-// log do not count toward the limit.
+// maxEvents limits the length of View.events, the events that are found by comparing snapshots. Entries of the
+// cluster's operations log are not counted.
 const maxEvents = 200
 
 // workerKey identifies a worker within a cluster.

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// TestClusterChanges checks that comparing snapshots yields node and worker events, even for a restart between two
-// snapshots.
+// TestClusterChanges checks the node and worker events that are found by comparing snapshots. A worker that exits and
+// restarts between two snapshots must be noticed.
 func TestClusterChanges(t *testing.T) {
 	for _, c := range []struct {
 		name  string
@@ -55,8 +55,8 @@ func healthy() Snapshot {
 	return Snapshot{At: tuitest.Clock(0), Nodes: nodes, State: state}
 }
 
-// nextSnapshot copies a snapshot, calls the change function on the copy, and returns the copy. Its timestamp is s
-// seconds on the test clock.
+// nextSnapshot returns a copy of a snapshot, modified by the change function. The copy's timestamp is second s of the
+// test clock.
 func nextSnapshot(was Snapshot, s int, change func(now *Snapshot, words *meta.Module)) Snapshot {
 	now := Snapshot{At: tuitest.Clock(s), Nodes: append([]api.Node{}, was.Nodes...)}
 	now.State = tuitest.NextState(was.State)

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// addLocal corrects the snapshot with the state of the node processes on this machine. Without this information, a
-// killed node would appear alive for several seconds, and would then look the same as a partitioned node.
+// addLocal marks killed and partitioned nodes in the snapshot, using the state of the node processes on this machine.
+// The cluster itself takes several seconds to notice a killed node, and cannot distinguish it from a partitioned node.
 func (s *Snapshot) addLocal(nodes []*local.Node) {
 	var exited []string
 	for _, n := range nodes {

@@ -23,7 +23,7 @@ type detail int
 const (
 	nothingCut  detail = iota // everything, including advice and the full text of each problem
 	everyWorker               // every worker, with its threads
-	noThreads                 // every worker, but threads of serving workers only if they fit on one line
+	noThreads                 // every worker; a serving worker's threads are listed only if they fit on its line
 	troubled                  // serving workers are only counted
 	briefly                   // serving workers are omitted, problems are shortened, and a healthy module has one line
 )
@@ -116,7 +116,7 @@ func (v *View) oneModule(m *meta.Module, w int, level detail) []string {
 	case len(faults) == 0:
 	case level == nothingCut:
 		rows = append(rows, replicaDetails(groups, w)...)
-	case level == everyWorker && len(describeProblems(m, h)) == 0: // avoid repeating the command that healthRows shows
+	case level == everyWorker && len(describeProblems(m, h)) == 0: // with problems, healthRows shows this command
 		rows = append(rows, commandLines("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
 	}
 	return rows
@@ -162,7 +162,8 @@ func (v *View) instanceRows(m *meta.Module, i *meta.Instance, e status.Evidence,
 			facts = append(facts, queued(sample.queued))
 		}
 		threads, reason := threadsOf(i, n, c), worker.Reason
-		// Omit details to save space, because the picture of the nodes already shows what has failed.
+		// Omit the threads and the failure reason to save space. The node diagram already shows which replicas have
+		// failed.
 		if level > everyWorker && i.Replicated() {
 			threads, reason = nil, ""
 		}
@@ -178,8 +179,8 @@ func (v *View) instanceRows(m *meta.Module, i *meta.Instance, e status.Evidence,
 	return rows
 }
 
-// workerRows appends a worker's details and its list of threads to the given row. Text that does not fit goes on
-// additional rows, or is dropped if the brief argument is true.
+// workerRows appends a worker's facts, such as its backlog, and its threads to row. Text that does not fit goes on
+// additional rows. If brief is true, that text is dropped instead.
 func workerRows(row string, facts, threads []string, brief bool, w int) []string {
 	var below []string
 	gap := "  "
@@ -214,7 +215,8 @@ func threadsOf(i *meta.Instance, n int, c status.Condition) (parts []string) {
 	return parts
 }
 
-// instanceLabel returns a label that distinguishes instance i when a module has two instances, as during an update.
+// instanceLabel returns a label such as "instance 2 (serving)". It is needed when a module has two instances, as during
+// an update.
 func instanceLabel(m *meta.Module, i *meta.Instance) string {
 	does := "serving"
 	switch {

@@ -21,7 +21,7 @@ type Object struct {
 	Schema string
 	// Single reports whether each partition of the PState is a single value.
 	Single bool
-	// Nth is the object's index among the cluster's objects, counting from 0. The Of field is the number of objects.
+	// Nth is the object's 0-based index in the list of all depots and PStates. The Of field is the length of that list.
 	Nth, Of int
 	// Partitions holds samples of up to maxPartitions partitions. All is the total number of partitions.
 	Partitions []Partition
@@ -44,8 +44,8 @@ type Partition struct {
 	pstate.Preview
 }
 
-// NextObject advances the pane to the next depot or PState. It returns to the cluster overview after the last one, or
-// if the current one is still loading.
+// NextObject advances the pane to the next depot or PState. It returns to the cluster overview if the current object is
+// still loading or is the last.
 func (v *View) NextObject() {
 	switch {
 	case v.ObjectNumber == 0:
@@ -53,8 +53,8 @@ func (v *View) NextObject() {
 	case v.Object == nil || v.Object.Nth+1 >= v.Object.Of:
 		v.ObjectNumber = 0
 	default:
-		// Add 1 to advance, and 1 to convert the 0-based Nth to a 1-based number. Start from Nth because the current
-		// object's position changes when the list of objects does.
+		// Nth counts from 0 and ObjectNumber from 1, so the next object's number is Nth + 2. ObjectNumber itself is out
+		// of date if the list of objects has changed.
 		v.ObjectNumber = v.Object.Nth + 2
 	}
 	v.Top = 0
@@ -123,8 +123,8 @@ func (o *Object) lines(w, h int) []string {
 	return lines
 }
 
-// trees draws a PState in the style of the PStates pane. It returns nil if the contents do not fit
-// in h rows.
+// trees draws each partition of a PState as a tree. It returns nil if the sample is incomplete or empty, or does not
+// fit in h rows.
 func (o *Object) trees(w, h int) []string {
 	n := 0
 	for _, p := range o.Partitions {

@@ -59,7 +59,8 @@ func (f Local) WatchObject(ctx context.Context, n int, tell func(Object)) {
 	}
 }
 
-// follow polls an object until the cluster stops responding.
+// follow polls the cluster's nth depot or PState, and passes each sample to the callback. It returns when the cluster
+// stops responding.
 func (f Local) follow(ctx context.Context, n int, tell func(Object)) error {
 	address, err := f.address()
 	if err != nil {
@@ -75,7 +76,8 @@ func (f Local) follow(ctx context.Context, n int, tell func(Object)) error {
 	for {
 		began := time.Now()
 		o, err := l.sample(ctx)
-		// A pending or empty module list may mean that the cluster is down, so check that a node is still reachable.
+		// Check that a node is still reachable if the request for module names is unanswered, or if no objects were
+		// found. Either can mean that the cluster is down.
 		if err == nil && (l.names.pending != nil || o.Err == errNoObject) {
 			_, err = f.address()
 		}
@@ -98,7 +100,7 @@ func (f Local) follow(ctx context.Context, n int, tell func(Object)) error {
 // objectSampler samples one depot or PState repeatedly. It does not repeat a request that is still in flight.
 type objectSampler struct {
 	c        modules
-	n        int            // the index of the object
+	n        int            // index of the object to sample, in the list of all depots and PStates
 	inFlight sync.WaitGroup // requests in flight
 
 	names      asyncRequest[[]string]
@@ -108,7 +110,7 @@ type objectSampler struct {
 	failing    asyncRequest[[]task.FailingRecord] // the failing records of the whole module
 }
 
-// asyncRequest runs a request repeatedly in the background, and keeps the latest result.
+// asyncRequest runs one request at a time in the background, and keeps the latest result.
 type asyncRequest[A any] struct {
 	pending chan func() (A, error) // nil if no request is in flight
 	last    A

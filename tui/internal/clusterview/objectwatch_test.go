@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// TestLookAtPStates checks that each PState partition is shown under its task. When a worker dies, the view must keep
-// showing that worker's last known data, and must keep refreshing the other partitions.
+// TestLookAtPStates checks that each PState partition is shown under its task. When a worker dies, its partitions must
+// keep their last known data, and the other partitions must still be refreshed.
 func TestLookAtPStates(t *testing.T) {
 	m, err := ramabridge.Module(rama.Module("Numbers", func(setup *rama.Setup, topologies *rama.Topologies) {
 		setup.DeclareDepot("*in", rama.PartitionBy(func(v any, n int) int { return int(v.(int64)) % n }))

@@ -22,11 +22,12 @@ type process struct {
 	module string // the module's name, escaped for display
 	worker int
 	sign   sign
-	// note is the throughput, lag or condition of the process. The role, such as leader, precedes it if there is space.
+	// role is a word such as "leader", and is drawn only if there is space. note is the throughput, lag or condition of
+	// the process.
 	role, note string
 }
 
-// box is a node with its processes.
+// box represents one node in the cluster diagram, with the processes that run on the node.
 type box struct {
 	api.Node
 	notes     string
@@ -58,7 +59,8 @@ func (v *View) boxes() []box {
 	}
 	var out []box
 	for _, n := range nodes {
-		// Say "lead conductor", because elsewhere in the picture "leader" means the leading replica of a worker.
+		// Replace "leader" with "lead conductor". In this diagram, "leader" is reserved for the leading replica of a
+		// worker.
 		notes := strings.Replace(nodes.Notes(n), ", leader", ", lead conductor", 1)
 		if slices.Contains(v.Snapshot.Partitioned, n.Name) {
 			n.State, notes = partitioned, "still running"
@@ -160,8 +162,8 @@ func partition[E any](all []E, first func(E) bool) (yes, no []E) {
 	return yes, no
 }
 
-// grid draws boxes side by side, in as many rows as needed. The narrowest argument is the minimum width of a box,
-// unless the pane itself is narrower. The content callback draws the inside of a box.
+// grid draws boxes side by side in a pane of width w, using as many rows as needed. Each box is at least min(narrowest,
+// w) cells wide. The content callback draws the inside of a box.
 func grid(boxes []box, narrowest, w int, content func(b box, w int) []string) (lines []string) {
 	const widest = 48
 	if len(boxes) == 0 {
@@ -283,7 +285,7 @@ func byModule(b box, w int) (lines []string) {
 // byRole draws one line with the number of a node's processes in each role, such as "1★ 2○".
 func byRole(b box, _ int) []string { return []string{tally(b)} }
 
-// tally counts the processes of some nodes by their glyph, such as "1★ 2○". Failures come first.
+// tally counts the processes in the given boxes by glyph, and returns a summary such as "1★ 2○". Failures come first.
 func tally(boxes ...box) string {
 	counts, styles := map[string]int{}, map[string]lipgloss.Style{}
 	for _, b := range boxes {
@@ -316,7 +318,7 @@ func summarizeNodes(boxes []box, w int) []string {
 	return append(chips(others, w), draw.Truncate(alive[0].mark()+" "+count, w))
 }
 
-// chips draws nodes without borders, in as many columns as fit.
+// chips draws each node as a one-line label, in as many columns as fit.
 func chips(boxes []box, w int) (lines []string) {
 	var cells []string
 	width := 0

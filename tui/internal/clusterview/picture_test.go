@@ -32,8 +32,8 @@ func replicated(nodes, modules int) Snapshot {
 	return s
 }
 
-// TestPictureSizes checks that the pane never overflows, and that a failed node and an affected module are visible at
-// common window sizes.
+// TestPictureSizes checks that the cluster pane never overflows. At common window sizes, a failed node and an affected
+// module must also be visible.
 func TestPictureSizes(t *testing.T) {
 	for _, c := range [][2]int{{1, 1}, {3, 2}, {3, 12}, {5, 1}, {5, 4}, {30, 1}, {30, 12}} {
 		s, v := replicated(c[0], c[1]), View{}
@@ -113,8 +113,8 @@ func TestElections(t *testing.T) {
 		"◌ Words/0 no quorum")
 }
 
-// TestMeters checks a module's throughput and backlog. Throughput must appear only after two samples with no worker
-// restart between them. While a worker is unresponsive, the backlog must be shown as a lower bound.
+// TestMeters checks a module's throughput and backlog. Throughput requires two samples, with no worker restart between
+// them. While a worker is unresponsive, the backlog must be shown as a lower bound ("≥7").
 func TestMeters(t *testing.T) {
 	m, ms := replicated(3, 1).State.Modules["Words"], meters{}
 	want := func(a *Activity, want string) {

@@ -17,7 +17,7 @@ type View struct {
 	draw.Scroll
 	// Snapshot is the latest snapshot, or nil before the first.
 	Snapshot *Snapshot
-	// id is the ID of the cluster whose history is in the events field. A recreated cluster has a new ID.
+	// id identifies the cluster that the events belong to. A recreated cluster has a new ID.
 	id     string
 	events []Event
 
@@ -29,8 +29,8 @@ type View struct {
 	meters        meters
 }
 
-// Reset discards the latest snapshot and sample. Call it when a watch starts, so that changes made while nothing was
-// watching are not reported as new events.
+// Reset discards the latest snapshot and sample. Call it when a watch starts. Otherwise, changes since the previous
+// watch would be reported as new events.
 func (v *View) Reset() {
 	v.Snapshot, v.Object, v.failedWorkers, v.meters = nil, nil, map[workerKey]bool{}, meters{}
 }
@@ -65,8 +65,8 @@ func (v *View) evidence(m *meta.Module) status.Evidence {
 	if h, ok := v.health(m); ok {
 		known = &h
 	}
-	// Only the lead conductor updates the worker states in the metadata, so they are stale while there is no leader. Do
-	// not mark them as stale during an election, which is brief.
+	// The worker states in the metadata are stale while there is no lead conductor to update them. An election in
+	// progress is an exception, because it is brief.
 	stale := status.Nodes(v.Snapshot.Nodes).NoLeader() && !v.Snapshot.conductorsElecting()
 	return v.meters.refine(known.Evidence(m, stale), m)
 }
@@ -100,7 +100,8 @@ func (v *View) Render(w, h int, where string) []string {
 	// Give the node diagram a fixed share of the pane, so that its layout does not change when the text below it grows.
 	picture := v.picture(w, h*3/5)
 	happened := v.History()
-	// heightLeft returns the height that remains after showing the given number of recent events.
+	// heightLeft returns the number of lines left for the nodes and modules if the history shows the given number of
+	// events.
 	heightLeft := func(events int) int {
 		lines := 0
 		for _, e := range happened[:min(len(happened), events)] {

@@ -68,9 +68,9 @@ func (f Local) Exists() bool {
 }
 
 const (
-	reconnectDelay = 500 * time.Millisecond // the delay before reconnecting
-	// nodesInterval is how often the list of nodes is polled. The list can change without any change to the watched
-	// metadata.
+	reconnectDelay = 500 * time.Millisecond
+	// nodesInterval is how often the list of nodes is polled. Watching the metadata is not enough, because the list can
+	// change independently.
 	nodesInterval = time.Second
 	nodeTimeout   = 3 * time.Second // how long to wait for a node before trying another
 )
@@ -138,8 +138,8 @@ func (f Local) nodes() []*local.Node {
 	return nodes
 }
 
-// watchNode watches the cluster through the node at an address, and merges in the workers' reports. It returns the
-// reason why the watch has ended.
+// watchNode watches the cluster through the node at address. It adds the latest values from the healths and activities
+// channels to each snapshot. It returns the error that ended the watch.
 func watchNode(
 	ctx context.Context, address string, healths <-chan map[string]status.Health, activities <-chan *Activity,
 	tell func(Snapshot),
@@ -204,11 +204,12 @@ func watchNode(
 	}
 }
 
-// refreshObservations polls a node for changes in worker states that did not increase the metadata's version. It
-// returns prev, the previous result, if nothing has changed, the request fails, or the version has increased.
+// refreshObservations detects changes in worker states that leave the metadata's version unchanged. It polls the node
+// and returns the new state. It returns prev instead if the request fails, the version differs, or nothing has changed.
 //
-// Such changes occur while the cluster has no leader: a node then overlays the metadata with its own observations of
-// workers that stop and restart. It removes this overlay shortly after a leader is elected.
+// Worker states can change without a new version while the cluster has no leader. Each node then adds its own
+// observations of workers to the metadata that it reports. The node drops these observations shortly after a leader is
+// elected.
 func refreshObservations(ctx context.Context, node *api.Client, prev *api.Seen) *api.Seen {
 	seen, err := node.StateNow(ctx, api.StateQuery{Log: true})
 	if err != nil || seen.State.Version != prev.State.Version || reflect.DeepEqual(seen, prev) {

@@ -87,17 +87,16 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	watchUnversionedChange(t, false, 0)
 }
 
-// TestWatchNodeDropsObservations covers the end of a period without a leader, during which a node adds its own
-// observations of workers to the metadata. The watch must notice when the node removes them, although the metadata's
-// version does not change.
+// TestWatchNodeDropsObservations checks that the watch notices when a node drops its own observations of workers. A
+// node reports such observations while the cluster has no leader, and drops them after an election. The metadata's
+// version number does not change.
 func TestWatchNodeDropsObservations(t *testing.T) {
 	t.Parallel()
 	watchUnversionedChange(t, true, 1)
 }
 
-// watchUnversionedChange checks that a watch notices a change in a fake node's state even if the version number stays
-// the same. The leads argument makes that node the leader, and the observations argument is its initial
-// api.Seen.Observed.
+// watchUnversionedChange changes a fake node's state without changing its version number, and checks that the watch
+// notices. If leads is true, the node is the leader. observations is the initial value of api.Seen.Observed.
 func watchUnversionedChange(t *testing.T, leads bool, observations uint32) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -13,13 +13,13 @@ type Selection struct {
 	Row int
 	// Focused reports whether the pane has the focus. Only a focused pane marks its selection.
 	Focused bool
-	// userSelected reports whether the user has moved the selection. If not, the selection is not drawn, because its
-	// marker would suggest that the current journal entry affected that row.
+	// userSelected reports whether the user has moved the selection. The selection is drawn only then. Otherwise, its
+	// marker could be misread as "the current journal entry affected this row".
 	userSelected bool
 	entryRow     int // the row of the current entry, or -1
 
-	at    int    // 1 + the journal position for which Row was selected
-	shown [2]int // Row and the pane's height when Row was last scrolled into view
+	at    int    // the journal position at the last call of Follow, plus 1; 0 before the first call
+	shown [2]int // {Row, pane height} at the time Row was last scrolled into view
 }
 
 // Move moves the selection down by d rows, or up if d is negative.
@@ -31,7 +31,7 @@ func (p *Selection) Move(d int) {
 }
 
 // Follow updates the selection for journal position n, and scrolls the selected row into view. entryRow is the row of
-// the current journal entry, or -1. The total and h arguments are the numbers of all rows and of visible rows.
+// the current journal entry, or -1. total is the number of rows, and h is the pane's height.
 func (p *Selection) Follow(s *Scroll, n, entryRow, total, h int) {
 	p.entryRow = entryRow
 	if p.at != n+1 {
@@ -48,8 +48,8 @@ func (p *Selection) Follow(s *Scroll, n, entryRow, total, h int) {
 	}
 }
 
-// Mark adds the selection marker to the visible rows. The top argument is the index of the first visible row. If the
-// user has selected a row other than entryRow (the row of the current journal entry), entryRow gets EntryGlyph.
+// Mark draws HereGlyph on the row that the user has selected. The current journal entry's row, entryRow, then gets
+// EntryGlyph instead. rows holds only the visible rows, starting at index top.
 func (p *Selection) Mark(rows []string, top, entryRow int) []string {
 	if !p.Focused || !p.userSelected || p.Row == entryRow {
 		return rows

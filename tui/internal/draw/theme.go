@@ -11,15 +11,15 @@ import (
 	"github.com/lucasb-eyer/go-colorful"
 )
 
-// Theme maps inks, the placeholder colours of the styles, to the colours of one terminal. Text is styled and cached
-// before the terminal is known, so inks are replaced only when a frame is output.
+// Theme maps placeholder colours (inks) to the actual colours of one terminal. Styles use inks because text is styled
+// and cached before the terminal's colours are known. The inks are replaced when a frame is output.
 //
 // If the terminal reports its background colour, each colour is computed to contrast with it. Otherwise the theme uses
 // the terminal's own sixteen colours.
 type Theme [256]string // SGR colour parameters, indexed by ink
 
-// ink is a placeholder for a semantic colour. Its value is a similar colour of the 256-colour palette, which serves as
-// a fallback if no theme is applied.
+// ink is a placeholder colour, which a Theme replaces with an actual colour. Its value is an index into the 256-colour
+// palette. If no theme is applied, that palette colour serves as an approximation.
 type ink = ansi.IndexedColor
 
 // pigment defines how a placeholder colour (an ink) is converted to an actual terminal colour.
@@ -27,13 +27,14 @@ type pigment struct {
 	hue, chroma float64 // in Oklch, with hue in degrees
 	contrast    float64 // minimum contrast with the background
 
-	// basic holds the SGR parameters for a 16-colour terminal with an unknown, dark or light background. The bare field
-	// holds the parameters for terminals without colour.
+	// basic holds the SGR parameters for a 16-colour terminal, indexed by background: unknown, dark, light. The bare
+	// field holds the parameters for a terminal without colour.
 	basic [3]string
 	bare  string
 }
 
-// NewTheme returns the theme for a terminal's colour profile and background colour, which is nil if unknown.
+// NewTheme returns the theme for a terminal with colour profile p. ground is the terminal's background colour, or nil
+// if unknown.
 func NewTheme(p colorprofile.Profile, ground color.Color) *Theme {
 	t := &Theme{}
 	var under colorful.Color
@@ -58,8 +59,8 @@ func NewTheme(p colorprofile.Profile, ground color.Color) *Theme {
 	return t
 }
 
-// mark returns the background colour for highlighted lines, and its SGR parameters. It is a slight tint of the
-// terminal's background, or the background itself if the terminal cannot display such a tint.
+// mark returns the colour behind highlighted lines, and that colour's SGR parameters. The colour is a slight tint of
+// ground, the terminal's background. If the terminal cannot display the tint, mark returns ground unchanged.
 func mark(ground colorful.Color, p colorprofile.Profile) (under colorful.Color, params string) {
 	c := p.Convert(withContrast(pigments[inkMarked], ground, pigments[inkMarked].contrast))
 	under, _ = colorful.MakeColor(c)

@@ -13,7 +13,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// selected converts SGR parameters to the colour that a terminal would display. It approximates faint text as halfway
+// selected returns the colour that the given SGR parameters select on a terminal. It approximates faint text as halfway
 // between the text colour and the background.
 func selected(t fataler, params string, ground colorful.Color) colorful.Color {
 	white, black := colorful.Color{R: 1, G: 1, B: 1}, colorful.Color{}
@@ -95,8 +95,7 @@ func TestContrast(t *testing.T) {
 	})
 }
 
-// TestKeyColorsDiffer checks the colours that identify data keys. The first few must differ visibly from each other,
-// and from colours that have a fixed meaning.
+// TestKeyColorsDiffer checks that the colours in KeyPalette, which identify data keys, differ visibly from each other.
 func TestKeyColorsDiffer(t *testing.T) {
 	for _, hex := range []string{"#000000", "#1e1e1e", "#ffffff", "#fdf6e3"} {
 		ground, _ := colorful.Hex(hex)

@@ -29,8 +29,8 @@ func WrapCode(text string, w int, isGo bool) string {
 	return strings.Join(out, "\n")
 }
 
-// isDiagram reports whether text looks like a diagram or a table, whose layout wrapping would destroy. The signs are
-// box-drawing characters, or at least three space-separated columns.
+// isDiagram reports whether text looks like a diagram or a table, which must not be wrapped. A diagram has box-drawing
+// characters. A table has at least two lines with three or more columns.
 func isDiagram(text string) bool {
 	return BoxDrawing.MatchString(text) || len(threeColumns.FindAllString(text, 2)) == 2
 }

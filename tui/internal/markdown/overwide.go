@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// OverwideLines returns the rendered lines of a text that are wider than draw.ProseWidth. These are lines of code,
-// diagrams and tables, which cannot be wrapped.
+// OverwideLines renders Markdown text, and returns the lines that are wider than draw.ProseWidth. Such lines come from
+// code, diagrams or tables.
 func OverwideLines(text string) (out []string) {
 	m := Renderer{asWritten: true}
 	for _, l := range m.Render(text, draw.ProseWidth) {

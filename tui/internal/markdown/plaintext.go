@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// PlainText returns the words of a Markdown text on one line, without markup or the lines of diagrams.
+// PlainText returns the words of a Markdown text on one line. It removes markup and box-drawing characters.
 func PlainText(text string) string {
 	var b strings.Builder
 	fenced, code := false, false
@@ -44,7 +44,7 @@ func stripInline(b *strings.Builder, l string, inCode bool) bool {
 		case c == '\\' && i+1 < len(l) && strings.IndexByte("\\`*_|<>[]#", l[i+1]) >= 0:
 			i++
 			b.WriteByte(l[i])
-		case c == '*' && !(i > 0 && l[i-1] == ' ' && i+1 < len(l) && l[i+1] == ' '): // a lone * is literal
+		case c == '*' && !(i > 0 && l[i-1] == ' ' && i+1 < len(l) && l[i+1] == ' '): // drop * unless between spaces
 		case c == '|' && table:
 			b.WriteByte(' ')
 		default:

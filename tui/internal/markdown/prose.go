@@ -21,8 +21,8 @@ var markdownParser = goldmark.New(goldmark.WithExtensions(extension.Table)).Pars
 
 // prose renders paragraphs, headings, tables and block quotes that goldmark has parsed.
 //
-// A rendering library such as Glamour is not used, because it would initialize highlighters for 250 languages whenever
-// the program or one of its child processes starts.
+// Glamour, a Markdown rendering library, is not used because of its startup cost. It would initialize highlighters for
+// 250 languages in the program and in every child process.
 type prose struct {
 	src   []byte
 	marks bool // if set, code spans keep their backticks

@@ -59,8 +59,8 @@ func (m *Search) Find(lines []string, w int) {
 	m.at = max(0, min(m.at, len(m.Matches)-1))
 }
 
-// placesOf converts a match's byte range in the concatenated text to a range within each line. starts[i] is the offset
-// of line i in the concatenated text.
+// placesOf converts the byte range of a match to one span per line. The range refers to the concatenation of all lines
+// in texts. starts[i] is the offset of texts[i] in that concatenation.
 func placesOf(texts []string, starts []int, from, to int) Occurrence {
 	var out Occurrence
 	i, found := slices.BinarySearch(starts, from)

@@ -8,7 +8,7 @@ import (
 
 // Limits of an animation.
 const (
-	maxAnimatedSteps = 100 // the longest jump, in entries, that is animated
+	maxAnimatedSteps = 100 // longer jumps in the journal are not animated
 	mostFlying       = 16  // the maximum number of messages animated at once
 )
 
@@ -35,9 +35,8 @@ func (f *Animation) Running() bool { return f.frame < f.frames }
 // Len returns the number of messages in the animation.
 func (f *Animation) Len() int { return len(f.sent) }
 
-// Follow records the stepper's current position. It stops the running animation if the position has changed, or if the
-// cancel argument is true. It returns the previous position, and whether the move was a forward step that is short
-// enough to animate.
+// Follow records the stepper's current position, and returns the previous position. It stops the running animation if
+// cancel is true or the position has changed. forward is true if the stepper advanced by 1 to maxAnimatedSteps entries.
 func (f *Animation) Follow(t *Travel, cancel bool) (from int, forward bool) {
 	from, same := f.at, f.of == t
 	f.of, f.at = t, t.Pos
@@ -47,8 +46,8 @@ func (f *Animation) Follow(t *Travel, cancel bool) (from int, forward bool) {
 	return from, same && f.at > from && f.at-from <= maxAnimatedSteps
 }
 
-// Start begins an animation of the messages sent between the given position and the position that Follow last recorded.
-// It reports whether there is anything to animate.
+// Start animates the messages that were sent in a range of the journal. The range starts at the from argument, and ends
+// at the position of the last Follow call. Start reports whether there is anything to animate.
 func (f *Animation) Start(from, frames int) bool {
 	if f.sent = f.of.messagesSent(from, f.at); len(f.sent) == 0 || frames < 2 {
 		return false
@@ -58,7 +57,8 @@ func (f *Animation) Start(from, frames int) bool {
 	return true
 }
 
-// Advance moves animation number seq to its next frame, and reports whether it is still running.
+// Advance moves to the next frame, and reports whether the animation is still running. If seq is not the current
+// animation's Seq, it does nothing and returns false.
 func (f *Animation) Advance(seq int) bool {
 	if seq != f.Seq || !f.Running() {
 		return false
@@ -96,8 +96,8 @@ func (t *Travel) messagesSent(from, to int) []animatedMessage {
 	return out
 }
 
-// The over method takes the tasks of the visible rows. For each row, it returns the message that is moving over that
-// row in the current frame, or nil.
+// over() returns the message to draw on each visible row in the current frame, or nil for a row without one. lanes
+// holds the task number of each row.
 func (f *Animation) over(lanes []int) []*animatedMessage {
 	out := make([]*animatedMessage, len(lanes))
 	if !f.Running() {

@@ -30,15 +30,15 @@ var ratedKinds = []struct {
 	name string
 }{{journal.Append, "records"}, {journal.Event, "events"}, {journal.Write, "writes"}}
 
-// A chart needs at least minEntriesPerCell entries per cell, because with fewer it would show only spikes. To smooth
-// the chart, each cell also counts neighbouring entries, about smoothingWindow entries in total.
+// A chart is drawn only if it has at least minEntriesPerCell journal entries per cell. With fewer, it would show only
+// spikes. Charts are smoothed over a window of about smoothingWindow entries.
 const (
 	minEntriesPerCell = 4
 	smoothingWindow   = 16
 )
 
-// The curved method reports whether activity curves of w cells can be drawn. The run must have enough entries, and must
-// not be hidden for a prediction.
+// curved reports whether activity charts of w cells can be drawn. They cannot if later entries are hidden (t.Covered),
+// or if the run has too few entries.
 func (t *Travel) curved(w int) bool { return !t.Covered && w > 0 && len(t.All) >= minEntriesPerCell*w }
 
 func newRates(t *Travel, w int) rates {
@@ -96,7 +96,7 @@ func (t *Travel) cell(w int) int {
 	return min(w-1, t.Pos*w/len(t.All))
 }
 
-// PositionAt returns the position that cell x of a progress bar of w cells represents.
+// PositionAt converts cell x of a progress bar to a journal position. The bar is w cells wide.
 func (t *Travel) PositionAt(x, w int) int {
 	return min(len(t.All), (x*len(t.All)+(w-1)/2)/max(1, w-1))
 }

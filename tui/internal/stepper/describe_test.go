@@ -21,8 +21,8 @@ func TestDescribe(t *testing.T) {
 	if got := (Describer{}).hop(h); got != `HashPartition *k1 = "a" → task 11` {
 		t.Errorf("got %q", got)
 	}
-	// A hop's description normally names the variable that holds the partition key. Check that it names none if two
-	// variables hold that value.
+	// Make both variables equal to the partition key. The description must then name neither variable, because the key
+	// could have come from either.
 	h.Vals[1], h.To = "a", 3
 	if got := (Describer{}).hop(h); got != `HashPartition "a" → task 3 (same task)` {
 		t.Errorf("got %q", got)

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// This file builds the expandable detail views (outlines) of a partition, a PState value and a journal entry. The enter
-// key opens them.
+// This file builds the detail views that the enter key opens for a partition, a PState value or a journal entry. Each
+// view is an expandable tree (an outline).
 
 // taskBranch is the heading for a task's data.
 type taskBranch struct {
@@ -33,7 +33,8 @@ func (r recordLabel) Label() string {
 	return "#" + strconv.Itoa(int(r.Offset)) + " " + recordGlyph(*r.Record)
 }
 
-// PartitionsOutline returns an outline of the records and queued events of each task, opened at the selected task.
+// PartitionsOutline returns an expandable tree of each task's records and queued events. The cursor starts on the
+// selected task.
 func PartitionsOutline(s Describer, m *journal.Module, selected int) *valueview.Outline {
 	tasks := map[int]bool{selected: true}
 	for _, d := range m.Depots {
@@ -76,8 +77,8 @@ func (v *PartitionsView) SelectedTask() int {
 	return -1
 }
 
-// partitionBranches returns a task's records, grouped by depot if there are several, and its queued
-// events.
+// partitionBranches returns the outline branches for a task's records and queued events. If the module has several
+// depots, the records are grouped by depot.
 func partitionBranches(s Describer, m *journal.Module, task int) []valueview.Branch {
 	out := []valueview.Branch{}
 	for _, name := range depotNames(m) {
@@ -138,7 +139,7 @@ func recordGlyph(r journal.Record) string {
 	return "  "
 }
 
-// PStateOutline returns an outline of a PState's non-empty partitions, opened at the selected location.
+// PStateOutline returns an expandable tree of a PState's non-empty partitions. The cursor starts on the selected path.
 func PStateOutline(p *journal.PState, selected PStatePath) *valueview.Outline {
 	o := &valueview.Outline{}
 	at := -1

@@ -1,15 +1,16 @@
 // Package stepper moves through the journal of a run, and draws the panes that show the run at one position.
 //
 // A [Travel] is a position in a journal. Position n is the state after the first n entries, so position 0 is the start
-// of the run. [PartitionsView], [PStatesView], [JournalView] and [SourceView] draw that state. A view stores only
-// presentation state, such as its scroll position, and derives its contents from the Travel. Stepping therefore works
-// in both directions, and the contents at a position do not depend on how it was reached. Journal entries are never
+// of the run. [PartitionsView], [PStatesView], [JournalView] and [SourceView] draw that state.
+//
+// A view derives its contents from the Travel, and stores only presentation state such as its scroll offset. The
+// contents at a position are therefore the same whether the user stepped forward or backward. Journal entries are never
 // modified.
 //
 // Two features build on [Travel]. A [Prediction] hides the later entries while the user predicts the program's output.
 // [FaultRuns] compares a run with a rerun that has an injected fault. It pairs the entries of the two runs by cause,
 // because the fault shifts their positions.
 //
-// The package handles no keys, starts no goroutines and has no timers. Package tui does all of that, and uses the same
-// descriptions of entries in plain mode.
+// The package handles no keys, starts no goroutines and has no timers. Those are left to package tui. The plain mode of
+// package tui also reuses this package's descriptions of entries.
 package stepper

@@ -31,7 +31,7 @@ type FaultRuns struct {
 	Command string
 	// Rows lists the rows of the side-by-side view, which pair corresponding entries of the two runs.
 	Rows []AlignedRow
-	hit  *journal.Entry // the append entry of the record that the fault affected, or nil
+	hit  *journal.Entry // the Append entry for the record affected by the fault, or nil
 	// Differences lists the locations at which the final PStates differ.
 	Differences []Difference
 	// SamePStates lists the PStates that end up identical.
@@ -59,8 +59,8 @@ func NewFaultRuns(original, rerun Ran, f sched.Fault, at int) *FaultRuns {
 	return fs
 }
 
-// trimUnpairedRows is used when a journal is truncated. It drops the trailing entries that only one run has, because
-// the other run may have done the same work without recording it.
+// trimUnpairedRows drops the trailing rows that have an entry from only one run. It is called when a journal is
+// truncated. Such rows are then no proof of a difference, because the matching entries may have been cut off.
 func (f *FaultRuns) trimUnpairedRows() {
 	n := len(f.Rows)
 	for n > 0 && (f.Rows[n-1].Pos[Original] == 0 || f.Rows[n-1].Pos[Faulty] == 0) {
@@ -106,8 +106,8 @@ func (f *FaultRuns) compareEnds() {
 	}
 }
 
-// nearestFirst sorts the PState differences so that those closest to the fault come first: the locations that were
-// written while processing the record that the fault affected.
+// nearestFirst sorts f.Differences so that the direct effects of the fault come first. A direct effect is a write
+// caused by f.hit, the record that the fault affected.
 func (f *FaultRuns) nearestFirst() {
 	type at struct {
 		pstate, path string

@@ -24,7 +24,7 @@ type causeIndex struct {
 	names   []cause
 	times   map[cause]int
 	records map[recordLocation]cause
-	last    map[[2]string]cause // the last event of each module and topology
+	last    map[[2]string]cause // the hash of the last event, by {module, topology}
 }
 
 // causeHashes returns the cause hash of each entry.
@@ -53,7 +53,7 @@ func (c *causeIndex) hashEntry(e *journal.Entry) cause {
 	at := recordLocation{e.Module, int64(e.Partition), e.Offset}
 	switch e.Kind {
 	case journal.Event:
-		if from = c.of(e.Cause); from == 0 { // a retry has no causing entry, so use its record
+		if from = c.of(e.Cause); from == 0 { // a retry has no Cause; use the hash of the retried record
 			from = c.records[at]
 		}
 	case journal.Ack, journal.Fail, journal.Skip:
@@ -118,8 +118,8 @@ type AlignedRow struct {
 // Identical reports whether both runs have the entry, with the same description.
 func (a AlignedRow) Identical() bool { return a.Pos[0] > 0 && a.Pos[1] > 0 && !a.differs }
 
-// align pairs the corresponding entries of two runs, in the order of the first run. An entry that exists only in the
-// second run is placed after its predecessor in that run.
+// align pairs the corresponding entries of two runs. The rows follow the order of the original run. An entry that only
+// the rerun has is placed after the rerun's previous entry.
 func align(original, rerun Entries) []AlignedRow {
 	at := make(map[cause]int, len(rerun))
 	for i, n := range rerun.causeHashes() {
@@ -135,8 +135,8 @@ func align(original, rerun Entries) []AlignedRow {
 			rows[i].differs = original.Describe(original[i]) != rerun.Describe(rerun[j-1])
 		}
 	}
-	// Collect the entries that only the rerun has. Group them by the position in the original run after which they will
-	// be shown.
+	// Collect the rerun's unpaired entries. insertAfter[i] lists the entries to show after position i of the original
+	// run.
 	insertAfter := map[int][]int{}
 	last := 0
 	for j := 1; j <= len(rerun); j++ {
@@ -163,8 +163,8 @@ func align(original, rerun Entries) []AlignedRow {
 	return out
 }
 
-// MatchPosition converts position n in another run of the same program to the corresponding position in s. If entry n
-// has no counterpart in s, it uses the nearest earlier entry that has one.
+// MatchPosition returns the position in s that corresponds to position n in other. Both are runs of the same program.
+// If entry n has no counterpart in s, it tries n-1, n-2 and so on.
 func (s Entries) MatchPosition(other Entries, n int) int {
 	at := make(map[cause]int, len(s))
 	for i, name := range s.causeHashes() {

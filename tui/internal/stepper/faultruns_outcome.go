@@ -215,7 +215,8 @@ func (f *FaultRuns) describeRecord() (said, why string) {
 	return said + draw.FullStop(said), why
 }
 
-// OrMissing shortens a value of a Difference for use in a sentence, and returns "missing" for "".
+// OrMissing prepares an element of Difference.Values for use in a sentence. It returns "missing" if s is empty, and
+// truncates a long s.
 func OrMissing(s string) string {
 	if s == "" {
 		return "missing"

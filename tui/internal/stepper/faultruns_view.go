@@ -75,7 +75,8 @@ func (v *FaultRunsView) fold() {
 	}
 }
 
-// Select chooses one of the two runs, and whether to show it alone. The cursor stays at the same point of the journal.
+// Select selects the Original or the Faulty run. If alone is true, the other run is hidden. The cursor stays at the
+// same point of the journal.
 func (v *FaultRunsView) Select(side int, alone bool) {
 	if side == v.Side && alone == v.Single {
 		return
@@ -120,7 +121,8 @@ func (v *FaultRunsView) SeekDifference(d int) bool {
 	return false
 }
 
-// SelectedPosition returns the position, in the selected run, of the entry under the cursor, or 0 if there is none.
+// SelectedPosition returns the journal position of the selected run's entry under the cursor. It returns 0 if the
+// cursor is not on such an entry.
 func (v *FaultRunsView) SelectedPosition() int {
 	if i := v.cursor - v.finalStateRows() - 1; i >= 0 && i < len(v.folds) {
 		return v.Rows[v.folds[i].row].Pos[v.Side]

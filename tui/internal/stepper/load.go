@@ -18,7 +18,7 @@ import (
 type loads struct {
 	story Entries
 	at    int
-	of    []*Load // the Load of each entry's module, indexed like the entries
+	of    []*Load // of[i] is the Load that entry i counts toward
 	came  []*keyLoad
 }
 
@@ -29,7 +29,7 @@ type Load struct {
 	routes                  []*route
 }
 
-// route is a partitioner or a depot that sends events to tasks.
+// route counts the events that one partitioner or depot sends to each task.
 type route struct {
 	why, at, depot string
 	onTask         []int
@@ -47,8 +47,8 @@ type keyLoad struct {
 	n     int
 }
 
-// newLoads prepares the load counters for the entries in s, by finding the partitioner or depot that sent each event.
-// The first argument holds the entries before s, and is searched only for module launches and updates.
+// newLoads prepares the load counters for the entries in s. It determines which partitioner or depot sent each event.
+// The earlier argument holds the entries before s; only its module launches and updates are used.
 func newLoads(earlier, s Entries) *loads {
 	l := &loads{story: s, of: make([]*Load, len(s)), came: make([]*keyLoad, len(s))}
 	type place struct {
@@ -98,7 +98,7 @@ func newLoads(earlier, s Entries) *loads {
 	return l
 }
 
-// comparableKey converts a key to a comparable Go value that is equal for equal keys.
+// comparableKey converts a partitioning key to a value that can be a Go map key. Equal keys give equal results.
 func comparableKey(key any) any {
 	switch key.(type) {
 	case nil, string, int64, float64, bool:
@@ -159,7 +159,7 @@ func (t *Travel) Load(m *journal.Module) *Load {
 	return nil
 }
 
-// The most method returns the event count of the busiest task.
+// most() returns the number of events on the busiest task.
 func (l *Load) most() int {
 	if l == nil || len(l.events) == 0 {
 		return 0
@@ -183,17 +183,17 @@ func (l *Load) busiest() int {
 	}
 	all, even := float64(l.all), float64(l.all)/float64(len(l.events))
 	most := float64(l.events[at])
-	// The busiest task is overloaded only if its load is both large and statistically significant. Large means twice
-	// the mean, or halfway between the mean and the total if that is less. Significant means four standard deviations
-	// above the mean, plus four events as a margin for very small means.
+	// Report no overload if the busiest task is below either of two thresholds. The first ignores small imbalances: it
+	// is twice the mean (even), but at most halfway from the mean to the total. The second ignores random variation: it
+	// is the mean plus four standard deviations, with a margin of four events for very small means.
 	if most < min(2*even, (even+all)/2) || most < even+4*math.Sqrt(even)+4 {
 		return -1
 	}
 	return at
 }
 
-// DescribeSkew names a task that has run far more events than the others, and the likely cause. It returns "" if the
-// load is even or l is nil. The optional callback returns the name of a partitioner's key variable; see
+// DescribeSkew returns a sentence about an overloaded task and the likely cause. It returns "" if the load is even or l
+// is nil. The optional name callback maps a partitioner's source position to its key variable; see
 // PartitionsView.KeyName.
 func (l *Load) DescribeSkew(name func(at string) string) string {
 	task := l.busiest()
@@ -285,8 +285,8 @@ func shareOf(n, all int) string {
 	return strconv.Itoa(n*100/all) + "% of all"
 }
 
-// KeyName returns the name of a partitioner's key variable, such as "*user" for HashPartition("*user"), given the
-// statement's source position. It returns "" unless the statement has exactly one variable.
+// KeyName returns the key variable of the partitioner at a source position. For HashPartition("*user"), it returns
+// "*user". It returns "" if the statement has no variable or several.
 func (s *SourceFile) KeyName(at string) string {
 	name := ""
 	for _, n := range s.names(at) {

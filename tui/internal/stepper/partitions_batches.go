@@ -11,13 +11,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// This file draws gauges for the phases of microbatches, and for the rows buffered in the joins and
-// groups of a Batch.
+// This file draws two kinds of gauges. One shows the phase of a microbatch. The other shows how many rows are buffered
+// in a join or group of a Batch block.
 
 const gaugeWidth = 6
 
-// The fills function draws a progress gauge for each microbatch, and a fill gauge for each join or group that has
-// buffered rows. It uses at most maxLines lines.
+// fills() draws the gauges of a module in at most maxLines lines. Each microbatch gets a progress gauge. Each join or
+// group with buffered rows gets a gauge of its row count.
 func fills(m *journal.Module, w, maxLines int) []string {
 	var out []string
 	for _, name := range slices.Sorted(maps.Keys(m.Batches)) {

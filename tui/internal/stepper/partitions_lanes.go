@@ -10,7 +10,7 @@ import (
 // The Partitions pane draws each task as a row, called a lane. Messages between tasks are drawn as arrows in the
 // gutter, a narrow column to the right of the task numbers.
 
-// crossing is a message between tasks, or the messages that one statement sends to several tasks.
+// crossing holds the sending task and the receiving tasks of a message. One statement can send to several tasks.
 type crossing struct {
 	from int // the sending task, or -1 if the sender is outside the module
 	to   []int
@@ -70,7 +70,8 @@ func (s Entries) sentWith(e *journal.Entry) []*journal.Entry {
 // manyTasks is the smallest task count at which the rows of idle tasks are collapsed.
 const manyTasks = 16
 
-// shownTasks returns the task of each row. A value of -n represents n collapsed idle tasks.
+// shownTasks returns the task number of each row in the Partitions pane. If together is true, consecutive idle tasks
+// share a row. A row of n idle tasks has the value -n.
 func shownTasks(m *journal.Module, t *Travel, together bool) []int {
 	var out []int
 	touched := t.touched[m.Name]
@@ -89,8 +90,8 @@ func shownTasks(m *journal.Module, t *Travel, together bool) []int {
 	return out
 }
 
-// inView returns the tasks of the h visible rows, starting at the scroll offset top. It keeps the ends of message c on
-// the screen: a sender or receiver that is scrolled out of view replaces a row at the upper or lower edge.
+// inView returns the h lanes (task rows) to draw, starting at index top. It keeps the sender and receivers of message c
+// visible. If such a task is scrolled out of view, it replaces a lane at the upper or lower edge.
 func inView(lanes []int, top, h int, c crossing) []int {
 	seen := slices.Clone(lanes[top:min(top+h, len(lanes))])
 	if len(seen) == len(lanes) || len(seen) < 4 {

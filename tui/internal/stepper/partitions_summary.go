@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// summary records which tasks a module's records have reached since its launch. Unlike a Load, it is not reset by a
-// module update.
+// summary counts a module's records, hops and writes on each task since the module's launch. Unlike a Load, it is not
+// reset by a module update.
 type summary struct {
 	tasks                 []taskSummary
 	records, hops, writes int
@@ -28,7 +28,7 @@ type recordSummary struct {
 	written []int // the tasks on which the record caused writes, in order; at most listedTasks+1
 }
 
-// listedTasks limits how many of the tasks that a record wrote to are listed next to the record.
+// The summary lists the tasks on which each record caused writes. listedTasks is the maximum length of that list.
 const listedTasks = 3
 
 // Summarize switches the pane to a summary of the run so far, until the next call of ShowCurrent. It has no effect if
@@ -39,7 +39,7 @@ func (v *PartitionsView) Summarize(t *Travel) {
 		return
 	}
 	s := &summary{tasks: make([]taskSummary, m.Tasks)}
-	origin := map[int64]*recordSummary{} // maps the ID of an append, hop or event to its record
+	origin := map[int64]*recordSummary{} // the originating record, by ID of an append, hop or event
 	for _, e := range t.All[:t.Pos] {
 		if e.Module != m.Name || e.Task < 0 || e.Task >= m.Tasks {
 			continue
@@ -82,11 +82,11 @@ func (v *PartitionsView) Totals() string {
 		plural.Count(s.writes, "write")
 }
 
-// The processed method reports whether any record has caused a hop or a write. If not, the pane draws the depots'
-// partitions in place of the summary table.
+// processed reports whether any record has caused a hop or a write. Only then does the pane draw the summary table;
+// otherwise it draws the depots' partitions.
 func (s *summary) processed() bool { return s != nil && s.hops+s.writes > 0 }
 
-// render draws the header and a row for each lane.
+// render draws the summary table: a header, and a row for each task number in lanes.
 func (s *summary) render(lanes []int, t *Travel, w int) (header string, rows []string) {
 	const counters = "task  appends  hops  writes  "
 	count := func(n int, column string) string {
@@ -146,8 +146,8 @@ func (r *recordSummary) destinations() string {
 	return draw.Arrow.Render(" ▶ " + strings.Join(tasks, ","))
 }
 
-// PartitionsHeight returns the most lines that the Partitions pane needs for this run, or 0 if there is no upper bound.
-// The result does not depend on the current position, so the layout is stable while the user steps.
+// PartitionsHeight returns the maximum height that the Partitions pane needs during this run, or 0 if there is no upper
+// bound. The result is the same at every position, so that stepping does not change the layout.
 func (t *Travel) PartitionsHeight() int {
 	const header, spreadAndCharts = 1, 6
 	if t.kinds[journal.Replica] || t.kinds[journal.Phase] || t.kinds[journal.Fail] {

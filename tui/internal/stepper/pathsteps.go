@@ -14,8 +14,8 @@ import (
 
 // This file shows the values that each navigator of a path visited.
 
-// stepsOf returns the per-navigator trace of the path that produced a journal entry. It may have to search backward,
-// because when one path produces several entries, only the first stores the trace.
+// stepsOf returns the steps of the path that produced entry e. A step holds the values that one navigator visited. A
+// path can produce several entries, and only the first stores the steps, so stepsOf searches backward.
 func (s Entries) stepsOf(e *journal.Entry) []path.Step {
 	if e == nil {
 		return nil
@@ -60,8 +60,8 @@ func (b stepBranch) is(names ...string) bool {
 	return slices.ContainsFunc(names, func(n string) bool { return strings.HasPrefix(name, n) })
 }
 
-// describe summarizes what the navigator did, such as "2 of 5 match". It omits a count that is obvious from the values
-// printed next to the summary.
+// describe summarizes what the navigator did, such as "2 of 5 match". It omits the count for a single value, because
+// that value is printed next to the summary.
 func (b stepBranch) describe() string {
 	switch {
 	case b.Visited == 0:

@@ -119,8 +119,7 @@ func BenchmarkPStates(b *testing.B) {
 	}
 }
 
-// TestCrowdedPStates checks that only the current task is expanded if there are many tasks, and that the visible rows
-// do not depend on the task count.
+// TestCrowdedPStates checks the PStates pane with 300 tasks. Only the current task must be expanded.
 func TestCrowdedPStates(t *testing.T) {
 	r := journal.NewRecorder(0, nil)
 	r.Add(journal.Entry{Kind: journal.Launch, Module: "M", To: 300, Partition: 1, Vals: []any{"$$m"}})

@@ -82,9 +82,9 @@ func DescribeReplicaState(s journal.ReplicaState) string {
 		s.Commit)
 }
 
-// logEntries draws the last entries of a replica's Raft log as index:term pairs, such as "14:2 15:3". To make the
-// replicas line up, it shows the last n indexes of the longest log in the group. A replica that has none of those
-// indexes shows only its own last entry.
+// logEntries draws the end of a replica's Raft log as index:term pairs, such as "14:2 15:3". All replicas in the group
+// start at the same index, so that their rows line up. That index is n entries from the end of the longest log. If this
+// replica's log ends earlier, only its last entry is drawn.
 func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) string {
 	end := s.Last
 	for _, other := range group {
@@ -108,8 +108,8 @@ const (
 	widestReplicas = 78 // the word "replica"
 )
 
-// replicaTable draws the replicas of a module's workers in at most h lines. If they do not all fit, it keeps the worker
-// of the current journal entry visible.
+// replicaTable draws the replicas of a module's workers in at most h lines. If not all workers fit, the table scrolls
+// to the worker that the current journal entry belongs to.
 func replicaTable(t *Travel, m *journal.Module, w, h int) []string {
 	groups := m.Groups()
 	if len(groups) == 0 {

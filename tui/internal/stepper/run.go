@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// RerunFunc runs a program again, and skips the given records as soon as they fail.
+// RerunFunc runs a program again. Each record in skip is skipped as soon as its processing fails.
 type RerunFunc func(ctx context.Context, skip []journal.Work) (Ran, error)
 
 // A Ran value is the result of running a program's Main.
@@ -21,7 +21,7 @@ type Ran struct {
 	// The Wrong field describes the failure, possibly in several lines. It is "" if the program succeeded.
 	Wrong   string
 	Journal []*journal.Entry
-	// Text is the source of a program that is not an exercise. Files holds all source files of the run.
+	// Text is the program's source; it is not set for an exercise. Files holds all source files of the run.
 	Text  string
 	Files []exercises.File
 	// The Again function reruns the program, skipping the given records. It is nil if the program cannot be rerun.
@@ -95,7 +95,7 @@ func (r *Repeat) FaultAt(s Entries, e *journal.Entry, kind sched.FaultKind) (f s
 		case id < c.From || id > c.To || !c.Allows(kind):
 		case !kind.AfterWrite():
 			return sched.Fault{Kind: kind, Task: sched.AnyTask, N: c.N}, true
-		// One write of a thread can cover several of its tasks. Among those, prefer the task of the selected entry.
+		// Several tasks can match, because the tasks of a thread share one write. Prefer the task of entry e.
 		case !ok || c.Task == e.Task:
 			f, ok = sched.Fault{Kind: kind, Task: c.Task, N: c.N}, true
 		}
@@ -136,7 +136,8 @@ func (r *Repeat) FaultsWith(f sched.Fault) string {
 	return r.Faults + "; " + f.String()
 }
 
-// FirstFault returns the position of the first fault that was requested for the run, or 0. r may be nil.
+// FirstFault returns the journal position of the first injected fault. It returns 0 if r is nil or no fault was
+// injected.
 func (r *Repeat) FirstFault(entries []*journal.Entry) int {
 	if r == nil || r.Faults == "" {
 		return 0

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// variables holds the current values of an event's variables, and the source lines on which the event used them. It
-// includes the lines that the event ran on other tasks before a hop.
+// variables holds the values of an event's variables, for display next to the source lines that use them. Lines that
+// ran on other tasks, before a hop, are included.
 type variables struct {
 	vals  map[string]any
 	lines map[int][]string // the distinct variables that each line uses
@@ -31,8 +31,8 @@ func (t *Travel) variables(s *SourceFile) variables {
 		event = e.ID
 	}
 	for n := 0; event > 0 && n <= maxTracedHops; n++ {
-		// Earlier events contribute source lines but no values, because a hop may have dropped their variables. Only
-		// the current event (n == 0) contributes values.
+		// Take values only from the current event (n == 0). Earlier events add only their source lines, because a hop
+		// may have dropped their variables.
 		now := n == 0
 		for id := before - 1; id > event; id-- {
 			if b := t.Visible.ByID(id); b != nil && b.Event == event {
@@ -65,8 +65,7 @@ func (h *variables) addEntry(e *journal.Entry, s *SourceFile, now bool) {
 		return
 	}
 	h.use(line, s.namesOnLine(line))
-	// Also attribute the entry's output variables to this line. In a multi-line statement, their names may not appear
-	// on the first line.
+	// Add the variables that the statement binds. namesOnLine can miss them if the statement spans several lines.
 	if e.Kind == journal.Bind {
 		h.use(line, e.Names)
 	}
@@ -84,8 +83,8 @@ func (s *SourceFile) namesOnLine(line int) []string {
 	return names
 }
 
-// filterLines returns the line numbers of the Filter statements that directly follow the statement on the given line.
-// It finds them in the source text, because a Filter has no journal entry.
+// filterLines returns the line numbers of the Filter statements directly after the given line's statement. It scans the
+// source text, because a Filter has no journal entry.
 func (s *SourceFile) filterLines(line int) []int {
 	var out []int
 	depth := func(l string) int { return len(l) - len(strings.TrimLeft(l, "\t ")) }
@@ -133,8 +132,8 @@ func (h *variables) setValues(names []string, vals []any) {
 // maxValueWidth is the maximum width of a value shown next to its line.
 const maxValueWidth = 30
 
-// The beside method formats the variable values that are displayed beside a source line. It omits variables that do not
-// fit in w cells.
+// beside() formats the values of a source line's variables, for display next to that line. It omits variables that do
+// not fit in w cells.
 func (h *variables) beside(line, w int, keys *valueview.KeyColors) string {
 	s := ""
 	for _, n := range h.lines[line] {

@@ -40,8 +40,8 @@ func heldRun() []*journal.Entry {
 	return es
 }
 
-// TestVariableValues checks that variable values appear next to a source line once the line has run, and disappear when
-// the event no longer has those variables.
+// TestVariableValues checks the variable values that are shown next to source lines. A value must appear once its line
+// has run, and disappear when a hop drops the variable.
 func TestVariableValues(t *testing.T) {
 	tr, src := NewTravel(heldRun()), NewSourceFile("a.go", heldText)
 	for _, c := range []struct {

@@ -31,7 +31,7 @@ func Elect(i *meta.Instance, n, replica int, term uint64) {
 	i.Workers[n] = meta.Worker{Node: r.Node, State: meta.Serving, Incarnation: meta.LeaderIncarnation(i.Number, term)}
 }
 
-// Lose returns the state as the conductors record it after the loss of some nodes.
+// Lose returns the cluster state that results from losing the given nodes.
 func Lose(s *meta.State, nodes ...string) *meta.State {
 	next, _ := s.Observed(nil, nodes)
 	return next

@@ -94,8 +94,8 @@ func Cluster() ([]api.Node, *meta.State) {
 	return nodes, state
 }
 
-// NextState returns the next version of a state that Cluster created. The module is copied, so the caller can modify it
-// without affecting the original state.
+// NextState returns a copy of a state from [Cluster], with the version number incremented. The caller can modify the
+// copy's "Words" module without affecting the original.
 func NextState(was *meta.State) *meta.State {
 	words := *was.Modules["Words"]
 	words.Instances = nil

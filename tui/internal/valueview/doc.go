@@ -1,5 +1,4 @@
-// Package valueview draws the values of package value, and the differences between them, as terminal lines. It offers
-// four forms:
+// Package valueview draws Rama values, and the differences between them, as terminal lines. It offers four forms:
 //
 //   - [Format] puts a value on one line. [KeyColors] does the same with a colour for each partitioning key.
 //   - [Tree] draws one element per row, and can highlight a write from the journal.

@@ -13,22 +13,22 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// KeyColors assigns a colour to each partitioning key of a run, so that a key can be followed from the depot through
-// its hops into the PStates. Keys get their colours in order of appearance, and the colours repeat when they run out. A
-// nil *KeyColors formats values without colour.
+// KeyColors assigns a colour to each partitioning key of a run. The user can then follow a key from the depot to the
+// PStates. Colours are assigned in order of appearance, and are reused when they run out. A nil *KeyColors formats
+// values without colour.
 type KeyColors struct {
 	nth map[any]int // maps identity(key) to the key's index in order of appearance
-	// names is the set of variable and field names that have held a partitioning key. It helps to decide whether to
-	// colour a number: 3 may be a key in one variable and an unrelated count in another.
+	// names holds the names of the variables and fields that have held a partitioning key. They decide whether a number
+	// is coloured: 3 may be a key in *id, but an unrelated count in *n.
 	names map[string]bool
 	large bool // set if any key is a collection
 }
 
-// composite is an encoded collection. Unlike the collection itself, it can be compared by value as a key of a Go map.
+// composite is a collection encoded as a string, so that it can be a Go map key.
 type composite string
 
-// maxCompositeSize limits which collections get a colour when they are used as partitioning keys. It applies to the
-// size of the formatted collection.
+// maxCompositeSize is a limit on a collection's formatted size. A larger collection gets no colour, even if it is a
+// partitioning key.
 const maxCompositeSize = 1 << 10
 
 // identity converts a Rama value to a comparable Go value, for looking up its colour. It returns nil for values that
@@ -129,7 +129,7 @@ func namesOf(e *journal.Entry, candidates []string, restrict bool) []string {
 // trimSigil removes the prefix of a variable name, so that the variable "*user" matches the field "user".
 func trimSigil(name string) string { return strings.TrimLeft(name, "*%$") }
 
-// These patterns find the keys in the text of a client's path. The leading key determines the
+// These patterns match keys in the text of a client's path. readsKey matches only the first key, which determines the
 // partition.
 var (
 	readsKey  = regexp.MustCompile(`^Key\(("(?:[^"\\]|\\.)*"|-?\d+)`)
@@ -174,8 +174,8 @@ func (k *KeyColors) FormatKey(v any) string {
 // Format is like the function Format, but colours the keys within v.
 func (k *KeyColors) Format(v any) string { return k.FormatNamed("", v) }
 
-// FormatNamed formats the value of the named variable or field, and colours the partitioning keys in it. A number or
-// boolean may equal a key by coincidence, so it is coloured only if this variable or field is known to hold keys.
+// FormatNamed formats v, the value of the named variable or field, and colours the partitioning keys in v. A number or
+// boolean is coloured only if the name is known to hold keys. Otherwise it may equal a key by coincidence.
 func (k *KeyColors) FormatNamed(name string, v any) string {
 	if k == nil || len(k.nth) == 0 {
 		return Format(v)

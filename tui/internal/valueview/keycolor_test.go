@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// keyRun returns a journal whose partitioning keys are "alice", 3, a list and "us", in this order.
+// keyRun returns a journal whose partitioning keys are "alice", 3, 4, a list and "us", in this order.
 func keyRun() []*journal.Entry {
 	user := value.RecordTypeOf("User", "id", "age")
 	pair := value.NewList("a", "b")
@@ -25,8 +25,8 @@ func keyRun() []*journal.Entry {
 	}
 }
 
-// TestKeyColors checks that partitioning keys are coloured without changing the text, and that a value's context
-// determines whether it counts as a key.
+// TestKeyColors checks that partitioning keys are coloured and that the text is unchanged. A number must be coloured
+// only where it is used as a key.
 func TestKeyColors(t *testing.T) {
 	k := NewKeyColors(keyRun())
 	user := value.RecordTypeOf("User", "id", "age")

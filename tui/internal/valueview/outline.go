@@ -105,8 +105,8 @@ func (o *Outline) add(bs []Branch, depth int) {
 	}
 }
 
-// autoExpand expands the branches that are too long for one row, breadth-first, until the outline has initialRows rows.
-// It starts with the roots that the caller has marked as expanded.
+// autoExpand expands the branches that are too long for one row. It works breadth-first, starting with the roots that
+// are already expanded. It stops when the outline has initialRows rows.
 func (o *Outline) autoExpand() {
 	var next, later []branchRow
 	for i := range o.Roots[:min(len(o.Roots), initialRows)] {
@@ -233,8 +233,8 @@ func (o *Outline) reveal(way []*Branch) {
 	}
 }
 
-// selectLineWith applies when the selected row is a long string. It expands the string into lines, and moves the cursor
-// to the line that contains the given word.
+// selectLineWith expands the selected row's long string into lines, and selects the first line that contains word. It
+// does nothing if the row is not a long string.
 func (o *Outline) selectLineWith(word string) {
 	if o.Cursor >= len(o.Rows) || !o.Rows[o.Cursor].isText() || !o.CanExpand() {
 		return

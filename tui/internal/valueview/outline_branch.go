@@ -46,8 +46,8 @@ func (b *Branch) headless() bool {
 	return text
 }
 
-// LabelOnly reports whether the branch has no data value to print after its label. That is true of a bare Caption, a
-// Group and Lines.
+// LabelOnly reports whether the branch's row has a label but no data value. This is the case for a Caption with a nil
+// Value, and for a Value of type Group or Lines.
 func (b *Branch) LabelOnly() bool {
 	switch b.Value.(type) {
 	case nil:
@@ -86,7 +86,8 @@ func (b *Branch) label(keys *KeyColors) string {
 	return keys.FormatKey(b.Key) + ": "
 }
 
-// hasKey reports whether the given map key, field name, index or set element identifies this branch within its parent.
+// hasKey reports whether key identifies this branch within its parent. key can be a map key, a field name, a list index
+// or a set element.
 func (b *Branch) hasKey(key any) bool {
 	switch k := b.Key.(type) {
 	case nil:

@@ -74,11 +74,11 @@ func (s *Search) Continue() {
 	}
 }
 
-// searchWidth is the width at which the search wraps text that has never been displayed, and so has no width yet.
+// searchWidth is the width at which a search wraps text that has not been displayed yet.
 const searchWidth = draw.ProseWidth
 
-// matches reports whether the search word occurs in the branch's label or scalar value. The second result is the work
-// to charge against the searchPiece budget, usually 1.
+// matches reports whether word occurs in the branch's label or scalar value. cost measures the work done: it is 1 for
+// short text, and more for long text (see searchPiece).
 func (b *Branch) matches(word string) (has bool, cost int) {
 	name, text := "", ""
 	switch k := b.Key.(type) {

@@ -20,8 +20,7 @@ type wholeTree struct {
 	rows []string
 }
 
-// draw appends the rows of a value. The name argument is the prefix of the first row, and the indent argument is the
-// prefix of the others.
+// draw appends the rows for v. The first row starts with name, and the following rows start with indent.
 func (t *wholeTree) draw(name, indent string, v any) {
 	if text := Format(v); draw.Width(name+text) <= t.w {
 		t.rows = append(t.rows, name+text)
@@ -38,7 +37,7 @@ func (t *wholeTree) draw(name, indent string, v any) {
 		t.addWrapped(name, indent, "")
 	}
 	if draw.Width(indent) > t.w/2 {
-		indent = "  " // reset the indentation, which would leave no space for the value
+		indent = "  " // reset a deep indentation, to leave space for the value
 	}
 	for e := range elements(v) {
 		if e.bare {

@@ -3,8 +3,8 @@ package valueview
 // WalkDiff calls the report function for each location at which two values differ. It passes the keys that lead to the
 // location, and both values as text, with "" for a missing value.
 //
-// If only one side has a collection, that is reported as a single difference. A top-level map or record, however, is
-// always reported entry by entry.
+// A nested collection that exists on only one side counts as a single difference. A top-level map or record is always
+// compared entry by entry.
 func WalkDiff(was, is any, report func(path []string, was, is string)) {
 	walkDiff(report, was, is, nil)
 }
@@ -43,7 +43,8 @@ func walkDiff(report func(path []string, was, is string), was, is any, path []st
 	}
 }
 
-// Present is the text that WalkDiff reports for a set element on the side that contains it. The other side gets "".
+// Present is how WalkDiff reports a set element that only one side has. That side's text is Present, and the other
+// side's is "".
 const Present = "present"
 
 // formatPresent formats a value, and returns "" for nil.
