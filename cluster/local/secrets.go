@@ -10,9 +10,9 @@ import (
 
 var secretVariable = regexp.MustCompile(`^(` + redact.Prefix + `[A-Z0-9_]+)=[\s\S]`)
 
-// NoteSecrets detects secrets that the user forgot to set when restarting nodes. It returns the secret environment
-// variables that were set at an earlier call but are missing now. It records only the variables' names, as empty files.
-// Call it after starting nodes.
+// NoteSecrets detects secrets that the user forgot to set when restarting nodes. Call it after starting nodes. It
+// records the name of each secret environment variable as an empty file. It returns the recorded names that are no
+// longer set.
 func (c *Cluster) NoteSecrets() (missing []string, err error) {
 	dir := c.path("secrets")
 	for _, v := range os.Environ() {

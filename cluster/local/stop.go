@@ -10,8 +10,8 @@ import (
 // shutdownTimeout is the time limit for a graceful shutdown, in which the workers finish their in-flight work.
 const shutdownTimeout = 30 * time.Second
 
-// Stop shuts down the nodes and keeps their data, so that Up can restart them. All nodes are signaled at the same
-// time, so that none continues without the others. It returns the names of the nodes that were running.
+// Stop shuts down the nodes and keeps their data, so that Up can restart them. It signals all nodes at the same time,
+// so that none continues without the others. It returns the names of the nodes that were running.
 func (c *Cluster) Stop(ctx context.Context) (ran []string, err error) {
 	if err := checkPlatform(); err != nil {
 		return nil, err

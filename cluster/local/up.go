@@ -29,12 +29,13 @@ const (
 type startedNode struct {
 	*Node
 	ended chan struct{}
-	from  int64 // the log offset at which this run's output begins
+	from  int64 // the size of the log file when the node was started
 }
 
-// Up creates a cluster with the given number of nodes, or starts the missing nodes of an existing cluster. If the
-// number is 0, an existing cluster keeps its size and a new one gets 3 nodes. Up returns all nodes, and the names of
-// the nodes that it started. A new cluster that fails to start is removed.
+// Up creates a cluster of count nodes, or starts the missing nodes of an existing cluster. If count is 0, an existing
+// cluster keeps its size and a new cluster gets 3 nodes. A new cluster that fails to start is removed.
+//
+// Up returns all nodes, and the names of the nodes that it started.
 func (c *Cluster) Up(ctx context.Context, count int) (nodes []*Node, began []string, err error) {
 	if err := checkPlatform(); err != nil {
 		return nil, nil, err
@@ -73,8 +74,8 @@ func (c *Cluster) Up(ctx context.Context, count int) (nodes []*Node, began []str
 	return nodes, began, err
 }
 
-// createDir creates the directory of a new cluster. If a previous cluster's directory was deleted while its nodes were
-// running, createDir first kills those nodes.
+// createDir creates the directory of a new cluster. It first kills any nodes left over from an earlier cluster whose
+// directory was deleted.
 func (c *Cluster) createDir(ctx context.Context) (*clusterFile, error) {
 	if err := stopAll(ctx, c.dir, kill); err != nil {
 		return nil, err
@@ -83,7 +84,7 @@ func (c *Cluster) createDir(ctx context.Context) (*clusterFile, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	// The directory must be empty, except for the temporary file cluster.json.new, which a crash may have left behind.
+	// Refuse a directory that is not empty. Ignore cluster.json.new, a temporary file that a crash can leave behind.
 	if len(entries) > 0 && entries[0].Name() != "cluster.json.new" {
 		return nil, fmt.Errorf("cannot create the cluster in %s because the directory contains other files: move those "+
 			"files elsewhere", c.dir)
@@ -203,8 +204,8 @@ func (e *endedError) Error() string {
 	return fmt.Sprintf("%s exited during startup. Its output was:\n%s", e.node.Name, e.output)
 }
 
-// awaitJoined waits until the running nodes have discovered each other. If enough are running to form a quorum, it also
-// waits for a leader. A partitioned node cannot join, so it only has to answer requests.
+// awaitJoined waits until the running nodes have discovered each other. If they form a quorum, it also waits for a
+// leader. A partitioned node (Node.Cut) cannot join, so that node only has to answer requests.
 func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, new []*startedNode) error {
 	var run, joined []*Node
 	for _, n := range nodes {
@@ -245,7 +246,8 @@ func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, new []*started
 	return nil
 }
 
-// notJoinedReason returns the reason why a node has not fully joined the others yet, or "".
+// notJoinedReason explains why the client's node has not joined the other nodes yet. It returns "" once the node has
+// joined.
 func (c *Cluster) notJoinedReason(ctx context.Context, client *api.Client, others []*Node, leads bool) string {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

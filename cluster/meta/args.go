@@ -7,17 +7,17 @@ package meta
 type Args struct {
 	// Module is the name of the package variable that holds the module.
 	Module string `json:"module"`
-	// These fields are used by an update. The After field is the previous version's metadata, and the Delete field
-	// lists the depots and PStates to delete. See engine.Launch.
+	// After and Delete are set for an update (see engine.Launch). After holds the previous version's metadata. Delete
+	// lists the depots and PStates to delete.
 	After  []byte   `json:"after,omitempty"`
 	Delete []string `json:"delete,omitempty"`
-	// Restore is an instance number, set by the Restore action. The workers of that instance load their data from a
-	// backup. Other instances that inherit these Args ignore it.
+	// Restore is the number of the instance whose workers load their data from a backup. Later instances that inherit
+	// these Args ignore the field. The Restore action sets it.
 	Restore uint64 `json:"restore,omitempty"`
 }
 
-// SavedMetadata is a copy of a module's metadata that a starting worker stores with the conductors. An update normally
-// gets the metadata from the workers, and uses this copy if they can no longer run.
+// SavedMetadata is a fallback copy of a module's metadata. A worker stores it with the conductors at startup. An update
+// uses it if the old workers cannot run and so cannot provide the metadata.
 type SavedMetadata struct {
 	Instance uint64 `json:"instance"`
 	Metadata []byte `json:"kept"`

@@ -8,19 +8,19 @@ import (
 	"time"
 )
 
-// Format is the base version of the encoding of commands and states, and is the same on all nodes of a cluster.
-// Commands and states that use newer features have the higher versions below. A release must read all older versions,
-// and rejects newer ones.
+// Format is the base version number of the encoding of Command and State. It is the same on all nodes of a cluster. A
+// value that uses a newer feature gets one of the higher numbers below. A release must read all older versions, and
+// rejects newer ones.
 const Format = 1
 
 // withTokens is the format version of a state that contains access tokens. The separate version makes earlier releases
 // reject the state instead of silently dropping the tokens.
 const withTokens = Format + 1
 
-// withReplicas is the format of states with replicated modules.
+// withReplicas is the format version of a state that contains replicated modules.
 const withReplicas = Format + 2
 
-// withDeployments is the format of commands and states with settings or binaries.
+// withDeployments is the format version of a command or state that contains module settings or binaries.
 const withDeployments = Format + 3
 
 type storedCommand struct {

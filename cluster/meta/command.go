@@ -21,8 +21,8 @@ type Command struct {
 
 // Action is the state change that a Command requests. The actions map lists all implementations.
 type Action interface {
-	// apply modifies d and returns the number of the instance that it created, if any. On error, the draft is
-	// discarded.
+	// apply makes the change in the draft. If it creates a module instance, it returns the instance's number. On error,
+	// the draft is discarded.
 	apply(d *draft) (instance uint64, err error)
 }
 
@@ -82,7 +82,7 @@ func (s *State) Applied(id string) bool {
 	return id != "" && slices.ContainsFunc(s.Done, func(d Done) bool { return d.ID == id })
 }
 
-// Hash returns the SHA-256 that identifies a source, in hexadecimal.
+// Hash returns the SHA-256 of a module's source code, in hexadecimal. The hash identifies the source.
 func Hash(source []byte) string {
 	sum := sha256.Sum256(source)
 	return hex.EncodeToString(sum[:])
@@ -101,12 +101,12 @@ func (f *Found) apply(d *draft) (uint64, error) {
 	return 0, nil
 }
 
-// When a cluster is recovered from one surviving conductor, its state version and last instance number jump ahead by
-// these amounts. This avoids reusing values that the lost conductors assigned without the survivor's knowledge.
+// A Recovery adds these amounts to the state's version and to the last instance number. The lost conductors may have
+// assigned numbers that the surviving conductor never saw, and those must not be reused.
 const skippedVersions, skippedInstances = 1_000_000, 1000
 
-// Recovery is the Action that restores a cluster from the state of one node after its quorum is lost. It is applied
-// offline and is never in the Raft log.
+// Recovery is the Action that restores a cluster that has lost its quorum, using the state of one node. The action is
+// applied offline and never appears in the Raft log.
 type Recovery struct{ Node string }
 
 func (r Recovery) apply(d *draft) (uint64, error) {

@@ -92,8 +92,8 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 	return nil
 }
 
-// The number method gives a new instance its instance number, and assigns its task threads to workers. Each
-// Assignment.Epoch is higher than any in the previous instance.
+// number() gives a new instance its instance number, and assigns its task threads to workers. The assignments get an
+// epoch that is higher than any in the previous instance.
 func (d *draft) number(i *Instance) {
 	d.Last++
 	i.Number = d.Last
@@ -156,8 +156,8 @@ type Update struct {
 	Source []byte          `json:"source"`
 	Args   json.RawMessage `json:"args,omitempty"`
 	Needs  []string        `json:"needs,omitempty"`
-	// Back holds the worker arguments for a rollback, which restarts the previous version if the new workers cannot
-	// run. If Back is empty, the update cannot be rolled back once the old workers have stopped.
+	// Back holds the worker arguments for a rollback. A rollback restarts the previous version if the new workers
+	// cannot run. If Back is empty, no rollback is possible once the old workers have stopped.
 	Back json.RawMessage `json:"back,omitempty"`
 	Deployment
 }
@@ -253,8 +253,8 @@ func (s *Scale) apply(d *draft) (uint64, error) {
 	return next.Number, nil
 }
 
-// successor returns a copy of a running module's instance, which the caller modifies and appends as the next instance.
-// If allowStuck is true, successor also accepts a module whose update or scaling is stuck (see Module.Stuck).
+// successor returns a running module and a copy of its current instance. The caller turns the copy into the next
+// instance. If allowStuck is true, a stuck module is also accepted (see Module.Stuck).
 func (d *draft) successor(module string, allowStuck bool) (*Module, *Instance, error) {
 	m, err := d.edit(module)
 	switch {
@@ -271,8 +271,9 @@ func (d *draft) successor(module string, allowStuck bool) (*Module, *Instance, e
 	return m, m.Now().clone(), nil
 }
 
-// Stuck detects an update or scaling that can neither finish nor go back, because the old workers have stopped
-// permanently and a new worker has failed. It returns that worker, or nil if the module is not stuck.
+// Stuck returns the failed worker of a stuck update or scaling, or nil if the module is not stuck. An operation is
+// stuck if a new worker fails after the old workers have stopped permanently. Such an operation can neither finish nor
+// roll back.
 func (m *Module) Stuck() *Worker {
 	if m == nil || m.State != Updating && m.State != Scaling || len(m.Instances) != 1 || m.Now().Leaving {
 		return nil
@@ -286,8 +287,8 @@ func (m *Module) Stuck() *Worker {
 	return nil
 }
 
-// Served reports whether any worker of a partially started instance has ever served requests. All threads start with
-// the same Assignment.Epoch, and serving increments it, so unequal epochs show that a worker has served.
+// Served reports whether any worker of a partially started instance has ever served requests. All epochs start out
+// equal, and a worker's epochs increase when it serves. Unequal epochs therefore mean that a worker has served.
 func (i *Instance) Served() bool {
 	return slices.ContainsFunc(i.Assignments, func(g Assignment) bool { return g.Epoch != i.Assignments[0].Epoch })
 }

@@ -19,7 +19,7 @@ const (
 // through the Raft log, because the faults may prevent Raft from committing.
 type Impairment struct {
 	Disk Disk `json:"disk,omitempty"`
-	// CutFrom lists the running nodes that this node cannot reach, or that cannot reach it, in sorted order.
+	// CutFrom lists, in sorted order, the running nodes whose link to this node is broken in either direction.
 	CutFrom []string `json:"cut_from,omitempty"`
 }
 
@@ -32,12 +32,10 @@ type Impairments map[string]Impairment
 // Cut reports whether the link between two nodes is cut.
 func (all Impairments) Cut(a, b string) bool { return slices.Contains(all[a].CutFrom, b) }
 
-// Relieves reports whether moving a leader between two nodes would help it avoid an impairment. The first argument is
-// the destination, and the second is the leader's current node.
+// Relieves reports whether a leader would escape an impairment by moving from the node "from" to the node "to".
 //
-// A move helps if the current node's disk has stalled, or if the destination has fewer cut network links. In both
-// cases, the destination must have a healthy disk and be reachable from the current node. Thus no leader moves if all
-// nodes share one stalled disk.
+// The destination must have a healthy disk and be reachable, so no leader moves if all nodes share one stalled disk.
+// The move then helps if the current node's disk has stalled, or if the destination has fewer cut links.
 func (all Impairments) Relieves(to, from string) bool {
 	return all[to].Disk == "" && !all.Cut(from, to) &&
 		(all[from].Disk == DiskStalled || len(all[to].CutFrom) < len(all[from].CutFrom))
@@ -86,9 +84,8 @@ func (s *State) WithImpairments(all Impairments) *State {
 	return &next
 }
 
-// The functions below create Reports on behalf of an impaired node, which may be unable to report on its own workers.
-// The lead conductor submits them. Using ordinary Reports ensures that conductors of earlier releases can apply them
-// too.
+// An impaired node may be unable to report on its own workers. The functions below create Reports on its behalf, and
+// the lead conductor submits them. They are ordinary Reports, so conductors of earlier releases can apply them too.
 
 // reportFor returns a Report that puts a worker or replica process into the given state.
 func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState, why string) *Report {
@@ -98,9 +95,10 @@ func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState
 	}
 }
 
-// Stragglers finds the replicas of an old instance that are still running although a quorum of every replica group has
-// exited. They can no longer commit writes, so the new instance need not wait for them. The results are Reports that
-// mark them as Lost, and the names of their nodes.
+// Stragglers returns Reports that mark the module's stragglers as Lost, and the names of the stragglers' nodes.
+//
+// A straggler is a replica of the leaving instance that still runs after a quorum of every replica group has exited. It
+// cannot commit writes, so the new instance need not wait for it.
 func (m *Module) Stragglers() (reports []*Report, nodes []string) {
 	i := m.Now()
 	if i == nil || !i.Leaving {
@@ -121,8 +119,9 @@ func (m *Module) Stragglers() (reports []*Report, nodes []string) {
 }
 
 // Obstructed checks whether a disk or network fault blocks the module's launch or scaling. If so, it returns a Report
-// that makes the operation fail; otherwise it returns nil. The relevant nodes are those of the new workers and, for a
-// scaling, those of the old workers whose data is copied.
+// that makes the operation fail. Otherwise it returns nil.
+//
+// It checks the nodes of the new workers. A scaling copies data from the old workers, so their nodes are checked too.
 func (m *Module) Obstructed(all Impairments) *Report {
 	var created *Instance
 	var needed []string

@@ -79,7 +79,7 @@ func TestObstructedScalingLeavesModuleUnchanged(t *testing.T) {
 		all  Impairments
 		want string
 	}{
-		{Impairments{"a": stalled}, "the disk of a has stalled"}, // "a" has the leader that is copied from
+		{Impairments{"a": stalled}, "the disk of a has stalled"}, // the data is copied from the leader on "a"
 		{Impairments{"e": stalled}, "worker 0 on e: stopped while data was being copied (the disk of e has stalled)"},
 		{Impairments{"a": cut("c"), "c": cut("a")}, "the link between a and c is cut"},
 		{Impairments{"c": cut("e"), "e": cut("c")}, "the link between c and e is cut"},

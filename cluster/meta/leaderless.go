@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// Observed returns a best-effort view of the cluster for use while there is no leader to commit changes. The view is a
-// copy of s with the given uncommitted reports applied, and with the workers on the given nodes marked as Lost. Its
-// Version is unchanged, and no deployment advances. The second result lists the reports that had an effect.
+// Observed returns a best-effort view of the cluster while there is no leader to commit changes. It copies s, marks the
+// workers of the lost nodes as Lost, and applies the uncommitted reports. The Version does not change, and no
+// deployment advances. The second result lists the reports that had an effect.
 func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 	next := *s
 	next.Modules = maps.Clone(s.Modules)
@@ -62,12 +62,12 @@ func (i *Instance) observe(r *Report) bool {
 	return *x != before
 }
 
-// lifecycle lists the states of a worker process in chronological order. The state Lost has no position, because a lost
-// worker can return.
+// lifecycle lists the states of a worker process in chronological order. Lost is omitted, because a lost worker can
+// return.
 var lifecycle = []WorkerState{Starting, Prepared, Copied, Serving, Down, Ended}
 
-// precedes returns true if an uncommitted Report is older than the worker's committed state, and so must be ignored.
-// Nodes use uncommitted reports while there is no leader, and for a moment after one is elected.
+// precedes reports whether the uncommitted report r is older than the committed state w, and so must be ignored. Nodes
+// use uncommitted reports while there is no leader, and briefly after an election.
 func (r Report) precedes(w Worker) bool {
 	return r.Incarnation < w.Incarnation ||
 		r.Incarnation == w.Incarnation && slices.Index(lifecycle, r.State) < slices.Index(lifecycle, w.State)

@@ -18,10 +18,10 @@ type Binary struct {
 var ValidHash = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 
 // Deployment holds the binary and the settings of a launch or update. A command or state that uses these fields gets a
-// newer format version, so that conductors of earlier releases reject it instead of silently ignoring the fields.
+// newer format version. Earlier releases then reject it instead of silently ignoring the fields.
 type Deployment struct {
-	// Binary identifies the executable of a compiled module, whose stored source then contains only type declarations.
-	// It is nil for an interpreted module.
+	// Binary identifies the executable of a compiled module. It is nil for an interpreted module. The stored source of
+	// a compiled module contains only type declarations.
 	Binary *Binary `json:"binary,omitempty"`
 	// Settings holds the module's key-value settings. The map must not be modified. In an Update action, nil means that
 	// the current settings are kept.
@@ -64,9 +64,9 @@ func (s *State) Binaries() map[string]bool {
 	return hashes
 }
 
-// Placement applies to actions that start workers. It returns the module's name and a pointer to the action's list of
-// candidate nodes. The pointer is nil for an Update, whose workers stay on their nodes. For other kinds of action, both
-// results are zero.
+// Placement returns the module whose workers an action starts, and a pointer to the action's list of candidate nodes.
+// The pointer is nil for an Update, whose workers stay on their nodes. If the action starts no workers, both results
+// are zero.
 func Placement(a Action) (module string, nodes *[]string) {
 	if p, ok := a.(interface{ placement() (string, *[]string) }); ok {
 		return p.placement()

@@ -19,13 +19,13 @@ type Operation struct {
 	Failed string     `json:"failed,omitempty"` // the reason, if the operation failed
 	// SameSource is set if the operation is an update that did not change the module's source code.
 	SameSource bool `json:"same_source,omitempty"`
-	// Completed applies to operations that add replicas. It is set once the new replicas have joined their groups, and
-	// the Ended field is then updated to that time.
+	// Completed is set once the replicas that the operation requested have joined their groups. The Ended field is
+	// updated at the same time.
 	Completed bool `json:"completed,omitempty"`
 }
 
-// Requested reports whether the operation has requested new replicas that have not joined their groups yet. The Ended
-// field cannot be used to tell, because it is set when the request is made, before the replicas have copied any data.
+// Requested reports whether the operation is still waiting for the new replicas that it requested. The Ended field does
+// not show this, because that field is set as soon as the request is made.
 func (o Operation) Requested() bool {
 	verbs := []string{"replace the ", "move replicas ", "rebuild "}
 	return !o.Completed && slices.ContainsFunc(verbs, func(verb string) bool { return strings.HasPrefix(o.What, verb) })

@@ -29,8 +29,8 @@ func (d *draft) loadOf(nodes []string, without string) load {
 	return l
 }
 
-// pickNode chooses the node for a new process, and increments that node's load. It prefers the lowest value in the rank
-// map, then the lowest load, then the first name. It skips the nodes of the given replicas, and returns "" if no node
+// pickNode chooses the node for a new process, and increments that node's load. It skips the nodes that already have a
+// replica of the group. It prefers the lowest rank, then the lowest load, then the first name. It returns "" if no node
 // is left.
 func (l load) pickNode(rank map[string]int, group []Replica) (best string) {
 	for n := range l {
@@ -68,9 +68,9 @@ func (l load) assign(i *Instance, workers int) {
 	}
 }
 
-// Launching or scaling with replication uses separate action types, to keep clusters with mixed releases consistent.
-// Given a plain Launch with a replication factor above 1, an old conductor would reject it while a new one applied it,
-// and their states would diverge. Given an unknown action type, the old conductor safely stops.
+// Launching and scaling with replication have their own action types, for the sake of clusters with mixed releases. An
+// old conductor stops safely at an unknown action type. If a plain Launch could request replicas, old conductors would
+// reject it and new conductors would apply it, so their states would diverge.
 
 // LaunchReplicated is a Launch that accepts a replication factor above 1.
 type LaunchReplicated struct{ Launch }
@@ -125,8 +125,8 @@ func (x *Replace) apply(d *draft) (uint64, error) {
 // takes the same position in the group, because the position determines which replica is the preferred leader.
 func (d *draft) replace(i *Instance, worker, at int, node string) {
 	group := i.Replicas[worker]
-	// Replica IDs must never be reused, even if a cluster recovery loses recent changes. Draw them from the instance
-	// counter d.Last, which a recovery advances past any lost values.
+	// Take the new replica's ID from the instance counter, d.Last. IDs must never be reused, and a cluster recovery
+	// advances this counter past any values that were lost.
 	d.Last = max(d.Last, Generation(group)) + 1
 	group[at].Leaving = true
 	i.Replicas[worker] = slices.Insert(group, at, Replica{

@@ -22,8 +22,9 @@ type Rebuild struct {
 	Nodes  []string `json:"nodes"` // the nodes available for replicas
 }
 
-// Survivor returns the replica from which to rebuild a worker that has lost its quorum: the last leader if it is
-// running, otherwise any running voter, otherwise nil. The second result is false if the worker needs no rebuild.
+// Survivor returns the replica from which to rebuild a worker that has lost its quorum. It chooses a running voter,
+// preferably the last leader, and returns nil if there is none. The second result reports whether the worker needs a
+// rebuild.
 func (i *Instance) Survivor(worker int) (survivor *Replica, needed bool) {
 	if !i.Replicated() || i.Leader(worker) != nil || i.Voters(worker, Starting, Serving) >= i.Quorum() {
 		return nil, false

@@ -27,8 +27,7 @@ type Replica struct {
 	// Leaving marks the old replica until it is removed.
 	Joining bool `json:"joining,omitempty"`
 	Leaving bool `json:"leaving,omitempty"`
-	// Reset is set on the replica from which its group is being rebuilt (see Rebuild), until the group is complete
-	// again.
+	// Reset is set on the surviving replica of a Rebuild. It is cleared when the group is complete again.
 	Reset Reset `json:"reset,omitzero"`
 }
 
@@ -37,8 +36,8 @@ type Leadership struct {
 	Term uint64 `json:"term"`
 	// State is the state of the worker that this replica runs while it is the leader.
 	State WorkerState `json:"state"`
-	// Settled is the membership version (see Generation) that the Raft group has fully applied, or 0 while a membership
-	// change is in progress.
+	// Settled is the membership version that the Raft group has fully applied (see Generation). It is 0 during a
+	// membership change.
 	Settled uint64 `json:"settled,omitempty"`
 }
 
@@ -49,8 +48,8 @@ type Health struct {
 	Reason  string `json:"reason,omitempty"`
 }
 
-// DataDamaged is the prefix of Worker.Reason when an unreplicated worker has found that its data is damaged. It does
-// not imply that the worker has stopped.
+// DataDamaged is the prefix of Worker.Reason when an unreplicated worker has found damaged data. The worker may still
+// be running.
 const DataDamaged = "its data is damaged"
 
 // NoUndamagedCopy is the advice shown when every copy of a running worker's data is damaged.
@@ -64,8 +63,8 @@ const DivergedFile = "DIVERGED"
 // FirstReplica is the ID of the replica that bootstraps its group.
 const FirstReplica = 1
 
-// LeaderIncarnation computes Worker.Incarnation for a replicated worker from its instance number and Raft term, so that
-// each new leader has a higher value.
+// LeaderIncarnation computes the Worker.Incarnation of a replicated worker. It combines the instance number and the
+// Raft term, so each new leader gets a higher value.
 func LeaderIncarnation(instance, term uint64) uint64 { return instance<<32 | term }
 
 // Generation returns the version number of a replica group's desired membership. The highest replica ID serves as the
@@ -174,8 +173,8 @@ func (i *Instance) derive(worker int) {
 	}
 }
 
-// restart resets the states of the instance's workers and replicas, without moving them to other nodes. It prepares an
-// instance that reuses its predecessor's data, as in an update.
+// restart resets the states of the instance's workers and replicas, and keeps them on their nodes. It is called on a
+// new instance that reuses the previous instance's data, as in an update.
 func (i *Instance) restart() {
 	for n, w := range i.Workers {
 		i.Workers[n] = Worker{Node: w.Node, State: Starting}

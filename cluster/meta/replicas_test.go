@@ -138,7 +138,7 @@ func TestWorkerFollowsLatestLeader(t *testing.T) {
 	c.do(&Gone{Node: "c"})
 	c.expect(Running, Down)
 	c.refuses(&Update{Module: "m", Source: []byte("y")}, "a majority of the replicas of worker 0")
-	// Earlier releases send no replica ID.
+	// Check that a report without a replica ID, as earlier releases send it, is refused.
 	c.refuses(&Report{Module: "m", Instance: 1, State: Serving}, "has no replica 0")
 }
 
@@ -198,8 +198,8 @@ func TestReplaceReplicas(t *testing.T) {
 	c.do(damaged)
 	c.do(damaged)
 	c.expectGroup("d4+ a1- b2 c5+ c3-")
-	// Report the replacement (replica 5) as damaged too. It must not be replaced in turn: it never had any data, so
-	// that would not help.
+	// Report the replacement (replica 5) as damaged too. It never had any data, so replacing it would not help. The
+	// group must stay the same.
 	damaged.Replica = 5
 	c.do(damaged)
 
@@ -234,8 +234,8 @@ func TestObservedReplicas(t *testing.T) {
 	c := running(t)
 	moved, leader := report(1, 3, Serving), report(1, 2, Serving)
 	moved.Incarnation, moved.Address, leader.Leads = 2, "elsewhere", Leadership{Term: 3, State: Serving}
-	// In the committed state, replica 1 is the leader in term 2. An uncommitted report says that it is a follower. The
-	// report must be ignored if it predates that term (Led is 0), and applied if it follows it (Led is 2).
+	// Replica 1 is the committed leader of term 2, but now reports that it is a follower. With Led = 0, the report is
+	// older than that term and must be ignored. With Led = 2, the report is newer and must be applied.
 	follows := report(1, 1, Serving)
 	for led, want := range map[uint64]WorkerState{0: Serving, 2: Starting} {
 		follows.Led = led
@@ -250,8 +250,8 @@ func TestObservedReplicas(t *testing.T) {
 	}
 }
 
-// TestStateWithReplicasHasItsOwnFormat checks that a state with replicas uses a format that earlier releases refuse,
-// because they would drop the replicas.
+// TestStateWithReplicasHasItsOwnFormat checks that a state with replicas gets format version 3. Earlier releases then
+// refuse the state instead of silently dropping the replicas.
 func TestStateWithReplicasHasItsOwnFormat(t *testing.T) {
 	b, err := running(t).s.Encode()
 	if err != nil || !bytes.HasPrefix(b, []byte(`{"format":3,`)) {

@@ -28,8 +28,8 @@ type Report struct {
 	Replica uint64     `json:"replica,omitempty"`
 	Leads   Leadership `json:"leads,omitzero"`
 	Damaged bool       `json:"damaged,omitempty"`
-	// Led is the last Raft term in which this process was the leader. It shows whether a follower's report was made
-	// before or after a given term as leader.
+	// Led is the last Raft term in which this process was the leader. It shows whether a follower's report is older or
+	// newer than a committed Leadership of the same process.
 	Led uint64 `json:"led,omitempty"`
 }
 
@@ -79,8 +79,7 @@ func (r *Report) outdated() error {
 }
 
 func (r *Report) stoppedWhileCopying(node string) string {
-	// The message below advises retrying the operation. Omit that advice if the data is damaged, because a retry would
-	// fail in the same way.
+	// If the data is damaged, do not advise a retry, which would fail in the same way.
 	if strings.Contains(r.Reason, DataDamaged) {
 		return describeWorker(r.Worker, node) + ": " + r.Reason
 	}
@@ -94,8 +93,8 @@ func (r *Report) refusesUpdate(m *Module, i *Instance) bool {
 	return r.State == Down && r.Refuses && m.State == Updating && i == m.Now() && !i.Leaving && m.Before != nil
 }
 
-// noteServing increments Assignment.Epoch for a worker's threads if a new process has started to serve them. The last
-// argument is the worker's previous state.
+// noteServing increments the epochs of a worker's threads if the worker has just started to serve. The before argument
+// is the worker's previous state.
 func (i *Instance) noteServing(worker int, before Worker) {
 	if w := i.Workers[worker]; w.State != Serving || before.State == Serving && w.Incarnation == before.Incarnation {
 		return
@@ -114,9 +113,8 @@ func describeWorker(worker int, node string) string {
 
 var blame = regexp.MustCompile(`\bworker (\d+) on ([-.\w]+)(:| ended)`)
 
-// Blamed parses the failure message of an operation, and returns the worker and node that it names. Callers use them to
-// find the worker's log after the failed instance has been removed. The last result is false if the message names no
-// worker.
+// Blamed returns the worker and node that an operation's failure message names. The last result is false if the message
+// names no worker. Callers use Blamed to find the worker's log after the failed instance has been removed.
 func Blamed(why string) (worker int, node string, ok bool) {
 	m := blame.FindStringSubmatch(why)
 	if m == nil {
@@ -144,9 +142,8 @@ func (d *draft) rollBack(m *Module, i *Instance, why string) {
 	m.Reason = "the update failed and was rolled back: " + why
 }
 
-// failInstance is called when a worker of the given instance has failed. If the launch, update or scaling that created
-// the instance can still be abandoned, failInstance marks that operation as failed and discards the instance. Otherwise
-// it does nothing.
+// failInstance handles the failure of a worker of instance i. It discards the instance and marks the launch, update or
+// scaling as failed. It does nothing if it is too late to abandon the operation.
 func (d *draft) failInstance(m *Module, i *Instance, why string) {
 	switch {
 	case m.State == Launching:

@@ -5,16 +5,16 @@ import (
 	"strconv"
 )
 
-// Restore is the Action that launches a module from a backup. The new workers wait for the client to send them the
-// data. Unlike a plain Launch, it accepts a replication factor above 1.
+// Restore is the Action that launches a module from a backup. Unlike a plain Launch, it accepts a replication factor
+// above 1.
 //
-// The action sets Args.Restore to the number of the new instance, which tells that instance's workers to wait. Later
-// instances may inherit the Args, but ignore the field because their number differs.
+// The action sets Args.Restore to the number of the new instance. That instance's workers then wait for the client to
+// send the data. Later instances may inherit the Args, but ignore the field because their number differs.
 type Restore struct {
 	Launch
 	// Instance is the number of the instance that was backed up, possibly in another cluster. After the restore, this
-	// cluster assigns only higher instance numbers. Module IDs and worker incarnations are derived from instance
-	// numbers, and new ones must not collide with those in the restored data.
+	// cluster assigns only higher numbers. Module IDs and worker incarnations are derived from instance numbers, so
+	// they cannot collide with those in the restored data.
 	Instance uint64   `json:"instance"`
 	Options  []Option `json:"options,omitempty"`
 	// From is the ID of the cluster that was backed up. It is empty for a backup of an earlier release.

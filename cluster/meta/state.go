@@ -15,8 +15,8 @@ type State struct {
 	Cluster string `json:"cluster"`
 	// Version increases with every change.
 	Version uint64 `json:"version"`
-	// Last is the highest instance number assigned so far. Numbers are never reused. An instance that is missing from
-	// this state is therefore either newer than the state (its number exceeds Last) or permanently removed.
+	// Last is the highest instance number assigned so far. Numbers are never reused. If an instance is missing from
+	// this state and its number is at most Last, it has been removed permanently.
 	Last    uint64             `json:"last_instance"`
 	Modules map[string]*Module `json:"modules"`
 	Log     []Operation        `json:"log"`
@@ -25,7 +25,7 @@ type State struct {
 	// Done lists the most recently applied commands, to deduplicate retries.
 	Done []Done `json:"done,omitempty"`
 
-	sources map[string][]byte // keyed by hash
+	sources map[string][]byte // the modules' source code, keyed by hash
 }
 
 // Module is the metadata of a deployed module, or of one whose launch has failed.
@@ -61,8 +61,8 @@ const (
 // Instance is one deployment of a module. Each launch, update and scaling creates a new one.
 type Instance struct {
 	Number uint64 `json:"number"`
-	// Store is the number of the instance that created the data that this instance uses. A launch or scaling creates
-	// new data, so Store equals Number. An update reuses the data, and keeps its predecessor's Store.
+	// Store identifies this instance's data by the number of the instance that created the data. After a launch or
+	// scaling, Store equals Number. An update reuses the data, so it keeps the previous Store.
 	Store uint64 `json:"store"`
 	// StoreID identifies the launch or scaling that created the instance's data. It is empty if an earlier release
 	// created the data.
@@ -116,13 +116,14 @@ const (
 
 // Assignment records which worker runs a thread.
 type Assignment struct {
-	// Worker is the worker's number.
+	// Worker is an index into Instance.Workers.
 	Worker int `json:"leader"`
 	// Epoch increases whenever another process takes over the thread, including a process of a new instance.
 	Epoch uint64 `json:"epoch"`
 }
 
-// ModuleMetadata is the engine's description of a module's stored data: the numbers and schemas of its objects.
+// ModuleMetadata is the engine's description of a module's stored data, such as the numeric IDs and schemas of its
+// PStates.
 type ModuleMetadata struct {
 	Version uint64 `json:"version"`
 	Bytes   []byte `json:"bytes,omitempty"`
@@ -146,7 +147,7 @@ type Answer struct {
 
 const longestDone = 500
 
-// Source returns the source with the given hash, or nil if no instance refers to it.
+// Source returns the module source code with the given hash, or nil if no instance uses that code.
 func (s *State) Source(hash string) []byte { return s.sources[hash] }
 
 // Module returns a module, or ErrNotFound with a suggestion for a similar name.
@@ -221,7 +222,7 @@ func (d *draft) edit(name string) (*Module, error) {
 	return &c, nil
 }
 
-// keepSource stores a source and returns its hash.
+// keepSource stores a module's source code and returns its hash.
 func (d *draft) keepSource(source []byte) string {
 	hash := Hash(source)
 	if d.sources[hash] == nil {
@@ -248,8 +249,8 @@ func (d *draft) dropSources() {
 	}
 }
 
-// Hosts returns a map with an entry for each node that has workers. The value is true if at least one of the node's
-// workers is not marked Lost.
+// Hosts returns a map with an entry for each node that has workers. The value is false if all of the node's workers are
+// Lost.
 func (s *State) Hosts() map[string]bool {
 	hosts := map[string]bool{}
 	for _, m := range s.Modules {

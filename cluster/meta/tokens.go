@@ -38,8 +38,8 @@ type Token struct {
 	Name string `json:"name,omitempty"`
 	Role Role   `json:"role"`
 	By   string `json:"by"`
-	// The Made field is the creation time and the Until field is the expiry time, both by the lead conductor's clock. A
-	// token with no expiry time is valid until it is revoked.
+	// Made is the token's creation time, and Until is its expiry time. Both come from the lead conductor's clock. If
+	// Until is nil, the token is valid until it is revoked.
 	Made  time.Time  `json:"made"`
 	Until *time.Time `json:"until,omitempty"`
 }

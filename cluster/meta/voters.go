@@ -36,8 +36,8 @@ type Progress struct {
 	Leads  bool `json:"leads"`
 	// Members is the number of voters.
 	Members int `json:"members"`
-	// Entries is the conductor's last log index, Applied is its last applied index, and Version is the version of its
-	// state.
+	// Entries is the index of the conductor's last log entry. Applied is the index of the last applied entry. Version
+	// is the conductor's State.Version.
 	Entries uint64 `json:"entries"`
 	Applied uint64 `json:"applied"`
 	Version uint64 `json:"version"`

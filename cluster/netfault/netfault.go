@@ -27,12 +27,12 @@ const Variable = "RAMAWORKSHOP_CUT"
 // MaxDelay is the longest time that a process takes to notice that a simulated partition has begun or ended.
 const MaxDelay = 200 * time.Millisecond
 
-// Outgoing calls identify their origin in the user agent, as "ramaworkshop-node/CLUSTER/NODE". This constant is the
-// prefix. gRPC appends its own user agent.
+// agent is the prefix of the user agent "ramaworkshop-node/CLUSTER/NODE", which identifies the origin of a call. gRPC
+// appends its own user agent.
 const agent = "ramaworkshop-node/"
 
-// cluster returns an ID for this process's local cluster. It distinguishes callers from another cluster on the same
-// machine, whose nodes may have the same names.
+// cluster returns an ID for this process's local cluster. The ID is needed because two clusters on one machine may use
+// the same node names.
 func (s *Side) cluster() string { return strconv.FormatUint(xxhash.Sum64String(s.folder), 36) }
 
 // Side tracks which nodes this process is partitioned from. A nil *Side is never partitioned.
@@ -157,9 +157,9 @@ func (s *Side) enter(ctx context.Context, call *tap.Info) (context.Context, erro
 	return ctx, nil
 }
 
-// Admit checks an incoming call, whose origin is given as a Side.Agent string. It returns an error if a partition
-// separates the caller from this node. Otherwise it returns a child of ctx that is canceled if such a partition begins
-// later.
+// Admit checks an incoming call. The who argument is the caller's Side.Agent string. Admit returns an error if a
+// partition separates the caller from this node. Otherwise it returns a child of ctx, which is canceled if such a
+// partition begins later.
 func (s *Side) Admit(ctx context.Context, who string) (context.Context, error) {
 	who, isNode := strings.CutPrefix(who, agent)
 	cluster, from, _ := strings.Cut(who, "/")

@@ -20,8 +20,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
-// unusedBinaryAge is how long an unreferenced binary is kept after its upload. The delay is needed because a binary is
-// uploaded before the deployment that refers to it is recorded.
+// unusedBinaryAge is how long an unreferenced binary is kept after its upload. Every binary starts out unreferenced,
+// because the upload comes before the deployment.
 const unusedBinaryAge = 15 * time.Minute
 
 func (f *dataDir) binaries() binaries.Store {
@@ -32,8 +32,8 @@ func (f *dataDir) binaries() binaries.Store {
 	return s
 }
 
-// checkBinary returns an error if a caller may not store or run a binary on this node. It does not check whether the
-// binary is compatible with api.Protocol, because that is known only after the binary has been run.
+// checkBinary returns an error unless the caller may store and run the binary on this node. It assumes that the
+// binary's protocol is compatible, because only running the binary reveals the protocol.
 func (n *Node) checkBinary(ctx context.Context, q *api.BinaryQuery) error {
 	if err := n.authorize(ctx, q.Proof); err != nil {
 		return err
@@ -82,9 +82,10 @@ func (n *Node) openBinary(b meta.Binary) (*os.File, error) {
 	return os.Open(n.data.binaries().Path(b))
 }
 
-// Ship implements api.Service by uploading a binary to another node. It requires the same authorization as Download.
-// Otherwise, in a cluster without certificates, any local user could obtain the binary by starting a node and having
-// the binary shipped there.
+// Ship implements api.Service by uploading a binary to another node.
+//
+// It requires the same authorization as Download. In a cluster without certificates, any local user can start a node,
+// and could otherwise have the binary shipped there.
 func (n *Node) Ship(ctx context.Context, q *api.Shipment) (api.Empty, error) {
 	if err := n.authorize(ctx, q.Proof); err != nil {
 		if q.Proof == "" {
@@ -131,8 +132,8 @@ func (n *Node) Inspect(ctx context.Context, q *api.Inspection) (*api.Inspected, 
 	return &api.Inspected{Output: output, Response: line}, nil
 }
 
-// nativeCommand returns the supervisor.Want.Command for a compiled module: a function that fetches the module's binary
-// and returns the worker's command line. For an interpreted module, nativeCommand returns nil.
+// nativeCommand returns a function for supervisor.Want.Command, or nil for an interpreted module. The function fetches
+// the compiled module's binary and returns the worker's command line.
 func (n *Node) nativeCommand(d meta.Deployment) func(context.Context) ([]string, error) {
 	if d.Binary == nil {
 		return nil

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// bootstrap bootstraps a cluster once enough conductors are running and none belongs to a cluster. The conductor whose
-// name sorts first does this, after the others have promised to join its cluster (see Vouch).
+// bootstrap creates a cluster once enough conductors are running and none belongs to a cluster. Only the conductor
+// whose name sorts first creates it. That conductor first asks the others for a promise to join (see Vouch).
 func (t *maintainer) bootstrap(ctx context.Context, c *conductor.Conductor) {
 	if t.data.identity().Cluster != "" {
 		return

@@ -23,11 +23,11 @@ import (
 // reject calls from another cluster, which can occur when an address is reused.
 const callerHeader = "ramaworkshop-caller"
 
-// epochHeader carries the caller's identity.Epoch, which changes when the cluster is recovered. It keeps a node that
-// has missed a recovery from mixing its Raft log with the recovered log.
+// epochHeader carries the caller's identity.Epoch, which changes when the cluster is recovered. The receiver rejects
+// calls from another epoch, so that Raft logs from before and after a recovery never mix.
 const epochHeader = "ramaworkshop-epoch"
 
-// calleeHeader is the ID of the node that a Raft stream is meant for.
+// calleeHeader carries the ID of the node that a Raft stream is meant for.
 const calleeHeader = "ramaworkshop-callee"
 
 var errIsolated = status.Error(codes.Unavailable, "the node is partitioned")

@@ -4,6 +4,6 @@ package node
 
 import "io/fs"
 
-// changeTime is the time of a file's last modification. detectCopy uses it to recognize a copied data directory, which
-// on this platform works only if the copy did not preserve modification times.
+// changeTime returns a file's modification time, in nanoseconds. detectCopy uses it to recognize a copied data
+// directory. On this platform, a copy that preserves modification times goes undetected.
 func changeTime(st fs.FileInfo) int64 { return st.ModTime().UnixNano() }

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// clock is the time source for token expiry. If the system clock jumps, clock keeps following monotonic time, and
-// adopts the new system time only after the difference has persisted for a while.
+// clock is the time source for token expiry. It follows the system clock, but ignores a large jump until the jump has
+// lasted for clockSettleTime. Meanwhile it follows monotonic time.
 type clock struct {
 	began time.Time
 
@@ -33,7 +33,7 @@ func (c *clock) now() time.Time {
 	return c.at(now.Round(0), now.Sub(c.began)) // Round(0) strips the monotonic reading
 }
 
-// at returns the clock's time, given the system time and the node's uptime.
+// at returns the clock's time, given the system time (wall) and the node's uptime (ran).
 func (c *clock) at(wall time.Time, ran time.Duration) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -17,7 +17,7 @@ func TestClock(t *testing.T) {
 	}{
 		{time.Minute, 0, 0}, {2 * time.Minute, 3 * time.Second, 3 * time.Second}, // a small correction, as from NTP
 		{3 * time.Minute, 1000 * time.Hour, 3 * time.Second}, {12 * time.Minute, 1000 * time.Hour, 3 * time.Second},
-		{13 * time.Minute, 0, 0}, // the system clock is set right before its jump is adopted
+		{13 * time.Minute, 0, 0}, // the system clock is corrected, so the jump is never adopted
 		{20 * time.Minute, -48 * time.Hour, 0}, {29 * time.Minute, -48 * time.Hour, 0},
 		{31 * time.Minute, -48 * time.Hour, -48 * time.Hour}, {32 * time.Minute, -48 * time.Hour, -48 * time.Hour},
 	} {

@@ -168,7 +168,7 @@ func (c *Config) checkAdvertised() error {
 		return fmt.Errorf("--bind %s is reachable from other machines, but --rpc %s is not. Other nodes need both "+
 			"addresses: add --rpc %s", c.Bind, c.RPC, net.JoinHostPort(host, port))
 	case c.Advertise == "" && ip.IsUnspecified() && ip.To4() == nil:
-		// Only the IPv6 wildcard is an error. For 0.0.0.0, Serf finds a private address by itself.
+		// Refuse only the IPv6 wildcard. For the IPv4 wildcard 0.0.0.0, Serf finds a private address to advertise.
 		return fmt.Errorf("--bind %s: cannot determine the address to advertise to other nodes; add --advertise HOST", c.Bind)
 	case c.Advertise == "":
 		return nil

@@ -51,8 +51,7 @@ type identity struct {
 	Name    string `json:"name"`
 	ID      string `json:"id"`
 	Cluster string `json:"cluster,omitempty"`
-	// Vouched is the ID of the node that this node has vouched for. To vouch for a node is to promise to join the
-	// cluster that it is bootstrapping.
+	// Vouched is the ID of the bootstrapping node whose new cluster this node has promised to join.
 	Vouched string   `json:"vouched,omitempty"`
 	Others  []string `json:"others,omitempty"` // used by earlier releases instead of Peers
 	Bind    string   `json:"bind,omitempty"`   // the last gossip address, to reuse its port if possible
@@ -62,9 +61,8 @@ type identity struct {
 	Peers map[string]string `json:"peers,omitempty"`
 	// Epoch increases each time the cluster is recovered (see Recovery). It is 0 if there has been no recovery.
 	Epoch int64 `json:"epoch,omitempty"`
-	// Unconfirmed lists the module stores that were on disk at the last cluster recovery, and that no leader's metadata
-	// has mentioned since. Cleanup normally deletes unknown stores, but only moves these aside, because the recovery
-	// may have lost their metadata.
+	// Unconfirmed lists the module stores whose metadata may have been lost, for example in a cluster recovery. If such
+	// a store is unused, the next cleanup moves it aside instead of deleting it. That cleanup then clears the list.
 	Unconfirmed []uint64 `json:"unconfirmed,omitempty"`
 	// Drained is set while the node takes no new workers.
 	Drained bool `json:"drained,omitempty"`
@@ -72,8 +70,8 @@ type identity struct {
 	// a data directory that was copied.
 	Marker     string `json:"marker,omitempty"`
 	MarkerTime int64  `json:"marker_time,omitempty"`
-	// Restored is set when the data directory turns out to be a copy, such as a restored backup, whose Raft state may
-	// be outdated. It is cleared once the Raft state is safe to use.
+	// Restored is set if the data directory is a copy, such as a restored backup. The Raft state in a copy may be
+	// outdated. The flag is cleared once that state is safe to use.
 	Restored bool `json:"restored,omitempty"`
 }
 
@@ -128,8 +126,8 @@ func (f *dataDir) load(name string, s identityBackup) error {
 	case !ok && name == "":
 		return fmt.Errorf("%s contains no node data", f.dir)
 	case !ok:
-		// Create a new identity. Any existing module stores were left by a node whose identity is lost. List them in
-		// Unconfirmed, which keeps cleanup from deleting them as the data of destroyed modules.
+		// Create a new identity. Any existing module stores belong to a node whose identity was lost. List them in
+		// Unconfirmed, so that cleanup does not delete them.
 		stores, err := f.stores()
 		if err != nil {
 			return err
@@ -190,8 +188,8 @@ func (f *dataDir) updateIdentity(do func(*identity)) error {
 	return nil
 }
 
-// vouch records this node's promise to join the cluster that another node, given by its ID, is bootstrapping. It
-// returns false if an earlier promise to a third node has not expired yet.
+// vouch promises to join the cluster that the node with the given ID is bootstrapping. It returns false if this node
+// has an unexpired promise to a different node. The lasts argument is the lifetime of a promise.
 func (f *dataDir) vouch(id string, lasts time.Duration) (ok bool, err error) {
 	err = f.updateIdentity(func(i *identity) {
 		if ok = i.Vouched == "" || i.Vouched == id || time.Since(f.vouchedAt) > lasts; ok {
@@ -215,11 +213,11 @@ func (f *dataDir) saveCounter() error {
 	return f.put(incarnationKey, binary.BigEndian.AppendUint64(nil, f.counter))
 }
 
-// counterMask selects the part of an incarnation that counts the starts of workers on a node.
+// counterMask selects the low half of an incarnation number, which holds dataDir.counter.
 const counterMask = 1<<32 - 1
 
-// advanceCounter ensures that future incarnation numbers are higher than the given one. This is needed after the data
-// directory was restored from a backup, which has an outdated counter.
+// advanceCounter ensures that future incarnation numbers are higher than the given one. The counter can be too low if
+// the data directory was restored from a backup.
 func (f *dataDir) advanceCounter(incarnation uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -16,16 +16,17 @@ const (
 	// probeJitter randomizes the interval between probes, so that the probes do not synchronize with periodic pauses of
 	// the disk.
 	probeJitter = 200 * time.Millisecond
-	// probeTick is the unit in which the duration of a probe is measured. Counting ticks instead of elapsed time means
-	// that a pause of the whole process adds only one tick.
+	// probeTick is the unit for the duration of a probe. The node counts ticks instead of reading the time, so a pause
+	// of the whole process adds only one tick.
 	probeTick = 250 * time.Millisecond
-	// A disk counts as slow once a probe has taken slowTicks, and as stalled after stalledTicks. The gap between the
-	// two must exceed twice probeEvery. Nodes that share a disk then have time to learn that all of them are slow,
-	// before any of them declares its disk stalled.
+	// A disk counts as slow once a probe has taken slowTicks, and as stalled after stalledTicks.
+	//
+	// The two limits must be more than 2*probeEvery apart. If nodes share a disk, each then learns that the others are
+	// slow before it reports a stall.
 	slowTicks, stalledTicks = 6, 16
-	// slowScore is the threshold for detecting repeated short delays. A probe that takes a tick or more adds 2 to a
-	// score, and a faster probe subtracts 1. Once the score reaches slowScore, the disk counts as slow until the score
-	// returns to 0.
+	// slowScore is the diskJudge.score at which repeated short delays make a disk count as slow. A probe that takes at
+	// least a tick adds 2 to the score, and a faster probe subtracts 1. The disk stays slow until the score is back at
+	// 0.
 	slowScore = 6
 )
 
@@ -35,7 +36,7 @@ type diskJudge struct {
 	slow  bool
 }
 
-// running returns the disk's condition, given that the current probe is still running after the given number of ticks.
+// running returns the disk's condition during an unfinished probe, given the ticks that have passed so far.
 func (j *diskJudge) running(ticks int) meta.Disk {
 	switch {
 	case ticks >= stalledTicks:

@@ -54,8 +54,8 @@ type history struct {
 	versions     map[uint64]uint64 // the version seen at each log index
 }
 
-// round injects faults and then repairs everything. Only one conductor per round has its disk lost or restored, because
-// three conductors can tolerate that. Other faults can affect any number of conductors.
+// round injects faults and then repairs everything. It wipes or restores the disk of only one conductor, which is all
+// that a cluster of three can tolerate. The other faults can affect any number of conductors.
 func (h *history) round() {
 	disk := h.random.IntN(len(h.rack))
 	for range 6 {

@@ -63,8 +63,8 @@ type members struct {
 	// address is a copy of this node's gossip address. Reading memberlist's LocalNode instead would be a data race,
 	// because memberlist writes to it whenever a tag changes.
 	address string
-	// foreign is the set of members whose addresses now belong to nodes of another cluster. Those nodes answer Serf's
-	// probes, so Serf wrongly reports the members as alive.
+	// foreign marks each member whose address has been taken over by a node of another cluster. The other node answers
+	// Serf's probes, so Serf wrongly reports the member as alive.
 	foreign map[string]bool
 	// closed is set by the close method before it waits for tagUpdates. No goroutine may be added to tagUpdates after
 	// that.
@@ -141,8 +141,8 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	ml.AdvertiseAddr, ml.AdvertisePort = c.Advertise, ml.BindPort
 	ml.SecretKey = key
 	ml.DeadNodeReclaimTime = time.Millisecond // a restarted node may have a new address
-	// Install m as the Merge, Alive and Ping hooks. Serf would need the Ping hook for its network coordinates, but they
-	// are disabled.
+	// Install m as the Merge, Alive and Ping hooks. The Ping hook is free, because Serf needs it only for network
+	// coordinates, which are disabled.
 	ml.Merge, ml.Alive, ml.Ping = m, m, m
 	ml.MsgpackUseNewTimeFormat = true
 	logger := log.New(serfLog{c.Log}, "", 0)
@@ -156,7 +156,7 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	ml.LogOutput, conf.LogOutput = nil, nil
 	conf.MemberlistConfig = ml
 	conf.NodeName, conf.Tags, conf.EventCh = c.Name, m.tags, m.events
-	// On a name conflict, the joining node is refused, so Serf need not resolve the conflict.
+	// Serf need not resolve name conflicts, because NotifyMerge refuses a node whose name is taken.
 	conf.EnableNameConflictResolution = false
 	conf.LeavePropagateDelay, conf.BroadcastTimeout = 500*time.Millisecond, 2*time.Second
 	conf.DisableCoordinates = true
@@ -238,9 +238,8 @@ func (m *members) AckPayload() []byte {
 	return []byte(m.tags[tagCluster])
 }
 
-// NotifyPingComplete implements memberlist.PingDelegate. It detects a member that was replaced by a node of another
-// cluster. For example, a node that loses its disk and bootstraps a new cluster keeps its name and address, so it
-// answers the probes for the old member.
+// NotifyPingComplete implements memberlist.PingDelegate. It marks a member as foreign if the probe was answered from
+// another cluster. This happens when a node loses its disk and bootstraps a new cluster with the same name and address.
 func (m *members) NotifyPingComplete(n *memberlist.Node, _ time.Duration, cluster []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -292,7 +291,7 @@ func (m *members) remove(name string) error {
 	if err := m.serf.UserEvent(forgetEvent, []byte(name), false); err != nil {
 		return err
 	}
-	// Only log an error, because it merely means that the removal has not been broadcast to all nodes yet.
+	// An error here is harmless. It means that the removal has not reached all nodes yet.
 	if err := m.serf.RemoveFailedNodePrune(name); err != nil {
 		m.log.Debug("the removal has not reached all nodes yet", "reason", err)
 	}
@@ -304,8 +303,8 @@ func (m *members) all() []member {
 	var out []member
 	for _, s := range m.serf.Members() {
 		state := s.Status.String()
-		// Use tagLeaving, not Serf's status, to decide whether a node is leaving. Serf can keep reporting a restarted
-		// node as leaving while a peer still gossips the node's earlier departure.
+		// Use tagLeaving to decide whether a node is leaving. Serf's own status can stay at "leaving" after the node
+		// has restarted, as long as a peer still gossips the earlier departure.
 		if s.Status == serf.StatusAlive || s.Status == serf.StatusLeaving {
 			if state = "alive"; s.Tags[tagLeaving] != "" {
 				state = "leaving"

@@ -91,8 +91,8 @@ func (c *gossipTransport) DialAddressTimeout(a memberlist.Address, timeout time.
 	return c.NetTransport.DialAddressTimeout(a, timeout)
 }
 
-// Shutdown implements memberlist.Transport. It stops the carry goroutine last, because NetTransport's listeners cannot
-// exit unless that goroutine keeps receiving from their channels.
+// Shutdown implements memberlist.Transport. It closes c.over last, which stops the carry goroutine. NetTransport's
+// listeners can exit only while that goroutine drains their channels.
 func (c *gossipTransport) Shutdown() error {
 	defer close(c.over)
 	return c.NetTransport.Shutdown()

@@ -20,20 +20,23 @@ import (
 // works even if the disk has stalled.
 
 const (
-	// cutRounds is the number of health polls (rounds) in which a peer must answer other nodes, but not this node,
-	// before the link to the peer counts as cut. It must exceed two, or a crash would look like a cut link: other nodes
-	// can report a crashed peer as reachable for two more rounds.
+	// cutRounds is the number of health polls after which the link to a peer counts as cut. A poll counts if the peer
+	// answers other nodes but not this node.
+	//
+	// The value must exceed 2, so that a crash does not look like a cut link. Other nodes can report a crashed peer as
+	// reachable for two more polls.
 	cutRounds = 4
-	// keptRounds is how long a peer's last health report remains in use after the peer stops responding, in rounds of
-	// polling.
+	// keptRounds is the number of health polls for which a silent peer's last report remains in use.
 	keptRounds = 2
 )
 
 // peerHealth holds the results of probing one peer.
 type peerHealth struct {
 	last api.Health
-	// silentRounds counts the health polls since the peer's last response. suspicion is a score for detecting a cut
-	// link: it rises with each poll in which the peer answers another node but not this node, and falls otherwise.
+	// silentRounds counts the health polls since the peer's last response.
+	//
+	// suspicion is a score for detecting a cut link. It rises when the peer answers another node but not this node, and
+	// falls otherwise.
 	silentRounds, suspicion int
 	// inboundMisses counts the peer's consecutive reports that it cannot reach this node.
 	inboundMisses int
@@ -70,7 +73,7 @@ func (before peersHealth) next(self string, asked []string, answers map[string]a
 	return all
 }
 
-// own returns the connectivity that this node reports to the others.
+// own returns this node's health report, which lists the peers that it can and cannot reach.
 func (all peersHealth) own() (h api.Health) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		p := all[name]
@@ -85,9 +88,11 @@ func (all peersHealth) own() (h api.Health) {
 	return h
 }
 
-// unreachable reports whether a majority of the Raft voters cannot call this node, and could elect a leader without it.
-// Those voters cannot distinguish this one-way failure from a crash. This node can, because its outgoing calls still
-// work and return their health reports.
+// unreachable reports whether a majority of the Raft voters cannot call this node, but could elect a leader among
+// themselves.
+//
+// To those voters, such a one-way failure looks like a crash. Only this node can detect it, because its outgoing calls
+// still return their health reports.
 func (all peersHealth) unreachable(voters []string) bool {
 	missing := slices.DeleteFunc(slices.Clone(voters), func(name string) bool {
 		return all[name].inboundMisses < cutRounds || all[name].last.Disk == meta.DiskStalled
@@ -129,9 +134,10 @@ func (all peersHealth) impairments(self string, own api.Health) meta.Impairments
 	return out
 }
 
-// watchHealth keeps the node's view up to date with the cluster's impairments (slow disks and cut links). It also
-// suspends this node's conductor while the disk is stalled or the other voters cannot call this node. If this node is
-// the leader, Raft alone would not replace it in either case, because its outgoing calls are still answered.
+// watchHealth keeps the impairments in the node's view (slow disks and cut links) up to date.
+//
+// It also suspends this node's conductor while the disk is stalled or the other voters cannot call this node. Raft
+// alone would not replace such a leader, because the leader's outgoing calls still succeed.
 func (n *Node) watchHealth(ctx context.Context) {
 	diskChanged := make(chan struct{}, 1)
 	n.run(func(ctx context.Context) {
@@ -216,7 +222,7 @@ func (n *Node) askHealth(ctx context.Context) (asked []string, answers map[strin
 	return asked, answers
 }
 
-// fitVoters returns the other voters that have answered in the last round and have a working disk.
+// fitVoters returns the other voters that answered the last health poll and have a healthy disk.
 func (n *Node) fitVoters(voters []meta.Member) (fit []meta.Member) {
 	v, _ := n.views.get()
 	nodes := n.members.all()

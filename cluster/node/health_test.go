@@ -39,8 +39,8 @@ func TestDiskCondition(t *testing.T) {
 	}
 }
 
-// TestCutLinkIsToldFromCrash checks that node a, which probes nodes b and c, distinguishes a cut link from a crashed
-// peer.
+// TestCutLinkIsToldFromCrash checks that a node distinguishes a cut link from a crashed peer. Node "a" probes the peers
+// "b" and "c".
 func TestCutLinkIsToldFromCrash(t *testing.T) {
 	var peers peersHealth
 	rounds := func(count int, answers map[string]api.Health) (faults string) {
@@ -72,8 +72,8 @@ func TestCutLinkIsToldFromCrash(t *testing.T) {
 	}
 }
 
-// TestUnreachableNodeYieldsOnlyToMajority checks that node a considers itself unreachable only if the other voters, b
-// and c, can elect a leader without it.
+// TestUnreachableNodeYieldsOnlyToMajority checks that node "a" considers itself unreachable only if "b" and "c" can
+// elect a leader by themselves.
 func TestUnreachableNodeYieldsOnlyToMajority(t *testing.T) {
 	misses := func(reaches ...string) api.Health { return api.Health{Misses: []string{"a"}, Reaches: reaches} }
 	for _, c := range []struct {

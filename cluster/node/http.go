@@ -21,9 +21,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/web/webui"
 )
 
-// serveHTTP starts the HTTP server. /healthz is the liveness probe, and /readyz succeeds while the cluster has a
-// leader and can serve modules. /rest serves module data, /api cluster information and /metrics Prometheus metrics.
-// All other paths belong to the web UI. If the cluster uses TLS, every route except the two probes requires a token.
+// serveHTTP starts the HTTP server. If the cluster uses TLS, every route except the two probes requires a token.
+//
+// /healthz is the liveness probe. /readyz succeeds while the cluster has a leader and can serve modules. /rest serves
+// module data, /api serves cluster information, and /metrics serves Prometheus metrics. All other paths belong to the
+// web UI.
 func (n *Node) serveHTTP(l net.Listener) {
 	via := proxyOf(n.cfg.HTTPPrefix)
 	var d *auth.Authorizer
@@ -51,7 +53,7 @@ func (n *Node) serveHTTP(l net.Listener) {
 		ctx, cancel := context.WithTimeout(r.Context(), time.Second)
 		defer cancel()
 		seen, err := n.State(ctx, &api.StateQuery{})
-		// A new cluster elects a leader before its metadata is initialized.
+		// Require both a leader and a cluster ID. A new cluster elects a leader before it gets its ID.
 		if err == nil && (seen.Leader == "" || seen.State.Cluster == "") {
 			err = noLeader(nil)
 		} else if err == nil {

@@ -185,7 +185,7 @@ func TestTokensEnd(t *testing.T) {
 		t.Error("it has ended before its time")
 	}
 	n.clock.mu.Lock()
-	n.clock.last = n.clock.last.Add(2 * time.Hour) // as if the node had run for two hours
+	n.clock.last = n.clock.last.Add(2 * time.Hour) // advance the node's clock by two hours
 	n.clock.jumpSeenAt = 1
 	n.clock.mu.Unlock()
 	suite.Eventually(t, "it has ended", func() bool { return tokens() == 0 })

@@ -19,8 +19,8 @@ const (
 	drainTime = 5 * time.Second
 	// replyTime is how long a canceled request may take to send its response.
 	replyTime = time.Second
-	// lingerTime is how long idle connections stay open after the listener has closed. The delay avoids closing a
-	// connection just as a client reuses it, in which case the client could not tell whether its request was processed.
+	// lingerTime is how long idle connections stay open after the listener has closed. Without the delay, a connection
+	// could close just as a client sends a request. That client would not know whether the request was processed.
 	lingerTime = 250 * time.Millisecond
 )
 
@@ -59,7 +59,8 @@ func newWebServer(l net.Listener) *webServer {
 	return s
 }
 
-// admit wraps a handler so that, once drain has been called, every request except the liveness probe is refused.
+// admit wraps a handler to track its running requests. Once drain has been called, the wrapper refuses every request
+// except the liveness probe.
 func (s *webServer) admit(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if s.enter() {
@@ -67,8 +68,8 @@ func (s *webServer) admit(next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 			return
 		}
-		// Send "Connection: close" only after the port has closed. If it were sent earlier, the client could reconnect
-		// just as the port closes.
+		// Send "Connection: close" only after the port has closed. The header makes the client reconnect, and that must
+		// not race with the closing of the port.
 		if s.portClosed.Load() != nil {
 			w.Header().Set("Connection", "close")
 		}

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// routeRoots are the first path segments of the HTTP routes. --http-prefix must not start with any of them. The node
-// accepts requests both with and without the prefix, so such paths would be ambiguous.
+// routeRoots are the first path segments of the HTTP routes. --http-prefix must not start with any of them. The prefix
+// is optional in requests, so a prefix such as /api would be ambiguous.
 var routeRoots = []string{
 	"api", "assets", "conductors", "healthz", "metrics", "modules", "nodes", "openapi.json", "operations", "readyz",
 	"rest", "sign-in", "sign-out", "workers",

@@ -60,16 +60,17 @@ func (w *prefixedRedirects) WriteHeader(code int) {
 func (w *prefixedRedirects) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // hasHost reports whether host is the proxy's public host name, as configured with --http-prefix. It deliberately
-// ignores headers such as X-Forwarded-Host. In a DNS rebinding attack, the attacker's page can set those headers, and
-// could use them to get its own host name accepted.
+// ignores headers such as X-Forwarded-Host, which an attacker's page can forge after DNS rebinding.
 func (p proxy) hasHost(host string) bool {
 	_, public, ok := strings.Cut(p.origin, "://")
 	return ok && strings.EqualFold(host, hostOf(public))
 }
 
 // hasOrigin reports whether a request's Origin is the public origin of the proxy. The scheme argument is the node's own
-// URL scheme. If --http-prefix is only a path, the public origin is unknown, so hasOrigin relies on the Sec-Fetch-Site
-// and X-Forwarded-* headers, which a page of another origin cannot set.
+// URL scheme.
+//
+// If --http-prefix is only a path, the public origin is unknown. hasOrigin then relies on the Sec-Fetch-Site and
+// X-Forwarded-* headers. A page of another origin cannot set those.
 func (p proxy) hasOrigin(origin, scheme string, r *http.Request) bool {
 	if p.origin != "" || p.path == "" {
 		return origin == p.origin
@@ -82,7 +83,7 @@ func (p proxy) hasOrigin(origin, scheme string, r *http.Request) bool {
 		origin == forwarded("X-Forwarded-Proto", scheme)+"://"+forwarded("X-Forwarded-Host", r.Host)
 }
 
-// advice returns a hint to append to the error for a request that was refused because of its host or origin.
+// advice returns a hint about --http-prefix. The hint is appended to the error for a refused host or origin.
 func (p proxy) advice() string {
 	switch {
 	case p.origin != "":

@@ -16,9 +16,9 @@ import (
 const (
 	slowLeaderPatience = 2 * time.Second // the leader's own disk is slow
 	stragglerPatience  = 2 * time.Second // some replicas are still running after the rest of their group has stopped
-	// scalingPatience and launchPatience are how long an impaired node may block a scaling operation or a launch before
-	// the operation fails. Scaling has the shorter limit, because the running module may be unable to write while it
-	// waits.
+	// scalingPatience and launchPatience limit how long an impaired node may block a scaling or a launch. After that
+	// time, the operation fails. The scaling limit is shorter, because a blocked scaling can stop a running module's
+	// writes.
 	scalingPatience, launchPatience = 4 * time.Second, 30 * time.Second
 )
 
@@ -39,8 +39,8 @@ func (l *conditionTimer) holds(patience time.Duration, condition ...any) bool {
 	return time.Since(since) >= patience
 }
 
-// handOverIfImpaired transfers the Raft leadership to a healthier voter, if this node has a slow disk or cut links and
-// such a voter exists.
+// handOverIfImpaired acts if this node has a slow disk or cut links. It transfers the Raft leadership to a healthier
+// voter, if there is one.
 func (t *maintainer) handOverIfImpaired(ctx context.Context, c *conductor.Conductor) error {
 	v, _ := t.views.get()
 	own := v.impaired[t.cfg.Name]
@@ -73,8 +73,8 @@ func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, n
 				due = append(due, reports...)
 			}
 		}
-		// Fail the blocked operation only if some node has a working disk. Otherwise failing would gain nothing,
-		// because a retry would be blocked too.
+		// Fail the obstructed operation only if some node has a working disk. Without such a node, a retry would be
+		// obstructed too.
 		if r := m.Obstructed(v.impaired); r != nil && slices.ContainsFunc(nodes, working) {
 			patience := scalingPatience
 			if m.State == meta.Launching {
@@ -94,8 +94,8 @@ func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, n
 	return nil
 }
 
-// withStalledDisks extends an error about too few nodes with the names of the nodes whose disks have stalled. Those
-// nodes take no workers, which may explain the shortage.
+// withStalledDisks adds the names of the nodes with stalled disks to a "not enough nodes" error. Those nodes take no
+// workers, which may explain the shortage.
 func (n *Node) withStalledDisks(err error) error {
 	v, _ := n.views.get()
 	stalled := meta.Impairments{}

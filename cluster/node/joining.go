@@ -100,9 +100,9 @@ func (n *Node) join(ctx context.Context) {
 	for joined := false; ; {
 		failures := map[string]error{}
 		for _, address := range n.seeds() {
-			// Until this node has joined, contact every address directly, because a peer that has marked this node as
-			// "left" ignores gossip about its return. After the join, skip the live and failed members, which Serf
-			// contacts by itself.
+			// Once this node has joined, skip the live and failed members, which Serf contacts by itself. Before that,
+			// contact every address: a peer that has marked this node as "left" ignores gossip about this node's
+			// return.
 			known := joined && slices.ContainsFunc(n.members.all(), func(m member) bool {
 				return m.Gossip == address && m.State != "left"
 			})
@@ -180,9 +180,8 @@ func (m *members) join(address string) error {
 		"by default (%s)", address, cause)
 }
 
-// speaksOtherProtocol reports whether an address belongs to an HTTP or gRPC server rather than a gossip port, by
-// sending it an HTTP request. The check is needed because memberlist misreports such a server as a node with
-// unencrypted gossip.
+// speaksOtherProtocol reports whether an HTTP or gRPC server listens at a supposed gossip address. It finds out by
+// sending an HTTP request. memberlist would misreport such a server as a node with unencrypted gossip.
 func speaksOtherProtocol(address string) bool {
 	conn, err := net.DialTimeout("tcp", address, time.Second)
 	if err != nil {

@@ -79,7 +79,7 @@ func TestReplacementInAnotherCluster(t *testing.T) {
 	id := r[2].self().ID
 	r[2].wipe()
 	r[2].cfg.Expect = 1
-	// Partition the node, so that gossip from the others cannot reach it before it bootstraps.
+	// Isolate r[0] and r[1], so that their gossip cannot reach r[2] before it bootstraps its own cluster.
 	r[0].off.Store(true)
 	r[1].off.Store(true)
 	rack{r[2]}.start(r[2])
@@ -92,8 +92,8 @@ func TestReplacementInAnotherCluster(t *testing.T) {
 	r.awaitStable()
 }
 
-// TestProbeAnsweredByAnotherCluster checks that the cluster ID in a probe response reveals a node of another cluster
-// that has taken over a member's name and address.
+// TestProbeAnsweredByAnotherCluster checks that a member does not count as alive while its probes are answered with
+// another cluster's ID.
 func TestProbeAnsweredByAnotherCluster(t *testing.T) {
 	m := newRack(t, 1)[0]
 	self := &memberlist.Node{Name: m.cfg.Name}

@@ -59,8 +59,8 @@ func TestKilledUpdates(t *testing.T) {
 		m, err := c.Settled(ctx, "todo", a)
 		t.Log("the update ended with", err)
 		for version := uint64(0); m == nil || m.State != meta.Running || !serves(m.Now()); {
-			// Poll with c.State. c.Newer would wait for a new state version, but during an election the workers' states
-			// can change without one.
+			// Poll instead of waiting for a new version with c.Newer. During an election, the workers' states can
+			// change while the version stays the same.
 			seen, err := c.State(ctx, api.StateQuery{After: version})
 			if err != nil {
 				t.Fatalf("it does not come back: %v: %+v", err, m.Now().Workers)

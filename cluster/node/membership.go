@@ -18,9 +18,8 @@ const (
 	mostConductors = 5
 	// maintainInterval is how often the membership loop runs if no event wakes it.
 	maintainInterval = time.Second
-	// vouchDuration is how long a node stays bound after vouching for a founder, that is, after promising to join the
-	// cluster that the founder is bootstrapping. The promise expires so that a failed bootstrap does not block other
-	// founders forever. The founder must finish within a third of this time.
+	// vouchDuration is the lifetime of a node's promise to join a new cluster (see Vouch). The promise expires so that
+	// a failed bootstrap does not block later attempts forever. The bootstrap must finish within a third of this time.
 	vouchDuration = 10 * time.Second
 	// nodeReturnTimeout is how long a new leader waits for a node to appear in gossip, before it marks that node's
 	// workers as lost.
@@ -34,8 +33,8 @@ func (n *Node) wake() {
 	}
 }
 
-// conductor returns the node's conductor. The result is nil if the node lacks the conductor role, or was restored from
-// a backup and is still updating its Raft log.
+// conductor returns the node's conductor, or nil if the node lacks that role. The result is also nil while a node that
+// was restored from a backup updates its Raft log.
 func (n *Node) conductor() *conductor.Conductor { return n.localConductor.Load() }
 
 // openConductor opens the conductor, if the node has that role and its Raft state is safe to use.

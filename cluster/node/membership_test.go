@@ -46,8 +46,8 @@ func (m *machine) logged(text string) bool {
 	return strings.Contains(m.log.String(), text)
 }
 
-// ports allocates port numbers for machines. The numbers are below the kernel's ephemeral range, so that no other test
-// takes a machine's port while the machine is down.
+// ports is the counter from which freeAddress derives port numbers. The numbers are below the kernel's ephemeral range,
+// so that no other test takes the port of a stopped machine.
 var ports atomic.Int32
 
 func freeAddress() string {
@@ -242,8 +242,8 @@ func TestSwappedAddresses(t *testing.T) {
 	r.awaitStable().launch("words", r...)
 }
 
-// TestPlannedStopKeepsVoter checks that a gracefully stopped node stays a voter. When it restarts, it must be able to
-// complete the quorum, although a second node was lost in the meantime.
+// TestPlannedStopKeepsVoter checks that a gracefully stopped node stays a voter. While that node is down, a second node
+// is wiped. Restarting the first node must restore the quorum.
 func TestPlannedStopKeepsVoter(t *testing.T) {
 	r := newRack(t, 3)
 	r[0].shutDown()
@@ -268,7 +268,7 @@ func TestRestoredNodeWaits(t *testing.T) {
 		t.Error("a restart was taken for a restore")
 	}
 	r[2].crash()
-	r[0].launch("words", r[1]) // only n1 and n2 store this launch
+	r[0].launch("words", r[1]) // only r[0] and r[1] store this launch
 	r[1].crash()
 	restore()
 	r.start(r[0], r[2])
@@ -282,8 +282,8 @@ func TestRestoredNodeWaits(t *testing.T) {
 	suite.Eventually(t, "the old data is reported", func() bool { return r[0].logged(stale) })
 }
 
-// TestRemovedConductorFollows checks that a conductor keeps learning the current state after it was removed during a
-// partition, although its own Raft configuration still lists it as a voter.
+// TestRemovedConductorFollows removes a conductor while it is partitioned, so it still considers itself a voter. The
+// test checks that the conductor learns the current state once the partition heals.
 func TestRemovedConductorFollows(t *testing.T) {
 	r := newRack(t, 3)
 	c := dialed(t, r[0].Node)
@@ -338,7 +338,7 @@ func TestLostQuorum(t *testing.T) {
 	r := newRack(t, 3)
 	before := r[0].launch("words", r[0], r[1]).Now().Workers[0]
 	r[0].crash()
-	lost := r[1].launch("lost", r[1]).Now().Store // n1 never learns of this launch
+	lost := r[1].launch("lost", r[1]).Now().Store // r[0] is down, and never learns of this launch
 	r[1].crash()
 	r[2].crash()
 	r.start(r[0])

@@ -87,8 +87,8 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 		return out
 	}
 	if err == nil {
-		// Prefer the result of the State call to the cached state. It includes uncommitted worker failures, and stays
-		// current while the disk is stalled.
+		// Prefer seen.State to the cached state. seen.State includes uncommitted worker failures, and stays current
+		// while the disk is stalled.
 		s = seen.State
 	}
 	running := n.workers.Status()
@@ -142,8 +142,8 @@ func replicationOf(m *meta.Module, node string, running map[supervisor.Key]super
 	return out
 }
 
-// withServingCounts sets the Workers field of each sample to the number of its module's workers that are serving. A
-// module's totals are extrapolated from that field, so counting workers that are down would inflate them.
+// withServingCounts sets each sample's Workers field to the number of serving workers in the sample's module. The
+// module's totals are extrapolated from that field. Counting stopped workers would inflate the totals.
 func withServingCounts(s *meta.State, ws []telemetry.Worker) []telemetry.Worker {
 	for i := range ws {
 		if m := s.Modules[ws[i].Module]; m != nil && m.Now() != nil {

@@ -23,9 +23,10 @@ func (f *dataDir) store(store uint64) string {
 	return filepath.Join(f.modules(), strconv.FormatUint(store, 10))
 }
 
-// workerDir returns the data directory of a worker, or of one of its replicas if the replica ID is not 0. A replica's
-// directory is named WORKER.REPLICA, so that releases without replication do not find it. They would change the data
-// without updating the replica's Raft log.
+// workerDir returns the data directory of a worker or, if replica is not 0, of that replica.
+//
+// A replica's directory is named WORKER.REPLICA, to hide it from releases without replication. Such a release would
+// change the data without updating the replica's Raft log.
 func (f *dataDir) workerDir(store uint64, worker int, replica uint64) string {
 	name := strconv.Itoa(worker)
 	if replica != 0 {
@@ -49,9 +50,10 @@ func (o owner) is(other owner) bool {
 // errForeignStore means that a store belongs to another launch.
 var errForeignStore = errors.New("was written by another launch")
 
-// claim records o as the owner of a store. It returns errForeignStore if the store has a different owner. If the owner
-// file is damaged or missing (earlier releases did not write it), claim adopts the existing data, unless the store is
-// expected to be new.
+// claim records o as the owner of a store. It returns errForeignStore if the store has a different owner.
+//
+// The owner file may be damaged, or missing because an earlier release created the store. claim then adopts the
+// existing data, unless the store is expected to be new.
 func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 	dir := f.store(store)
 	file := filepath.Join(dir, "owner.json")
@@ -65,8 +67,8 @@ func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 	case bytes.Equal(b, want):
 		return nil
 	case o.StoreID != "" && almostEqual(b, want):
-		// The owner file differs from the expected content in only a few bytes, so treat it as damaged and rewrite it
-		// below. Another launch's file would differ much more, because store IDs are random.
+		// Only a few bytes differ, so treat the file as damaged and rewrite it below. Store IDs are random, so another
+		// launch's file would differ in many more bytes.
 	case json.Unmarshal(b, &was) == nil && was.Cluster != "" && was.Module != "":
 		if !was.is(o) {
 			return fmt.Errorf("%s %w (of module %s), according to its owner.json (delete that file if you know that it "+
@@ -150,8 +152,8 @@ func (f *dataDir) stores() ([]uint64, error) {
 	return out, err
 }
 
-// These keys hold the last cluster state that the node acted on, and the modules' source code. The node saves both so
-// that it can start workers while there is no leader.
+// stateKey is the key of the last cluster state that the node acted on. sourcePrefix starts the keys of the modules'
+// source code. The node needs both to start workers while there is no leader.
 var stateKey, sourcePrefix = storage.MetaKey("last state"), storage.MetaKey("last source ")
 
 func sourceKey(hash string) []byte { return storage.MetaKey("last source " + hash) }

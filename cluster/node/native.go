@@ -92,8 +92,8 @@ func unfit(node, why string) error {
 	return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: "node " + node + " " + why}
 }
 
-// admit runs on the leader and validates an action that launches, updates or moves a module. It removes the nodes that
-// cannot run the module from the action's candidates.
+// admit validates an action that launches, updates or moves a module. It also filters the action's candidate nodes,
+// keeping those that can run the module. It runs on the leader.
 //
 // The denied argument is non-nil if the caller may not run native code. admit returns that error only if the action
 // involves a binary.

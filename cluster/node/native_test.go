@@ -122,7 +122,7 @@ func TestNativeAuthorization(t *testing.T) {
 		wantError(t, "launch", err, want)
 	}
 
-	// node2 fetches the binary from node1.
+	// Launch the module. This makes node2 fetch the binary from node1.
 	m, err := settled(t, follower, "shop", &launch)
 	if err != nil || !slices.Equal(m.Now().Nodes(), []string{"node1", "node2"}) {
 		t.Fatalf("launch: %+v, %v", m, err)

@@ -32,8 +32,8 @@ type Node struct {
 	members    *members
 	address    string // the advertised gRPC address
 	local      string // the gRPC address that local workers use
-	workerHost string // the host that its workers listen on
-	httpURL    string // the URL of its HTTP port
+	workerHost string // the host that the node's workers listen on
+	httpURL    string // the URL of the node's HTTP server
 	clock      *clock
 
 	server *grpc.Server
@@ -44,14 +44,14 @@ type Node struct {
 	conductorMu    sync.Mutex
 
 	views        views
-	observed     atomic.Pointer[[]meta.Report] // the current states of its workers
+	observed     atomic.Pointer[[]meta.Report] // the current states of the node's workers
 	shuttingDown atomic.Bool                   // the node is shutting down and no longer manages the voters
 	workers      *supervisor.Supervisor
 	secure       *tls.Config // for outgoing connections; nil without TLS
 	web          *tls.Config // for the HTTP server; nil without TLS
 	ownClient    lazyClient
 	stopHTTP     func()                     // drains the HTTP server; nil if HTTP is disabled
-	known        atomic.Pointer[meta.State] // the last state that its workers were reconciled with
+	known        atomic.Pointer[meta.State] // the last state that the node's workers were reconciled with
 
 	secret    []byte        // the content of the api.SecretName file; nil if the node uses TLS
 	admitting sync.Mutex    // held by the leader while it checks and applies a deployment
@@ -122,8 +122,8 @@ func (n *Node) open() (err error) {
 		}
 		return l, nil
 	}
-	// Check the ports before opening the data directory. Both are in use if a user starts a second node with the same
-	// flags, and it is the port error that explains how to run a second node.
+	// Open the ports before the data directory. If a user starts a second node with the same flags, both steps would
+	// fail. The port error is more helpful, because it explains how to run a second node.
 	if !anyPort(cfg.RPC) {
 		if listener, err = listen("--rpc", cfg.RPC); err != nil {
 			return err
@@ -212,9 +212,8 @@ func (n *Node) open() (err error) {
 
 func anyPort(address string) bool { return strings.HasSuffix(address, ":0") }
 
-// withPreviousPort tries to keep a node's port across restarts. The before argument is the address that the node used
-// last time. If the configured address has port 0 and the previous port is still free, the result uses the previous
-// port. Otherwise the result is the configured address.
+// withPreviousPort keeps a node's port across restarts. If address has port 0, the result uses the port of the node's
+// previous address (before), provided that this port is free. Otherwise address is returned unchanged.
 func withPreviousPort(address, before string) string {
 	host, _, _ := net.SplitHostPort(address)
 	_, port, err := net.SplitHostPort(before)

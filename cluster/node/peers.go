@@ -82,9 +82,8 @@ func (n *Node) conductorAddresses() []string {
 	return out
 }
 
-// peersToAsk returns the other nodes that might respond to a request. It omits nodes to which the link is cut. Gossip
-// can lag, so the result also includes nodes that gossip reports as failed, and voters that gossip has not discovered
-// yet.
+// peersToAsk returns the other nodes that might respond to a request. Gossip can lag, so the result includes failed
+// nodes, and voters that gossip has not discovered yet. It omits nodes that have left, and nodes behind a cut link.
 func (n *Node) peersToAsk() []member {
 	all := n.members.all()
 	if c := n.conductor(); c != nil {

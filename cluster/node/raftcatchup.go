@@ -23,12 +23,12 @@ import (
 // every committed entry. It uses the leader's log or, if there is no leader, the newest log among all voters.
 
 // markerPrefix begins the name of the marker file, which reveals whether the data directory was copied. At each start,
-// the node creates a marker and records its changeTime. Copying a file does not preserve that time, so a mismatch at
-// the next start means that the directory is a copy.
+// the node creates a marker and records the file's changeTime. A copy of the file has a different changeTime, which the
+// next start detects.
 const markerPrefix = "started-"
 
-// detectCopy sets identity.Restored if the directory is a copy, and creates a new marker file. It also sets the flag if
-// the store's write-ahead log is torn, because an acknowledged write may have been lost.
+// detectCopy sets identity.Restored if the directory is a copy, and creates a new marker file. A torn write-ahead log
+// counts as a copy too, because an acknowledged write may have been lost.
 func (f *dataDir) detectCopy() error {
 	who := f.identity()
 	copied := false
@@ -39,9 +39,9 @@ func (f *dataDir) detectCopy() error {
 		}
 		copied = err != nil || changeTime(st) != who.MarkerTime
 	} else if len(who.Others) > 0 {
-		// The directory has no marker file, so an earlier release wrote it. In those releases a stopping node gave up
-		// its vote, which left the last node to stop as the only voter. If this is that node, treat its directory as a
-		// restored copy, so that it waits for its peers instead of electing itself.
+		// There is no marker, so an earlier release wrote this directory. In those releases, each node gave up its vote
+		// when it stopped, until only one voter was left. If this node is that voter, treat the directory as a copy.
+		// The node then waits for its peers instead of electing itself.
 		p, err := conductor.PositionOf(f.db)
 		if err != nil {
 			return err
@@ -121,8 +121,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 	ask := func(c *api.Client, ctx context.Context, m member) (*api.Surveyed, error) {
 		a, err := c.Survey(ctx, api.SurveyQuery{Position: true})
 		if errors.Is(err, api.ErrUnsupported) {
-			// The peer runs an earlier release, so its Raft log cannot be copied. Count the peer as having responded if
-			// no copy is needed: it is not the leader, and its log is no longer than the local log.
+			// The peer runs an earlier release, so its Raft log cannot be copied. No copy is needed if the peer is not
+			// the leader and has no more entries than this node. Count such a peer as having responded.
 			if p, err := c.Conducts(ctx); err == nil && !p.Leads && p.Entries <= own.LastIndex {
 				return &api.Surveyed{ID: m.ID}, nil
 			}
@@ -158,8 +158,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 		if len(silent) > 0 {
 			return fmt.Errorf("there is no leader, and these voters have not responded: %s", strings.Join(silent, ", "))
 		}
-		// Refuse to continue if a majority of the voters have lost their logs, because a committed entry may have been
-		// stored only on those voters.
+		// Fail if no node has a log. Also fail if a majority of the voters, including this node, have lost their logs.
+		// A committed entry may have been stored only on that majority.
 		lost := slices.DeleteFunc(slices.Clone(best.Voters), func(v meta.Member) bool { return hasLog[v.ID] })
 		switch {
 		case best.LastIndex == 0:
@@ -168,8 +168,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 			return fmt.Errorf("%d of %d voters have lost their logs, so the latest changes may be lost", len(lost),
 				len(best.Voters))
 		}
-		// If the newest log lists only one voter but this node knows of peers, wait for more peers to respond. The log
-		// may date from before those peers were added, or from after they had stopped.
+		// Distrust a log with only one voter if this node knows of peers, and wait for more responses. Such a log may
+		// date from before the peers were added, or from after they had stopped.
 		if need := max(t.cfg.Expect, 2); len(best.Voters) <= 1 && len(t.seeds()) > 0 && len(heard) < need {
 			return fmt.Errorf("too few other nodes have responded: got %d, need at least %d", len(heard)-1, need-1)
 		}

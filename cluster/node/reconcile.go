@@ -23,8 +23,8 @@ func (n *Node) reconcile(ctx context.Context) {
 	var again <-chan time.Time
 	for due := false; ; {
 		v, changed := n.view()
-		// Start and stop workers only if a leader has confirmed the cluster state, or the node has resumed from the
-		// state that it saved earlier. Any other state may be older than the workers' data.
+		// Act on the cluster state only if a leader has confirmed it, or if the node has resumed from its own saved
+		// copy. Any other state may be older than the workers' data.
 		if v.ready() && (v.confirmed || v.resumed) && v.state.Cluster != "" {
 			n.known.Store(v.routingState)
 			if v.state != f.state {
@@ -70,8 +70,8 @@ type reconciler struct {
 	reported    map[supervisor.Key]report        // the last report sent for each worker
 	cannotStart map[supervisor.Key]string        // why a worker cannot start here
 	started     map[supervisor.Key]startedWorker // the workers that were passed to the supervisor
-	// The assigned field is the set of workers that the cluster state assigns to this node. The other two sets hold the
-	// data stores and source hashes that those workers use, which cleanup must keep.
+	// The assigned field holds the workers that the cluster state assigns to this node. The stores and sources fields
+	// hold those workers' store numbers and source hashes. Cleanup must keep these stores and sources.
 	assigned map[supervisor.Key]bool
 	stores   map[uint64]bool
 	sources  map[string]bool
@@ -114,8 +114,8 @@ func (f *reconciler) updateSupervisor() {
 	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
 	f.each(func(_ *meta.Module, i *meta.Instance, number int, w meta.Replica) {
 		k := keyOf(i, number, w)
-		// Compare store IDs to verify that the running worker belongs to this launch. The instance number is not
-		// enough: if the cluster was recovered separately on two nodes, different launches can share a number.
+		// Compare store IDs to verify that the started worker belongs to this launch. Instance numbers are not enough:
+		// two launches can share a number if the cluster was recovered separately on two nodes.
 		was := f.started[k].storeID
 		f.assigned[k] = was == "" || i.StoreID == "" || was == i.StoreID
 		f.stores[i.Store], f.sources[i.Source] = true, true
@@ -154,8 +154,8 @@ func (f *reconciler) updateSupervisor() {
 			want.Spec.Before = &supervisor.Before{Instance: now.Number, Threads: now.Threads, Workers: len(now.Workers)}
 		}
 		if !runs {
-			// Allow a replica (w.ID != 0) to start without data. It checks its own directory, and is replaced if its
-			// data is missing.
+			// The last argument allows the process to start without data. A replica (w.ID != 0) always may: it checks
+			// its own directory, and is replaced if the data is missing.
 			err := f.prepareStore(m, i, dir, w.ID != 0 || moves || w.Incarnation == 0 && i.Store == i.Number)
 			if err == nil {
 				want.Spec.Source, err = f.source(i.Source)
@@ -184,8 +184,8 @@ func (f *reconciler) prepareStore(m *meta.Module, i *meta.Instance, dir string, 
 			`drain %[1]s"`, f.cfg.Name)
 	}
 	entries, err := os.ReadDir(dir)
-	// Treat an empty directory as missing data, except during a launch. For example, an operator may have only just
-	// begun to copy the data back.
+	// Treat an empty directory as missing data, except during a launch. The directory can be empty because an operator
+	// has only just begun to copy the data back.
 	empty := err == nil && len(entries) == 0 && m.State != meta.Launching
 	if !isNew && (empty || errors.Is(err, os.ErrNotExist)) {
 		return fmt.Errorf("the worker's data is missing from %s: restore the directory, or destroy the module", dir)
@@ -286,7 +286,8 @@ func (f *reconciler) report(ctx context.Context) (done bool) {
 		same := st.State == w.State && r.Address == w.Address && (starts || st.Incarnation == w.Incarnation) &&
 			(st.State != meta.Serving && f.cannotStart[k] == "" || st.Reason == w.Reason) && st.Leads == w.Leads &&
 			st.Damaged == w.Damaged
-		// Do not replace Down with Starting during a restart, because the Down state carries the reason for the crash.
+		// Report any change except from Down to Starting. A restarting worker stays Down, because that state carries
+		// the reason for the crash.
 		if !same && (!starts || w.State != meta.Down) {
 			due = append(due, r)
 		}

@@ -12,7 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Recovery makes a stopped node the only conductor of its cluster, after a quorum was lost permanently.
+// Recovery makes a stopped node the only conductor of its cluster. It is for a cluster that has lost its quorum
+// permanently.
 type Recovery struct {
 	// Name is the node's name, and Dropped are the names of the other voters.
 	Name    string

@@ -31,7 +31,8 @@ func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) 
 	seen := &api.Seen{Leader: v.leader.Name}
 	var short meta.State
 	switch {
-	// Return only committed state, without local observations, because the caller may be another node that adopts it.
+	// The caller may be another node, which adopts the result. Return only the committed state, without this node's
+	// local observations.
 	case q.Fresh || q.Hops > 0:
 		short = *v.state
 	case q.Observed != nil:
@@ -61,7 +62,7 @@ func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 			return meta.Answer{}, err
 		}
 		if module, _ := meta.Placement(cmd.Do); module != "" {
-			n.admitting.Lock() // the module must not change between the check and the command
+			n.admitting.Lock() // the module must not change between admit and Apply
 			defer n.admitting.Unlock()
 			s, err := c.Fresh(ctx)
 			if err == nil && !s.Applied(cmd.ID) {
@@ -80,8 +81,8 @@ func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 	return forward(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) (meta.Answer, error) {
 		order := api.Order{Command: q.Command, Hops: q.Hops + 1}
 		if denied != nil {
-			// The caller may not run native code. Forward the command without this node's credentials, which would
-			// grant that right.
+			// The caller is not authorized to run native code. Forward the command without this node's credentials,
+			// which would authorize it.
 			return p.Order(ctx, order)
 		}
 		return p.OrderAsOwner(ctx, order)
@@ -116,7 +117,7 @@ func (n *Node) Source(ctx context.Context, q *api.SourceQuery) ([]byte, error) {
 func (n *Node) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) {
 	v, _ := n.view()
 	workers := map[string]int{}
-	if v.displayState != nil { // nodes are listed even without a state
+	if v.displayState != nil { // without a state, list the nodes but count no workers
 		for _, m := range v.displayState.Modules {
 			for _, i := range m.Instances {
 				for number := range i.Workers {

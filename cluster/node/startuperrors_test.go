@@ -14,7 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// These tests check that a misconfigured node reports the error itself, and does not affect other nodes.
+// The tests in this file check that a misconfigured node reports the error itself, and does not affect other nodes.
 
 func TestRefusedAtOnce(t *testing.T) {
 	t.Parallel()

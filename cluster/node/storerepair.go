@@ -73,7 +73,7 @@ func (f *dataDir) openStore() (err error) {
 	if errors.Is(err, storage.ErrCorrupt) {
 		err = lostStore{err}
 	}
-	_ = f.db.Close() // report the read error instead
+	_ = f.db.Close() // ignore this error, because the read error matters more
 	return err
 }
 
@@ -96,7 +96,7 @@ func (f *dataDir) replaceStore(s identityBackup, why error) error {
 		return err
 	}
 	f.counter, f.counterAtOpen = s.Counter, s.Counter
-	// If the node crashes before the identity is stored, the next start repeats the replacement.
+	// Store the identity last. If the node crashes before that, the next start repeats the replacement.
 	if err = f.saveCounter(); err == nil {
 		err = f.updateIdentity(func(i *identity) {
 			*i = s.Identity
@@ -104,7 +104,7 @@ func (f *dataDir) replaceStore(s identityBackup, why error) error {
 		})
 	}
 	if err != nil {
-		_ = f.db.Close() // report the write error instead
+		_ = f.db.Close() // ignore this error, because the write error matters more
 	}
 	return err
 }
@@ -125,8 +125,8 @@ func (f *dataDir) irreparable(s identityBackup, why error) error {
 		"the node with --join: it keeps its modules' data. Otherwise, %s. Nothing was deleted", what, alone)
 }
 
-// watchStore stops the node if a read detects corruption in the node's store, so that the next start replaces the
-// store. A node without peers is left running, because it cannot rebuild its store and might not start again.
+// watchStore stops the node when a read finds the node's store corrupt. The next start then replaces the store. A node
+// without peers keeps running, because it cannot rebuild its store and might not start again.
 func (n *Node) watchStore(ctx context.Context) {
 	f := n.data
 	for f.db.Damage() == nil {

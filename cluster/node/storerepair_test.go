@@ -57,8 +57,8 @@ func (m *machine) damageStore() {
 
 var quiet = slog.New(slog.DiscardHandler)
 
-// TestEachDamagedFileOfTheStore damages each file of a node's store in turn. It checks that the node keeps its
-// identity, and that any loss of data marks the node as Restored, which keeps it from voting.
+// TestEachDamagedFileOfTheStore damages each file of a node's store in turn. The node must keep its identity. If it
+// loses any data, it must be marked as Restored, so that it does not vote.
 func TestEachDamagedFileOfTheStore(t *testing.T) {
 	t.Parallel()
 	original := t.TempDir()
@@ -109,7 +109,7 @@ func TestEachDamagedFileOfTheStore(t *testing.T) {
 func TestDamagedStoreIsFetched(t *testing.T) {
 	r := newRack(t, 3)
 	r[2].crash()
-	r[0].launch("words", r[1]) // only n1 and n2 acknowledge this launch
+	r[0].launch("words", r[1]) // only r[0] and r[1] acknowledge this launch
 	id := r[1].self().ID
 	r[0].crash()
 	r[1].crash()
@@ -218,8 +218,7 @@ func TestDamagedOwner(t *testing.T) {
 		repairs("a flipped bit", func(b []byte) []byte { return flipped(b, at) })
 	}
 
-	// Check that a store with an empty owner file can be claimed only if the saved state shows that this node has used
-	// the store.
+	// Empty the owner file. A claim must then fail until the saved state shows that this node has used the store.
 	damage(t, file, damages["empty"])
 	if err := f.claim(1, o, true); !errors.Is(err, errForeignStore) {
 		t.Errorf("a new launch claimed data of an unknown owner: %v", err)

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// tokens returns the valid tokens, even while there is no leader. A node that has not heard from a leader since it
-// started accepts no tokens, because it may have missed a revocation.
+// tokens returns the valid tokens. It fails until the node has heard from a leader since startup, because the node may
+// have missed a revocation. After that, it works even without a leader.
 func (n *Node) tokens(ctx context.Context) (map[string]meta.Token, error) {
 	if v, _ := n.view(); !v.confirmed {
 		if err := n.refresh(ctx, 0); err != nil {

@@ -11,14 +11,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// view is a snapshot of the node's knowledge of the cluster. API responses, token checks and workers use the view
-// instead of the local conductor's state, because that conductor may be lagging or may have been removed from the Raft
-// group.
+// view is a snapshot of the node's knowledge of the cluster. API responses, token checks and workers all use it. They
+// cannot rely on the local conductor's state, because that conductor may be lagging or may have been removed from the
+// Raft group.
 type view struct {
 	// state is the newest committed state that the node has seen, or nil. Its version never decreases.
 	state *meta.State
-	// confirmed is set once the node has checked its copy of the state against a leader, at any time since the node
-	// started.
+	// confirmed is set if the node has checked its state against a leader at least once since startup.
 	confirmed bool
 	// resumed is set if the node started from its saved state.
 	resumed bool
@@ -37,8 +36,7 @@ type view struct {
 	impaired meta.Impairments
 	// unreachable is set while this node can call a majority of the voters, but they cannot call it.
 	unreachable bool
-	// routingState is the state that is used to locate workers. It is the committed state, updated with the fields
-	// reports and impaired.
+	// routingState is used to locate workers. It is the committed state, with view.reports and view.impaired applied.
 	//
 	// displayState is like routingState, but also marks the workers of lost nodes as Lost. routingState leaves them
 	// unmarked, because a client may still be able to reach them.
@@ -62,8 +60,8 @@ func (v *view) version() uint64 {
 
 // learn adopts a committed state unless it is older than the current one.
 func (v *view) learn(s *meta.State) {
-	// Also accept a state with the same version if its operation log is longer. The current state may have been loaded
-	// from disk, where it is saved without that log.
+	// At the same version, prefer the state with the longer operation log. A state that was loaded from disk has no
+	// log.
 	if v.state == nil || s.Version > v.state.Version || s.Version == v.state.Version && len(s.Log) > len(v.state.Log) {
 		v.state = s
 	}
@@ -112,8 +110,8 @@ func (vs *views) update(change func(*view)) {
 // view returns the current view, including all commands that the local conductor has applied.
 func (n *Node) view() (*view, <-chan struct{}) {
 	v, changed := n.views.get()
-	// Use the local conductor's state only if the view already has an older state. It must not become the view's first
-	// state, because a restarted conductor passes through outdated states while it replays its log.
+	// Adopt the local conductor's state if it is newer than the view's. Never adopt it as the view's first state,
+	// because a restarted conductor passes through outdated states while it replays its log.
 	if c := n.conductor(); c != nil && v.state != nil && c.State().Version > v.state.Version {
 		n.views.update(func(v *view) { v.learn(c.State()) })
 		return n.views.get()

@@ -16,9 +16,11 @@ const (
 	round = 250 * time.Millisecond
 	// peerTimeout is the timeout for a request that a peer answers itself, without forwarding it.
 	peerTimeout = 2 * time.Second
-	// leaderGrace is how long a node waits for a leader before it starts its workers without one, or logs that there is
-	// none. After an election, the node also keeps using uncommitted worker reports for this long, so that the new
-	// leader has time to commit them.
+	// leaderGrace is how long a node waits for a leader. The node then logs that there is none, and starts its workers
+	// anyway.
+	//
+	// It is also how long uncommitted worker reports stay in use after an election, which gives the new leader time to
+	// commit them.
 	leaderGrace = 3 * time.Second
 )
 
@@ -30,7 +32,7 @@ type viewTracker struct {
 	// lastWithLeader and lastWithoutLeader are when the cluster was last seen with and without a leader. Both are
 	// initialized to startedAt.
 	startedAt, lastWithLeader, lastWithoutLeader time.Time
-	warned                                       bool // the missing leader has been logged
+	warned                                       bool // the warning that there is no leader has been logged
 	// endLogged maps an operation's number to whether this node has logged the operation's end. It is nil until the
 	// first state arrives.
 	endLogged map[uint64]bool
@@ -52,7 +54,8 @@ func (n *Node) track(ctx context.Context) {
 	}
 }
 
-// followLocal updates the view from the local conductor, if it is the leader or is keeping up with the leader.
+// followLocal updates the view from the local conductor. It returns false unless that conductor is the leader or is
+// keeping up with the leader.
 func (t *viewTracker) followLocal(ctx context.Context) bool {
 	began := time.Now()
 	c := t.conductor()
@@ -87,8 +90,8 @@ func (t *viewTracker) lagging() bool {
 	return v.health.Disk != ""
 }
 
-// followRemote updates the view from the leader, if there is one. It is used by nodes that are not voters, or whose
-// conductor is behind or was removed.
+// followRemote updates the view from the leader, and returns false if it cannot reach one. A node uses it if the local
+// conductor is missing, is not a voter, or is behind.
 func (t *viewTracker) followRemote(ctx context.Context) bool {
 	began := time.Now()
 	was, _ := t.view()
@@ -126,8 +129,8 @@ func (t *viewTracker) followRemote(ctx context.Context) bool {
 	return true
 }
 
-// findLeader returns the node that claims to be the leader, or the zero member. The string argument is the ID of the
-// previous leader, which is asked before the other nodes.
+// findLeader returns the node that claims to be the leader, or the zero member. It first asks the previous leader,
+// whose ID is passed in.
 func (t *viewTracker) findLeader(ctx context.Context, last string) (member, meta.Progress) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -17,7 +17,8 @@ func (m member) voter() meta.Member {
 	return meta.Member{ID: m.ID, Address: m.RPC, Name: m.Name}
 }
 
-// nameOf returns the name of a voter. Earlier releases did not store names, so it falls back to a prefix of the ID.
+// nameOf returns the name of a voter, or a prefix of its ID if the name is unknown. Earlier releases did not store the
+// names of voters.
 func nameOf(v meta.Member, nodes []member) string {
 	if i := slices.IndexFunc(nodes, func(m member) bool { return m.ID == v.ID }); i >= 0 {
 		return nodes[i].Name

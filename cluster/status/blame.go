@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Blame is the presumed cause of the failure of a record or microbatch. It determines whether to suggest skipping the
-// record: if the record is not the cause, skipping it loses data and fixes nothing.
+// Blame is the presumed reason why a record or microbatch failed. It determines whether the UI suggests skipping the
+// record. Skipping a record that is not at fault loses data and fixes nothing.
 type Blame string
 
 // The kinds of Blame.
@@ -39,8 +39,8 @@ func (h *Health) blame(f *task.Failure) Blame {
 	return BlameUnknown
 }
 
-// absentWorkers returns the workers in h.Missing, except for those that are unresponsive only because the module's own
-// code has blocked one of their threads.
+// absentWorkers returns h.Missing without the blocked workers. A blocked worker is unresponsive only because the
+// module's own code is blocking one of its threads.
 func (h *Health) absentWorkers() []Missing {
 	return slices.DeleteFunc(slices.Clone(h.Missing), func(m Missing) bool { return h.blocked[m.Worker] })
 }

@@ -10,9 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
-// Condition is the state of a module or worker as it is displayed to users. It equals the state that the conductors
-// have recorded, unless other evidence, such as a missing response, contradicts that state. The CLI, the terminal UI
-// and the web UI all use it.
+// Condition is the state of a module or worker as the CLI, the terminal UI and the web UI display it. It is normally
+// the state that the conductors have recorded. Other evidence, such as a missing response, can override that state.
 type Condition string
 
 // These conditions have no counterpart among the recorded states of package meta.
@@ -110,8 +109,8 @@ type Row struct {
 	Workers     int    `json:"workers"`
 	Replication int    `json:"replication_factor"`
 	Instance    uint64 `json:"instance"`
-	// Down is the number of workers that are not running or have restarted recently. Back is how many of those are back
-	// up after a restart.
+	// Down counts the workers that are not running, plus those that have restarted recently. Back counts only the
+	// restarted workers.
 	Down int `json:"down"`
 	Back int `json:"back"`
 	// Unresponsive is the number of workers that are NotResponding. Down does not include them.
@@ -132,7 +131,8 @@ const Down meta.ModuleState = "down"
 // Away returns the number of workers that are not running.
 func (r Row) Away() int { return r.Down - r.Back }
 
-// Summary completes a sentence that starts with the module's name, such as "is degraded: worker 1 on node2 is lost".
+// Summary returns a phrase such as "is degraded: worker 1 on node2 is lost". The caller puts the module's name before
+// it.
 func (r Row) Summary() string {
 	s := "is " + string(r.Condition)
 	if r.Condition == Unknown {
@@ -174,8 +174,7 @@ func (e Evidence) Row(m *meta.Module) Row {
 		case !serves(w):
 			r.Down++
 		case !i.Replicated() && damaged(meta.Replica{Worker: w}):
-			// A running worker with a Reason normally counts as restarted (see the next case), but here the Reason
-			// describes damaged data.
+			// Do not count this worker as restarted, as the next case would. Its Reason describes damaged data.
 		case w.Reason != "":
 			r.Down++
 			r.Back++
@@ -183,8 +182,8 @@ func (e Evidence) Row(m *meta.Module) Row {
 				restarts = append(restarts, Named(n, NodeOf(i, n))+" has restarted")
 			}
 		}
-		// Report a stopped or starting worker as a fault only if the module is in the Running state. Such workers are
-		// normal while the module is being launched, updated, scaled or destroyed.
+		// A failed or damaged worker is always a fault. A stopped or starting worker is a fault only if the module is
+		// Running, because such workers are normal during an operation such as an update.
 		failed := c == NotResponding || c == Stalled || c == Partitioned || w.State == meta.Lost || w.State == meta.Down
 		if failed || c == Damaged || m.State == meta.Running && (!serves(w) || c == Unknown && e.Asked) {
 			faults = append(faults, Named(n, NodeOf(i, n))+" "+Predicate(c))
@@ -232,7 +231,7 @@ func Named(worker int, node string) string {
 	return fmt.Sprintf("worker %d on %s", worker, node)
 }
 
-// Predicate completes a sentence about a worker in a condition, such as "is lost".
+// Predicate returns a phrase such as "is lost" for a worker's condition. The caller puts the worker's name before it.
 func Predicate(c Condition) string {
 	switch c {
 	case Electing:

@@ -18,8 +18,8 @@ type Conductor struct {
 	Silent   string         `json:"silent,omitempty"`
 	// Behind is the number of log entries by which the conductor trails the most advanced one.
 	Behind uint64 `json:"behind"`
-	// DivergesFrom names the conductors that have applied the log up to the same entry as this one, but have a
-	// different state. That should never happen.
+	// DivergesFrom names the conductors whose state differs from this conductor's at the same log index. It should
+	// always be empty.
 	DivergesFrom []string `json:"diverges_from,omitempty"`
 }
 

@@ -31,9 +31,9 @@ type Health struct {
 	// Silent.
 	Missing []Missing `json:"missing"`
 
-	blocked map[int]bool // the workers that reported Busy
+	blocked map[int]bool // the workers that have a thread in Busy
 	// These fields are set only for a replicated module. The leaders map holds the report of each worker's leading
-	// replica, and queriedWorkers lists the workers as they were recorded when the status was requested.
+	// replica. queriedWorkers is the value of Instance.Workers at the time of the request.
 	leaders        map[int]*telemetry.Group
 	queriedWorkers []meta.Worker
 }
@@ -65,7 +65,7 @@ type Failing struct {
 	Partition int        `json:"partition"`
 	Offset    int64      `json:"offset"`
 	Attempts  int        `json:"attempts"`
-	Next      *time.Time `json:"next,omitempty"` // the next attempt
+	Next      *time.Time `json:"next,omitempty"` // the time of the next attempt
 	GivenUp   bool       `json:"given_up"`
 	Why       string     `json:"why"`
 	Blame     Blame      `json:"blame"`
@@ -94,8 +94,8 @@ type Migration struct {
 	Error  string `json:"error,omitempty"`
 }
 
-// Answers is how long a status request waits for the workers to answer. It can be short, because the cluster's metadata
-// usually shows why a worker has not answered.
+// Answers is the timeout for the workers' answers to a status request. It can be short, because the cluster's metadata
+// usually explains a missing answer.
 const Answers = 2 * time.Second
 
 // HealthOf queries a module's running workers. It waits until ctx ends, but no longer than the Answers timeout.
@@ -213,7 +213,7 @@ func (h *Health) ask(ctx context.Context, c *client.Opened, m *meta.Module, bega
 	failing, leads := make([][]task.FailingRecord, len(p.Streams)), make([]*task.Progressed, len(p.Microbatches))
 	var moving []engine.Migrating
 	var mu sync.Mutex
-	late, why := map[int]bool{}, error(nil) // tasks that have not answered
+	late, why := map[int]bool{}, error(nil) // late holds the tasks that have not answered
 	answered := func(tasks []int, errs []error) {
 		mu.Lock()
 		defer mu.Unlock()

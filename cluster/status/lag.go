@@ -16,8 +16,8 @@ type Lag struct {
 	Depot    string `json:"depot"`
 	// MirrorOf is the module that owns the depot, if Depot is a mirror.
 	MirrorOf string `json:"mirror_of,omitempty"`
-	// Partitions holds the lag of each partition, or nil where the lag is unknown. The slice is empty if Depot is a
-	// mirror and the module that owns the depot is unavailable.
+	// Partitions holds the lag of each partition. A nil element means that the lag is unknown. For a mirror, the slice
+	// is empty while the module in MirrorOf is unavailable.
 	Partitions []*int64 `json:"partitions"`
 	// Total is the sum of the known lags. Partial is set if the lag of any partition is unknown.
 	Total   int64 `json:"total"`
@@ -29,8 +29,8 @@ type Depots interface {
 	Partitions(ctx context.Context, module, depot string) ([]engine.Partition, error)
 }
 
-// LagsOf returns a Lag for each depot that a topology reads, except for tick depots. The lags come from the given
-// worker reports. For a mirror of another module's depot, LagsOf also requests the depot's end offsets from c.
+// LagsOf computes the topologies' lags from the worker reports. It returns a Lag for each depot that a topology reads,
+// except for tick depots. For a mirror, it also asks c for the end offsets of the mirrored depot.
 func LagsOf(ctx context.Context, c Depots, p *task.Program, reports []telemetry.Worker) []Lag {
 	measured, progress := progressOf(reports)
 	ends := map[int][]engine.Partition{} // the offsets of mirrored depots, keyed by index in p.Depots

@@ -13,7 +13,7 @@ func Describe(o meta.Operation, module string) string {
 		if module != "" {
 			repair += " of " + module
 		}
-		// Nobody requested this repair (o.By only reported the damage), so label it as automatic.
+		// Label the repair as automatic, because nobody requested it. o.By only reported the damage.
 		return repair + " on " + node + " (automatic)"
 	}
 	return strings.TrimSpace(o.What+" "+module) + " by " + o.By

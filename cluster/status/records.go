@@ -50,7 +50,8 @@ func Records(
 		}
 		return out, nil
 	}
-	// Read does not return offsets, so bisect the range to find out which records were dropped or failed to migrate.
+	// Some records were dropped or failed to migrate. Bisect the range to find them, because c.Read does not return
+	// offsets.
 	half := from + (to-from)/2
 	a, err := Records(ctx, c, module, depot, partition, from, half)
 	if err != nil {

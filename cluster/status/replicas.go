@@ -18,8 +18,8 @@ const (
 	NoQuorum Condition = "no quorum"
 )
 
-// These are the conditions of a replica. A replica whose process is not running can also have its meta.WorkerState as
-// its condition.
+// These are the conditions of a replica. In addition, a replica that is not running can have a meta.WorkerState as its
+// condition.
 const (
 	Leader   Condition = "leader"
 	Follower Condition = "follower"
@@ -29,8 +29,8 @@ const (
 	Unreachable Condition = "unreachable"
 	// Joining means that a new replica does not vote yet.
 	Joining Condition = "joining"
-	// Damaged means that a replica's directory is missing, corrupt or outdated, or that a running unreplicated worker
-	// has a corrupt file.
+	// Damaged means that a replica's directory is missing, corrupt or outdated. It also applies to a running
+	// unreplicated worker that has a corrupt file.
 	Damaged Condition = "damaged"
 )
 
@@ -41,7 +41,7 @@ type Group struct {
 	Condition Condition `json:"condition"`
 	// Leader is the node of the leading replica, or "".
 	Leader string `json:"leader,omitempty"`
-	// Term is the term of the latest known leader.
+	// Term is the Raft term of the latest known leader.
 	Term uint64 `json:"term"`
 	// Commit is the leader's commit index, or 0 if there is no report from the leader.
 	Commit uint64 `json:"commit_index,omitempty"`
@@ -118,7 +118,7 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 	e = e.forInstance(m, i)
 	g := Group{
 		Worker: n, Condition: e.workerIn(i, n), Factor: i.Replication, Quorum: i.Quorum(),
-		Term: uint64(uint32(i.Workers[n].Incarnation)), // see meta.LeaderIncarnation
+		Term: uint64(uint32(i.Workers[n].Incarnation)), // the low 32 bits; see meta.LeaderIncarnation
 	}
 	g.irreparable = irreparableAdvice(n, i.Replication, i.Replicas[n])
 	leader, report := i.Leader(n), e.Leaders[n]
@@ -163,9 +163,10 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 	return g
 }
 
-// followerCondition returns the condition of a replica other than the leader. The seen argument is the leader's report
-// about the replica, or nil. That report is more current than the metadata, because a leader notices a failed replica
-// within a second, whereas the conductors take several seconds.
+// followerCondition returns the condition of a replica other than the leader.
+//
+// The seen argument is the leader's report about the replica, or nil. It is more current than the metadata in r: a
+// leader notices a failure within a second, but the conductors take several.
 func (e Evidence) followerCondition(r meta.Replica, seen *telemetry.Follower) Condition {
 	switch {
 	case r.Damaged:
@@ -176,8 +177,8 @@ func (e Evidence) followerCondition(r meta.Replica, seen *telemetry.Follower) Co
 		return Condition(r.State)
 	case seen == nil && r.Joining, seen != nil && !seen.Voter:
 		return Joining
-	// No leader has reported on this replica, and the metadata may be stale: either it still lists this follower as
-	// leading, or the conductors have no leader to update it.
+	// The group's leader has not reported on this replica, so only the metadata is left. The metadata may be stale if
+	// it lists this follower as leading, or if there is no lead conductor to update it.
 	case seen == nil && (r.Leads.Term > 0 || e.NoLeader):
 		return Unknown
 	case seen == nil || seen.InSync():
@@ -264,16 +265,16 @@ func Advice(groups []Group) (out []string) {
 		}
 		for _, r := range g.Replicas {
 			impaired[r.Node] = r.impairment
-			// Omit the advice about a replacement replica while the group is Unknown or Electing. Without a response
-			// from a leader, there is no way to tell whether the replacement is making progress.
+			// Add the replica's advice. If it is about a replacement, omit it while the group is Unknown or Electing,
+			// because only a leader can confirm that the replacement is making progress.
 			if replacing := r.Condition == Joining || r.Condition == Damaged && r.Leaving; !replacing ||
 				g.Condition != Unknown && g.Condition != Electing && (stalled || g.irreparable == "") {
 				add(r.advice(stalled))
 			}
 		}
 		add(g.irreparable)
-		// If the group has no quorum, explain what to do if its failed replicas never return. Skip this if they are all
-		// damaged and g.irreparable already explains what to do.
+		// A stalled group has no quorum. Explain what to do if its failed replicas never return, unless g.irreparable
+		// already covers all of them.
 		if stalled && (g.irreparable == "" || slices.ContainsFunc(g.Replicas, func(r Replica) bool {
 			return r.Failed() && r.Condition != Damaged
 		})) {
@@ -283,8 +284,8 @@ func Advice(groups []Group) (out []string) {
 	return append(out, impairmentAdvice(impaired)...)
 }
 
-// advice returns the operator's next step for a replica, or "". The argument is true if the replica's group has no
-// quorum.
+// advice returns the operator's next step for a replica, or "". The stalled argument means that the replica's group has
+// no quorum.
 func (r Replica) advice(stalled bool) string {
 	switch lost := r.Condition == Condition(meta.Lost); {
 	case lost && stalled:

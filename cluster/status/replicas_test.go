@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
-// replicated returns a module with one worker, which has its leader (term 2) on node a and followers on nodes b and c.
-// It marks the given nodes as lost.
+// replicated returns a module with one replicated worker. The leader (term 2) is on node "a", and the followers are on
+// "b" and "c". The given nodes are marked as lost.
 func replicated(lost ...string) *meta.Module {
 	i := &meta.Instance{Number: 1, Replication: 3, Replicas: make([][]meta.Replica, 1)}
 	for n, node := range []string{"a", "b", "c"} {

@@ -34,8 +34,8 @@ type Module struct {
 	Health
 }
 
-// Known returns the part of a module's status that is known from the cluster's metadata, without querying the workers.
-// The module must exist.
+// Known returns a module's status from the cluster's metadata alone, without querying the workers. The module must
+// exist.
 func Known(seen *api.Seen, name string) Module {
 	m := seen.State.Modules[name]
 	out := Module{

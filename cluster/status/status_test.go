@@ -140,8 +140,8 @@ func TestMissingConductors(t *testing.T) {
 	}
 }
 
-// TestMissing checks that only the unresponsive tasks of a running worker are reported as missing, whereas a stopped
-// worker is reported as a whole.
+// TestMissing checks the descriptions of missing workers. A partly responsive worker is listed with its unresponsive
+// tasks. Any other missing worker is listed as a whole.
 func TestMissing(t *testing.T) {
 	p := &task.Program{Tasks: 8, Threads: 4}
 	serving := worker(meta.Serving, "")

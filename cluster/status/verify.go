@@ -22,8 +22,8 @@ const (
 	Intact Verdict = "intact"
 	// Corrupt means that the copy has a damaged file.
 	Corrupt Verdict = "damaged"
-	// Diverged means that the copy differs from a majority of the replicas. Different means that the copies differ and
-	// no majority agrees.
+	// Diverged means that this copy differs from a majority of the replicas. Different means that the replicas
+	// disagree, and that no majority has the same data.
 	Diverged  Verdict = "diverged"
 	Different Verdict = "different"
 	// Unverified means that the copy's files could not be checked, or that its data could not be compared.
@@ -141,7 +141,8 @@ func compareReplicas(ctx context.Context, c *client.Opened, module string, n int
 	}
 }
 
-// applyComparison updates the verdicts of the copies whose files are intact, using the result of comparing their data.
+// applyComparison updates the verdicts from c, the result of comparing the replicas' data. It changes only verdicts
+// that are still Intact.
 func applyComparison(copies []VerifiedCopy, c client.Checked) {
 	for at := range copies {
 		switch v := &copies[at]; {

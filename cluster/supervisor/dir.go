@@ -6,12 +6,13 @@ import (
 	"path/filepath"
 )
 
-// dirLevels is how many levels of a worker's directory, DATA/modules/STORE/WORKER, the supervisor may have to create.
+// dirLevels is the number of directory levels that the supervisor may have to create: modules/STORE/WORKER.
 const dirLevels = 3
 
-// makeDir creates a worker's directory and syncs its parent directories, so that the path survives a power loss. It
-// syncs even the parents that already exist, which Pebble would not do. Another worker or a crashed node may have
-// created them without syncing.
+// makeDir creates a worker's directory and syncs the parent directories, so that the path survives a power loss.
+//
+// Unlike Pebble, makeDir also syncs parents that already exist. Another worker or a crashed node may have created them
+// without syncing.
 func makeDir(dir string, sync func(dir string) error) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err

@@ -26,8 +26,8 @@ func newHeartbeat() *heartbeat { return &heartbeat{pings: make(chan struct{}, 1)
 
 // watch probes a process until it exits or is asked to stop, and returns true if the process has to be killed.
 //
-// watch counts missed probes instead of elapsed time, so that suspending the whole machine counts as only one miss. A
-// worker announces that it supports heartbeats by printing a first "pong", and is not probed before that.
+// Probing starts once the process has printed its first "pong", which shows that it supports heartbeats. watch counts
+// missed probes instead of elapsed time, so suspending the whole machine counts as only one miss.
 func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (kill bool) {
 	cfg := &w.s.cfg
 	limit := max(2, int(cfg.FreezeLimit/cfg.Heartbeat))

@@ -30,7 +30,7 @@ type logFile struct {
 	// follows would push it out of the tail buffer.
 	panicLine string
 	line      []byte // the current incomplete line
-	// midLine is set if the file ends in an incomplete line, which already has its timestamp.
+	// midLine is set if the file ends in an incomplete line. The rest of that line gets no new timestamp.
 	midLine bool
 }
 
@@ -115,8 +115,8 @@ func escape(b, text []byte) []byte {
 	return b
 }
 
-// writeLine appends a complete line to the log file. Unlike Write, it bypasses the buffer of recent output, from which
-// the reason for a worker's exit is taken.
+// writeLine appends a complete line to the log file. Unlike Write, it does not add the line to l.tail, so the line is
+// never reported as the reason for a worker's exit.
 func (l *logFile) writeLine(line string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -142,8 +142,8 @@ func (l *logFile) scanForPanic(p []byte) {
 	}
 }
 
-// note writes a message from the supervisor to the worker's log. It also clears the buffered output, so that an earlier
-// process's output is not reported as the next exit reason.
+// note writes a message from the supervisor to the worker's log. It first clears the buffered output, so that old
+// output is not reported as the reason for the next exit.
 func (l *logFile) note(format string, args ...any) {
 	l.mu.Lock()
 	l.panicLine, l.tail, l.line = "", nil, nil
@@ -161,7 +161,7 @@ func (l *logFile) last() string {
 	lines := strings.Split(strings.TrimSpace(string(l.tail)), "\n")
 	for i := len(lines) - 1; i >= 0; i-- {
 		if line := strings.TrimSpace(lines[i]); line != "" {
-			if strings.HasPrefix(line, "ready ") { // no output since startup
+			if strings.HasPrefix(line, "ready ") { // the worker has printed nothing since its "ready" line
 				return ""
 			}
 			return line

@@ -12,8 +12,8 @@ import (
 // maxLineBytes is the length to which Lines truncates each line.
 const maxLineBytes = 1000
 
-// Lines searches a worker's log, including the rotated file, for a substring, ignoring case. It returns the last
-// matching lines, up to the given number.
+// Lines returns the last lines of a worker's log that contain a substring, up to the given number of lines. The search
+// ignores case and includes the rotated file.
 func Lines(path, find string, most int) ([]string, error) {
 	find = strings.ToLower(find)
 	var out []string // newest first

@@ -12,7 +12,8 @@ type RateLimit struct {
 	written, suppressed int
 }
 
-// Allow reports whether a line may be written now and, if so, how many were suppressed since the previous one.
+// Allow reports whether a line may be written now. If so, it also returns the number of lines suppressed since the last
+// allowed line.
 func (r *RateLimit) Allow(now time.Time) (ok bool, suppressed int) {
 	if now.Sub(r.since) >= time.Minute {
 		r.since, r.written = now, 0

@@ -12,9 +12,9 @@ import (
 // RunOnce buffers at most this many bytes of standard output and standard error, respectively.
 const longestResponse, longestOutput = 16 << 20, 64 << 10
 
-// RunOnce runs a command to completion in a worker's environment, and passes it the given standard input. The command
-// responds by printing a line that contains the given prefix. RunOnce returns the text after the prefix, and all other
-// output with secrets removed. It fails if the command prints no response.
+// RunOnce runs a command to completion in a worker's environment, with the given standard input. The command must print
+// a line that contains prefix, or RunOnce fails. The response is the rest of that line. The output is the command's
+// other output, with secrets removed.
 func (s *Supervisor) RunOnce(
 	ctx context.Context, command []string, input []byte, prefix string,
 ) (response []byte, output string, err error) {

@@ -14,8 +14,8 @@ func prepare(cmd *exec.Cmd) {
 	if cmd.Path != executable {
 		return
 	}
-	// An upgrade may have replaced the executable file with another release. Workers must run the same release as their
-	// node, so in that case start them from the image of the running process.
+	// Workers must run the same release as their node. If an upgrade has replaced the executable file, start them from
+	// the image of the running process instead.
 	const running = "/proc/self/exe"
 	if mine, err := os.Stat(running); err == nil {
 		if file, err := os.Stat(executable); err != nil || !os.SameFile(mine, file) {
@@ -32,8 +32,8 @@ func stop(cmd *exec.Cmd) {
 	syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
 }
 
-// starter starts all processes from one locked OS thread. The kernel sends Pdeathsig when the thread that started a
-// process exits, so that thread must stay alive as long as the supervisor.
+// starter starts all processes from one locked OS thread, which lives as long as the supervisor. This is needed because
+// the kernel sends Pdeathsig to a child as soon as the thread that started it exits.
 type starter struct{ calls chan func() }
 
 func newStarter() starter {

@@ -33,8 +33,8 @@ type Spec struct {
 	Workers int             `json:"workers"`
 	// Dir is the worker's data directory. After an update, the new worker uses the same directory.
 	Dir string `json:"dir"`
-	// Successor is set if this worker replaces an older worker. It must wait for the "run" command before it takes over
-	// the data.
+	// Successor is set if this worker replaces an older worker. A successor must wait for the "run" command before it
+	// takes over the data.
 	Successor bool `json:"successor,omitempty"`
 	// The Before field identifies the module instance from which this worker copies its data during scaling. It is nil
 	// if the data is already in Dir.
@@ -98,12 +98,13 @@ type Status struct {
 	Reason  string
 	Refuses bool // the worker is Down because it reported that it cannot run
 	PID     int
-	// Led is the last Raft term in which this replica's process was the leader. Leads is the leadership status that the
-	// replica last reported, and Damaged is set if it reported damaged data.
+	// Led is the last Raft term in which this replica's process was the leader. Leads is the replica's last reported
+	// leadership status. Damaged is set if the replica has reported damaged data.
 	Led     uint64
 	Leads   meta.Leadership
 	Damaged bool
-	// Restarts counts the restarts of this worker after a crash or a freeze since the node started.
+	// Restarts counts how often this worker was restarted after a crash or a freeze. The count begins when the node
+	// starts.
 	Restarts int
 }
 
@@ -130,7 +131,8 @@ type Config struct {
 	// Env is added to the environment.
 	Env []string
 	Log *slog.Logger
-	// Incarnation returns a number that is higher than all previous ones, even across node restarts.
+	// Incarnation returns the incarnation number for a new worker process. The number must be higher than all previous
+	// ones, even across node restarts.
 	Incarnation func(instance uint64) (uint64, error)
 
 	// FirstPause and LongestPause bound the exponential backoff between restarts of a crashing worker. The backoff is
@@ -138,9 +140,11 @@ type Config struct {
 	FirstPause, LongestPause time.Duration
 	// Patience is the time limit for a worker's graceful shutdown. The default is 10 s.
 	Patience time.Duration
-	// Heartbeat is the interval between probes of a worker (default 1 s). A worker is killed and restarted after it has
-	// missed FreezeLimit/Heartbeat consecutive probes. FreezeLimit defaults to 30 s. If it is negative, the worker is
-	// only reported as unresponsive.
+	// Heartbeat is the interval between probes of a worker (default 1 s).
+	//
+	// FreezeLimit is how long a worker may miss probes before it is killed and restarted (default 30 s). The limit is
+	// counted in probes, as FreezeLimit/Heartbeat. With a negative FreezeLimit, the worker is only reported as
+	// unresponsive.
 	Heartbeat, FreezeLimit time.Duration
 	// LogLen is the size at which a log is rotated. The default is 4 MB.
 	LogLen int64
@@ -263,7 +267,8 @@ func (s *Supervisor) Status() map[Key]Status {
 	return out
 }
 
-// Processes returns how many times this Supervisor has started a worker, and the most recent processes, oldest first.
+// Processes returns the number of times that worker k was started, and the worker's most recent processes, oldest
+// first.
 func (s *Supervisor) Processes(k Key) (all int, latest []Process) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

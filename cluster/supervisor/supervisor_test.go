@@ -127,7 +127,7 @@ func supervised(t *testing.T) (*Supervisor, string) {
 	return s, t.TempDir()
 }
 
-// The until function waits for a worker's status to satisfy the predicate, and returns that status.
+// until() waits for a worker's status to satisfy the predicate, and returns that status.
 func until(t *testing.T, s *Supervisor, instance uint64, what string, ok func(Status) bool) Status {
 	t.Helper()
 	end := time.After(20 * time.Second)

@@ -32,11 +32,10 @@ type worker struct {
 	// recent of those runs.
 	starts    int
 	processes []Process
-	// exitKeyword is the status keyword with which the last process reported an error: "failed", "stopped" or
-	// "damaged". It is empty if the process reported no error.
+	// exitKeyword is the first word of the last process's error report: "failed", "stopped" or "damaged". It is empty
+	// if the process reported no error.
 	exitKeyword string
-	// unresponsive is set while the current process is missing heartbeats. It is guarded by the lock of the
-	// Supervisor.
+	// unresponsive is set while the current process is missing heartbeats. It is guarded by Supervisor.mu.
 	unresponsive bool
 	// health is the current process's latest report about its data. It is guarded by Supervisor.mu.
 	health meta.Health
@@ -45,8 +44,8 @@ type worker struct {
 	// warnings limits the rate at which the worker's warnings are copied to the node's log.
 	warnings RateLimit
 
-	// Each of these channels represents a command for the worker, and is closed (by w.signal) to issue that command. To
-	// send the "leave alone" command, close w.alone and then w.leave.
+	// Closing one of these channels (see w.signal) issues a command to the worker. For the "leave alone" command, close
+	// w.alone and then w.leave.
 	mayRun, alone, leave, hurry, kill chan struct{}
 }
 
@@ -374,8 +373,8 @@ func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (faile
 func (w *worker) noteHealth(h meta.Health) {
 	switch h.Reason = w.s.secrets.String(h.Reason); {
 	case h.Damaged && w.want.Spec.Replica == 0:
-		// The Damaged flag causes a replica to be replaced. An unreplicated worker has no other copy, so clear the flag
-		// and report only the reason.
+		// This worker is unreplicated, so report only the reason. Clear the Damaged flag, which requests a replacement
+		// from another copy.
 		w.logger().Error("the only copy of a worker's data is damaged", "reason", h.Reason, "hint", meta.NoUndamagedCopy)
 		h = meta.Health{Reason: fmt.Sprintf("%s: %s. %s", meta.DataDamaged, h.Reason, meta.NoUndamagedCopy)}
 	case h.Damaged:

@@ -8,9 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// A Point holds the metrics of one time interval. All values are additive, both across workers and across consecutive
-// intervals. A gauge, such as a backlog, is stored multiplied by the interval's length in milliseconds, so dividing a
-// sum by the total time gives the mean.
+// A Point holds the metrics of one time interval. Points can be added together, both across workers and across
+// consecutive intervals. For that purpose, a gauge such as a backlog is multiplied by the interval's length in
+// milliseconds. Dividing the sum by the total time then gives the gauge's mean.
 //
 // Points are persisted, so existing values must keep their positions. Add new values at the end.
 type Point []int64
@@ -133,9 +133,10 @@ func (p Point) Load() Load {
 	return l.waited()
 }
 
-// usage returns the mean memory and disk usage in bytes, for workers and their follower replicas combined. A point
-// stores a separate interval length for the followers, because they keep reporting during an election, when the worker
-// does not.
+// usage returns the mean memory and disk usage in bytes, for workers and follower replicas combined.
+//
+// It reads a second interval length for the followers. The two lengths can differ, because only the followers keep
+// reporting during an election.
 func (t *pointReader) usage() (memory, disk float64) {
 	memory, disk = t.mean(), t.mean()
 	t.time()
@@ -150,12 +151,12 @@ func (p Point) Summary() Summary {
 	return s
 }
 
-// A Point ends with the usage of follower replicas. loadFollowers and summaryFollowers are the indexes at which that
-// part begins in a Load point and in a Summary point.
+// loadFollowers is the index in a Load point at which the followers' usage begins. summaryFollowers is the same index
+// for a Summary point.
 const loadFollowers, summaryFollowers = 8 + len(task.Histogram{}.Counts), 8
 
-// During converts a follower's usage during an interval of length d into points for two time series: its module's and
-// its node's. inModule and onNode are the total numbers of followers in that module and on that node.
+// During converts a follower's usage into points for the series of its module and its node. The points cover an
+// interval of length d. inModule and onNode are the total numbers of followers in that module and on that node.
 func (u Usage) During(d time.Duration, inModule, onNode int) map[Key]Point {
 	ms := d.Milliseconds()
 	point := func(at, followers int) Point {
@@ -190,8 +191,8 @@ func (p Point) Records() Records {
 // kilo is the unit of memory and disk sizes in a Point. The unit is KiB because sums in bytes could overflow.
 const kilo = 1 << 10
 
-// Since returns the points for the interval between the worker's previous report and this one. The previous report is
-// nil for a process that has just started.
+// Since returns the points for the interval between two reports of a worker. The before argument is the earlier report,
+// or nil if the process has just started.
 func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 	if before == nil {
 		before = &Worker{}
@@ -201,8 +202,8 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 	if ms <= 0 || w.Threads == nil {
 		return nil
 	}
-	// The points of all workers are added up, including their interval lengths. Give each worker an equal part of the
-	// length, so that the sum is the true length.
+	// Divide the interval's length by the number of workers. The workers' points are later added up, which restores the
+	// true length.
 	part := max(1, ms/int64(max(1, w.Workers)))
 	now, was := w.Sum(), before.Sum()
 	load := func(ms int64, whole int64) Point {
@@ -246,8 +247,8 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 	return out
 }
 
-// tasks returns the increase of a per-task counter since the previous report, or since the process started if there is
-// no previous report.
+// tasks returns how much a counter has grown for each task since the earlier report. If that report is nil, it returns
+// the counter's values.
 func (w *Worker) tasks(before *Worker, counted func(t task.TaskStats) int64) Point {
 	out := make(Point, w.NumTasks)
 	for sign, of := range map[int64]*Worker{1: w, -1: before} {

@@ -37,8 +37,8 @@ type Follower struct {
 // InSync reports whether the follower votes and keeps up with the leader.
 func (f Follower) InSync() bool { return f.Voter && f.Current }
 
-// KnowsLag reports whether f.Lag is meaningful. Until a follower first responds to a new leader, the leader does not
-// know the follower's position and reports the whole log as its lag.
+// KnowsLag reports whether f.Lag is meaningful. A new leader reports its whole log as a follower's lag until that
+// follower first responds.
 func (g *Group) KnowsLag(f Follower) bool { return f.Active || f.Lag < g.Commit }
 
 // Replication holds the metrics of a replicated module that a node can compute without querying the workers.
@@ -87,8 +87,8 @@ func gauges(out chan<- prometheus.Metric, module string) func(d *prometheus.Desc
 	}
 }
 
-// addLagging adds a worker to r.UnderReplicated if its leader reports too few in-sync followers. That list initially
-// comes from the cluster's metadata, which does not show whether a running follower is lagging.
+// addLagging adds a worker to r.UnderReplicated if the worker's leader reports too few in-sync followers. The list
+// initially comes from the cluster's metadata, which does not show lag.
 func (r *Replication) addLagging(leaders []Worker) {
 	for _, w := range leaders {
 		if w.Module == r.Module && w.Group != nil && w.Group.working() < r.Factor &&

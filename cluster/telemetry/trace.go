@@ -62,8 +62,8 @@ func WayOf(told []Traced) Way {
 	return w
 }
 
-// correctSkew corrects clock skew between machines, so that no event starts before the hop that caused it was sent.
-// Skew smaller than the message latency cannot be detected.
+// correctSkew shifts the times of the steps to compensate for clock skew between machines. It relies on the rule that a
+// hop must end before the resulting event begins. Skew smaller than the message latency cannot be detected.
 func (w *Way) correctSkew(workers int) {
 	led := map[uint64]Step{}
 	for _, s := range w.Steps {

@@ -9,8 +9,8 @@ import (
 // TestClocksOfWorkersDiffer checks that events are ordered after the hops that caused them, despite clock skew.
 func TestClocksOfWorkersDiffer(t *testing.T) {
 	for _, wrong := range []int64{0, -5000, 5000} {
-		// The record moves from worker 0 to worker 1 and back. Each hop starts 10 time units after its event began, and
-		// takes 1 unit.
+		// The record moves from worker 0 to worker 1 and back. Each hop ends 10 time units after its parent event
+		// began, and the next event begins 1 unit later.
 		first := []trace.Span{
 			{ID: 1, Kind: trace.Append, Began: 1000, Ended: 1000},
 			{ID: 2, Parent: 1, Kind: trace.Event, Began: 1000, Ended: 1005},

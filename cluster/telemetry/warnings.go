@@ -56,13 +56,15 @@ func Uneven[N int64 | float64](parts []N) (at int, share float64) {
 // Change is a pair of consecutive reports from a worker. Before is nil for the first report.
 type Change struct{ Now, Before *Worker }
 
-// recentUptime is the maximum uptime of a process that counts as recently started. The cumulative counters of such a
-// process describe its current behavior, even without an earlier report to subtract.
+// recentUptime is the maximum uptime of a process that counts as recently started. Such a process's counters contain
+// only recent activity, so they can be used without an earlier report.
 const recentUptime = 20 * time.Second
 
-// withBaseline returns the two reports whose difference is used to derive warnings. For a long-running worker without a
-// previous report, it uses the current report as the baseline too, so that old problems cause no warnings. The second
-// result is then false: rates are unknown, and only gauges such as the backlog are meaningful.
+// withBaseline returns the pair of reports from which warnings are derived. Normally this is c itself.
+//
+// If a long-running worker has no previous report, a copy of the current report takes its place, so that old problems
+// cause no warnings. The second result is then false: rates are unknown, and only gauges such as the backlog are
+// meaningful.
 func (c Change) withBaseline() (_ Change, known bool) {
 	if c.Before != nil || c.Now.Up <= recentUptime {
 		return c, true
@@ -158,8 +160,8 @@ func describeBlocked(t task.Stats) string {
 	return fmt.Sprintf("%s and is blocking its task thread (%s)", what, where)
 }
 
-// busiest returns a module's hot task and that task's share of the run time, or -1 if no task is hot. A hot task has
-// far more run time than the others, and also far more events, because a single slow event does not indicate skew.
+// busiest returns a module's hot task and that task's share of the run time, or -1 if no task is hot. A hot task must
+// stand out in both run time and number of events. Run time alone could come from a single slow event.
 func busiest(of []Change, ran Point) (at int, share float64) {
 	var events Point
 	for _, c := range of {

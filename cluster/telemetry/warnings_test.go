@@ -66,8 +66,8 @@ func TestTroubles(t *testing.T) {
 	}
 }
 
-// TestTroublesOfSome checks the warnings when only one of two workers reports. That worker's count of failing records
-// must not be extrapolated to the other worker.
+// TestTroublesOfSome checks the warnings when only one of two workers reports. The reported number of failing records
+// must not be extrapolated to both workers.
 func TestTroublesOfSome(t *testing.T) {
 	w := sampleReport(10)
 	w.Threads[0].Topologies[0].Failing = 2
@@ -104,8 +104,8 @@ func TestTroublesOfLongAgo(t *testing.T) {
 	}
 }
 
-// TestUneven checks when a task counts as hot. Among few tasks, it must carry half of the total load. Among many, its
-// load must be far above the mean. Among thousands, it must also carry a minimum share of the total.
+// TestUneven checks the thresholds for a hot spot. With few parts, the largest part must be at least half of the total.
+// With many parts, it must be far above the mean. With thousands, it must also reach minHotShare.
 func TestUneven(t *testing.T) {
 	for _, c := range []struct {
 		parts int

@@ -25,11 +25,12 @@ type Worker struct {
 	Disk   int64 `json:"disk"`
 	// MemoryBudget is the worker's memory budget in bytes. Workers of older releases have none, and report 0.
 	MemoryBudget int64 `json:"memory_budget,omitempty"`
-	// Depots and Topologies name the entries of the Depots and Topologies slices in each task.Stats, index by index.
+	// Depots[i] is the name of the depot that task.Stats.Depots[i] describes. Topologies matches task.Stats.Topologies
+	// in the same way.
 	Depots     []string     `json:"depots"`
 	Topologies []Topology   `json:"topologies"`
 	Threads    []task.Stats `json:"threads"`
-	// Group is nil at replication factor 1.
+	// Group is the status of the worker's replica group. It is nil at replication factor 1.
 	Group *Group `json:"group,omitempty"`
 }
 
@@ -46,7 +47,7 @@ const (
 	Query      = "query"
 )
 
-// Topologies returns a module's topologies, ordered by number.
+// Topologies returns a module's topologies in the order of their numbers: streams, then microbatches, then queries.
 func Topologies(p *task.Program) []Topology {
 	out := []Topology{}
 	for _, t := range p.Streams {

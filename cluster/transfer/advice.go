@@ -53,7 +53,7 @@ func (r *Reader) convertWith(flags string) string {
 		"keys. If it is not a header, add --implicit-csv-header before --ojsonl", strings.Join(commands, " | "))
 }
 
-// arrayKey matches the key of an object's first array.
+// arrayKey finds the first key of a JSON object whose value is an array, such as "data" in {"n": 1, "data": [...]}.
 var arrayKey = regexp.MustCompile(`^\{(?:[^{}\[\]]|\{[^{}\[\]]*\})*?"([A-Za-z_]\w*)"\s*:\s*\[`)
 
 // splitAdvice returns advice on how to split a record that is too large to import. The argument is the beginning of the

@@ -27,9 +27,9 @@ func encodeRecord(b []byte, v any) []byte {
 	return Encode(b, v)
 }
 
-// maxJSONDepth is the nesting depth beyond which a value is encoded as a single tagged string (see appendExact).
-// Without this limit, the JSON of a valid value could be nested more deeply than value.MaxDepth, because each Set takes
-// two JSON levels.
+// maxJSONDepth is the nesting depth at which a value is encoded as a single tagged string (see appendExact). The limit
+// keeps the JSON within value.MaxDepth. A valid value could otherwise exceed that depth, because each Set takes two
+// JSON levels.
 const maxJSONDepth = value.MaxDepth - 8
 
 func encode(b []byte, v any, depth int) []byte {
@@ -87,7 +87,7 @@ func closeWith(b []byte, bracket byte) []byte {
 	return append(b, bracket)
 }
 
-// plainNames reports whether the fields of a record type can be the keys of an object.
+// plainNames reports whether a record type's field names can be used unchanged as the keys of a JSON object.
 func plainNames(t *value.RecordType) bool {
 	for i, name := range t.Fields {
 		if !utf8.ValidString(name) || strings.HasPrefix(name, tagPrefix) || slices.Contains(t.Fields[:i], name) {

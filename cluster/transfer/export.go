@@ -53,7 +53,8 @@ type exporter struct {
 	done Exported
 }
 
-// partitions returns the selected partitions of an object that has n partitions, in ascending order.
+// partitions returns the numbers of the partitions to export, in ascending order. n is the total number of partitions
+// in the depot or PState.
 func (x *exporter) partitions(n int) ([]int, error) {
 	var out []int
 	for _, p := range x.Partitions {

@@ -58,9 +58,11 @@ func (z gzipReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// UTF8 returns a reader that converts JSON text from UTF-16 to UTF-8, if necessary. A byte order mark is converted, not
-// removed. Without a mark, UTF-16 is recognized by the zero byte in the first character, which is always ASCII in JSON.
-// The subject argument names the input in error messages.
+// UTF8 returns a reader that converts JSON text from UTF-16 to UTF-8, if necessary. The subject argument names the
+// input in error messages.
+//
+// A byte order mark is converted, not removed. Without a mark, a zero byte in the first character reveals UTF-16,
+// because JSON always starts with an ASCII character.
 func UTF8(in io.Reader, subject string) (io.Reader, error) {
 	r := bufio.NewReader(in)
 	b, err := r.Peek(2)

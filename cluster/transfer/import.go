@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Report is the result of an import. Its Ranges fields hold line numbers, which may include blank lines, or element
-// numbers if the input is an array. A record that is in neither the Stored nor the Unknown ranges was not stored by
-// this import.
+// Report is the result of an import. Its Ranges fields hold line numbers, and may span blank lines. If the input is an
+// array, they hold element numbers instead. Any record outside the Stored and Unknown ranges was not stored by this
+// import.
 type Report struct {
 	// Records is the number of records in Stored.
 	Records int64  `json:"records"`
@@ -38,9 +38,9 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 	d.KeepGoing = false
 	complete := d.Send(ctx, r.Next, func(o *Outcome) {
 		stored, known := o.Stored()
-		// The note function adds the current record to a set of ranges if the given condition holds. If the previous
-		// record is in the same set, the blank lines between the two records are added too, so that they form one
-		// range.
+		// note() adds the current record to a set of ranges if its second argument is true. The third argument tracks
+		// whether the previous record was added. If both records were added, they form one range, including any blank
+		// lines between them.
 		note := func(in *Ranges, is bool, was *bool) {
 			if is {
 				in.add(o.At, *was && !o.afterSkip)

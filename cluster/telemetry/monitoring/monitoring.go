@@ -41,12 +41,11 @@ type Feed struct {
 // Begun reports whether Report has been called.
 func (f *Feed) Begun() bool { return !f.at.IsZero() }
 
-// Wait returns the time until the next report. Reports are scheduled for the middle of each wall-clock interval, so
-// that every interval gets exactly one report from each node even if the nodes' clocks differ slightly.
+// Wait returns the time until the next report. Reports are due in the middle of each wall-clock interval. Every
+// interval then gets exactly one report from each node, even if the nodes' clocks differ slightly.
 func (f *Feed) Wait(now time.Time) time.Duration {
 	wait := f.Every - (time.Duration(now.UnixNano())+f.Every/2)%f.Every
-	// If the timer fired slightly early, the computed wait ends in the interval that was just reported. Wait for the
-	// next interval instead.
+	// Do not report the same interval twice. That could happen if the last timer fired slightly early.
 	if f.Begun() && now.Add(wait).Sub(f.at) < f.Every/10 {
 		wait += f.Every
 	}
@@ -67,13 +66,14 @@ type worker struct {
 	incarnation uint64
 }
 
-// lastReport is a worker's latest metrics, and the number of reports that it has missed since.
+// lastReport holds a worker's latest metrics. The silent field counts the reports that the worker has missed since
+// then.
 type lastReport struct {
 	telemetry.Worker
 	silent int
 }
 
-// maxMissedReports is the number of reports for which an unresponsive worker's last metrics are carried forward.
+// maxMissedReports limits how many times an unresponsive worker's last metrics are reused (see carryForward).
 const maxMissedReports = 3
 
 // carryForward reuses the last metrics of a worker that did not respond, so that the module's totals do not dip. The
@@ -92,9 +92,11 @@ func (f *Feed) carryForward(w telemetry.Worker, since time.Duration) (key worker
 // maxSeriesPerReport is the maximum number of series in one report record.
 const maxSeriesPerReport = 1_000
 
-// Report takes the workers' cumulative metrics and returns the changes since the last call, as records for the
-// monitoring module. A newly seen worker that has been up for more than two intervals is left out until the next call,
-// because its counters include older activity.
+// Report converts the workers' cumulative metrics into records for the monitoring module. The records hold the changes
+// since the last call.
+//
+// When Report first sees a worker, it skips that worker if it has been up for more than two intervals. Such a worker's
+// counters include older activity.
 func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Follower) []any {
 	since := f.Every
 	if f.Begun() {
@@ -132,8 +134,8 @@ func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Fo
 			sums[key] = sums[key].Plus(p)
 		}
 	}
-	// Element 0 of a point is the length of its interval. The loop above added it up for all of the node's workers, but
-	// they run concurrently, so use the longest interval instead.
+	// Fill in the node's interval length, p[0], which Worker.Since leaves at 0. The node's workers run concurrently, so
+	// use the longest of their intervals.
 	if p := sums[telemetry.OfNode(f.Node)]; p != nil {
 		p[0] = cmp.Or(took, since).Milliseconds()
 	}

@@ -68,8 +68,7 @@ func TestSilentWorker(t *testing.T) {
 	for i, c := range []struct {
 		silent   bool
 		appended int64
-		// want has two numbers: the memory of both workers in kB, and the record count of the worker that sometimes
-		// does not respond.
+		// want has two numbers: the total memory of both workers in kB, and the records appended on worker 1.
 		want string
 	}{
 		{false, 0, "300, 0"}, {false, 10, "300, 10"}, {true, 0, "300, 0"}, {true, 0, "300, 0"}, {false, 50, "300, 40"},

@@ -84,8 +84,8 @@ func SummaryOf(ctx context.Context, c engine.Client, module string, w Window) (S
 	})
 }
 
-// Share describes how busy a module's tasks were, as the fraction of an interval that each task spent running. Mean is
-// the average over all tasks, and Most is the maximum.
+// Share describes how busy a module's tasks were. A task's share is the fraction of the interval that it spent running.
+// Mean is the average share, and Most is the largest.
 type Share struct {
 	At   time.Time `json:"at"`
 	Mean float64   `json:"mean"`
@@ -93,13 +93,14 @@ type Share struct {
 	Task int       `json:"task"` // the busiest task
 }
 
-// Shares is a module's Share series, with each task's fraction of the total run time in the window.
+// Shares is a module's Share series. Tasks holds each task's fraction of the total run time in the window.
 type Shares struct {
 	Series[Share]
 	Tasks []float64 `json:"tasks"`
 }
 
-// Loads returns the series of a module, a worker or a node: telemetry.OfModule, OfWorker or OfNode.
+// Loads returns the Load series of a module, a worker or a node. The key comes from telemetry.OfModule, OfWorker or
+// OfNode.
 func Loads(ctx context.Context, c engine.Client, of telemetry.Key, w Window) (Series[Load], error) {
 	return series(ctx, c, of, w, func(a timedPoint) (Load, bool) {
 		l := a.Load()

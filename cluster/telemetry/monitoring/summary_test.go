@@ -29,8 +29,8 @@ func (r oneRing) Invoke(_ context.Context, _, _ string, args []any) (any, error)
 	return value.NewList(points...), nil
 }
 
-// TestFollowersAreCounted checks that a module's series include the usage of followers on other nodes, even if the
-// leader ran for only part of the interval.
+// TestFollowersAreCounted checks that a module's series include the memory and disk usage of followers on other nodes.
+// The leader runs for only part of the interval, which must not distort the totals.
 func TestFollowersAreCounted(t *testing.T) {
 	leader := telemetry.Worker{
 		Module: "M", Workers: 1, NumTasks: 1, Up: 2 * time.Second, Memory: 100 << 10, Disk: 10 << 10,

@@ -17,10 +17,10 @@ var ErrNone = errors.New(`time series require the monitoring module: launch it w
 
 // Window is a time range that ends now, with the resolution at which it is shown.
 type Window struct {
-	// Name is used in URLs, and Label in text, as in "last 5 minutes".
+	// Name identifies the window in URLs ("5m"). Label describes it in text ("5 minutes").
 	Name, Label string
-	// width is the duration of one stored point. The window covers numPoints stored points, and each group of
-	// mergeCount stored points becomes one result point.
+	// width is the duration of one stored point. numPoints is the number of stored points in the window. mergeCount is
+	// the number of stored points that are merged into one result point.
 	width                 time.Duration
 	numPoints, mergeCount int64
 }
@@ -38,17 +38,17 @@ var Windows = []Window{
 // Recent is the shortest window: the last five minutes, with one point for each 10-second reporting interval.
 var Recent = Window{"5m", "5 minutes", 10 * time.Second, 30, 1}
 
-// recentByMinute replaces Recent if the deployed module is from an earlier release, which stores at most one point per
-// minute.
+// recentByMinute replaces Recent if the monitoring module is from an earlier release. Such a module stores at most one
+// point per minute.
 var recentByMinute = Window{Recent.Name, Recent.Label, time.Minute, 5, 1}
 
-// Width returns the duration of one point.
+// Width returns the duration of one result point, which may merge several stored points.
 func (w Window) Width() time.Duration { return w.width * time.Duration(w.mergeCount) }
 
 // Lasts returns the duration of the window.
 func (w Window) Lasts() time.Duration { return w.width * time.Duration(w.numPoints) }
 
-// WindowNamed returns the window with the given name. The default for "" is one hour.
+// WindowNamed returns the window with the given name. An empty name selects the one-hour window.
 func WindowNamed(name string) (Window, error) {
 	for _, w := range Windows {
 		if w.Name == name || name == "" {

@@ -44,8 +44,8 @@ type Exporter struct {
 // ErrProtocol means that the configured OTLP protocol is not supported.
 var ErrProtocol = errors.New("traces can be exported only over HTTP")
 
-// Start returns an Exporter, or nil if the environment configures no collector. Export errors are passed to the
-// callback, except for immediate repetitions.
+// Start returns an Exporter, or nil if the environment configures no collector. Export errors are passed to the report
+// callback. Consecutive identical errors are passed only once.
 func Start(ctx context.Context, of Source, report func(error)) (*Exporter, error) {
 	if !configured() {
 		return nil, nil
@@ -71,15 +71,15 @@ func Start(ctx context.Context, of Source, report func(error)) (*Exporter, error
 	about = resource.NewWithAttributes(about.SchemaURL(), validAttributes(about.Attributes())...)
 	otel.SetErrorHandler(&dedupHandler{report: report})
 	e := &Exporter{of: of, provider: sdk.NewTracerProvider(sdk.WithBatcher(out), sdk.WithResource(about),
-		// Do not sample spans here. The decision whether to trace a record was already made when it was appended to the
-		// depot.
+		// Export every span. Sampling has already happened when the record was appended to the depot.
 		sdk.WithSampler(sdk.AlwaysSample()),
 		sdk.WithIDGenerator(contextIDs{}))}
 	e.tracer = e.provider.Tracer("github.com/ramaworkshop/ramaworkshop")
 	return e, nil
 }
 
-// exporterEnv returns an exporter setting from the environment. The variable for traces overrides the general one.
+// exporterEnv reads the environment variable OTEL_EXPORTER_OTLP_TRACES_<name>, and falls back to
+// OTEL_EXPORTER_OTLP_<name>.
 func exporterEnv(name string) string {
 	if v := os.Getenv("OTEL_EXPORTER_OTLP_TRACES_" + name); v != "" {
 		return v

@@ -179,8 +179,8 @@ func TestCollector(t *testing.T) {
 	}
 }
 
-// TestLinksOverModules checks that when one module appends to another module's depot, the new record's trace links to
-// the span that appended it.
+// TestLinksOverModules covers a module that appends a record to another module's depot. The new record's trace must
+// link to the appending span.
 func TestLinksOverModules(t *testing.T) {
 	var m mock
 	m.start(t)
