@@ -6,9 +6,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// CheckRestore returns an error if a module's backup, whose metadata is l.After, cannot be restored because of its
-// mirrors. The backup contains offsets into other modules' depots. Those offsets are invalid if one of the other
-// modules has since been launched from scratch.
+// CheckRestore checks that the mirror offsets in a backup of m are still valid. l.After holds the backup's metadata.
+//
+// A mirror offset points into another module's depot. The offset becomes invalid if that module is launched from
+// scratch after the backup.
 func (c *Router) CheckRestore(m *Module, l Launch) error {
 	num, _, err := readMetadata(m.Name, l.After)
 	if err != nil {
@@ -27,9 +28,8 @@ func (c *Router) CheckRestore(m *Module, l Launch) error {
 		sources = append(sources, mb.Sources...)
 	}
 	for _, s := range sources {
-		// Detect a mirrored module that was launched again after the backup. Its ID has changed, and that ID is part of
-		// the stored name of each source that reads from it. Such a source therefore looks new: its object number is
-		// not in the backup.
+		// Reject a mirror source that the backup does not know. A source's stored name includes the ID of the mirrored
+		// module. A relaunch changes that ID, so the source gets a new object number.
 		if of := prog.Depots[s.Depot].Mirror; of != nil && s.Object >= known {
 			return fmt.Errorf("module %s has been launched again since the backup, so the saved offsets do not apply to its "+
 				"depot %s: restore %[1]s from its backup first", of.Module, of.Object)

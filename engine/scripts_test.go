@@ -90,9 +90,9 @@ func TestModuleScripts(t *testing.T) {
 	}
 }
 
-// parseModule builds the module M from lines of text. "DEPOT PSTATE" declares a topology, named after
-// the depot, that counts the depot's records in the PState. "DEPOT" alone declares a depot without
-// a topology.
+// parseModule builds a module named M from text. Each line declares a depot, and has the form "DEPOT" or "DEPOT
+// PSTATE". The second form adds a topology that counts the depot's records in the PState. The topology is named after
+// the depot.
 func parseModule(text string) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		for line := range strings.Lines(text) {

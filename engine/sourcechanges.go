@@ -13,8 +13,8 @@ type Reading struct{ Topology, Depot string }
 // topologies and sources. The New field lists the added sources that will skip the existing records.
 type Readings struct{ Gone, New []Reading }
 
-// removedSources returns the topologies that an update removes, and the sources that it removes from the remaining
-// topologies. The receiver describes the module before the update, and the argument describes it afterwards.
+// removedSources returns the topologies and sources that an update removes. It does not list the sources of a removed
+// topology. The receiver describes the old module, and the argument describes the new one.
 func (n *numbers) removedSources(now *numbers) []Reading {
 	var out []Reading
 	for _, name := range n.names() {
@@ -43,7 +43,7 @@ func (n *numbers) removedSources(now *numbers) []Reading {
 	return out
 }
 
-// addedSources returns the new sources of p that start at the end of an existing depot.
+// addedSources returns the sources that are new in p and will skip a depot's existing records.
 func (n *numbers) addedSources(p *task.Program) []Reading {
 	var out []Reading
 	sources := func(t *task.Topology, all []task.Source) {

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestRemovedSources checks that an update reports the topologies and sources that it removes. A source is reported
-// only if its topology and its depot still exist.
+// TestRemovedSources checks that an update reports the topologies and sources that it removes. A removed source is not
+// reported if its topology or depot is removed too.
 func TestRemovedSources(t *testing.T) {
 	numbered := func(names ...string) *numbers {
 		n := &numbers{}

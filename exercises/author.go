@@ -19,9 +19,8 @@ var skeleton embed.FS
 
 var numbered = regexp.MustCompile(`^\d+-[a-z0-9]+(-[a-z0-9]+)*$`)
 
-// New creates a working exercise as a template for an author. dir has the form
-// COURSE/01-chapter/01-exercise. New also creates the chapter and a lesson that links to the
-// exercise, if they are missing. It returns the files written.
+// New creates a working template exercise in dir, and returns the files that it wrote. dir has the form
+// COURSE/01-chapter/01-exercise. New also creates the exercise's chapter and lesson, if they are missing.
 func New(dir string) ([]string, error) {
 	dir = filepath.Clean(dir)
 	for _, name := range []string{filepath.Base(dir), filepath.Base(filepath.Dir(dir))} {
@@ -74,8 +73,8 @@ func (e *Exercise) HasTemplateStart() bool {
 	return err == nil && string(trimTag(text)) == string(e.Start)
 }
 
-// checkIDUnused returns an error if the ID of the new exercise in dir is already used by a lesson or exercise of the
-// course. The ID is the directory's name without its numeric prefix.
+// checkIDUnused returns an error if the course already has a lesson or exercise with the new exercise's ID. That ID is
+// the base name of dir, without the numeric prefix.
 func checkIDUnused(dir string) error {
 	course, id := filepath.Dir(filepath.Dir(dir)), lessons.Name(filepath.Base(dir))
 	// Do not count the exercise's own lesson as a conflict. The author may have written the lesson first.

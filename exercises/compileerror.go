@@ -20,9 +20,11 @@ func (e *CompileError) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// The "of" method returns the compiler errors to show to the learner: those in main.go and in the learner's other
-// files, which the argument lists. If only the grader has errors, they are reported as missing or mismatched
-// declarations in main.go.
+// of() selects the compiler errors to show to the learner. These are the errors in the learner's own files: main.go and
+// the given files.
+//
+// Errors in the grader mean that a declaration is missing or mismatched. They are reported at the top of main.go, but
+// only if the learner's files have no errors.
 func (e *CompileError) of(beside []File) []dataflow.Mistake {
 	var own, missing []dataflow.Mistake
 	for _, m := range e.Mistakes {

@@ -14,9 +14,11 @@ type Members struct {
 	IDs        []uint64
 }
 
-// SetMembers sets the desired membership of the group. While this replica leads, it adds missing members as Raft
-// learners (non-voters). When they have caught up, it promotes them and removes the unwanted voters in one joint
-// change. A leader does not remove itself: see Status.Unwanted.
+// SetMembers sets the desired membership of the group. Only a leader acts on it.
+//
+// The leader first adds the missing members as Raft learners (non-voters), and waits until they have caught up. One
+// joint change then promotes the learners and removes the unwanted voters. A leader does not remove itself: see
+// Status.Unwanted.
 func (n *Node) SetMembers(now int64, m Members) {
 	n.runAndDrain(now, func() {
 		n.wanted = m
@@ -24,8 +26,8 @@ func (n *Node) SetMembers(now int64, m Members) {
 	})
 }
 
-// canChangeMembers reports whether this replica leads, no membership change is in progress, and n.wanted is not
-// outdated.
+// canChangeMembers reports whether this replica may propose a membership change. The replica must be the leader,
+// n.wanted must be set and up to date, and no other change may be in progress.
 func (n *Node) canChangeMembers() bool {
 	return n.leadingTerm != 0 && len(n.wanted.IDs) > 0 && n.wanted.Generation >= n.members.generation &&
 		len(n.members.conf.GetVotersOutgoing()) == 0 && n.unappliedChanges == 0 && n.applied.index >= n.changedAt
@@ -45,7 +47,7 @@ func (n *Node) changeMembers() {
 	}
 }
 
-// nextChanges returns the membership changes to propose next, in order to approach the membership set by SetMembers.
+// nextChanges returns the next changes to propose on the way to the desired membership, n.wanted.
 func (n *Node) nextChanges() []*pb.ConfChangeSingle {
 	var learners, voters []*pb.ConfChangeSingle
 	change := func(list *[]*pb.ConfChangeSingle, kind pb.ConfChangeType, id uint64) {

@@ -30,8 +30,9 @@ type Config struct {
 	// Coalesce roughly halves the number of messages. Heartbeats are then less frequent, and followers learn of a commit
 	// up to one heartbeat later. The simulator leaves it off, so that the stepper shows each commit at once.
 	Coalesce bool
-	// Observe, if set, is called after a proposal marked with Proposal.Observed has been applied, and before any later
-	// proposal is applied. It runs in the apply job. It is not called for a proposal that arrives in a snapshot.
+	// Observe is an optional callback for proposals that have Proposal.Observed set. The apply job calls it after
+	// applying such a proposal, and before applying the next one. It is not called for proposals that arrive in a
+	// snapshot.
 	Observe func()
 }
 
@@ -54,7 +55,7 @@ type Node struct {
 
 	// storedHard is the hard state on disk.
 	storedHard hardState
-	// The log position and the membership of the data on disk.
+	// applied holds the position of the last applied log entry, and the group's membership at that entry.
 	applied appliedState
 
 	lanes
@@ -69,7 +70,8 @@ type Node struct {
 // Message is an encoded message for another replica. Messages may be lost, duplicated and reordered.
 type Message struct {
 	To uint64
-	// Bulk marks entries and snapshots. They should use their own connection, so that they do not delay heartbeats.
+	// Bulk is set if the message carries log entries or a snapshot chunk. Bulk messages should use a separate
+	// connection, so that they do not delay heartbeats.
 	Bulk bool
 	Data []byte
 }
@@ -132,7 +134,8 @@ func (n *Node) load() (err error) {
 	}
 	n.hard, n.last, n.members = n.storedHard, n.log.last(), n.applied.membership
 	n.tail = n.tailAfter(n.last, nil)
-	// The stored commit index can lag behind the applied index, because it is written only along with other changes.
+	// Raise the commit index to the applied index. The stored commit index can be stale, because it is written only
+	// along with other changes.
 	n.hard.commit = max(n.hard.commit, n.applied.index)
 	if n.hard.commit > n.last {
 		return errMissing(n.last + 1)
@@ -200,7 +203,7 @@ func (n *Node) Outbox() []Message {
 	return out
 }
 
-// Unreachable reports that a bulk message to a replica was dropped.
+// Unreachable notifies Raft that a bulk message to the given replica was dropped.
 func (n *Node) Unreachable(now int64, id uint64) {
 	n.runAndDrain(now, func() { n.raw.ReportUnreachable(id) })
 }

@@ -17,8 +17,8 @@ var (
 	firstSeed = flag.Uint64("first-seed", 1, "seed of the first run")
 )
 
-// torment runs a workload under random faults. Each crash preserves one of the given percentages of the replica's
-// unsynced data.
+// torment runs a workload under random faults. The unsynced arguments are percentages. Each crash picks one of them,
+// and keeps that much of the replica's unsynced data.
 func torment(g *group, unsynced ...int) {
 	g.loss = 0.02
 	for range 6000 {

@@ -11,8 +11,9 @@ import (
 // Reset makes a stopped replica the only voter of its group, after a majority of the group has been lost. Committed
 // entries that this replica has not received are lost. None of the other replicas may ever rejoin.
 //
-// The given generation must be higher than every earlier Members.Generation, and the given term higher than all terms
-// of the group. Reset is idempotent: it does nothing if the store has already reached that generation.
+// The generation argument must be higher than every earlier Members.Generation. The term argument must be higher than
+// every term that the group has used. Reset does nothing if the store has already reached the given generation, so it
+// is safe to repeat.
 func Reset(db *storage.DB, generation, term uint64) error {
 	n := &Node{cfg: Config{DB: db}}
 	if err := n.load(); err != nil || n.applied.generation >= generation {

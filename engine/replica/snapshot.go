@@ -12,19 +12,19 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A snapshot is an export of the leader's store. It travels in chunks, each of which is acknowledged before the next is
-// read. The follower writes them to sorted tables, and passes the snapshot to Raft only when it has all of them.
+// A snapshot is an export of the leader's store. The leader sends one chunk at a time and waits for an acknowledgement.
+// The follower writes the chunks to sorted tables, and passes the snapshot to Raft after the last chunk.
 
 const (
-	// chunkRetry is the time after which a chunk is sent again, and transferTimeout the time without progress after
-	// which the transfer fails. Both are in milliseconds.
+	// An unacknowledged chunk is resent after chunkRetry milliseconds. A transfer fails after transferTimeout
+	// milliseconds without progress.
 	chunkRetry, transferTimeout = 1000, 10_000
 )
 
 type snapshots struct {
 	transfers  map[uint64]*transfer // running transfers, keyed by follower ID
-	snapshotAt map[uint64]uint64    // the index of the last snapshot for each follower
-	// transferID numbers the transfers. A term and a transferID identify a transfer.
+	snapshotAt map[uint64]uint64    // the log index of the last snapshot sent to each follower
+	// transferID is the sequence number of the latest transfer. It is unique only within a term.
 	transferID uint64
 	// n.incoming is the snapshot that is being received. n.installing is a complete snapshot that Raft has accepted.
 	incoming, installing *incomingSnapshot
@@ -33,8 +33,8 @@ type snapshots struct {
 // chunk is a part of a snapshot. An acknowledgement is a chunk without data.
 type chunk struct {
 	from, term, transfer, seq uint64
-	// This field is 1 in the final chunk of a snapshot. In an acknowledgement, 1 instead means that the follower
-	// refuses the transfer.
+	// last is a flag (0 or 1). In a data chunk, it marks the end of the snapshot. In an acknowledgement, it means that
+	// the follower refuses the transfer.
 	last uint64
 	data []byte // an encoded batch with ascending keys
 }
@@ -195,8 +195,8 @@ func (n *Node) acceptChunk(c chunk) bool {
 		n.step(&pb.Message{
 			Type: pb.MsgSnap.Enum(), From: &c.from, To: new(n.id), Term: &c.term, Snapshot: in.state.snapshot(),
 		})
-		// Discard the snapshot if Raft has rejected it. If Raft has accepted it, this call does nothing, because
-		// queueAppend has moved the snapshot to n.installing.
+		// Discard a snapshot that Raft has rejected. An accepted snapshot is not affected, because queueAppend has
+		// already moved it from n.incoming to n.installing.
 		n.discardIncoming()
 	}
 	return true

@@ -15,7 +15,8 @@ import (
 // in its group again, because it may have forgotten votes and acknowledged entries. It must be replaced under a new ID.
 var ErrDamaged = errors.New("the replica's data is damaged")
 
-// format is the first byte of the applied state, of each entry's data and of each message.
+// format is the version number of the encoding. It is the first byte of every message, of every entry's data and of the
+// stored appliedState.
 const format = 1
 
 var (
@@ -34,8 +35,8 @@ type membership struct {
 	generation uint64
 }
 
-// appliedState is the state of the group as of the last applied entry. It is stored in the same batch as that
-// entry's data.
+// appliedState holds the position of the last applied log entry, and the group's membership at that entry. It is
+// written atomically with the entry's data.
 type appliedState struct {
 	position
 	membership
@@ -71,14 +72,14 @@ type hardState struct{ term, vote, commit uint64 }
 
 func (h hardState) encode() []byte { return numbers(nil, h.term, h.vote, h.commit) }
 
-// bootstrapAt is the log position at which a new group starts. The store may already hold data, which no log entry
-// contains, so new members must receive a snapshot. Starting above index 0 makes the log look truncated, which forces
-// Raft to send one.
+// bootstrapAt is the log position at which a new group starts. An index above 0 makes the log look truncated, so Raft
+// sends a snapshot to each new member. The snapshot is needed because the store may hold data that predates the log.
 var bootstrapAt = position{index: 10, term: 1}
 
-// Init assigns a store to the replica with the given ID, which must not be 0. If any voters are given, the replica
-// bootstraps a group of those voters, whose stores must all have the same data. Otherwise the replica waits until a
-// leader adds it to a group.
+// Init prepares db as the store of the replica with the given ID, which must not be 0.
+//
+// If voters is not empty, Init bootstraps a new group. The stores of all voters must then hold the same data. If voters
+// is empty, the replica will wait for a leader to add it to a group.
 func Init(db *storage.DB, id uint64, voters []uint64) error {
 	b := db.NewBatch()
 	defer b.Close()

@@ -21,8 +21,8 @@ const (
 type Status struct {
 	ID   uint64
 	Role Role
-	// Term is the current term. Vote is the ID of the replica that received this replica's vote in that term, or 0 if
-	// it has not voted. Leader is the ID of the term's leader, or 0 if the leader is unknown.
+	// Term is the current Raft term. Vote is the candidate that this replica voted for in the term, or 0. Leader is the
+	// term's leader, or 0 if unknown.
 	Term, Vote, Leader uint64
 	// Last, Commit and Applied are log indexes.
 	Last, Commit, Applied uint64
@@ -32,11 +32,11 @@ type Status struct {
 	// Followers and the fields below are set only on a leader.
 
 	Followers []Follower
-	// Settled is 0 until the group consists of exactly the voters requested with SetMembers. It is then the Generation
-	// of that request.
+	// Settled is the Generation that was passed to SetMembers, once the group consists of exactly the requested voters.
+	// Until then, Settled is 0.
 	Settled uint64
-	// Unwanted is set if SetMembers excluded the leader, and all requested members have become voters. The driver
-	// should then call HandOver.
+	// Unwanted means that the caller should now call HandOver. It is set when all members requested with SetMembers
+	// have become voters, and this leader is not one of them.
 	Unwanted bool
 }
 

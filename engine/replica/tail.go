@@ -5,8 +5,8 @@ import pb "go.etcd.io/raft/v3/raftpb"
 // Tail holds the terms of the last entries of a log, newest first. A term is 0 if the log does not have that entry.
 type Tail [3]uint64
 
-// tailAfter returns the Tail that the log has once es is appended and the log ends at the given index. The Tail cannot
-// simply be read from the store, because the newest entries may not have been written yet.
+// tailAfter computes the log's Tail after appending the entries es. The argument last is the log's new last index. The
+// store is only a fallback, because the newest entries may not have been written yet.
 func (n *Node) tailAfter(last uint64, es []*pb.Entry) (tail Tail) {
 	for back := range min(uint64(len(tail)), last) {
 		switch index := last - back; {

@@ -34,8 +34,8 @@ const (
 	// A leader resigns if a log write takes longer than slowWrite milliseconds, plus one second per slowBytes bytes
 	// written.
 	slowWrite, slowBytes = 2000, 4 << 20
-	// slowDisk is the threshold for timers.diskDelay. A leader that reaches it has a slower disk than its followers,
-	// and hands over its leadership.
+	// A leader hands over its leadership when timers.diskDelay reaches slowDisk. Such a delay means that the followers
+	// have faster disks.
 	slowDisk = 3000
 
 	never = math.MaxInt64
@@ -51,11 +51,11 @@ type timers struct {
 	// writeLast is the index of the last entry that is being written to disk. tickLast is the index of the log's last
 	// entry at the previous tick.
 	writeLast, tickLast uint64
-	// overtaken is set if the followers had overtaken the leader at the previous tick: the entries that it was still
-	// writing were already committed.
+	// overtaken is set if, at the previous tick, the leader was still writing entries that were already committed. The
+	// followers had thus stored those entries first.
 	overtaken bool
-	// diskDelay measures how much the leader's disk lags behind those of its followers. It grows while the leader
-	// writes entries that they have already stored. See slowDisk.
+	// diskDelay measures how far the leader's disk lags behind the followers' disks. It grows while the leader is
+	// writing entries that the followers have already stored. See slowDisk.
 	diskDelay int64
 	// lostElections counts the elections since the replica last heard from a leader.
 	lostElections int
@@ -197,8 +197,7 @@ func (n *Node) Tick(now int64) {
 
 func (n *Node) tickLeader() {
 	n.tickAt = n.now + n.heartbeat()
-	// A leader with a hung disk must step down by itself. It still sends heartbeats, so the followers would never
-	// replace it.
+	// Resign if a log write hangs. The followers would never replace this leader, because it still sends heartbeats.
 	hung := n.running[LogLane] && n.now > n.writeLimit && n.successor() != 0
 	if hung || n.now >= n.resignAt {
 		n.resign()
@@ -218,7 +217,8 @@ func (n *Node) tickLeader() {
 
 func (n *Node) tickFollower(due int64) {
 	if n.now-due > lateTimer && !n.electionPostponed && n.leader != 0 {
-		// This process was paused, so messages from the leader may still be unread. Postpone the election once.
+		// The timer fired late, so this process was probably paused. Postpone the election once, because messages from
+		// the leader may still be unread.
 		n.electionPostponed = true
 		n.resetElectionTimer()
 		return

@@ -7,12 +7,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// commitTurn applies a turn's batch and finishes the turn. It passes the answers to the out callback and returns the
-// messages.
+// commitTurn applies a turn's batch and finishes the turn. It passes the turn's answers to the out callback, and
+// returns the messages to send.
 //
-// A replica may have lost its leadership without knowing it, and may then have read stale data. A successful commit
-// proves that the replica is still the leader. A turn that wrote nothing has no commit, so a quorum must confirm the
-// leader instead. This is needed only if the turn's results leave the process.
+// On a replicated store, a deposed leader may unknowingly read stale data. Committing a batch proves that the replica
+// still leads. An empty batch proves nothing, so commitTurn then asks a quorum to confirm the leader. It skips the
+// confirmation if no result leaves the process.
 func commitTurn(env *task.Env, th *task.Thread, b *storage.Batch, out func(task.Reply, any, error)) []task.Message {
 	if !b.Empty() || !env.DB.Replicated() {
 		return th.Finish(env.DB.Apply(b), out)

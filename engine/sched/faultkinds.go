@@ -30,12 +30,12 @@ const (
 	Lose   FaultKind = "lose"
 	Double FaultKind = "double"
 	Delay  FaultKind = "delay"
-	// Rerun makes the stream sources of a task reprocess their most recent records in order, although these records
-	// were processed successfully. Rama can do this after a change of leader. This engine does it only as a simulated
-	// fault.
+	// Rerun makes a task's stream sources process their latest records a second time, in order, even though nothing
+	// failed. Rama can do this after a change of leader. This engine does it only as a simulated fault.
 	Rerun FaultKind = "rerun"
-	// CrashLeader, PartitionLeader and PartitionFollower affect one replica of a task's worker, after a write of the task
-	// has been committed. They apply only to replicated modules, in which Stop is the same as CrashLeader.
+	// CrashLeader, PartitionLeader and PartitionFollower apply only to replicated modules. They occur after a task
+	// commits a write, and affect one replica of the task's worker. In a replicated module, Stop is the same as
+	// CrashLeader.
 	CrashLeader       FaultKind = "crash leader"
 	PartitionLeader   FaultKind = "partition leader"
 	PartitionFollower FaultKind = "partition follower"

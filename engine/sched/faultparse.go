@@ -110,7 +110,7 @@ func suggestFault(text string, rest []string) string {
 // maxListedFaults is how many faults a message lists. A long run can inject thousands.
 const maxListedFaults = 8
 
-// FaultSummary lists the first few faults, followed by the number of the others.
+// FaultSummary formats at most maxListedFaults faults. It abbreviates the rest, as in "and 3 more".
 func FaultSummary(faults []Fault) string {
 	if len(faults) <= maxListedFaults {
 		return FaultWords(faults)
@@ -118,9 +118,9 @@ func FaultSummary(faults []Fault) string {
 	return fmt.Sprintf("%s and %d more", FaultWords(faults[:maxListedFaults]), len(faults)-maxListedFaults)
 }
 
-// ReproducingFaults returns the faults to print in a command that reproduces a run. It normally returns its first
-// argument, the exact faults that the run needs (such as "lose hop 5"). If there are too many to print, it returns the
-// faults that the user requested (such as "lose"), which give the same run with the same seed.
+// ReproducingFaults returns the faults to print in a command that reproduces a run. The needed faults are exact, such
+// as "lose hop 5". If there are too many of them, it returns the user's requested faults instead, such as "lose". With
+// the same seed, the requested faults also reproduce the run.
 func ReproducingFaults(needed, requested []Fault) []Fault {
 	if len(needed) > max(maxListedFaults, len(requested)) {
 		return requested

@@ -12,19 +12,19 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Chance is an opportunity to inject a Fault: either the Nth hop of a run, or a task's Nth write. The fields From and
-// To locate it in the journal. They identify the hop's entry, or the range of entries of the turn that wrote.
+// Chance is an opportunity to inject a Fault: the Nth hop of a run, or the Nth write of a task. From and To give a
+// range of journal entries. The range covers the hop, or the whole turn that made the write.
 type Chance struct {
 	Task     int // AnyTask for a hop
 	N        int
 	From, To int64
 	// Replicated is set for a write of a replicated module.
 	Replicated bool
-	// Records is the number of records that a Rerun after the write can process again.
+	// Records is the number of records available to a Rerun fault at this write.
 	Records int
 }
 
-// Allows reports whether a fault of a kind can be injected at c.
+// Allows reports whether a fault of the given kind can be injected at c.
 func (c Chance) Allows(kind FaultKind) bool {
 	return kind.AfterWrite() == (c.Task != AnyTask) && (c.Replicated || !kind.NeedsReplicas()) &&
 		(c.Records > 0 || kind != Rerun)
@@ -96,15 +96,15 @@ func (p *Plan) Happened() []Fault {
 	return p.happened
 }
 
-// TakenOnce returns the Double faults whose duplicated message was processed only once. This happens in microbatches
-// and queries, which discard duplicates.
+// TakenOnce returns the injected Double faults whose duplicate message was discarded. Microbatches and queries discard
+// duplicates.
 func (p *Plan) TakenOnce() []Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.once
 }
 
-// takesOnce records that the receiver of the last duplicated hop discards the duplicate.
+// takesOnce adds the latest Double fault to p.once, to record that the receiver discards the duplicate message.
 func (p *Plan) takesOnce() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -187,9 +187,10 @@ func (p *Plan) writeCount(task int) int {
 	return most
 }
 
-// wrote is called after each turn of th. It counts one write for each task whose data the batch changes, and returns
-// the faults to inject now. taskCount is the module's number of tasks. c describes the turn; its Task, N and Records
-// are filled in here for each write.
+// wrote counts the writes in b, the batch of th's latest turn, and returns the faults to inject now. It counts one
+// write for each task whose data changes.
+//
+// taskCount is the module's number of tasks. c is a template for the Chance of each write.
 func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, c Chance) (faults []Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -259,8 +260,8 @@ func (p *Plan) probability(kind FaultKind) float64 {
 	return 0.2
 }
 
-// hop decides how many times a hop is delivered, and with what delay. The arguments are the hop's journal entry and its
-// destination task.
+// hop counts a hop, and decides which faults to inject into it. It takes the hop's journal entry and destination task.
+// It returns the number of times to deliver the message, and the delay.
 func (p *Plan) hop(entry int64, to int) (times int, late int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -15,8 +15,8 @@ import (
 // Depth is the maximum number of faults in one run.
 //
 // A site is a hop or a write at which a fault can be injected. A placement is a set of faults at distinct sites. Each
-// run records the sites that follow its last fault. Each of those sites yields a new placement: the run's faults plus a
-// fault at that site. The search therefore covers the retries that a fault causes, and runs no placement twice.
+// run records the sites after its last fault. For each recorded site, the search queues a run with the same faults plus
+// one at that site. The search thus covers the retries that a fault causes, and runs no placement twice.
 type Search struct {
 	// Seed is the seed of every Plan.
 	Seed uint64
@@ -31,8 +31,8 @@ type Search struct {
 // DefaultMaxRuns is the default of Search.MaxRuns. The limit also bounds the memory used by the queue of pending runs.
 const DefaultMaxRuns = 1_000_000
 
-// A run with faults is abandoned after spareTurns + turnFactor*n turns, where n is the number of turns of the run
-// without faults.
+// spareTurns and turnFactor limit the length of a run with faults. If the fault-free run takes n turns, the limit is
+// spareTurns + turnFactor*n turns.
 const spareTurns, turnFactor = 50_000, 20
 
 // Trial is one run of a Search.
@@ -61,8 +61,8 @@ func (t *Trial) NewPlan() *Plan {
 
 // Coverage is how far a search got. Its slices are indexed by the number of faults.
 type Coverage struct {
-	// Passed[k] is the number of runs with k faults that passed. Placements[k] is the total number of placements of k
-	// faults. The last element of Placements belongs to the depth that is being searched.
+	// Placements[k] is the number of possible runs with k faults. Passed[k] is how many of those runs have passed. The
+	// last index is the current depth of the search.
 	Passed, Placements []int
 }
 
@@ -123,7 +123,8 @@ type SearchResult struct {
 	Err error
 }
 
-// Tested reports whether the search got past its baseline run, so that at least one run with an added fault passed.
+// Tested reports whether at least one run with an added fault has passed. The first run adds no fault, so it does not
+// count.
 func (r SearchResult) Tested() bool { return r.Runs() > 1 }
 
 // Errors in a SearchResult.
@@ -145,8 +146,8 @@ func (s Search) Validate() error {
 	return nil
 }
 
-// pendingPlacements describes a group of queued runs, one per site. Each run injects the listed faults, which an
-// earlier run has survived, plus one more fault at its site.
+// pendingPlacements is a group of queued runs, one for each of the sites. Every run injects the common faults, plus one
+// more fault at its own site. An earlier run has passed with the common faults alone.
 type pendingPlacements struct {
 	faults []Fault
 	sites  []site
@@ -200,9 +201,11 @@ type searcher struct {
 	runsLeft int                 // the number of runs that can still be queued
 }
 
-// try runs the program with the given faults. If the run passes, it queues the runs that add one more fault, and
-// returns the run's plan. Otherwise it sets the result of the search and returns nil. The second argument is the site
-// of the last of the faults, or nil in the search's first run.
+// try runs the program with the given faults. The argument last is the site of the final fault, or nil in the search's
+// first run.
+//
+// If the run fails, try sets the search's result and returns nil. If the run passes, try queues the runs with one more
+// fault and returns the run's plan.
 func (r *searcher) try(faults []Fault, last *site) *Plan {
 	r.SearchResult.Faults = faults
 	plan, err := r.once(faults, false)

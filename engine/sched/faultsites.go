@@ -16,8 +16,8 @@ type siteLog struct {
 	sites  []site
 	trace  uint64
 	paused int
-	// injected records where each fault in Plan.happened occurred: the digest of the run up to that point, and the
-	// number of earlier sites.
+	// injected has one element for each fault in Plan.happened. The element holds the value of trace and the length of
+	// sites when the fault occurred.
 	injected []injection
 }
 
@@ -34,8 +34,8 @@ func (p *Plan) RecordSites(faults []Fault) {
 	p.log.kinds = slices.DeleteFunc(slices.Clone(faults), func(f Fault) bool { return f.N > 0 })
 }
 
-// WithoutSites runs f without recording its hops and writes as candidates for fault injection. They still count in
-// positions such as "hop 5".
+// WithoutSites runs f without recording sites, so a Search places no faults inside f. The hops and writes of f are
+// still numbered as usual.
 func (p *Plan) WithoutSites(f func()) {
 	pause := func(n int) {
 		p.mu.Lock()
@@ -57,9 +57,10 @@ func (p *Plan) RandomSite() (Fault, bool) {
 	return p.log.sites[p.rng.IntN(len(p.log.sites))].Fault, true
 }
 
-// addSites records the sites of a hop or of a turn's writes. For a hop, the arguments are the destination task and one
-// Chance. For a turn, there is one Chance for each task that wrote. The plan must already have decided which faults to
-// inject at these sites.
+// addSites records the faults that could have been injected at the given Chances. Call it after choosing the faults
+// that are actually injected there.
+//
+// For a hop, pass the destination task and one Chance. For a turn, pass one Chance for each task that wrote.
 func (p *Plan) addSites(to int, at ...Chance) {
 	l := &p.log
 	if len(l.kinds) == 0 {
@@ -83,8 +84,8 @@ func (p *Plan) addSites(to int, at ...Chance) {
 			l.addReruns(f, at, first)
 			continue
 		}
-		// Record only one site per turn. The tasks of a turn share a thread, so a fault has the same effect after the
-		// write of any of them.
+		// Record only one site per turn, even if several tasks wrote. The tasks share a thread, so the fault has the
+		// same effect whichever task triggers it.
 		i := slices.IndexFunc(at, func(c Chance) bool {
 			return c.Allows(f.Kind) && (f.Task == AnyTask || f.Task == c.Task)
 		})
@@ -94,9 +95,8 @@ func (p *Plan) addSites(to int, at ...Chance) {
 	}
 }
 
-// addReruns records the ways in which the Rerun fault f could be injected after one turn. Unless f specifies a number
-// of records, each possible number is a separate site, because reprocessing one, two or three records can give
-// different results. The turn's sites start at l.sites[first].
+// addReruns records a turn's sites for the Rerun fault f. If f.Records is 0, it records one site for each possible
+// number of records, because each number can give a different result. The turn's sites start at l.sites[first].
 func (l *siteLog) addReruns(f Fault, at []Chance, first int) {
 	for _, c := range at {
 		if !c.Allows(Rerun) || f.Task != AnyTask && f.Task != c.Task {
@@ -119,8 +119,8 @@ func sameEffect(a, b FaultKind) bool {
 	return a == b || crashes(a) && crashes(b)
 }
 
-// sitesAfter returns the sites that follow the given one, or all sites if the argument is nil. The given site was
-// recorded by an earlier run. The second result reports whether both runs had the same hops and writes up to that site.
+// sitesAfter returns this run's sites after last, a site that an earlier run recorded. If last is nil, it returns all
+// sites. The boolean reports whether both runs had the same hops and writes up to that site.
 func (p *Plan) sitesAfter(last *site) (sites []site, same bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -2,9 +2,8 @@ package sched
 
 import "github.com/ramaworkshop/ramaworkshop/engine/task"
 
-// borrow tries to run a client's read on the caller's goroutine instead of the task thread's, and reports whether it
-// did. It does so if the thread is asleep and the read is brief, because waking the thread would take longer than the
-// read itself.
+// borrow tries to run a client's read on the caller's goroutine, and reports whether it succeeded. The task thread must
+// be asleep and the read must be brief. Waking the thread would take longer than such a read.
 func (w *threadLoop) borrow(m task.Message) bool {
 	read, ok := m.(*task.Select)
 	// A read on a replica cannot run inline, because it has to wait for a quorum.
@@ -14,8 +13,8 @@ func (w *threadLoop) borrow(m task.Message) bool {
 	defer w.awake.Unlock()
 	now := w.g.now()
 	w.mu.Lock()
-	// Run inline only if the thread is waiting for messages. Otherwise the read could overtake an earlier message from
-	// the same client that is still in the inbox.
+	// Run inline only if the thread is waiting for messages. A busy thread's inbox may hold an earlier message from
+	// this client, and the read must not overtake that message.
 	ok = w.waiting && !w.held && w.th.IsBrief(read, now)
 	w.lent = ok
 	w.mu.Unlock()

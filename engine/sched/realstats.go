@@ -81,8 +81,8 @@ var expired = func() chan struct{} {
 	return c
 }()
 
-// addRunningTurn is used when a thread is stuck in a turn and cannot report fresh Stats. It adds that turn to t, the
-// Stats that the thread reported last.
+// addRunningTurn adds the turn in progress to t, the thread's last reported Stats. It is used when a long turn keeps
+// the thread from reporting fresh Stats.
 func (w *threadLoop) addRunningTurn(t *task.Stats) {
 	if t.Storing, t.For = w.isCommitting(), w.th.TurnDuration(); t.Storing {
 		t.Stored.Sum += t.For

@@ -38,8 +38,8 @@ type simAttempt struct{ call *simCall }
 // maxAttempts limits how often a request is sent, so that a simulation in which every attempt fails still ends.
 const maxAttempts = 100
 
-// newClientIDs returns the initial AppendID of a new client. The client number comes from a counter in db, so it
-// differs from those of earlier simulations on that store, even with the same seed.
+// newClientIDs returns the initial AppendID of a new client. Client numbers come from a counter in db, so simulations
+// that share a store never reuse a number.
 func newClientIDs(db *storage.DB) (depot.AppendID, error) {
 	key := storage.MetaKey("simulated clients")
 	n, err := loadNumber(db, key)
@@ -58,13 +58,13 @@ func (c *simClient) send(m task.Message) {
 	for lost, ok := reply.(lostAnswer); ok; lost, ok = reply.(lostAnswer) {
 		reply = lost.to
 	}
-	// Drop an attempt that was in flight during a module update. simClient.handOver has already passed its request to
-	// the new version, so sending it would create a duplicate.
+	// Drop an attempt that a module update has abandoned. Sending the attempt would create a duplicate, because
+	// simClient.handOver has already passed the request to the new version.
 	if _, abandoned := reply.(*simAttempt); abandoned {
 		return
 	}
-	// Do not track watches, or messages that expect no reply, for retries. After a failover, moveTo registers the
-	// watches with the new leader.
+	// Send m without retries if it is a watch or expects no reply. A watch still survives a failover, because moveTo
+	// registers it with the new leader.
 	if _, watch := reply.(*simWatch); watch || reply == nil {
 		if t := c.g.workerOf(m.Dest()).current; t != nil {
 			c.g.post(t, task.FromClient, m)
@@ -121,7 +121,7 @@ func (a *simAttempt) Answer(v any, err error) {
 }
 
 // isInterrupted reports whether a request failed for a transient reason, such as a crashed worker or a lost connection.
-// This includes a retry that was superseded because an earlier, delayed attempt arrived after it.
+// A retry also counts as interrupted if a delayed earlier attempt supersedes it.
 func isInterrupted(err error) bool {
 	if f := (*task.Failure)(nil); errors.As(err, &f) {
 		return f.Cause == task.CauseDied
@@ -160,8 +160,8 @@ func (c *simClient) moveTo(t *simTerm) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if old := g.watches[id]; old != nil && g.workerOf(old.watch.Task) == w {
 			old.replaced = true
-			// Give the thread a copy, because a module update rewrites the PState index in the thread's message in
-			// place.
+			// Give the thread a copy of the Watch, because a module update overwrites the PState index in the thread's
+			// Watch.
 			watch := *g.trackWatch(&old.watch).(*task.Watch)
 			t.threads[g.env.Program.ThreadOf(watch.Task)].th.Inspect(&watch)
 		}

@@ -48,7 +48,7 @@ func (r *simReplica) journal(e journal.Entry) {
 	}
 }
 
-// journalChange records how the replica's status differs from an earlier one.
+// journalChange records the replica's changes since the given earlier status in the journal.
 func (r *simReplica) journalChange(was replica.Status) {
 	g, is := r.w.g, &r.status
 	if g.env.Journal == nil {

@@ -7,8 +7,8 @@ import (
 )
 
 // electionRand returns the random source for a replica's election timeouts. The timeouts depend only on the seed, the
-// replica and its term, and not on the order of turns. A seed therefore favors the same candidate in an ordinary run
-// and in the stepper, which orders turns differently.
+// replica and the term. The stepper thus favors the same candidate as an ordinary run, although it runs turns in a
+// different order.
 func (r *simReplica) electionRand() *rand.Rand { return rand.New(electionSource{r}) }
 
 type electionSource struct{ r *simReplica }

@@ -8,9 +8,8 @@ import (
 
 // This file injects faults into replicated modules. Every fault is temporary, so a group always regains its quorum.
 
-// These constants determine how long a replica's crash or partition lasts, in milliseconds. With Sim.Ordered, it lasts
-// orderedOutage. Otherwise it lasts a random time from minOutage to maxOutage. The shortest outages end before any
-// replica starts an election.
+// An outage is a replica's crash or partition. With Sim.Ordered, it lasts orderedOutage milliseconds. Otherwise its
+// duration is random, from minOutage to maxOutage. The shortest outages end before an election starts.
 const orderedOutage, minOutage, maxOutage = 2000, 100, 3000
 
 func (w *simWorker) outageEnd() int64 {

@@ -8,13 +8,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Raft keeps a deposed leader from writing, but messages that it sent earlier can still reach other workers. A fence
-// protects against such messages. Before worker A accepts a message from a new term of worker B, A commits B's term
-// number to its own log. The current and all later leaders of A then drop messages from B's earlier terms.
+// A fence blocks stale messages from a deposed leader. Raft stops such a leader from writing, but does not stop its
+// messages to other workers.
+//
+// When worker A first hears from a new term of worker B, A commits that term number to A's log. Only then does A accept
+// the message. From then on, every leader of A drops messages from B's earlier terms.
 
-// fence is a leader's record of the newest term of one other worker. It holds the highest term number that the leader
-// has committed to its own log, and the highest that it has proposed. Messages from terms below the committed one are
-// dropped.
+// fence tracks the newest Raft term of another worker. This worker's leader stores that term number in its own log: the
+// number is first proposed, then committed. Messages from terms below the committed number are dropped.
 type fence struct {
 	committed, proposed uint64
 	// journaledTerm is the latest term whose dropped messages have been reported in the journal.
@@ -45,7 +46,7 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	w, from := g.workerOf(m.Dest()), l.term
 	to := w.current
 	switch {
-	// No fence or partition applies, because the message comes from the same worker process or from one of its clients.
+	// The sender is this worker process or one of its clients, so no fence or partition applies.
 	case from != nil && from.replica.w == w:
 		if to = from; to.over {
 			crashed(m)
@@ -61,8 +62,9 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	return to.threads[g.env.Program.ThreadOf(m.Dest())]
 }
 
-// ensureFence reports whether the leader t has committed the sender's term number, or a higher one, to its log. It must
-// do so before it accepts the sender's messages. If it has not, ensureFence proposes that log entry.
+// ensureFence prepares the leader t to accept messages from another worker. If the sender's term number (from.n) is
+// new, t proposes a log entry that stores the number. The result reports whether that number, or a higher one, is
+// committed. Until then, the sender's messages must wait.
 func (t *simTerm) ensureFence(from *simTerm) bool {
 	sender := from.replica.w
 	f := &t.fences[sender.id]
@@ -78,8 +80,8 @@ func (t *simTerm) ensureFence(from *simTerm) bool {
 	return from.n <= f.committed
 }
 
-// fencesOut reports whether the leader t must drop messages from the given term of another worker, because t knows of a
-// newer term of that worker.
+// fencesOut reports whether the leader t must drop a sender's messages as stale. They are stale if the sender's term
+// number (from.n) is below the committed fence.
 func (t *simTerm) fencesOut(from *simTerm) bool {
 	sender := from.replica.w
 	f := &t.fences[sender.id]

@@ -10,10 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// simWorker is the Raft group of one worker, with the network between its replicas and their disks.
+// simWorker simulates the Raft group of one worker: the replicas, their disks and their network.
 //
-// The group has its own clock, which advances with the simulation's clock but stops while the group is idle. An idle
-// group therefore sends no heartbeats, which would waste CPU time and keep the simulation from ever becoming idle.
+// The group has its own clock. That clock follows the simulation's clock, but stops while the group is idle, so an idle
+// group sends no heartbeats. Heartbeats would waste CPU time and keep the simulation busy forever.
 type simWorker struct {
 	g        *simPool
 	id       int
@@ -24,11 +24,11 @@ type simWorker struct {
 	// Node.
 	deferred []func()
 
-	// current is the term that clients and other workers use. It is nil during a failover.
+	// current holds the threads of the leader that serves clients and other workers. It is nil during a failover.
 	current *simTerm
 	// lastTerm is the highest term in which a replica has taken over.
 	lastTerm uint64
-	// unsettled holds the proposals of lastTerm that are not known to be committed.
+	// unsettled holds the proposals made in lastTerm whose outcome is still unknown.
 	unsettled []proposal
 	// lastProposal is the number of the most recent proposal.
 	lastProposal uint64
@@ -43,18 +43,18 @@ type simReplica struct {
 	node   *replica.Node
 	status replica.Status
 	term   *simTerm // nil unless this replica runs the worker's threads
-	// restartAt is the time at which a crashed replica restarts. healAt is the time at which its partition heals. Each
-	// is 0 if the replica does not have that fault.
+	// restartAt is the time at which the replica restarts after a crash. healAt is the time at which its network
+	// partition heals. A zero means that there is no such fault.
 	restartAt, healAt int64
 
 	// followedTerm is the term of this replica's latest ReplicaFollows journal entry.
 	followedTerm uint64
-	// The lagging flag is set from the end of a fault until the replica has caught up. preVoting is set while a
-	// candidate has not yet increased its term.
+	// lagging is set while the replica catches up after a fault. preVoting is set during Raft's pre-vote phase, before
+	// the candidate increases its term.
 	lagging, preVoting bool
 }
 
-// replicaEvent is a message between two replicas or, if it has no sender, the completion of a disk job.
+// replicaEvent is the arrival of a message or the completion of a disk job. For a disk job, the from field is nil.
 type replicaEvent struct {
 	at       int64
 	from, to *simReplica
@@ -100,8 +100,8 @@ func (r *simReplica) start(preferred bool) (err error) {
 	return err
 }
 
-// stop stops the replica as a power failure would. It discards all unsynced data. Keeping the part that has reached the
-// disk would be nondeterministic, because that part depends on the timing of Pebble's goroutines.
+// stop simulates a power failure of the replica. It discards all unsynced data to stay deterministic, because the
+// amount that reaches the disk depends on the timing of Pebble's goroutines.
 func (r *simReplica) stop() {
 	if r.node != nil {
 		r.node.Close()
@@ -109,8 +109,7 @@ func (r *simReplica) stop() {
 	if r.db != nil {
 		r.disk = r.disk.Crash(0, nil)
 		r.db.Stop(errors.New("the replica has stopped")) // so that Close does not flush
-		// Ignore the error. The replica restarts from the crashed copy of the disk made above, which Close does not
-		// affect.
+		// Ignore the error. The replica restarts from r.disk, which is now a copy that Close does not touch.
 		_ = r.db.Close()
 	}
 	r.db, r.node = nil, nil
@@ -127,7 +126,7 @@ func (r *simReplica) leading() uint64 {
 
 func (r *simReplica) partitioned() bool { return r.healAt != 0 }
 
-// collect schedules the messages and disk jobs that a call of the Node has produced.
+// collect schedules the messages and disk jobs that r.node has produced.
 func (r *simReplica) collect() {
 	w, s := r.w, r.w.g.sim
 	if err := r.node.Err(); err != nil {
@@ -244,8 +243,8 @@ func (w *simWorker) step() bool {
 	return false
 }
 
-// takeEvent removes and returns an event that is due. Among the due messages between two replicas, it picks the oldest,
-// so only a delay can reorder them.
+// takeEvent removes and returns an event that is due. Messages with the same sender and receiver are taken in order,
+// unless one of them is delayed.
 func (w *simWorker) takeEvent() (e replicaEvent, ok bool) {
 	start := 0
 	if s := w.g.sim; !s.Ordered && len(w.events) > 1 {

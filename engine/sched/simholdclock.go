@@ -7,9 +7,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// A program can hold (freeze) the clock of a simulation and move it with Advance. Ticks, stream retries and timeouts
-// then wait for Advance. Microbatch topologies also wait on timers, but must keep running, as they do on a real
-// cluster. When no thread has work, the simulation therefore ends their waits early, without moving the clock.
+// A program can freeze a simulation's clock with HoldAt. Ticks, stream retries and timeouts then wait until the program
+// calls Advance.
+//
+// Microbatch topologies also use timers, but must keep running, as they do on a real cluster. The simulation therefore
+// fires their timers early whenever no thread has work. The clock does not move.
 
 // HoldAt sets the time of a simulation that has not started. From then on, only Advance moves the time.
 func (s *Sim) HoldAt(millis int64) {
@@ -36,8 +38,8 @@ func (s *Sim) readWall() {
 	}
 }
 
-// stallLimit limits how often Sim.skipWaits fires the microbatch timers early without any microbatch committing.
-// Without it, a topology that always fails would be retried forever, and the client's call would never return.
+// stallLimit limits the number of stalls in a row. A stall is a call of Sim.skipWaits after which no microbatch
+// commits. Without a limit, a failing topology would be retried forever, and the client's call would never return.
 type stallLimit struct {
 	max, used int
 	committed int64 // the total number of committed microbatches at the last skip
@@ -50,9 +52,9 @@ const (
 	catchUpStalls = 5
 )
 
-// catchUp lets the microbatch topologies process their backlog, so that a program that polls a PState or a proxy sees
-// the result. It has an effect only after HoldAt or Release. It returns false if work remains at the turn limit
-// (lastTurns). For the recovering flag, see skipWaits.
+// catchUp lets the microbatch topologies process their backlog, so that a polling program sees the results. It has an
+// effect only after HoldAt or Release. It returns false if work remains after lastTurns turns. The recovering flag is
+// passed to skipWaits.
 func (s *Sim) catchUp(ctx context.Context, recovering bool) bool {
 	// inCall > 0 means that this is a nested client call, made from a topology's Async function. Leave the catching up
 	// to the outermost call.
@@ -68,9 +70,11 @@ func (s *Sim) catchUp(ctx context.Context, recovering bool) bool {
 	return false
 }
 
-// skipWaits ends the waits of the microbatch topologies without moving the clock, and reports whether there were any.
-// It is called when no thread has work. If the recovering flag is set, it also ends the waits that follow a failure:
-// the delay of a message, an election, the backoff before a retry, and the timeout of an attempt that lost a message.
+// skipWaits fires the timers of microbatch topologies early, without moving the clock. It is called when no thread has
+// work, and reports whether it skipped a wait.
+//
+// With the recovering flag, it also skips the waits that failures cause: elections, message delays, retry backoffs, and
+// the timeout after a lost message.
 func (s *Sim) skipWaits(stalls *stallLimit, recovering bool) bool {
 	if recovering && s.skipReplicaWaits() {
 		return true
@@ -99,8 +103,8 @@ func (s *Sim) skipWaits(stalls *stallLimit, recovering bool) bool {
 	return skipped
 }
 
-// mayHaveLostMessage is called when no thread has work. It reports whether an unfinished microbatch attempt may be
-// waiting for a message that a fault has destroyed.
+// mayHaveLostMessage reports whether a fault may have destroyed a message, leaving a microbatch attempt stuck. It is
+// called when no thread has work.
 func (s *Sim) mayHaveLostMessage() bool {
 	if s.inCall > 0 || s.handing > 0 || len(s.strays) > 0 {
 		return false

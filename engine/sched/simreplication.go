@@ -25,11 +25,12 @@ type Replication struct {
 	Changes []byte
 }
 
-// Safeguards names protections that a test can disable, to show that its checks depend on them.
+// Safeguards lists protections that a test can disable through Sim.Disabled. The test can then verify that its checks
+// fail without the protection.
 type Safeguards struct {
 	// Fence makes a leader drop messages from earlier terms of other workers.
 	Fence bool
-	// Confirmation makes a turn that wrote nothing wait until a quorum has confirmed its leader.
+	// Confirmation delays the results of a read-only turn until a quorum has confirmed the leader.
 	Confirmation bool
 }
 
@@ -45,7 +46,7 @@ type simReplication struct {
 	suspendFaults bool
 	// The starting flag is set until the journal has recorded the module's launch.
 	starting bool
-	// startupEntries buffers journal entries while the pool starts, because they must follow the launch in the journal.
+	// startupEntries buffers journal entries while the pool starts. The journal must record the module's launch first.
 	startupEntries []journal.Entry
 }
 
@@ -113,7 +114,7 @@ func (g *simPool) startReplicas(r Replication) error {
 	return nil
 }
 
-// createGroups creates the replicas, and copies the data of each worker's tasks to them from the
+// createGroups creates the replicas of every worker. Each replica starts with a copy of its worker's data from the
 // cluster's store.
 func (g *simPool) createGroups(r Replication) (err error) {
 	if g.repl.client.ids, err = newClientIDs(g.env.DB); err != nil {
@@ -185,8 +186,8 @@ func (g *simPool) stopReplicas() {
 // replicaBurst is the largest number of steps that replicas take between two turns of threads.
 const replicaBurst = 12
 
-// stepReplicas lets the replicas handle messages, disk jobs and timers that are due, and reports whether they handled
-// any. If the argument is true, they handle all of them. Otherwise the seed decides how many.
+// stepReplicas runs the replica steps that are due: messages, disk jobs and timers. It runs a random number of steps,
+// unless the all flag is set. It reports whether any step ran.
 func (s *Sim) stepReplicas(all bool) (stepped bool) {
 	var due []*simWorker
 	for left := -1; left != 0; left-- {
@@ -215,8 +216,8 @@ func (s *Sim) stepReplicas(all bool) (stepped bool) {
 	return stepped
 }
 
-// skipReplicaWaits moves the clocks of the groups to their next timers while the simulation's clock stands still. It
-// reports whether any group was waiting.
+// skipReplicaWaits advances each Raft group's clock to the group's next step. The simulation's clock does not move. The
+// result reports whether any group was waiting.
 func (s *Sim) skipReplicaWaits() (skipped bool) {
 	for _, g := range s.groups {
 		for _, w := range g.workers() {

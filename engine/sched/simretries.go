@@ -6,11 +6,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Overtime describes the extra time for which Sim.Finish ran a Plan's simulations after the program ended.
+// Overtime describes how long a Plan's simulations kept running after the program ended. See Sim.Finish.
 type Overtime struct {
 	// Millis is the simulated time that passed.
 	Millis int64
-	// Pending is set if work was still pending when the limit was reached.
+	// Pending is set if Sim.Finish gave up with work remaining.
 	Pending bool
 }
 

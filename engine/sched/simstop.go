@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// goesOn reports whether simulated time advances automatically, as it does when there is a fault Plan. With
-// Sim.Ordered, it advances only after the first fault, so that the run matches the fault-free run up to that point.
+// goesOn reports whether simulated time advances automatically. This requires a fault Plan. With Sim.Ordered, a fault
+// must also have been injected, so that the run matches the fault-free run until the first fault.
 func (s *Sim) goesOn() bool {
 	return s.Plan != nil && (!s.Ordered || s.InjectedFault())
 }
@@ -17,8 +17,7 @@ func (s *Sim) goesOn() bool {
 // events cannot block it.
 const lastTurns = 100_000
 
-// lastMillis is how long a simulation with faults may keep running after the program has ended, so that pending retries
-// can finish. It is in simulated milliseconds.
+// lastMillis limits the wait for pending retries after the program has ended, in simulated milliseconds.
 const lastMillis = 180_000
 
 // hasUnprocessed reports whether a stream topology still has records to process.

@@ -46,7 +46,7 @@ var errTermOver = fmt.Errorf("%w (%w)", task.ErrCrashed, storage.ErrUnsure)
 func (r *simReplica) takeOver() error {
 	w, g := r.w, r.w.g
 	if old := w.current; old != nil {
-		// Stop recording the deposed leader, because nothing that it does from now on can take effect.
+		// Disconnect the deposed leader from the journal, because its further turns cannot take effect.
 		old.env.Journal = nil
 	}
 	w.current, w.lastTerm = nil, r.leading()
@@ -85,8 +85,8 @@ func (r *simReplica) takeOver() error {
 	return nil
 }
 
-// resolveProposals determines the outcome of the previous leader's pending proposals. A proposal was committed if it is
-// in the store of r, the new leader.
+// resolveProposals determines which of the previous leader's unsettled proposals were committed. The committed ones are
+// those in the store of r, the new leader.
 func (r *simReplica) resolveProposals() error {
 	w := r.w
 	last, err := loadNumber(r.db, proposalKey)
@@ -110,8 +110,8 @@ func (t *simTerm) open() (threads []*task.Thread, err error) {
 	env := *g.env
 	env.DB, env.Spill, env.Transport, env.Opened = t.replica.db.Through(t), t.replica.db, t, nil
 	env.First, env.Seed = t.n<<13, topology.Mix(g.env.Seed+uint64(w.id)<<32+t.n)
-	// Start at time 1 or later, because no timer is due before time 1. If the clock were held at 0, the thread would
-	// never resume its unfinished records.
+	// Set the start time to at least 1, because no timer fires at time 0. With a clock frozen at 0, the threads would
+	// otherwise never resume their unfinished records.
 	env.Began = max(1, g.sim.now+g.sim.ahead)
 	env.Post = func(m task.Message) {
 		if !t.over && !g.over && !g.sim.ended {
@@ -128,7 +128,7 @@ func (t *simTerm) open() (threads []*task.Thread, err error) {
 			return threads, err
 		}
 		if threads = append(threads, th); g.repl.starting {
-			// Skip reloading the options during the module's launch, when they are already current.
+			// The module is being launched, so its options are current and need no reload.
 			continue
 		}
 		// Ignore ErrBroken, which means that the cluster's store has stopped. The thread's next turn reports it.
@@ -191,8 +191,7 @@ func (w *simWorker) copyCommitted(n uint64) {
 	}
 }
 
-// deferCall wraps f in a callback for Raft. The callback queues f to run after the Node has returned. If the term has
-// ended by then, f is skipped.
+// deferCall returns a Raft callback that queues f for runDeferred. If the term ends while f is queued, f is not called.
 func (t *simTerm) deferCall(f func()) func() {
 	w := t.replica.w
 	return func() {
@@ -274,8 +273,8 @@ func (t *simThread) finish(err error) (r turnResults) {
 	return r
 }
 
-// commit replicates the batch of the thread's turn without blocking: the thread waits for the quorum while the
-// simulation continues. The two numbers delimit the turn's journal entries.
+// commit starts replicating b, the batch of the thread's turn. Only this thread waits for the quorum; the rest of the
+// simulation continues. The arguments first and last delimit the turn's journal entries.
 func (t *simThread) commit(b *storage.Batch, first, last int64) {
 	g, term := t.g, t.term
 	t.waits = true

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// simWatch is a client's watch in a simulation. Like the client of a real cluster, it hides a crash from the proxy and
-// registers the watch again when the thread has restarted.
+// simWatch is a client's watch in a simulation. If the watched thread crashes, the watch is registered again after the
+// restart. The client's proxy sees no error, as on a real cluster.
 type simWatch struct {
 	g     *simPool
 	watch task.Watch // watch.Feed points to this simWatch
@@ -53,14 +53,14 @@ func (g *simPool) trackWatch(m task.Message) task.Message {
 	return m
 }
 
-// rewatch re-registers the watches that a thread lost in a crash. It calls the thread directly instead of sending
-// messages. A message might never be handled, because a program that only reads its proxy causes no further turns.
+// rewatch registers the watches that th lost in a crash. It calls th directly, because a message would need a turn. No
+// turn runs while the program only reads its proxy.
 func (g *simPool) rewatch(th *task.Thread) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if w := g.watches[id]; w.lost && g.env.Program.ThreadOf(w.watch.Task) == th.ID {
 			w.lost = false
-			// Give the thread a copy, because a module update rewrites the PState index in the thread's message in
-			// place.
+			// Give the thread a copy of the Watch, because a module update overwrites the PState index in the thread's
+			// Watch.
 			watch := w.watch
 			th.Inspect(&watch)
 		}

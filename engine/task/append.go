@@ -57,8 +57,8 @@ func (t *Task) append(m *Append) {
 	}
 }
 
-// isRetry reports whether m repeats an earlier append that may already have stored the record. If so, it also takes
-// care of answering m, and the caller must not store the record again.
+// isRetry reports whether m is a retry of an earlier append. In that case, isRetry answers m, and the caller must not
+// store the record.
 func (t *Task) isRetry(d *depot.Partition, m *Append) bool {
 	offset, stored, err := d.Receipt(m.ID)
 	switch {
@@ -68,8 +68,8 @@ func (t *Task) isRetry(d *depot.Partition, m *Append) bool {
 		return false
 	case m.Level != FullAck:
 		t.th.answer(m.Reply, Acks{}, nil)
-	// The record is stored, but there is no way to know whether it was processed: a NoRetry source marks a record as
-	// done before it starts processing.
+	// The record is stored, but may not have been processed. A NoRetry source cannot tell, because it marks a record as
+	// done before processing it.
 	case t.runsAtMostOnce(m.Depot):
 		t.th.answer(m.Reply, nil, fmt.Errorf("%w, but it may not have been processed: the first response was lost, and a "+
 			"source of the depot uses NoRetry", ErrStored))

@@ -1,13 +1,14 @@
 package task
 
-// backlog is a queue of a topology's sources. A source is queued if its depot has records that the topology has not
-// started. The sources are served in order when capacity becomes available.
+// backlog is a queue of the sources that have unread depot records. The topology serves these sources in order whenever
+// it has capacity.
 type backlog struct {
 	queue []int
 	in    map[int]bool
 }
 
-// behind adds src, which has fallen behind its depot, to the backlog. The source stays there until it has caught up.
+// behind adds src to the backlog of sources with unread records. The source stays in the backlog until it has caught
+// up.
 func (s *stream) behind(src *source) {
 	if s.backlog.in[src.index] {
 		return

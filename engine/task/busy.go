@@ -8,7 +8,7 @@ import (
 // Busy describes the event that is blocking a task thread.
 type Busy struct {
 	Task int `json:"task"`
-	// Topology names the event's topology. It is "" if the thread is running a function in a client's path.
+	// Topology names the event's topology. It is "" if the thread is instead running a function for a client's read.
 	Topology string `json:"topology,omitempty"`
 	// Depot names the depot of the record that is being processed. It is "" if the record is unknown, as in a
 	// microbatch.
@@ -35,8 +35,7 @@ func (b Busy) String() string {
 	return s
 }
 
-// doing records what a thread is doing: its current event. Other goroutines read it to identify an event that blocks
-// the thread.
+// doing holds a thread's current event. Other goroutines read it to find out why the thread is blocked.
 type doing struct {
 	// packed holds four numbers, from the high bits down: the task (12 bits), the task of the event's root (12 bits),
 	// the topology index plus one (16 bits) and the source index (24 bits).

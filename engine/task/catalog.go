@@ -13,13 +13,13 @@ import (
 // objects in index order, with the information needed to route messages. It contains none of the
 // module's code.
 
-// CatalogVersion is the latest catalog version that EncodeCatalog writes and DecodeCatalog reads. Version 2 added
-// schemas, and version 3 added Source.Types. Versions 4 and 5 added no fields. They only announce that the worker
-// supports Program.Deduplicates (4) and Program.Exports (5).
+// CatalogVersion is the latest version of the catalog format. Version 2 added schemas, and version 3 added
+// Source.Types. Later versions add no fields, but announce a capability of the worker. Version 4 implies
+// Program.Deduplicates, and version 5 implies Program.Exports.
 const CatalogVersion = 5
 
-// StoredCatalogVersion is the version in which a worker stores catalogs. It is below CatalogVersion, because replicas
-// that run an earlier release must be able to read the stored catalogs.
+// StoredCatalogVersion is the format version of the catalogs that a worker stores. It is lower than CatalogVersion, so
+// that replicas on an earlier release can read them.
 const StoredCatalogVersion = 4
 
 // EncodeCatalog appends a program's catalog to b. The version argument is the newest format that the reader supports.
@@ -32,9 +32,11 @@ func EncodeCatalog(b []byte, p *Program, version int) []byte {
 	return w.b
 }
 
-// Sum returns a fingerprint of the program. Two processes with the same fingerprint understand each other's task
-// messages. Comparing source code would not suffice, because a module can compile differently, for example if its
-// definition ranges over a Go map.
+// Sum returns a fingerprint of the compiled program. Processes with the same fingerprint understand each other's task
+// messages.
+//
+// A hash of the source code would not suffice, because the same source can compile to different programs. For example,
+// a module's definition may range over a Go map.
 //
 // The fingerprint is stable across releases. It omits schemas, because messages do not depend on them.
 func (p *Program) Sum() uint64 {

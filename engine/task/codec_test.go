@@ -163,8 +163,8 @@ func TestEveryKindOfMessage(t *testing.T) {
 	}
 }
 
-// TestTracedThroughEarlierReleases checks that the trace flag survives a round trip through a worker of an earlier
-// release, which treats the flag as part of Root.Start.
+// TestTracedThroughEarlierReleases checks that Root.Traced survives a round trip through a worker of an earlier
+// release. Such a worker sees the flag as the top bit of Root.Start.
 func TestTracedThroughEarlierReleases(t *testing.T) {
 	p := hashing(t)
 	b := func(r Root) []byte {
@@ -186,7 +186,8 @@ func TestTracedThroughEarlierReleases(t *testing.T) {
 	}
 }
 
-// TestAppenderTravels checks that an Append's trace link is encoded only if the appending event is in another module.
+// TestAppenderTravels checks the encoding of Append.after, the trace link to the appending event. The link must be
+// encoded only if it names another module.
 func TestAppenderTravels(t *testing.T) {
 	p := hashing(t)
 	of := trace.Record{Depot: "*theirs", Partition: 3, Offset: 8}

@@ -16,7 +16,7 @@ import (
 type coordinator struct {
 	t *Task
 	p *topologyBase
-	// root is the Root shared by all events, without the round number.
+	// root is the template for the Root of each round. Its round number is not set.
 	root   Root
 	trees  map[int]*tree
 	rounds int
@@ -24,13 +24,13 @@ type coordinator struct {
 	blocks int
 	// last holds the latest Done message from each task, to detect duplicates.
 	last map[int]*Done
-	// These callbacks send a message to a task, and deliver a query's result.
+	// send sends a message to a task. The result callback delivers a query's result.
 	send   func(m Message)
 	result func(v any)
 }
 
-// tree detects the end of a round. Every event ID is XORed into tree.sum twice: once for the event's creation, and once
-// for its completion. The sum is therefore 0 when all events have finished.
+// tree tracks the events of one round, to detect when the round ends. Each event's ID is XORed into sum twice: when the
+// event is created, and when it finishes. The sum is therefore 0 when all events have finished.
 type tree struct {
 	sum  uint64
 	over func()
@@ -133,8 +133,8 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 			tasks = append(tasks, l.root.Task)
 		case p == dataflow.AtZero:
 			tasks = append(tasks, 0)
-		// Include only the tasks that can have buffered rows: the task that started the query, and those that have
-		// reported running one of its events. All reports have arrived, because the earlier rounds are complete.
+		// Include only the tasks that can have buffered rows. These are the query's root task and the tasks in l.last,
+		// which have run events of the query. l.last is complete, because the earlier rounds have finished.
 		case needsRows && isQuery:
 			tasks = slices.AppendSeq(append(tasks, l.root.Task), maps.Keys(l.last))
 		default:
@@ -147,8 +147,7 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 	return slices.Compact(tasks)
 }
 
-// runsOnTask reports whether the given task runs a batch.Piece. p describes where the piece must run, for example only
-// on task 0.
+// runsOnTask reports whether the given task is one of those that p selects. For example, AtZero selects only task 0.
 func runsOnTask(p dataflow.Place, task int, root Root) bool {
 	switch p {
 	case dataflow.AtCall:
@@ -281,8 +280,8 @@ func (f *flow) pack(root Root, from int, b *dataflow.Block, put, task int, row [
 	f.packed++
 }
 
-// maxUnsent limits the rows and hops that wait to be sent. An event that reaches the limit yields, if it can, so that
-// they are sent before it produces more.
+// maxUnsent limits the number of unsent rows and hops. At the limit, the running event yields if possible, so that the
+// thread can send them.
 const maxUnsent = 10_000
 
 func (h *host) shouldYield() bool { return h.flow.packed+len(h.p.hops) >= maxUnsent }

@@ -11,20 +11,20 @@ import (
 // This file reports a thread's events to the cost meter, Env.Cost. The meter adds up costs per operation, such as the
 // processing of one record or one query. Callers must check that Env.Cost is not nil.
 
-// These types are the keys under which the cost meter accumulates the cost of a record or a query. They are plain
-// values, so that every thread that takes part can compute the same key.
+// These types are the cost meter's keys for records and queries. They are plain values, so that different threads can
+// compute the same key.
 type (
-	// recordID identifies a depot record to the cost meter. The costs of all stream topologies that read the record are
-	// added together. The source field is set only for a mirror, to distinguish the mirror partitions that one task
-	// reads.
+	// recordID identifies a depot record to the cost meter. All stream topologies that read the record share this ID.
+	// The source field is set only for a mirror, because one task can read several partitions of a mirror.
 	recordID struct {
 		module              string
 		depot, task, source int
 		offset              int64
 	}
-	// treeID identifies an event tree to the cost meter, so that each event is charged to the right record or query.
-	// Each attempt of a record and each query has its own treeID. A microbatch topology needs only one, because it runs
-	// one source at a time.
+	// treeID identifies an event tree. The cost meter uses it to find the record or query to charge for an event.
+	//
+	// Each query has its own treeID, and so does each attempt to process a record. A microbatch topology has a single
+	// treeID, because it runs one source at a time.
 	treeID struct {
 		module string
 		root   Root
@@ -41,14 +41,14 @@ func (p *topologyBase) treeID(root Root) treeID {
 	case "microbatch":
 		root = Root{Topology: root.Topology}
 	case "query":
-		// Clear the round number, so that all rounds of a query have the same ID.
+		// Clear Key.Source, which holds the round number, so that all rounds of a query have the same ID.
 		root.Key.Source = 0
 	}
 	return treeID{p.t.th.env.Program.Name, root}
 }
 
-// startRecord makes the cost meter charge the events of the given event tree to record r. All topologies and retries
-// that process r share one total.
+// startRecord charges the cost of root's event tree to the record r. A record has one total across all topologies and
+// retries.
 func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env := s.t.th.env
 	id := recordID{module: env.Program.Name, depot: src.Depot, task: s.t.ID, offset: r.Offset}
@@ -109,13 +109,13 @@ func (h *host) arrive(n int) {
 	}
 }
 
-// countCall counts a request to another task or module, and its response.
+// countCall counts two hops for a call to another task or module: the request and the response.
 func (h *host) countCall(at dataflow.Pos, args ...any) {
 	h.th.cost.Hop(string(at), args...)
 	h.th.cost.Hop(string(at))
 }
 
-// rowMeter charges the rows that a PState partition reads and writes to the thread's current event.
+// rowMeter charges the thread's current event for the row reads and writes of a PState partition.
 type rowMeter struct {
 	th     *Thread
 	pstate string
@@ -123,8 +123,8 @@ type rowMeter struct {
 
 var _ pstate.Meter = rowMeter{}
 
-// rowSize returns the size of a row's key and value. It excludes the two bytes of the key that identify the structure
-// containing the row.
+// rowSize returns the size of a row's key and value in bytes. Two bytes of the key only identify the enclosing
+// structure, and are not counted.
 func rowSize(key string, v any, exists bool) int {
 	if !exists {
 		return len(key) - 2

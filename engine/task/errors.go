@@ -23,8 +23,8 @@ var (
 	ErrMigration = depot.ErrMigration
 )
 
-// AppendOutcome reports whether an append that failed with err stored its record nevertheless. The second result is
-// false if this cannot be determined.
+// AppendOutcome interprets the error of a failed append. The first result reports whether the record was stored anyway.
+// The second result is false if the outcome is unknown.
 func AppendOutcome(err error) (kept, known bool) {
 	switch {
 	// Test ErrNotStored before Failure. If the depot's migration rejects the record, the error matches both.

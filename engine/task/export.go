@@ -36,8 +36,7 @@ func (m *ExportDepot) run(t *Task) {
 	}
 	page := Followed{Next: min(m.To, m.From+exportItems)}
 	var err error
-	// Cut the page off at exportBytes, but only if the offsets are valid. Invalid offsets are passed to Read unchanged,
-	// which reports them.
+	// If the offsets are valid, limit the page to exportBytes. Otherwise, let Read report the error.
 	if d.Start() <= m.From && m.From < page.Next && page.Next <= d.End() {
 		var next int64
 		if next, err = d.Upto(m.From, page.Next, exportBytes); next > m.From {
@@ -57,8 +56,10 @@ func (m *ExportDepot) fields(w *wire) {
 	w.long(&m.To)
 }
 
-// ExportPState requests a page of a PState partition, starting after the entry whose path is After. The answer is a
-// []any, which EntryPageOf decodes. Send it only if Program.Exports is set, because older workers do not support it.
+// ExportPState requests a page of a PState partition. The After field is the path of the previous page's last entry.
+// Decode the answer with EntryPageOf.
+//
+// Older workers do not support this message, so check Program.Exports before sending it.
 type ExportPState struct {
 	Task, PState int
 	After        []any

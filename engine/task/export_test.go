@@ -1,7 +1,7 @@
 package task
 
-// Held returns two counts of records in the thread's memory: the records in progress, and the records fetched from
-// mirrors.
+// Held counts the records in the thread's memory. It returns the number in progress (open), and the number fetched from
+// mirrors (kept).
 func (th *Thread) Held() (open, kept int) {
 	for _, t := range th.tasks {
 		if t == nil {

@@ -58,7 +58,7 @@ func (f *Future) GiveUp() { f.gaveUp.Store(true) }
 // GivenUp reports whether GiveUp has been called.
 func (f *Future) GivenUp() bool { return f.gaveUp.Load() }
 
-// Abandoned reports whether the caller behind a Reply has stopped waiting.
+// Abandoned reports whether the caller has stopped waiting for r.
 func Abandoned(r Reply) bool {
 	f, ok := r.(interface{ GivenUp() bool })
 	return ok && f.GivenUp()

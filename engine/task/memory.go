@@ -18,9 +18,10 @@ type Memory struct {
 	Input int
 }
 
-// rowBudget returns the row cache budget of the thread's PState partitions. Most of it is shared, but up to a quarter
-// is reserved in equal parts for the individual partitions. Without a reserve, a partition might get no cache at all,
-// because it cannot evict the rows of other partitions.
+// rowBudget divides the thread's row cache among its PState partitions. Each partition gets an equal reserve, and the
+// rest is shared. The reserves total at most a quarter of the cache.
+//
+// A partition cannot evict another partition's rows, so without a reserve it might get no cache at all.
 func (e *Env) rowBudget() pstate.Budget {
 	if e.Memory.Rows == 0 {
 		return pstate.NewBudget(pstate.SharedBytes, pstate.OwnBytes, e.Memory.Encoded)

@@ -45,18 +45,18 @@ type microbatch struct {
 	step attemptPhase
 	// tries counts the failed attempts that preceded the current one.
 	tries int
-	over  int64 // the last microbatch that the task knows to be committed
+	over  int64 // the ID of the last microbatch that the task knows to be committed
 	// primeReply is the task's reply to the priming phase. It is resent if the runner repeats its request.
 	primeReply Ready
 	// staged tracks the writes that are stored but not yet applied.
 	staged staged
-	// allApplied is true if this turn moves the last staged row to the live data. needsRefresh is true if the rows were
-	// staged before the thread restarted, which means that the PStates' in-memory state does not include them.
+	// allApplied is set in the turn that applies the last staged row. needsRefresh is set if the rows were staged
+	// before a restart. The PStates' in-memory state then lacks those writes, and must be refreshed.
 	allApplied, needsRefresh bool
 	// deferredPrime is a priming request that is waiting for records from a mirror.
 	deferredPrime *Phase
-	// These flags track the notification with which the task tells the runner about new records. The first is set once
-	// it has been sent during this attempt, and the second once the runner has acknowledged it.
+	// notified is set once the task has told the runner about new records. notifyAcked is set once the runner has
+	// acknowledged that notification. Each new attempt clears both flags.
 	notified, notifyAcked bool
 	// notifySeq numbers the notifications, so that stale acknowledgements are ignored.
 	notifySeq int64
@@ -117,8 +117,8 @@ func (m *microbatch) touch() {
 	}
 }
 
-// came handles the arrival of a record in a source depot. It notifies the runner that there is work. It also marks the
-// topology as active, so that this turn stores the source's start offset if it is still unsaved.
+// came is called when a record arrives in a source depot. It calls touch, so that this turn stores any unsaved start
+// offset. It then notifies the runner of the new work.
 func (m *microbatch) came() {
 	m.touch()
 	if !m.notified {
@@ -126,8 +126,8 @@ func (m *microbatch) came() {
 	}
 }
 
-// notifyTimer is a timer that notifies the runner that the task has started, or repeats an
-// unacknowledged notification.
+// notifyTimer makes a task notify the runner. With begun set, it announces that the task has started. Otherwise it
+// repeats an unacknowledged notification.
 type notifyTimer struct {
 	task, topology int
 	begun          bool
@@ -142,11 +142,11 @@ func (m *notifyTimer) run(t *Task) {
 	}
 }
 
-// notifyMillis is the interval at which a task repeats a notification, which the network may have
-// lost.
+// notifyMillis is how long a task waits before it repeats an unacknowledged notification to the runner.
 const notifyMillis = 5_000
 
-// notifyRunner notifies the runner that the task is running, and whether it has unprocessed records.
+// notifyRunner tells the runner that this task is running. The message also says whether the task has unprocessed
+// records.
 func (m *microbatch) notifyRunner() {
 	th := m.t.th
 	m.notified, m.notifyAcked = m.hasBacklog(), false
@@ -165,7 +165,7 @@ func (m *microbatch) hasBacklog() bool {
 	return false
 }
 
-// isDuplicate reports whether id repeats the previous event from the same task. It also records id for the next call.
+// isDuplicate reports whether the sending task's previous event had the same ID. It remembers id for the next call.
 func (m *microbatch) isDuplicate(from int, id uint64) bool {
 	if m.last[from] == id {
 		return true
@@ -308,7 +308,8 @@ func (m *microbatch) injectedFailure() error {
 	return nil
 }
 
-// report merges an event's completion into the turn's report for the same event tree.
+// report records that an event has finished. A turn sends one Done message per event tree, so report merges xor into
+// the message for root.
 func (m *microbatch) report(root Root, xor uint64) {
 	for _, d := range m.reports {
 		if d.Root == root {

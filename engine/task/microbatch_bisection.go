@@ -11,8 +11,8 @@ import (
 // an event may process data from many records. The runner therefore bisects: it runs attempts with smaller and smaller
 // subsets of the records. These attempts are never committed.
 
-// bisection is the state of the runner's search for the failing record. For the search, the microbatch's records are
-// numbered consecutively across all tasks, starting with task 0.
+// bisection is the state of the runner's search for a failing record. The search numbers the microbatch's records
+// consecutively: first those of task 0, then those of task 1, and so on.
 type bisection struct {
 	on   bool
 	over bool // the search has finished for this microbatch
@@ -54,8 +54,8 @@ func (h *bisection) recordOutcome(failed bool) {
 	}
 }
 
-// setTaskRange sets p.From and p.To to the records of p.Task that the current bisection attempt should process.
-// counts[i] is the number of records on task i.
+// setTaskRange converts the attempt's range of records to indexes that are local to p.Task. It stores them in p.From
+// and p.To. counts[i] is the number of records on task i.
 func (h *bisection) setTaskRange(p *Phase, counts []int64) {
 	base := int64(0)
 	for _, n := range counts[:p.Task] {
@@ -84,10 +84,9 @@ func (r *runner) endBisectionAttempt(failed bool) {
 	r.schedule(0)
 }
 
-// withCulprit adds the record that the bisection found to a failure's message.
+// withCulprit extends a failure's message with a description of the failing record, if the bisection found one.
 func (r *runner) withCulprit(why *Failure) *Failure {
-	// Leave the message unchanged if it already names the record. This check also passes if no record was found,
-	// because the description is then empty.
+	// Add nothing if the message already names the record, or if bisection.found is empty.
 	if strings.Contains(why.Text, r.bisection.found) {
 		return why
 	}
@@ -96,8 +95,8 @@ func (r *runner) withCulprit(why *Failure) *Failure {
 	return &out
 }
 
-// narrow restricts this task to the subset of its records that p selects during a search for a failing record. If the
-// subset is a single record, it returns a description of that record.
+// narrow limits this task's records to the range [p.From, p.To) during a bisection (the search for a failing record).
+// If exactly one record remains, narrow returns a description of it.
 func (m *microbatch) narrow(p *Phase) (only string) {
 	base, some := int64(0), int64(0)
 	for i := range m.shares {

@@ -7,8 +7,7 @@ import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 
 // Phase is the message with which the runner asks a task to run one phase of a microbatch attempt.
 //
-// With Step == resting, it is instead an acknowledgement: the runner has received the task's notification (a Ready
-// message) that had the same Root.
+// A Phase with Step == resting is not a request. It acknowledges the task's Ready notification that has the same Root.
 type Phase struct {
 	Task  int
 	Root  Root
@@ -84,8 +83,8 @@ type Pause struct {
 // Progress requests a microbatch topology's progress on a task. The answer has type Progressed.
 type Progress struct {
 	Task, Topology int
-	// Over is the ID of the last microbatch that the sender knows to be committed. The task needs it to report current
-	// progress, because the task itself may not have learned of that commit yet.
+	// Over is the ID of the last committed microbatch, as far as the sender knows. The receiving task may not have
+	// learned of that commit yet.
 	Over  int64
 	Reply Reply
 }

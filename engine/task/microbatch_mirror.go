@@ -96,7 +96,7 @@ func (m *microbatch) openMirror(i int, src *Source) error {
 	return nil
 }
 
-// pull requests the next records for the cursor m.shares[n] from the module that owns the mirrored depot.
+// pull requests more records from a mirrored depot, for the cursor m.shares[n].
 func (m *microbatch) pull(n int) {
 	th, s := m.t.th, &m.shares[n]
 	f := s.mirror
@@ -117,7 +117,7 @@ func (m *microbatch) pull(n int) {
 	}})
 }
 
-// pulled handles the response to pull, by buffering the records fetched from the mirrored depot.
+// pulled buffers the mirror records that arrive in response to pull.
 func (m *microbatch) pulled(p *Pulled) {
 	th, f := m.t.th, m.shares[p.Slot].mirror
 	if p.Start != th.start {
@@ -143,8 +143,8 @@ func (m *microbatch) pulled(p *Pulled) {
 	m.pull(p.Slot)
 }
 
-// hasMirrorRecords reports whether the task has fetched all mirror records that an earlier attempt of the
-// microbatch used.
+// hasMirrorRecords reports whether the task has fetched all the mirror records assigned to the given microbatch. A
+// retry needs the same records as the earlier attempt.
 func (m *microbatch) hasMirrorRecords(id int64) bool {
 	for i := range m.shares {
 		if s := &m.shares[i]; s.mirror != nil && s.id == id && s.mirror.End() < s.to {

@@ -8,14 +8,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// sourceCursor is a microbatch topology's progress in one depot partition on a task. It holds the ID of the last
-// microbatch that took records from the partition, and the range of their offsets, [from, to). Every attempt of that
-// microbatch uses the same range.
+// sourceCursor is a microbatch topology's position in one depot partition. The id field identifies the last microbatch
+// that took records from the partition. That microbatch covers the offsets [from, to) in all of its attempts.
 type sourceCursor struct {
 	*Source
 	depot recordSource // nil if the depot has no partition on this task
-	// mirror is set if the depot is a mirror. If the task reads several partitions of the mirror, siblings holds the
-	// indexes of the other partitions' cursors in microbatch.shares.
+	// mirror is nil unless the depot is a mirror. A task can read several partitions of a mirror, with one cursor for
+	// each. siblings lists the other cursors, as indexes into microbatch.shares.
 	mirror   *mirrorReader
 	siblings []int
 	key      []byte // storage key
@@ -132,9 +131,9 @@ func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
 	if s.mirror != nil && records > 0 {
 		rs, _ := s.mirror.Records(from, to)
 		records = int64(len(rs))
-		// If fetching from the mirror has paused, report that more records are waiting, so that the runner starts
-		// another microbatch. Fetching resumes only when the task learns that its buffered records are committed, and
-		// it may not learn that until the next microbatch starts.
+		// If fetching has paused, report more records to make the runner start another microbatch. Otherwise fetching
+		// might never resume. The task frees its buffer only when it learns of a commit, which may not happen until the
+		// next microbatch starts.
 		more = !s.mirror.asking
 	}
 	return records, more || s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()

@@ -136,15 +136,15 @@ func (m *microbatch) restartFailure() *Failure {
 // apply makes a committed attempt's writes visible, and starts moving them from the staging area to the PStates. If the
 // task has restarted since it prepared, the writes exist only in the staging area.
 func (m *microbatch) apply(p *Phase) {
-	// This is a repeated request for an attempt that the task has already applied. Answer it without changing any
-	// state, because the next attempt may start in this same turn.
+	// The task has already applied this attempt, and the runner is repeating its request. Change no state, because the
+	// next attempt may start in this turn.
 	if p.Root == m.root && m.step == resting {
 		m.answer(p, Ready{})
 		return
 	}
 	if m.root.Key != p.Root.Key && !(m.staged.any() && m.staged.of == attemptOf(p.Root)) {
-		// The task has moved on to a later attempt, but the runner has restarted and no longer knows about that
-		// attempt. Discard its state.
+		// Abandon the task's current attempt, which is newer than p. The runner has restarted and has forgotten the
+		// newer attempt.
 		m.abandon()
 	}
 	m.root = p.Root // adopt the runner's Root, which changes if the runner restarts
@@ -160,7 +160,7 @@ func (m *microbatch) apply(p *Phase) {
 	m.applyStaged(p)
 }
 
-// applyStaged moves the next staged row, which holds about 1 MB of the microbatch's writes, to the PStates.
+// applyStaged moves the next staged row to the PStates. A staged row holds about 1 MB of the microbatch's writes.
 func (m *microbatch) applyStaged(p *Phase) {
 	if p.Root != m.root || m.step != applying || m.allApplied {
 		return
@@ -172,8 +172,8 @@ func (m *microbatch) applyStaged(p *Phase) {
 			m.answer(p, Ready{Fail: failureOf(m.Name, err)})
 			return
 		}
-		// Normally, stop after one staged row per turn. Readers still see the whole microbatch, because its writes are
-		// also in memory. After a restart they are not, so apply all rows in this turn.
+		// If the writes are still in memory (m.wrote), one row per turn is enough, because readers already see the
+		// whole microbatch. If a restart has cleared the memory, apply all rows in this turn.
 		if m.needsRefresh = len(m.wrote) == 0; !m.needsRefresh {
 			break
 		}

@@ -24,9 +24,9 @@ func recoverMicrobatch(db *storage.DB, b *storage.Batch, module uint32, task, ob
 		return err
 	}
 	s := staged{prefix: storage.ObjectPrefix(module, task, storage.SpaceStaged, object)}
-	// Apply the staged rows only if their attempt is known to be committed. There are two ways to know. The stored
-	// commit decision names the attempt, but only task 0's worker has the decision. Or s.first > 0, which shows that
-	// the task had already begun to apply the rows.
+	// Skip the staged rows unless their attempt is known to be committed. Either of two facts proves a commit. First,
+	// the stored decision (done) names the attempt; only task 0's worker has this decision. Second, the task has
+	// already applied some rows (s.first > 0).
 	if err := s.load(db); err != nil || s.of != done.attempt && s.first == 0 {
 		return err
 	}

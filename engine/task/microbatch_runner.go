@@ -20,8 +20,8 @@ type runner struct {
 	step  attemptPhase
 	tries int      // failed attempts of this microbatch
 	why   *Failure // the latest failure
-	// unreportedFailures counts the attempts whose dataflow has failed since waiting clients were last sent an error
-	// (see failWaiters).
+	// unreportedFailures counts the attempts in which an event failed. failWaiters resets the count when it reports the
+	// failure to clients.
 	unreportedFailures int
 	// eventFailures counts the attempts of the current microbatch in which an event failed.
 	eventFailures int
@@ -31,8 +31,8 @@ type runner struct {
 	answered []bool
 	// pendingTasks is the number of tasks that have not yet completed the current phase.
 	pendingTasks int
-	// starts[i] identifies the run of task i's thread when the attempt began. If the task later reports a different
-	// Ready.Start, it has restarted.
+	// starts[i] is the Ready.Start that task i reported when the attempt began. A different value later means that the
+	// task has restarted.
 	starts []uint64
 	// wrote[i] is true if task i has writes to apply.
 	wrote []bool
@@ -111,7 +111,8 @@ func (m *runnerTimer) run(t *Task) {
 	}
 }
 
-// schedule schedules the next attempt after the given number of milliseconds, unless one is scheduled earlier.
+// schedule sets the next attempt to start after the given number of milliseconds. It never postpones an attempt that is
+// already scheduled.
 func (r *runner) schedule(wait int64) {
 	th := r.m.t.th
 	at := max(1, th.now+wait)
@@ -140,7 +141,7 @@ func (r *runner) rest(wait int64) {
 	}
 }
 
-// idle starts a microbatch without records if no microbatch has started within the EmptySleep interval.
+// idle starts an empty microbatch once the EmptySleep interval has passed since the last attempt began.
 func (r *runner) idle() {
 	th := r.m.t.th
 	r.idleAt = 0
@@ -176,7 +177,8 @@ func (r *runner) begin() {
 
 // startPhase asks the tasks to run a phase. The applying phase involves only the tasks that have written something.
 func (r *runner) startPhase(s attemptPhase) {
-	// Abandon an uncommitted attempt while draining for an update. The updated module retries the microbatch.
+	// If the thread is retiring for a module update, abandon an uncommitted attempt. The updated module will retry the
+	// microbatch.
 	if r.m.t.th.retiring && s < deciding {
 		r.step = resting
 		return
@@ -261,8 +263,8 @@ func (r *runner) handleReady(m *Ready) {
 	}
 }
 
-// handleNotification handles a notification that a task has new records or has started. If the task has restarted
-// during an uncommitted attempt, the attempt fails, because the task has lost its state.
+// handleNotification handles a task's notification that it has started or has new records. A restart fails any
+// uncommitted attempt, because the restarted task has lost its state.
 func (r *runner) handleNotification(m *Ready) {
 	th := r.m.t.th
 	th.sends = append(th.sends, &Phase{Task: m.From, Root: m.Root, Step: resting})
@@ -319,8 +321,8 @@ func (r *runner) report(d *Done) {
 	}
 }
 
-// handleWorkerCrash handles the crash of another worker. It fails an undecided attempt, or resends the applying phase
-// of a committed one.
+// handleWorkerCrash handles the crash of another worker. In the applying phase, it repeats the unanswered requests. If
+// the attempt has not reached the deciding phase, the attempt fails.
 func (r *runner) handleWorkerCrash() {
 	switch r.step {
 	case resting, deciding:

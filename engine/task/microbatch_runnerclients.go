@@ -9,8 +9,8 @@ import (
 // failuresBeforeReport is the number of failed attempts after which waiting clients receive the error.
 const failuresBeforeReport = 3
 
-// countEventFailure counts an attempt with a failed event, and returns the error to waiting clients after
-// repeated failures. The microbatch is still retried.
+// countEventFailure counts an attempt in which an event failed. After several such attempts, it sends the error to the
+// waiting clients. The microbatch is retried in either case.
 func (r *runner) countEventFailure() {
 	r.eventFailures++
 	if r.unreportedFailures++; r.unreportedFailures >= failuresBeforeReport {

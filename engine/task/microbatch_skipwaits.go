@@ -1,8 +1,7 @@
 package task
 
-// skipWait makes the runner's next timer fire now, and reports whether there was one. Two timers are included only on
-// request: the retry flag includes the backoff after a failure, and the timeOut flag includes the timeout of a running
-// attempt.
+// skipWait fires the runner's next timer now, and reports whether it fired one. The backoff after a failure is skipped
+// only if retry is true. A running attempt is timed out only if timeOut is true.
 func (r *runner) skipWait(retry, timeOut bool) bool {
 	th := r.m.t.th
 	switch {
@@ -17,7 +16,7 @@ func (r *runner) skipWait(retry, timeOut bool) bool {
 	return true
 }
 
-// fetchNow immediately resumes the paused mirror readers that have buffer space, and reports whether there were any.
+// fetchNow resumes every paused mirror reader that has buffer space. It reports whether it resumed any.
 func (m *microbatch) fetchNow() (resumed bool) {
 	th := m.t.th
 	for i := range m.shares {
@@ -43,9 +42,10 @@ func (th *Thread) CommittedMicrobatches() (n int64) {
 	return n
 }
 
-// SkipMicrobatchWaits makes the timers of the microbatch topologies fire now, and reports whether there were any. It
-// lets microbatches run while a simulation's clock is stopped. The two flags also include retry backoffs and attempt
-// timeouts.
+// SkipMicrobatchWaits fires the microbatch timers now, so that microbatches can run while a simulation's clock is
+// frozen. It reports whether any timer fired.
+//
+// If retry is true, it also skips retry backoffs. If timeOut is true, it also times out running attempts.
 func (th *Thread) SkipMicrobatchWaits(retry, timeOut bool) (skipped bool) {
 	for m := range th.microbatches {
 		if m.fetchNow() {

@@ -7,9 +7,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A microbatch's writes are stored twice. They are first staged in a separate key space, and are
-// applied to the PStates once all tasks have staged theirs and the runner has committed. Each
-// staged row holds a sequence of storage writes, tagged with the attempt that made them.
+// A microbatch's writes are stored in two steps. Each task first stages its writes in a separate key space. After the
+// runner commits, each task applies its staged writes to the PStates.
+//
+// A staged row is one entry in that key space. It holds the attempt's ID and version, followed by many writes.
 
 // stagedBytes is the approximate size of a staged row, which packs many of a microbatch's writes. Each turn applies one
 // such row.
@@ -32,7 +33,7 @@ func readAttempt(b []byte) (a attempt, rest []byte, err error) {
 	return attempt{long(0), long(8)}, b[16:], nil
 }
 
-// staged tracks a topology's staged rows on one task. Their numbers are in [first, next).
+// staged tracks a topology's staged rows on one task. The rows have sequence numbers in the range [first, next).
 type staged struct {
 	prefix      []byte
 	first, next uint32
@@ -64,7 +65,7 @@ func (s *staged) load(db *storage.DB) error {
 	return err
 }
 
-// stage encodes the contents of the first batch as staged rows, and adds those rows to the second batch.
+// stage packs an attempt's writes into staged rows, and adds the rows to the destination batch.
 func (s *staged) stage(of attempt, writes, to *storage.Batch) {
 	s.of, s.first, s.next = of, 0, 0
 	row := of.append(nil)

@@ -15,8 +15,8 @@ func (r *runner) resetDeadline() {
 	}
 }
 
-// checkDeadline handles the progress timer. On a timeout, it fails the attempt or resends the applying
-// phase.
+// checkDeadline checks whether the attempt has timed out. In the applying phase, a timeout repeats the unanswered
+// requests. In earlier phases, it fails the attempt.
 func (r *runner) checkDeadline() {
 	th := r.m.t.th
 	r.timed = false
@@ -38,8 +38,8 @@ func (r *runner) checkDeadline() {
 		r.failAttempt(&Failure{Topology: r.m.Name, Cause: CauseTimeout, Text: fmt.Sprintf(
 			"the attempt made no progress for %v: an event is still running, or an event or its acknowledgment was lost",
 			time.Duration(r.m.opt.Timeout)*time.Millisecond)})
-		// In a single process, a timeout cannot be caused by a lost message. Repeated timeouts there mean that the
-		// attempt never ends, so report them to the waiting clients.
+		// If the module runs in a single process, report repeated timeouts to the waiting clients. No message can be
+		// lost within a process, so the attempt itself must be stuck.
 		if r.timeouts++; r.timeouts >= failuresBeforeReport && th.env.InlineQueries && th.env.Transport == nil {
 			r.failWaiters()
 		}

@@ -7,9 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// MirrorOffset decodes a stored row that holds a topology's progress in a partition of a mirrored depot. It returns the
-// mirror, the partition, and the offset after the last record that the topology has read. For any other row, it returns
-// a nil mirror.
+// MirrorOffset decodes a storage row that records how far a topology has read a mirrored depot. It returns the mirror,
+// the partition, and the offset after the last record read. For any other kind of row, the mirror is nil.
 func (p *Program) MirrorOffset(key, val []byte) (of *Mirror, partition int, offset int64) {
 	_, task, space, _ := storage.TaskOf(key)
 	if space != storage.SpaceProgress || len(val) < 8 {

@@ -16,8 +16,8 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 		return c, nil, nil
 	}
 	a, b := path.Divide(c.Nav(), func(f *path.Func) bool { return dataflow.BuiltinFunc(f.Name) == nil })
-	// The path was not split, so send all of it. If it contains a client-defined function that could not be split off,
-	// sending it fails with an error.
+	// There is no suffix, so send the whole path. If the path still contains a client-defined function, the send will
+	// fail.
 	if b == nil {
 		return c, nil, nil
 	}
@@ -27,8 +27,8 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 	return prefix, suffix, err
 }
 
-// SelectOnClient evaluates the second part of a path that Divide has split. vs are the values that the task selected
-// with the first part.
+// SelectOnClient evaluates rest, the suffix of a path that Divide has split. vs holds the values that the task selected
+// with the prefix.
 func (p *Program) SelectOnClient(rest *path.Compiled, vs []any, task int, env ClientEnv) ([]any, error) {
 	x := dataflow.NewExec()
 	var out []any
@@ -42,8 +42,7 @@ func (p *Program) SelectOnClient(rest *path.Compiled, vs []any, task int, env Cl
 	return out, nil
 }
 
-// goOnFrom continues a select from the intermediate values vs. It evaluates the remaining path on each value, and
-// concatenates the results.
+// goOnFrom evaluates the remaining path on each of the values vs, and concatenates the results.
 func goOnFrom(vs []any, rest *path.Compiled, x *dataflow.Exec) ([]any, error) {
 	out := []any{}
 	for _, v := range vs {
@@ -58,8 +57,8 @@ func goOnFrom(vs []any, rest *path.Compiled, x *dataflow.Exec) ([]any, error) {
 	return out, nil
 }
 
-// clientHost is the host for path functions that run on the client. It stands in for the task that
-// returned the values.
+// clientHost is the dataflow.Host for path functions that run on the client. It uses the ID of the task that evaluated
+// the path's prefix.
 type clientHost struct {
 	dataflow.Host // nil: these functions cannot access state or change tasks
 	p             *Program

@@ -20,9 +20,8 @@ type Query struct {
 	Topology
 	Program *dataflow.Query
 	Options QueryOptions
-	// Inputs and Routed are for remote clients, which know the query only from the module's catalog and have a nil
-	// Program. Inputs is the number of arguments. Routed is true if choosing the starting task requires the module's
-	// code.
+	// Inputs and Routed describe the query to remote clients, for which Program is nil. Inputs is the number of
+	// arguments. Routed is true if only the module's code can choose the starting task.
 	Inputs int
 	Routed bool
 }
@@ -32,7 +31,7 @@ type query struct {
 	topologyBase
 	prog *Query
 	opt  QueryOptions
-	// The unanswered queries that started on this task, keyed by query number.
+	// asked holds the unanswered queries that started on this task, keyed by query number.
 	asked map[int64]*originQuery
 	n     int64
 	// flows holds the local state of queries that started on other tasks.
@@ -51,7 +50,7 @@ type queryKey struct {
 	start uint64
 }
 
-// visitingQuery is the state that a query from another task keeps on this task between events.
+// visitingQuery holds this task's state for a query that started on another task.
 type visitingQuery struct {
 	flow
 	began int64
@@ -66,7 +65,8 @@ type originQuery struct {
 	nanos   int64 // start time in nanoseconds, for statistics
 	results int
 	v       any
-	// threads maps each participating task to the start ID of its thread. A different ID indicates a restart.
+	// threads detects restarts. For each participating task, it holds Thread.start, a number that changes when the
+	// task's thread restarts.
 	threads map[int]uint64
 }
 
@@ -138,8 +138,8 @@ func (q *query) answer(a *originQuery, v any, fail *Failure) {
 	q.t.th.answer(a.m.Reply, Answered{v}, nil)
 }
 
-// flowOf returns a query's state on this task, and its coordinator if this task is the origin. The
-// state is nil if the query has ended.
+// flowOf returns a query's state on this task. If the query started here, flowOf also returns the coordinator, or two
+// nils if the query has ended.
 func (q *query) flowOf(root Root) (*flow, *coordinator) {
 	if root.Task == q.t.ID {
 		if a := q.asked[root.Key.Offset]; a != nil && root.Start == q.t.th.start {
@@ -154,7 +154,7 @@ func (q *query) flowOf(root Root) (*flow, *coordinator) {
 	return &flow{}, nil
 }
 
-// keep saves a query's state on this task for its next event, unless the state is empty.
+// keep saves f, this task's state for a query, until the query's next event. An empty state is not saved.
 func (q *query) keep(root Root, f *flow) {
 	if root.Task == q.t.ID {
 		return
@@ -223,10 +223,10 @@ func (q *query) event(
 	}
 }
 
-// maxInlineEvents limits how many query events a thread runs in the same turn that created them.
+// maxInlineEvents limits the number of inline query events. An inline event runs in the turn that created it.
 const maxInlineEvents = 1_000
 
-// send sends a message, or queues it for this turn if its task is on this thread.
+// send sends m to its task. If the task is on this thread, m may instead run later in the current turn.
 func (q *query) send(m Message) {
 	th := q.t.th
 	switch m.(type) {

@@ -5,11 +5,10 @@ import (
 	"time"
 )
 
-// A query's timeout is normally enforced by the thread on which the query started. That thread cannot do so while it is
-// blocked in a Go function, so clients enforce the timeout too.
+// Clients enforce query timeouts as a fallback. The query's starting thread normally enforces the timeout, but cannot
+// do so while it is blocked in a Go function.
 
-// Configured must be called after a dynamic option has been set on all tasks. It updates the query timeouts that
-// clients enforce.
+// Configured updates the query timeouts that clients enforce. Call it after setting a dynamic option on all tasks.
 func (p *Program) Configured(target, name string, v any) {
 	// Ignore the error, because the option was validated before it was set.
 	_ = eachOption(p, target, name, func(o option, i int) error {

@@ -1,6 +1,7 @@
 package task
 
-// Heir maps the object indexes of a program to those of the program that replaces it in an update.
+// Heir translates indexes during a module update. Each function takes an index into a list of the old Program, such as
+// Depots, and returns the index in the new Program.
 type Heir struct {
 	Depot  func(depot int) (int, error)
 	PState func(pstate int) (int, error)
@@ -18,7 +19,7 @@ func (h Heir) stream(n *int) (err error) { *n, err = h.Stream(*n); return err }
 
 func (h Heir) microbatch(n *int) (err error) { *n, err = h.Microbatch(*n); return err }
 
-// Readdress translates the object indexes in a message from the old program to the updated one.
+// Readdress rewrites m for an updated module, by translating the indexes of its depots, PStates and topologies.
 func Readdress(m Message, h Heir) error {
 	if n, ok := m.(naming); ok {
 		return n.rename(h)

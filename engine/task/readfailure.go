@@ -22,9 +22,10 @@ func unreadOr(err error) error {
 	return &Failure{Text: err.Error(), Cause: CauseUnread}
 }
 
-// unread handles a record that cannot be read from disk. It schedules a retry, and lists the record as failing so that
-// an operator can skip it. Later records in the partition cannot be processed until then, so clients that are waiting
-// for them receive an error.
+// unread handles a record that cannot be read from disk. It lists the record as failing, so that an operator can skip
+// it, and schedules a retry.
+//
+// The record blocks all later records in its partition. Clients that are waiting for those records receive an error.
 func (s *stream) unread(src *source, offset int64, err error) {
 	why := &Failure{Topology: s.prog.Name, Cause: CauseUnread, Text: fmt.Sprintf("cannot read the record at offset %d; "+
 		"later records in its partition are stored, but they will not be processed until this record becomes readable or "+
@@ -55,8 +56,7 @@ func (src *source) readAgain() {
 	}
 }
 
-// passHoles resumes each source that was blocked by an unreadable record (a hole), if that record has since been
-// skipped.
+// passHoles unblocks each source whose hole has been skipped. A hole is an unreadable record.
 func (s *stream) passHoles() {
 	for i := range s.sources {
 		src := &s.sources[i]
@@ -70,8 +70,7 @@ func (s *stream) passHoles() {
 			continue
 		}
 		src.away.next = f.offset + 1
-		// If the source had given up retrying the read, resume fetching here. Otherwise its pending retry timer does
-		// so.
+		// A source that has given up has no retry timer to resume the fetching, so resume it here.
 		if f.givenUp {
 			s.pull(i)
 		}

@@ -78,15 +78,15 @@ func (w *twoWorkers) turn(i int) {
 	}
 }
 
-// Wait runs only thread 1. The microbatch runner on thread 0 therefore cannot advance the microbatch while a read is
-// waiting.
+// Wait answers a read by running one turn of thread 1. Thread 0 does not run, so its microbatch runner cannot advance
+// during the read.
 func (w *twoWorkers) Wait(_ context.Context, f *task.Future) (any, error) {
 	w.turn(1)
 	<-f.Done()
 	return f.Result()
 }
 
-// The until method runs both threads until the callback returns true.
+// until runs both threads until done returns true.
 func (w *twoWorkers) until(what string, done func() bool) {
 	w.t.Helper()
 	for n := 0; !done(); n++ {
@@ -99,10 +99,10 @@ func (w *twoWorkers) until(what string, done func() bool) {
 	}
 }
 
-// TestReadsSurviveRestartDuringLargeMicrobatch restarts the worker of task 1 while it applies a large microbatch. It
-// checks that data that a client has already read stays visible.
+// TestReadsSurviveRestartDuringLargeMicrobatch checks that a row stays visible once a client has read it. The test
+// restarts task 1's worker while the worker is applying a large microbatch.
 func TestReadsSurviveRestartDuringLargeMicrobatch(t *testing.T) {
-	// Write 6 MB in 1 kB rows. A turn applies 1 MB and each read takes a turn, so applying spans several reads.
+	// Write 6 MB in 1 kB rows. A turn applies only 1 MB, so the test can read while the microbatch is partly applied.
 	const rows = 6000
 	w, c := onTwoWorkers(t, func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)

@@ -5,16 +5,16 @@ import (
 	"fmt"
 )
 
-// When a worker is replaced by another process, it answers each pending request with an error that tells the client how
-// to continue. ErrMoved means that the client should resend the request to the new worker. Stored means that the record
-// has been appended, and the client should wait for the new worker to process it.
+// When another process replaces a worker, the old worker answers each pending request with one of two errors. After
+// ErrMoved, the client resends the request to the new worker. After Stored, the record is already in the depot, so the
+// client only waits for the new worker to process it.
 
 // ErrMoved is returned by a worker that is shutting down. The request had no effect and can be sent
 // to the replacement.
 var ErrMoved = errors.New("the worker is shutting down and being replaced")
 
-// Stored is the error for an append whose record was stored but not yet processed when the worker
-// shut down. The client then sends an Await to the replacement.
+// Stored is the error for an append that a worker's shutdown has interrupted. The record is stored, but not yet
+// processed. The client then sends an Await to the new worker.
 type Stored struct {
 	Depot     string
 	Partition int
@@ -27,8 +27,8 @@ func (s *Stored) Error() string {
 		s.Depot)
 }
 
-// Succeeded returns the error with which a worker answers m once it has a successor, that is, once another process is
-// replacing it. The error is a *Stored for an append whose record is already stored, and ErrMoved otherwise.
+// Succeeded returns the error that redirects the sender of m to this worker's successor. If m is an append whose record
+// is already stored, the error is a *Stored. Otherwise it is ErrMoved.
 func Succeeded(m Message) error {
 	if o, ok := m.(*owed); ok {
 		return &Stored{o.depot, o.w.task.ID, o.w.offset}
@@ -36,8 +36,7 @@ func Succeeded(m Message) error {
 	return ErrMoved
 }
 
-// Stores reports whether a message writes data, so that it may have taken effect even if its answer
-// is lost.
+// Stores reports whether m writes data. Such a message may have taken effect even if its answer is lost.
 func Stores(m Message) bool {
 	if g, ok := m.(*Route); ok {
 		m = g.Message
@@ -46,16 +45,16 @@ func Stores(m Message) bool {
 	return stores
 }
 
-// Redirect passes a message's Reply to the given function, and replaces the Reply with the result. It does nothing if
-// the message has no Reply.
+// Redirect replaces m's Reply with a new one, which the callback derives from the old Reply. It does nothing if m has
+// no Reply.
 func Redirect(m Message, to func(was Reply) Reply) {
 	if a, ok := m.(asking); ok && *a.reply() != nil {
 		*a.reply() = to(*a.reply())
 	}
 }
 
-// Await is a request that is answered when a stored record has been processed. The answer is the same as for the
-// original append, except that it lacks the ack values of topologies that had already finished.
+// Await is a request to wait until a stored record has been processed. It is answered like an Append. The answer omits
+// the ack values of topologies that finished before the Await arrived.
 type Await struct {
 	Task, Depot int
 	Offset      int64
@@ -92,7 +91,7 @@ func (m *Await) run(t *Task) {
 	}
 }
 
-// await registers w, a client's append request, to be answered when the record at the given offset has been processed.
+// await makes the client request w wait until the record at the given offset has been processed.
 func (s *stream) await(src *source, offset int64, w *waiting) {
 	for _, tree := range append(s.books.Open(), s.ended...) {
 		if tree.Key.Source == src.index && tree.Key.Offset == offset {

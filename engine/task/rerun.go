@@ -7,20 +7,21 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 )
 
-// A rerun is a simulated fault in which stream sources reprocess records that they have already finished. This can
-// happen in Rama, which checkpoints progress separately from PState writes, so that a new leader may start from an
-// older position. This engine stores progress and writes together, so reruns occur only when injected.
+// A rerun is a simulated fault in which stream sources process finished records again.
+//
+// Reruns can happen in Rama, because Rama stores a source's progress separately from its PState writes. A new leader
+// may therefore start from an older position. This engine stores progress and writes together, so reruns occur only
+// when injected.
 
 // MaxRerun is the largest number of records that a rerun can process again.
 const MaxRerun = 100
 
-// recentRecords lists the records that a task's stream sources have most recently started, oldest first, so that a
-// Rerun fault can process them again. Ticks and the records of NoRetry sources are not listed, because they run at most
-// once.
+// recentRecords lists the latest records of a task's stream sources, oldest first. A Rerun fault processes these
+// records again. Ticks and the records of NoRetry sources are not listed, because they run at most once.
 type recentRecords struct {
 	list []recentRecord
-	// rerun is the number of records to reprocess once the task has no records in progress. It is 0 if no rerun is
-	// pending.
+	// rerun is the number of records in the pending rerun, or 0. The rerun starts when the task has no records in
+	// progress.
 	rerun int
 }
 
@@ -37,7 +38,7 @@ func (m *rerunRecords) Dest() int { return m.task }
 
 func (m *rerunRecords) run(t *Task) { t.rerun() }
 
-// Rerunnable returns the number of records that a rerun on a task can process again. It is 0 unless Env.Reruns is set.
+// Rerunnable returns the number of records available to Rerun on the given task. It is 0 unless Env.Reruns is set.
 func (th *Thread) Rerunnable(task int) int {
 	if t := th.tasks[task]; t != nil {
 		return len(t.recent.list)
@@ -45,8 +46,8 @@ func (th *Thread) Rerunnable(task int) int {
 	return 0
 }
 
-// Rerun makes a task process its last n records again, as soon as it has finished all the records that it has started.
-// Call it between two turns.
+// Rerun makes a task process its last n records again. The task first finishes its records in progress. Call Rerun only
+// between turns.
 func (th *Thread) Rerun(task, n int) {
 	t := th.tasks[task]
 	t.recent.rerun = max(t.recent.rerun, n)
@@ -112,14 +113,14 @@ func (t *Task) rerun() {
 	}
 }
 
-// moveBack marks a source's recent records as unprocessed, starting at the given offset, so that they are retried if a
-// crash interrupts the rerun.
+// moveBack rewinds the source's progress (s.books) to the given offset. If a crash interrupts the rerun, the records
+// are then retried.
 func (s *stream) moveBack(src *source, from int64) {
 	end, _ := s.books.Progress(src.index)
 	s.books.Rewind(src.index, from)
 	for offset := from; offset < end; offset++ {
-		// A record that is not in the list of recent records was skipped, or dropped by a migration. Mark it as
-		// processed again, so that it is not rerun.
+		// Do not rerun a record that is missing from the recent list. Such a record was skipped, or dropped by a
+		// migration.
 		if s.recentIndex(src, offset) < 0 {
 			s.books.Complete(src.index, offset)
 		}

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// resultPart is the size of the parts into which an encoded result is divided. A result that is smaller than one
-	// part does not count against the memory limit, and never waits for memory.
+	// resultPart is the size in bytes of one part of an encoded result. A result smaller than one part is exempt from
+	// the memory limit.
 	resultPart = 256 << 10
 	// resultWaitMillis is how long a select pauses when there is no memory for its next page.
 	resultWaitMillis = 10
@@ -34,13 +34,15 @@ type Results struct {
 	held  int     // total size of all other results
 }
 
-// SendParts sends an encoded answer in parts, whose concatenation equals the output of EncodeAnswer. It must call
-// sent() exactly once, when it no longer holds the parts in memory.
+// SendParts sends an encoded answer that is split into parts. Joined together, the parts equal the output of
+// EncodeAnswer. The function must call sent() exactly once, after it has released the parts.
 type SendParts func(parts [][]byte, sent func())
 
-// Limit applies the memory limits to the request m if its answer can be large, and otherwise does nothing. A large
-// answer is sent in parts instead of through m's Reply. The callback receives that Reply, and returns the function that
-// sends the parts.
+// Limit applies the memory limits to the answer to m. It affects only the requests whose answers can be large: scanning
+// selects and depot reads.
+//
+// A large answer bypasses m's Reply. The sender callback converts that Reply to a SendParts function, which sends the
+// answer.
 func (p *Results) Limit(m Message, sender func(Reply) SendParts) {
 	switch m := m.(type) {
 	case *Route:
@@ -58,7 +60,8 @@ func (p *Results) Limit(m Message, sender func(Reply) SendParts) {
 	}
 }
 
-// result is a Reply that encodes the elements of its answer as they are read, so that only one copy is in memory.
+// result is a Reply for a large answer. It encodes each element as soon as the element is read, so that memory holds
+// only one copy of the answer.
 type result struct {
 	pool   *Results
 	to     Reply
@@ -102,9 +105,11 @@ func (r *result) watch(read *pstate.Paged, p []path.Nav) {
 	}
 }
 
-// gathering reports whether a path collects all of its rows in memory before returning them, as Subselect and the range
-// navigators do. It also reports whether the path's result is certain to contain the rows' keys, and whether it is
-// certain to contain their values.
+// gathering reports whether a path buffers all of its rows in memory before returning them. Subselect and the range
+// navigators do so.
+//
+// The keys result is true if the path's output is certain to include the rows' keys. The values result means the same
+// for the rows' values.
 func gathering(p []path.Nav) (gathers, keys, values bool) {
 	for len(p) > 0 && p[0].Name == "Key" {
 		p = p[1:]
@@ -153,8 +158,8 @@ func (r *result) read(d *depot.Partition, from, to int64) error {
 	return nil
 }
 
-// updateSize is called when the result has grown. It moves complete parts out of the encoder, and charges the new size
-// to r.pool.
+// updateSize accounts for the growth of the result. It moves complete parts from the encoder to r.parts, and charges
+// the new size to r.pool.
 func (r *result) updateSize() error {
 	if len(r.w.b) >= resultPart {
 		b := r.w.b
@@ -199,7 +204,7 @@ func (r *result) drain(vs []any, depth int) error {
 	return nil
 }
 
-// Answer implements Reply. v holds the elements that have not been added yet, and r takes ownership of v.
+// Answer implements Reply. v holds the remaining elements, which r has not encoded yet. Answer takes ownership of v.
 func (r *result) Answer(v any, err error) {
 	if err == nil && r.count == 0 && r.counted == 0 {
 		r.to.Answer(v, nil)
@@ -207,7 +212,7 @@ func (r *result) Answer(v any, err error) {
 	}
 	if rest, _ := v.([]any); err == nil {
 		r.count += len(rest)
-		// Free elements down to depth 2, because a Subselect of a range returns a List that contains a large Map.
+		// Drain two levels deep to reach a large Map inside a List, which is the result of a Subselect of a range.
 		err = r.drain(rest, 2)
 	}
 	parts, last := r.parts, r.w.b
@@ -230,7 +235,7 @@ func (r *result) release() {
 	}
 }
 
-// count records that r now uses the given number of bytes of the memory budget. A size of 0 releases its share.
+// count sets r's share of the memory budget to size bytes. A size of 0 releases the share.
 func (p *Results) count(r *result, size int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

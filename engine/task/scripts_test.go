@@ -59,8 +59,8 @@ func TestThreadScripts(t *testing.T) {
 	}
 }
 
-// script is a scheduler whose turns are driven by the commands of a test script. It runs one module under test, plus
-// any modules that this module mirrors.
+// script is a scheduler that runs turns as a test script commands. It runs the module under test and any mirrored
+// modules.
 type script struct {
 	t   *testing.T
 	out strings.Builder
@@ -68,7 +68,7 @@ type script struct {
 	g   *scripted // the module launched last
 }
 
-// The scripted type holds the threads of a module and their inboxes.
+// scripted is the sched.Pool of a test script. It holds a module's threads and their inboxes.
 type scripted struct {
 	sched.Pool // nil: the scripts use only Send and Stop
 
@@ -259,7 +259,7 @@ func (g *scripted) restart(i int, b *storage.Batch) {
 	g.s.say("thread %d starts again", i)
 }
 
-// say prints a line, but only for the most recently launched module.
+// say prints a line unless g.quiet is set. All modules but the most recently launched one are quiet.
 func (g *scripted) say(format string, args ...any) {
 	if !g.quiet {
 		g.s.say(format, args...)

@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestScratchIsLeftByNobody checks that no temporary (spilled) rows of a killed process remain after a restart. This
-// includes the rows of threads that no longer exist because the module was restarted with fewer threads.
+// TestScratchIsLeftByNobody checks that a restart deletes all spilled rows of a killed process, even if the module
+// restarts with fewer threads.
 func TestScratchIsLeftByNobody(t *testing.T) {
 	db, err := storage.Open(storage.Options{})
 	if err != nil {

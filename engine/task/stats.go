@@ -24,8 +24,8 @@ type Stats struct {
 	// Storing is meaningful only if Late is set. It is true if the thread is waiting for storage, and false if the
 	// thread is running an event.
 	Storing bool `json:"storing,omitempty"`
-	// The For field is set only for a thread that did not respond in time (see Late). It is how long the thread has
-	// been running events or waiting for storage. Stats.Ran or Stats.Stored includes this time.
+	// The For field is the duration of a late thread's current phase: running events, or waiting for storage. It is 0
+	// unless Late is set. The duration is also included in Stats.Ran or Stats.Stored.
 	For time.Duration `json:"for,omitempty"`
 	// Doing is the event that kept the thread from responding in time. It is nil if the thread responded, or is waiting
 	// for storage.
@@ -47,8 +47,8 @@ type SourceLag struct {
 	Partition int `json:"partition"`
 	// Behind is the number of unprocessed records in a partition of the module's own depot.
 	Behind int64 `json:"behind,omitempty"`
-	// Mirror is set if the depot belongs to another module. The lag is then not known here, because only that module
-	// knows the partition's end offset. To compute the lag, subtract the Processed field from that offset.
+	// Mirror is set if the depot belongs to another module. Processed is then set instead of Behind, because only the
+	// other module knows the partition's end offset. The lag is that end offset minus Processed.
 	Mirror    bool  `json:"mirror,omitempty"`
 	Processed int64 `json:"processed,omitempty"`
 }
@@ -153,7 +153,7 @@ func (t *TopologyStats) Plus(o *TopologyStats) {
 	t.Failing += o.Failing
 }
 
-// The counting type holds the counters that belong to the thread rather than to a task or topology.
+// counting holds a thread's turn statistics. Tasks and topologies have their own counters.
 type counting struct {
 	turns       int64
 	ran, stored Histogram
@@ -185,8 +185,8 @@ func (th *Thread) nanos() int64 {
 	return th.env.Nanos()
 }
 
-// turnTo records that the thread switches to the events of task t, or to no task if t is nil. It adds the time since
-// the last switch to the previous task's statistics.
+// turnTo charges the elapsed time to the task that was running, and starts timing task t. A nil t means that no task
+// runs next.
 func (th *Thread) turnTo(t *Task) {
 	c := &th.counting
 	now := th.turnBegan
@@ -295,8 +295,8 @@ func (m *microbatch) count(to *TopologyStats, lag func(SourceLag)) {
 		}
 	}
 	over := m.over
-	// A task that wrote nothing is never notified of the microbatch's commit. Count its records as processed as soon as
-	// it reaches the preparing phase.
+	// If this task wrote nothing, treat the microbatch as committed once it reaches the preparing phase. The runner
+	// does not notify such a task of the commit.
 	if m.step == preparing && len(m.wrote) == 0 {
 		over = m.root.Key.Offset
 	}

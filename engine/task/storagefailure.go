@@ -41,9 +41,10 @@ func (th *Thread) stop(err error, out func(r Reply, v any, err error)) {
 	th.timers = timers{}
 }
 
-// outcomeErrors is used after a storage failure. It returns a function that builds the error for one waiting client,
-// which states whether that client's write was stored. The function takes the client's Reply, and the answer that the
-// client would have received without the failure.
+// outcomeErrors returns a function that picks the error for each waiting client after a storage failure. The error
+// tells the client whether its write was stored.
+//
+// The function's arguments are the client's Reply and the answer that the client would otherwise have received.
 func (th *Thread) outcomeErrors(err error) func(r Reply, v any) error {
 	writes, reads := map[Reply]bool{}, map[Reply]bool{}
 	for _, m := range th.msgs {

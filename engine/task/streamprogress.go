@@ -8,12 +8,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A stream source can finish records out of order. Its progress is stored in a checkpoint row, which holds the first
-// unprocessed offset and the ranges of processed offsets after it. Rewriting many ranges in every turn would be slow,
-// so a turn may instead write a delta row with only the newly completed offsets. When the delta rows together hold more
-// offsets than a checkpoint would have ranges, a new checkpoint replaces them.
+// A stream source can finish records out of order. Its progress is kept in topology.Books, and stored in two kinds of
+// row.
+//
+// A checkpoint row holds the full progress: the first unprocessed offset, and the ranges of processed offsets after it.
+// A delta row holds only the offsets that one turn completed.
+//
+// Delta rows avoid rewriting many ranges in every turn. A new checkpoint replaces the delta rows when their offsets
+// outnumber the ranges.
 
-// The saved type tracks the delta rows that a source has written since its last checkpoint.
+// saved counts a source's delta rows and the offsets in them. A delta row is an incremental update to the source's
+// stored progress.
 type saved struct {
 	rows    uint64
 	offsets int
@@ -25,14 +30,15 @@ func (s *stream) saveProgress(b *storage.Batch) {
 	for _, i := range s.books.Changed() {
 		if src := &s.sources[i]; src.depot != nil {
 			s.saved[i].save(b, src.key, s.books, i, src.Retry)
-		} else if src.away != nil { // a mirror's checkpoint is always small; see pullPending
+		} else if src.away != nil { // a mirror's progress is small enough to store in full; see pullPending
 			s.saved[i].checkpoint(b, src.key, s.books, i, src.Retry)
 		}
 	}
 	s.books.Saved()
 }
 
-// save writes a delta row, or a checkpoint if one is due.
+// save stores a source's progress, which it reads from books. It writes either the full progress (a checkpoint), or
+// only the newly completed offsets (a delta row).
 func (w *saved) save(b *storage.Batch, key []byte, books *topology.Books, source int, mode Retry) {
 	since, ok := books.Since(source)
 	_, done := books.Progress(source)
@@ -50,7 +56,8 @@ func (w *saved) save(b *storage.Batch, key []byte, books *topology.Books, source
 	b.Set(w.buf[:n], w.buf[n:])
 }
 
-// checkpoint writes a checkpoint and deletes the delta rows.
+// checkpoint stores a source's full progress under key. It deletes the incremental updates (delta rows) that save has
+// written.
 func (w *saved) checkpoint(b *storage.Batch, key []byte, books *topology.Books, source int, mode Retry) {
 	for ; w.rows > 0; w.rows-- {
 		w.buf = binary.BigEndian.AppendUint64(append(w.buf[:0], key...), w.rows)
@@ -72,7 +79,8 @@ func (w *saved) load(db *storage.DB, key []byte, books *topology.Books, source i
 		return false, err
 	}
 	books.Start(source, next, done...)
-	if len(done) < topology.ManySpans { // a small checkpoint has no delta rows
+	// With so few ranges in done, the progress is always stored in a single row, so there are no more rows to read.
+	if len(done) < topology.ManySpans {
 		return true, nil
 	}
 	it, err := db.Iter(append(key[:len(key):len(key)], 0), storage.After(key))
@@ -88,8 +96,8 @@ func (w *saved) load(db *storage.DB, key []byte, books *topology.Books, source i
 	return true, it.Close()
 }
 
-// appendProgress encodes a checkpoint: the first unprocessed offset, and the processed ranges after
-// it.
+// appendProgress appends a source's encoded progress to b: the first unprocessed offset (next), then the processed
+// ranges after it (done).
 func appendProgress(b []byte, books *topology.Books, source int, mode Retry) []byte {
 	next, done := books.Progress(source)
 	b = binary.BigEndian.AppendUint64(b, uint64(next))

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestProgressIsStored completes records in random order, with restarts. It checks that the stored progress always
-// equals the in-memory progress at the time of the last applied batch.
+// TestProgressIsStored checks that a source's progress survives restarts. It completes records in random order. The
+// stored progress must always match the in-memory progress as of the last applied batch.
 func TestProgressIsStored(t *testing.T) {
 	db, err := storage.Open(storage.Options{})
 	if err != nil {

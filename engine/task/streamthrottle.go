@@ -6,8 +6,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 )
 
-// holdBack leaves a record in the depot for later. An append that waits for it is refused where the
-// topology was full before this turn; a burst within one turn waits.
+// holdBack leaves r in the depot for later processing. w is the append that is waiting for r.
+//
+// If the topology was already at capacity before this turn, the append receives a throttling error. If only this turn's
+// records filled the topology, the append may keep waiting.
 func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
 	s.touch()
 	full := s.carried >= s.opt.MaxExecuting
@@ -38,14 +40,14 @@ func (s *stream) throttled(then string) *Failure {
 		ErrThrottled, s.t.ID, s.books.Pending(), then)}
 }
 
-// crowded is why an append does not wait until its record begins, as others do already.
+// crowded returns the throttling error for an append when too many other appends are already waiting.
 func (s *stream) crowded(others int) *Failure {
 	return &Failure{Topology: s.prog.Name, Cause: CauseThrottled, Text: fmt.Sprintf(
 		"%v: task %d already has %d waiting appends, the limit set by depot.max.pending.streaming.per.partition; the "+
 			"record was stored and will be processed later", ErrThrottled, s.t.ID, others)}
 }
 
-// room is how many records that have waited may begin now.
+// room returns the number of backlog records that the topology may start now.
 func (s *stream) room() int {
 	if s.t.th.retiring {
 		return 0

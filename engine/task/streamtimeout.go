@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// deadline looks for records that take too long.
+// deadline is the timer that checks a stream topology for records that have timed out.
 type deadline struct{ task, stream int }
 
 // Dest implements Message.
@@ -13,7 +13,7 @@ func (m *deadline) Dest() int { return m.task }
 
 func (m *deadline) run(t *Task) { t.streams[m.stream].expire() }
 
-// expire fails the records that take too long.
+// expire fails the records that have exceeded the topology's timeout.
 func (s *stream) expire() {
 	s.deadline = 0
 	s.giveUp(s.t.th.now-s.opt.TimeoutMillis, CauseTimeout, fmt.Sprintf("%v: its events did not finish within "+
@@ -21,8 +21,10 @@ func (s *stream) expire() {
 		time.Duration(s.opt.TimeoutMillis)*time.Millisecond))
 }
 
-// giveUp fails the records that began up to a time. Those of this turn go on: nothing of them has left the task yet,
-// and the turn stores what they have written.
+// giveUp fails the records whose processing began at or before the given time.
+//
+// Records that began in this turn keep running. None of their messages has left the task yet, and the turn will store
+// their writes.
 func (s *stream) giveUp(upto int64, why Cause, text string) {
 	s.touch()
 	for t := s.books.Oldest(); t != nil && t.Began <= upto && t.Turn != s.t.th.turn; t = s.books.Oldest() {
@@ -32,7 +34,7 @@ func (s *stream) giveUp(upto int64, why Cause, text string) {
 	}
 }
 
-// expect sees to it that the oldest record is looked at when its time is over.
+// expect sets a timer for the timeout of the oldest record in progress.
 func (s *stream) expect() {
 	t := s.books.Oldest()
 	if t == nil {

@@ -80,7 +80,8 @@ func (th *Thread) HasDeadline() bool { return len(th.timers.h) > 0 }
 
 // Crash discards the thread's memory, as a crash of its process would. Every waiting caller receives ErrCrashed.
 func (th *Thread) Crash() {
-	// Fail the answers of a turn that crashed between storing its batch and calling Finish.
+	// Fail the unsent answers and messages. These exist if the thread crashed after storing its batch, but before
+	// Finish.
 	for _, a := range th.answers {
 		a.to.Answer(nil, ErrCrashed)
 	}

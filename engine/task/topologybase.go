@@ -29,8 +29,8 @@ func (p *Program) Topology(i int) *Topology {
 // topologies returns the total number of topologies.
 func (p *Program) topologies() int { return len(p.Streams) + len(p.Microbatches) + len(p.Queries) }
 
-// topologyRuntime is a topology on one task, as the thread sees it. It handles the topology's events and takes part in
-// the end of each turn in which it ran.
+// topologyRuntime is the thread's interface to a topology on one task. The thread passes it events, and calls flush and
+// settle after each turn in which the topology ran.
 type topologyRuntime interface {
 	resume(m *Hop)
 	page(m *Page)
@@ -44,8 +44,8 @@ type topologyRuntime interface {
 	count(to *TopologyStats, lag func(SourceLag))
 }
 
-// topologyBase is the state that every kind of topology has on a task: the PStates that it writes, and the output of
-// its events until the turn ends.
+// topologyBase is the per-task state that all kinds of topology share. It tracks the topology's PStates, and buffers
+// outgoing messages until the turn ends.
 type topologyBase struct {
 	*Topology
 	t     *Task
@@ -55,7 +55,7 @@ type topologyBase struct {
 	hops  []Message
 	// The wrote slice lists the PStates that may have changed.
 	wrote []dataflow.Ref
-	// written[i] is true if the topology's ith PState is in the list above.
+	// written[i] is true if the topology's ith PState is listed in topologyBase.wrote.
 	written []bool
 	did     TopologyStats // counters only, without the backlog
 }
@@ -75,7 +75,7 @@ func newTopologyBase(t *Task, index int, kind string) topologyBase {
 	return out
 }
 
-// The writes method marks one of the topology's PStates as changed.
+// writes marks the PState ref as changed.
 func (p *topologyBase) writes(ref dataflow.Ref) {
 	if n := p.t.th.env.Program.find().nth[ref]; !p.written[n] {
 		p.written[n] = true

@@ -14,7 +14,7 @@ import (
 // adds them to the module's ring buffer, Env.Traces. Whether a record is traced is decided once, and stored as a flag
 // in the Root of each of its events. None of this code runs for untraced records.
 
-// traced is a span of the current turn, with its child spans.
+// traced holds a tracing span and its child spans until the turn ends.
 type traced struct {
 	of trace.Record
 	trace.Span
@@ -98,8 +98,7 @@ func (t *Task) traceAppend(m *Append, w *waiting) {
 	}
 	t.th.env.Traces.Open(of)
 	t.th.trace(of, s)
-	// A trace that started in another module can arrive here, so enable tracing even if this module's own sampling is
-	// off.
+	// Enable tracing even if this module samples no records, because the trace may have started in another module.
 	t.tracing = true
 	if m.after != nil && m.after.Module == "" {
 		t.th.trace(m.after.Record, trace.Span{
@@ -175,8 +174,8 @@ func (s *stream) traceAttempt(tree *topology.Tree, ended bool, why error) {
 	s.t.th.trace(of, span)
 }
 
-// traceEvent starts the span of an event. For a record's first event, the parent span is the processing attempt. For a
-// later event, it is the hop that led to the event.
+// traceEvent starts the span of an event. The span's parent is the hop that led to the event. A record's first event
+// has no hop, so its parent is the attempt span.
 func (s *stream) traceEvent(root Root, id uint64, first bool, at dataflow.Pos) *traced {
 	of, th := s.recordOf(root), s.t.th
 	parent := trace.HopTo(id)
@@ -190,7 +189,7 @@ func (s *stream) traceEvent(root Root, id uint64, first bool, at dataflow.Pos) *
 	return e
 }
 
-// The ends method finishes the span of an event.
+// ends finishes the span of an event.
 func (e *traced) ends(th *Thread) {
 	e.Ended = max(e.Began, th.stamp())
 	if e.p.did.Writes > e.writesBefore {

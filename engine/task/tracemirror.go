@@ -9,16 +9,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
-// A trace can cross from module A to module B in two ways: A appends to a depot of B, or B mirrors a depot of A. To
-// keep the wire format compatible, the trace context is embedded in existing fields (Append.By and a record's Millis).
-// Earlier releases use these fields only for display or to measure delays.
+// A trace can cross from module A to module B in two ways: A appends to a depot of B, or B mirrors a depot of A.
+//
+// The trace context travels inside existing fields (Append.By and a record's Millis), so that the wire format stays
+// compatible. This is safe because earlier releases use those fields only for display and for measuring delays.
 
-// unknownOffset stands in for a record's offset in a trace link. It is used for an append to another module, which has
-// not assigned the offset yet.
+// unknownOffset is the placeholder offset in a trace link to another module's depot. That module has not assigned the
+// real offset yet.
 const unknownOffset = -1
 
-// leaves records that the trace leaves this module through an append to another module's depot. It returns the trace
-// link to send with the record.
+// leaves adds a span for an append to another module's depot. It returns the trace link to send with the record.
 func (e *traced) leaves(th *Thread, at, why string, to *Mirror, partition int) *trace.Link {
 	th.left++
 	s := trace.Span{
@@ -53,7 +53,8 @@ func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 	return out
 }
 
-// traceFrom starts local traces for mirrored records that are traced in their own module.
+// traceFrom starts local traces for the mirror records at the given offsets. The depot's own module is already tracing
+// these records.
 func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	env := t.th.env
 	for _, offset := range offsets {
@@ -76,7 +77,7 @@ func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	}
 }
 
-// linkSeparator separates the text of an encoded Append.By from the optional JSON trace link that is appended to it.
+// linkSeparator separates the two parts of an encoded Append.By: the text, and an optional trace link in JSON.
 const linkSeparator = "\x00"
 
 func (w *wire) appender(by *string, after **trace.Link) {
@@ -100,8 +101,8 @@ func (w *wire) appender(by *string, after **trace.Link) {
 	}
 }
 
-// followed encodes or decodes a Followed, a page of depot records. The format has no field for marking a record as
-// traced, so the bits of the record's timestamp (Millis) are inverted instead.
+// followed encodes or decodes a page of depot records. The wire format has no field for f.Traced. Instead, the encoder
+// marks each traced record by inverting the bits of its Millis.
 func (w *wire) followed(f *Followed) {
 	w.long(&f.Next)
 	records := f.Records

@@ -23,8 +23,8 @@ func (e *Env) IsLocal(thread int) bool { return e.Transport == nil || e.Transpor
 // Deliver passes a message from another process to its task.
 func (e *Env) Deliver(m Message) { e.Post(m) }
 
-// Broken notifies a task that threads in another process have crashed and lost their in-flight
-// records and queries. Without it, the task would wait for timeouts.
+// Broken notifies a task that another process of the module has crashed. The task fails its in-flight records and
+// queries immediately, instead of waiting for their timeouts.
 type Broken struct{ Task int }
 
 // Dest implements Message.

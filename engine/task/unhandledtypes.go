@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Unhandled checks whether any topology that reads a depot has a branch for the record's type. If none has, it returns
-// the names of the types that the topologies do handle. Otherwise it returns nil.
+// Unhandled detects a record whose type no topology handles. It returns nil if some topology that reads the depot
+// accepts the record. Otherwise it returns the names of the accepted types.
 func (p *Program) Unhandled(depot string, record any) []string {
 	var sources []Source
 	for _, s := range p.Streams {
@@ -27,7 +27,8 @@ func (p *Program) Unhandled(depot string, record any) []string {
 		}
 		for _, t := range s.Types {
 			name := (&value.RecordType{Name: t}).Short()
-			if isRecord && r.TypeName() == name { // use the full name if the two types differ only in their package
+			// Use the full name if the record's type has the same short name but another package.
+			if isRecord && r.TypeName() == name {
 				name = t
 			}
 			if !slices.Contains(names, name) {

@@ -15,8 +15,8 @@ import (
 // answer, or to their order, requires a new version.
 const WireVersion = 2
 
-// wire is both the encoder and the decoder of messages, so that a message lists its fields only once. It decodes if its
-// reads flag is set, and otherwise encodes.
+// wire encodes or decodes a message, depending on the reads flag. Using one type for both directions lets each message
+// list its fields only once.
 type wire struct {
 	p      *Program
 	nameOf func(*path.Func) (string, error)
@@ -126,7 +126,7 @@ func (w *wire) list(vs *[]any) {
 	}
 }
 
-// The each function encodes or decodes a slice.
+// each encodes or decodes a slice, by calling fields for every element.
 func each[T any](w *wire, vs *[]T, fields func(w *wire, v *T)) {
 	n := w.count(len(*vs))
 	if w.reads {

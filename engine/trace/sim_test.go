@@ -19,8 +19,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// clicks returns a module that counts each click twice: by page on one task, and by country on another task. The module
-// also appends records to a depot that a microbatch topology counts.
+// clicks returns a module that counts clicks per page and per country. It also appends each click's page to the depot
+// *pages, which a microbatch topology reads.
 func clicks(t *testing.T) *engine.Module {
 	t.Helper()
 	m, err := ramabridge.Module(Module("Clicks", func(setup *Setup, topologies *Topologies) {
@@ -222,8 +222,8 @@ func findInconsistency(tr trace.Trace, faultCounts map[string]int) string {
 	return ""
 }
 
-// TestTraceAcrossModules checks that a trace continues into other modules, through mirrored depots and through appends.
-// The other modules' traces must link back to the first module, although only the first module has tracing enabled.
+// TestTraceAcrossModules checks that a trace continues into other modules, through mirrors and appends. Only the module
+// "First" enables tracing. The other modules must record traces that link back to it.
 func TestTraceAcrossModules(t *testing.T) {
 	ctx := t.Context()
 	c, err := engine.New(engine.Config{Scheduler: sched.NewSim(3), Seed: 3})
@@ -304,8 +304,8 @@ func TestTraceAcrossModules(t *testing.T) {
 	}
 }
 
-// TestMirrors checks that records of mirrored depots are traced for any task counts. Every task attributes its events
-// to the right record.
+// TestMirrors checks the tracing of mirrored depots, with various numbers of tasks. Every event must appear in the
+// trace of its own record.
 func TestMirrors(t *testing.T) {
 	ctx := t.Context()
 	for _, tasks := range []int{1, 2, 4, 8} {

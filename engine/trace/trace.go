@@ -27,9 +27,10 @@ func (r Record) Of(n uint64) uint64 {
 	return max(1, topology.Mix(h^uint64(r.Offset)))
 }
 
-// Picked reports whether the record is sampled. The offsets are divided into blocks of size oneIn, and one record per
-// block is sampled. Its position varies from block to block, so that a periodic workload does not bias the sample. If
-// oneIn is 0, no record is sampled.
+// Picked reports whether the record is sampled for tracing. If oneIn is 0, no record is sampled.
+//
+// Otherwise, one record is sampled from each block of oneIn offsets. The sampled position varies from block to block,
+// so that a periodic workload does not bias the sample.
 func (r Record) Picked(oneIn int64) bool {
 	if oneIn <= 1 {
 		return oneIn == 1
@@ -49,7 +50,7 @@ const (
 	Store   Kind = "store"   // writes became durable
 	Attempt Kind = "attempt" // a topology processed the record or its microbatch
 	Event   Kind = "event"   // dataflow ran on a task
-	Hop     Kind = "hop"     // the computation moved to the next event, after its writes became durable
+	Hop     Kind = "hop"     // the computation moved on, after the previous event's writes became durable
 	Answer  Kind = "answer"  // the append was answered
 )
 
@@ -80,8 +81,8 @@ type Span struct {
 	Other *Link `json:"other,omitempty"`
 }
 
-// HopTo derives the ID of a Hop span from the ID of the Event span that it leads to. A message therefore needs to carry
-// only one of the two IDs.
+// HopTo returns the ID of the Hop span that leads to the given Event span. The Hop's ID is derived, so a message needs
+// to carry only the Event's ID.
 func HopTo(event uint64) uint64 { return topology.Mix(event) }
 
 // StoreOf derives the ID of a Store span from the ID of its Event.
@@ -124,8 +125,8 @@ func (t *Trace) Took() (began, ended int64, goesOn bool) {
 	return began, ended, goesOn
 }
 
-// Failed returns the error message of a topology whose latest attempt to process the record failed. It returns "" if
-// there is no such topology.
+// Failed checks each topology's latest attempt to process the record. It returns the error message of one that failed,
+// or "" if none failed.
 func (t *Trace) Failed() string {
 	last := map[string]Span{}
 	for _, s := range t.Spans {

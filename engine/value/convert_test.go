@@ -24,7 +24,7 @@ func converted(t *testing.T, v any) any {
 	return out
 }
 
-// scribble changes every byte that it can reach from v.
+// scribble modifies every []byte inside v in place.
 func scribble(v any) {
 	switch v := v.(type) {
 	case []byte:
@@ -168,8 +168,8 @@ func TestByteTypesRoundTrip(t *testing.T) {
 	}
 }
 
-// filter is a test type whose MarshalBinary and UnmarshalBinary methods deliberately share its bytes with the caller
-// instead of copying them.
+// filter is a test type with MarshalBinary and UnmarshalBinary methods. Both methods deliberately share the bits slice
+// with the caller.
 type filter struct {
 	K    int
 	bits []byte
@@ -213,8 +213,8 @@ type partial struct {
 	b byte
 }
 
-// wrapper is a test type whose own fields are all exported, but whose field P has an unexported field. Its
-// MarshalBinary and UnmarshalBinary methods preserve that nested field.
+// wrapper is a test type with a nested unexported field, P.b. Its MarshalBinary and UnmarshalBinary methods preserve
+// that field.
 type wrapper struct{ P partial }
 
 func (w wrapper) MarshalBinary() ([]byte, error)  { return []byte{w.P.b}, nil }
@@ -303,8 +303,8 @@ func TestBinaryRecord(t *testing.T) {
 	}
 }
 
-// Check that a record without BinaryField can still be read. Earlier releases stored only the exported fields of a type
-// with binary methods.
+// Check that a record from an earlier release can still be read. Such a record has only the type's exported fields, and
+// no BinaryField with the output of MarshalBinary.
 func TestBinaryRecordOfEarlierRelease(t *testing.T) {
 	warnings := collectWarnings(t)
 	old := value.NewRecord(value.RecordTypeOf("value_test.filter", "k"), int64(3))

@@ -7,8 +7,8 @@ import (
 	"github.com/tinylib/msgp/msgp"
 )
 
-// rowMax is the largest number of entries for which the decoder assumes that a map is a row of named fields, whose keys
-// are worth interning.
+// rowMax is the size of the largest map whose keys the decoder interns. A small map is probably a row with named
+// fields, so its keys recur.
 const rowMax = 32
 
 // readMap reads the n entries of a map.

@@ -2,9 +2,11 @@ package value
 
 import "fmt"
 
-// MaxDepth limits how deeply collections can be nested. The limit is far above the needs of real data. It keeps
-// recursive traversals from overflowing the stack, which is fatal in Go. Every collection stores an upper bound on its
-// depth, and code that builds collections calls Nested to check that bound.
+// MaxDepth limits how deeply collections can be nested. It keeps recursive traversals from overflowing the stack, which
+// is fatal in Go. Real data stays far below the limit.
+//
+// Every collection stores an upper bound on its own depth. Code that builds a collection calls Nested to check that
+// bound.
 const MaxDepth = 1000
 
 const (
@@ -46,8 +48,8 @@ func levelsOf(v any) int {
 	return 0
 }
 
-// levelsAround returns the new nesting depth of a collection, given its current depth and the values that are being
-// added to it.
+// levelsAround returns a collection's nesting depth after the values vs are added. The levels argument is the current
+// depth.
 func levelsAround(levels int, vs []any) int {
 	for _, v := range vs {
 		levels = max(levels, 1+levelsOf(v))
@@ -60,8 +62,8 @@ func TooDeep(v any) bool {
 	return levelsOf(v) > MaxDepth && exactLevels(v, map[any]int{}) > MaxDepth
 }
 
-// Nested checks the depth of the newly built value v, and returns either v or ErrTooDeep. It takes constant time,
-// unless v's stored upper bound exceeds the limit and the exact depth must be computed.
+// Nested checks the depth of the newly built value v, and returns either v or ErrTooDeep. It normally takes constant
+// time, because v stores an upper bound on its depth. It traverses v only if that bound exceeds the limit.
 func Nested(v any) (any, error) {
 	if levelsOf(v)&^referenceLevels <= buildDepth {
 		return v, nil

@@ -2,9 +2,11 @@ package value
 
 import "slices"
 
-// Detach returns a value that is equal to v and shares no []byte with it. Bytes are the only kind that a Go program can
-// change in place, so every value that crosses between a program and the engine is detached. The parts of v that hold
-// no Bytes are shared without being visited.
+// Detach returns a value that equals v but shares no []byte with it. Parts of v that contain no []byte are neither
+// copied nor visited.
+//
+// A []byte is the only kind of value that a Go program can modify in place. Every value that passes between a program
+// and the engine is therefore detached.
 func Detach(v any) any {
 	if !holdsBytes(v) {
 		return v
@@ -42,7 +44,8 @@ func (s *sorted) detach() sorted {
 // ownedBytes marks a []byte that belongs to the user's program and must not be copied. See Owned.
 type ownedBytes []byte
 
-// Owned marks a Go value that the program owns, such as a task global, so that ToGo and ToType do not copy it.
+// Owned marks v so that ToGo and ToType do not copy it. Use it for values that belong to the user's program, such as
+// task globals.
 func Owned(v any) any {
 	if b, ok := v.([]byte); ok {
 		return ownedBytes(b)
@@ -58,8 +61,8 @@ func copyBytes(v any) any {
 	return v
 }
 
-// holdsBytes reports in constant time whether v is Bytes or may contain Bytes at any depth. The result stays true for a
-// collection from which the Bytes have been removed.
+// holdsBytes reports whether v may be or contain a []byte, at any depth. It takes constant time. It can still return
+// true after a collection's last []byte has been removed.
 func holdsBytes(v any) bool {
 	switch v := v.(type) {
 	case []byte:

@@ -2,9 +2,9 @@ package value
 
 import "github.com/tinylib/msgp/msgp"
 
-// AppendHead lets a caller encode a large value piece by piece. For a List or a Map, it appends only the header, and
-// returns the elements (or the keys and values) for the caller to encode with AppendBody. Any other value is appended
-// whole.
+// AppendHead starts encoding a large value piece by piece. For a List, it appends the header and returns the elements.
+// For a Map, it appends the header and returns alternating keys and values. The caller then encodes the returned values
+// with AppendBody. Any other value is appended whole.
 func AppendHead(b []byte, v any) (head []byte, rest []any) {
 	switch v := v.(type) {
 	case *List:

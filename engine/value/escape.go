@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 )
 
-// IsControl reports whether a character can command a terminal or disguise the text around it: C0 and C1 controls, DEL,
-// bidirectional controls, and the line and paragraph separators.
+// IsControl reports whether r can control a terminal or disguise nearby text. This covers the C0 and C1 controls, DEL,
+// the bidirectional controls, and the line and paragraph separators.
 func IsControl(r rune) bool {
 	return unicode.IsControl(r) || r > unicode.MaxLatin1 && unicode.In(r, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
 }
@@ -45,5 +45,6 @@ func Printable(v any) string {
 	if s, ok := v.(string); ok && Escape(s) == s {
 		return s
 	}
-	return Escape(String(v)) // String does not quote the names of types and fields
+	// Escape is still needed for type and field names, which String does not quote.
+	return Escape(String(v))
 }

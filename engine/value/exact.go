@@ -11,8 +11,8 @@ import (
 // ExactPrefix is the prefix of every string that Exact returns. Neither JSON nor a Go expression can start with it.
 const ExactPrefix = "exact:"
 
-// Exact prints a value so that ParseExact returns an equal one. After ExactPrefix the notation is that of String,
-// except that record types keep their package, and type and field names are quoted if necessary.
+// Exact formats v without loss, so that ParseExact can restore it. The result is ExactPrefix followed by the notation
+// of String, with two differences. Record types keep their package name, and unusual type and field names are quoted.
 //
 //	exact:bank.Deposit{account: "ann", amount: 20.0, tags: #{1 2}}
 func Exact(v any) string { return string(appendValue([]byte(ExactPrefix), v, math.MaxInt, true)) }
@@ -28,8 +28,8 @@ func ParseExact(s string) (any, error) {
 	return nil, fmt.Errorf("%w at or before %s", ErrParse, position([]byte(s), len(s)-len(p.rest)))
 }
 
-// appendName appends the name of a record type or field. If exact is true, it quotes any name that is not a plain
-// identifier, with or without dots.
+// appendName appends the name of a record type or field. In exact mode, it quotes the name unless the name consists of
+// letters, digits, underscores and dots.
 func appendName(b []byte, name string, exact bool) []byte {
 	special := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '_' && r != '.' }
 	if exact && (name == "" || strings.ContainsFunc(name, special)) {

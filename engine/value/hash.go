@@ -2,12 +2,12 @@ package value
 
 import "github.com/cespare/xxhash/v2"
 
-// Hash is the hash of v that partitioning uses: xxhash of its ordered encoding. Equal values
-// hash equally; it depends on nothing else and changes only with the storage format.
+// Hash returns the partitioning hash of v, which is the xxhash of v's key encoding. The hash depends only on the value,
+// so equal values have equal hashes. It can change only with the storage format.
 func Hash(v any) uint64 {
 	var buf [128]byte
 	return xxhash.Sum64(appendKey(buf[:0], v, false))
 }
 
-// TaskOf returns the partition of n that v belongs to.
+// TaskOf returns the partition that v hashes to, in the range [0, n).
 func TaskOf(v any, n int) int { return int(Hash(v) % uint64(n)) }

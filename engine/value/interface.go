@@ -13,8 +13,8 @@ var registered = struct {
 	types map[string][]reflect.Type
 }{types: map[string][]reflect.Type{}}
 
-// Register registers a named Go type, so that its records can be converted to any interface that the type implements.
-// Converting a struct to or from a record registers its type automatically.
+// Register records the named Go type t. Records of type t can then be converted to any interface that t implements. A
+// struct type is registered automatically when it is converted to or from a record.
 func Register(t reflect.Type) {
 	name := t.String()
 	if t.Name() == "" || slices.Contains(registeredTypes(name), t) {
@@ -37,20 +37,21 @@ type Interface struct {
 	Name string
 	// ImplementedBy reports whether a compiled type implements the interface.
 	ImplementedBy func(t reflect.Type) bool
-	// Types are the program's types that implement the interface: T, or *T if only the pointer does.
+	// Types lists the interpreted types that implement the interface. A type T is listed as *T if only the pointer
+	// implements it.
 	Types []reflect.Type
 }
 
 var declaredInterfaces sync.Map // reflect.Type → []*Interface
 
-// DeclareInterfaces records which parts of the type t have an interface type that an interpreted program declares,
-// because reflection cannot tell. The slice has one element for each part of t, with nil for parts of other types.
+// DeclareInterfaces records where the type t uses interfaces of an interpreted program. Reflection cannot see those
+// interfaces. parts[i] is the interface of t's ith part, or nil if that part has another type.
 //
 // The parts of a struct are its fields. The parts of a function are its parameters, followed by its results. The parts
 // of a map are its key and element. Any other type has its element as the only part.
 //
-// Repeated calls for the same type accumulate each interface's implementations, with the newest first. This is needed
-// because the programs of a session share types, and each program may declare only some of the implementations.
+// A repeated call for t keeps the earlier implementations of each interface, and lists the new ones first. The programs
+// of a session share types, but each program may declare only some of the implementations.
 func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 	parts = slices.Clone(parts)
 	for i, p := range parts {
@@ -80,8 +81,8 @@ func (in *Interface) accepts(g any) bool {
 		return true
 	}
 	if _, isRecord := g.(*Record); !isRecord {
-		// A stored value keeps its type name only if it is a struct. If a non-struct type implements the interface, g
-		// may therefore have had that type, so accept it.
+		// g is not a record, so its original type name is lost: only structs are stored with their names. Accept g if
+		// any non-struct type implements the interface.
 		if slices.ContainsFunc(in.Types, func(i reflect.Type) bool { return derefType(i).Kind() != reflect.Struct }) {
 			return true
 		}
@@ -89,9 +90,10 @@ func (in *Interface) accepts(g any) bool {
 	return in.ImplementedBy(t)
 }
 
-// storeInterface stores v in dst, which has an interface type. If an interpreted program declares that interface, the
-// last argument describes it. A record is converted back to its Go type if the interface has methods, and otherwise
-// remains a *Record.
+// storeInterface assigns v to dst, an interface variable. The last argument is nil unless an interpreted program
+// declares the interface.
+//
+// If the interface has methods, a record is converted back to its Go type. Otherwise the record remains a *Record.
 func storeInterface(dst reflect.Value, v any, in *Interface) error {
 	if v == nil {
 		dst.SetZero()
@@ -129,8 +131,8 @@ func storeInterface(dst reflect.Value, v any, in *Interface) error {
 	return &ConvertError{"", reason}
 }
 
-// implementation returns the Go type to which records of type rt are converted for the given interface, or nil. If
-// several types have the record's name, it prefers one that has the record's fields.
+// implementation finds a Go type that has the name of the record type rt and implements the interface. It returns nil
+// if there is none. If there are several, it prefers one with rt's fields.
 func implementation(rt *RecordType, iface reflect.Type, in *Interface) reflect.Type {
 	var found []reflect.Type
 	if in != nil {

@@ -14,8 +14,8 @@ import (
 	"unicode/utf8"
 )
 
-// CheckJSON returns an error unless b is exactly one JSON value whose strings are valid Unicode and whose objects have
-// no duplicate keys. The error names the mistake and its line and column.
+// CheckJSON checks that b is exactly one JSON value. Strings must be valid Unicode, and objects must not have duplicate
+// keys. The error describes the mistake, with its line and column.
 func CheckJSON(b []byte) error {
 	if err := checkUnicode(b); err != nil {
 		return err

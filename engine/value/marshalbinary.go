@@ -8,8 +8,8 @@ import (
 	"reflect"
 )
 
-// BinaryField is the key under which a record holds the result of its Go type's MarshalBinary method. It is the last
-// field, and it is present only if the other fields cannot represent the Go value.
+// BinaryField is the name of an extra record field that holds the output of MarshalBinary. A record has this field only
+// if its ordinary fields cannot represent the Go value. It is always the last field.
 const BinaryField = "@binary"
 
 var (
@@ -23,8 +23,8 @@ func hasBinaryMethods(t reflect.Type) bool {
 	return p.Implements(marshalerType) && p.Implements(unmarshalerType)
 }
 
-// fromMarshaler converts a struct whose type has MarshalBinary and UnmarshalBinary to a record of its exported fields.
-// If those fields do not hold all of the struct's data, it adds the marshaled bytes under BinaryField.
+// fromMarshaler converts a struct that has MarshalBinary and UnmarshalBinary methods. The resulting record holds the
+// exported fields. If those fields miss some data, the record also holds the marshaled bytes in BinaryField.
 func fromMarshaler(r reflect.Value, p *structPlan, w walk) (any, error) {
 	var incomplete []int
 	vals := make([]any, len(p.index), len(p.index)+1)
@@ -63,9 +63,8 @@ func fromMarshaler(r reflect.Value, p *structPlan, w walk) (any, error) {
 	return fromFields(r, p, w) // fromFields warns about the dropped data
 }
 
-// binaryInstead is the fallback for a Go value whose ordinary conversion failed with the given error. If the type has
-// MarshalBinary and UnmarshalBinary, it returns a record that holds only the marshaled bytes. Otherwise it returns that
-// error.
+// binaryInstead tries MarshalBinary after the ordinary conversion of r has failed. It returns a record that holds only
+// the marshaled bytes. If r's type lacks MarshalBinary or UnmarshalBinary, it returns the original failure.
 func binaryInstead(r reflect.Value, failure error) (any, error) {
 	t := r.Type()
 	var e *ConvertError
@@ -97,12 +96,12 @@ func binaryInstead(r reflect.Value, failure error) (any, error) {
 
 // marshal calls MarshalBinary on a copy of r.
 //
-// A MarshalBinary method that is promoted from an embedded field encodes only that field, so marshal rejects it by
-// returning ok == false. If only one field needs encoding, pass its index as the second argument to allow a method
-// promoted from that field.
+// It returns ok == false if the method is promoted from an embedded field, because such a method encodes just that
+// field. The second argument is the index of one field that is exempt from this rule, or -1. Use the exemption when no
+// other field needs encoding.
 //
-// Reflection does not reveal whether a method is promoted. A method counts as promoted if the embedded field is nil or
-// has the same encoding as the whole struct.
+// Reflection does not reveal whether a method is promoted, so marshal guesses. It assumes promotion if an embedded
+// field is nil, or has the same encoding as the whole struct.
 func marshal(r reflect.Value, only int) (data []byte, ok bool, err error) {
 	t := r.Type()
 	p := reflect.New(t)
@@ -171,9 +170,9 @@ func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 	return true, nil
 }
 
-// storeChanged runs after UnmarshalBinary has filled dst. It overwrites each exported field of dst that differs from
-// the record's field. They can differ because MarshalBinary may omit fields, and because a path may have changed the
-// record since it was marshaled.
+// storeChanged updates the exported fields of dst to match the record r, after UnmarshalBinary has filled dst. The two
+// can differ for two reasons: MarshalBinary may omit fields, and a transform may have changed the record since it was
+// marshaled.
 func storeChanged(dst reflect.Value, r *Record) error {
 	p := planOf(dst.Type())
 	for i, f := range p.index {

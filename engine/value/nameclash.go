@@ -11,8 +11,8 @@ import (
 // A record's type name includes the package name, but not the import path. For example, the records of
 // billing/events.Created and audit/events.Created cannot be told apart. Such types are called namesakes.
 //
-// A record name is owned by the first Go type that is converted to a record or passed to RecordTypeFor. Converting a
-// record to a Go type does not claim the name.
+// nameOwners maps each record name to the first Go type that claimed it. A type claims its name when it is converted to
+// a record or passed to RecordTypeFor. A conversion from a record claims nothing.
 
 var (
 	nameOwners       sync.Map // record name → reflect.Type
@@ -20,13 +20,15 @@ var (
 	refusesNamesakes atomic.Bool
 )
 
-// RefuseNamesakes turns a clash of record names, such as billing/events.Created and audit/events.Created, into a
-// conversion error. By default a clash is only a warning, because the two types may be used in different modules. Call
-// RefuseNamesakes in a process that runs only one module.
+// RefuseNamesakes makes conversions fail if two Go types have the same record name. For example, the types
+// billing/events.Created and audit/events.Created both have the record name events.Created.
+//
+// By default a clash is only a warning, because the types may belong to different modules. Call RefuseNamesakes in a
+// process that runs only one module.
 func RefuseNamesakes() { refusesNamesakes.Store(true) }
 
-// FirstNameClash returns an error if two Go types with the same record name have been used. This includes uses by
-// RecordTypeFor, which cannot return an error itself.
+// FirstNameClash returns the first clash between the record names of two Go types, or nil. It also covers the clashes
+// found by RecordTypeFor, which has no error result.
 func FirstNameClash() error {
 	if err := firstClash.Load(); err != nil {
 		return *err
@@ -34,7 +36,7 @@ func FirstNameClash() error {
 	return nil
 }
 
-// NameClash returns an error if the record name of t belongs to a type of another package.
+// NameClash returns an error if a type from another package has already claimed t's record name.
 func NameClash(t reflect.Type) error {
 	found, _ := nameOwners.Load(recordName(t))
 	owner, ok := found.(reflect.Type)
@@ -57,8 +59,8 @@ func claimName(t reflect.Type) error {
 		return nil
 	}
 	firstClash.CompareAndSwap(nil, &err)
-	// Warn only if both types are compiled. An interpreted package, which has no import path, may just be a copy of the
-	// compiled package.
+	// Warn only if both types are compiled, because an interpreted package may just be a copy of the compiled one. The
+	// path of an interpreted package has no slash.
 	compiled := strings.Contains(t.PkgPath(), "/") && strings.Contains(owner.(reflect.Type).PkgPath(), "/")
 	if compiled && !refusesNamesakes.Load() && firstWarning(t) {
 		Warn(err.Error())

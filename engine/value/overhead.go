@@ -6,8 +6,8 @@ const (
 	collectionBytes = 64
 )
 
-// Overhead estimates how much more memory v occupies than its encoding. It takes the first element of a collection as
-// typical, so its cost does not depend on the number of elements.
+// Overhead estimates v's size in memory minus its encoded size, in bytes. For speed, it measures only the first element
+// of each collection, and assumes that the others are similar.
 func Overhead(v any) int {
 	switch v := v.(type) {
 	case nil, bool:

@@ -15,8 +15,8 @@ type Reference interface {
 	Unreadable() error
 }
 
-// referenceLevels is the artificial nesting depth of a Reference, far above any real depth. Every collection tracks its
-// depth, so a depth below this value proves in constant time that the collection contains no Reference.
+// referenceLevels is the nesting depth that levelsOf reports for a Reference. The value is artificial, and far above
+// any real depth. A collection with a lower depth therefore contains no Reference, and need not be searched.
 const referenceLevels = 1 << 20
 
 // ReferenceIn returns the first Reference in v, which may be v itself, or nil if there is none.
@@ -49,7 +49,7 @@ func firstReference(v any) (r Reference) {
 	return r
 }
 
-// CheckPortable returns an error if v cannot be sent or stored because it is or contains a Reference.
+// CheckPortable returns an error if v is or contains a Reference. A Reference cannot be sent or stored.
 func CheckPortable(v any) error {
 	if r := ReferenceIn(v); r != nil {
 		return fmt.Errorf("a reference to the %s cannot be sent or stored: select the elements that you need, for "+

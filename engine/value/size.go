@@ -2,9 +2,8 @@ package value
 
 import "fmt"
 
-// MaxSize is the size limit in bytes for a record or an argument of a client's path. It leaves
-// ample room for files of several megabytes, while allowing for the multiple copies that a process
-// holds until a record is stored.
+// MaxSize is the size limit in bytes for a record, and for each argument in a client's path. Files of several megabytes
+// fit easily. The limit is not higher because a process holds several copies of a record while storing it.
 const MaxSize = 128 << 20
 
 // ErrTooLarge is returned for a value that is larger than MaxSize.

@@ -57,8 +57,8 @@ type structPlan struct {
 	// withBinary is the record type with BinaryField added. It is nil unless the type has MarshalBinary and
 	// UnmarshalBinary.
 	withBinary *RecordType
-	// hidden is true if the struct has only unexported fields, and at least one. hiddenReason is the error message for
-	// such a struct.
+	// hidden is true if the struct has fields, but none is exported. hiddenReason is the error message for such a
+	// struct.
 	hidden       bool
 	hiddenReason string
 	// refused, if not empty, is the reason why the type cannot be used as a value.
@@ -117,14 +117,14 @@ func planOf(t reflect.Type) *structPlan {
 	return got.(*structPlan)
 }
 
-// isImported reports whether a struct type is declared outside package main, so that the user may be unable to change
-// it.
+// isImported reports whether t's struct type is declared outside package main. The user may be unable to edit such a
+// type.
 func isImported(t *RecordType) bool {
 	return strings.Contains(t.Name, ".") && !strings.HasPrefix(t.Name, "main.")
 }
 
-// suggestFix returns the advice for an error about the struct type t. The second argument describes how to fix the
-// type. The user may be unable to edit an imported type, so in that case a workaround is suggested first.
+// suggestFix returns the advice for an error about the struct type t. The change argument describes how to edit the
+// type. If t is imported, the user may be unable to edit it, so the advice starts with a workaround.
 func suggestFix(t *RecordType, change string) string {
 	if !isImported(t) {
 		return change
@@ -132,7 +132,7 @@ func suggestFix(t *RecordType, change string) string {
 	return "convert the value to a string, a []byte or a struct of your own first. If you can change the type, " + change
 }
 
-// recordName returns the type name of the records that values of type t become.
+// recordName returns the record type name for the Go type t.
 func recordName(t reflect.Type) string {
 	if t.Name() == "" {
 		return "struct"
@@ -140,8 +140,8 @@ func recordName(t reflect.Type) string {
 	return t.String()
 }
 
-// hiddenTag is the struct tag that marks a field that an interpreted program declares as unexported. The tag is needed
-// because reflection sees all fields of an interpreted type as exported.
+// hiddenTag is the struct tag that marks the unexported fields of an interpreted type. Without the tag, reflection
+// would see all of the type's fields as exported.
 const hiddenTag = "ramahidden"
 
 // RecordTypeFor returns the record type for structs of type t. ok is false unless t is a struct or

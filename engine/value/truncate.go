@@ -11,8 +11,7 @@ import (
 // encoding supports it. The parentheses keep its name from clashing with a Go type.
 var shortenedType = RecordTypeOf("(shortened)", "beginning", "omitted")
 
-// Uncounted can be passed to Shortened in place of the number of omitted entries, if counting them would be too
-// expensive.
+// Uncounted tells Shortened that the number of omitted entries is unknown. Use it when counting would be too expensive.
 const Uncounted = -1
 
 // Shortened marks its first argument as the beginning of a longer string, byte string or collection. The second
@@ -75,16 +74,16 @@ func Unmarked(v any) any {
 }
 
 const (
-	// maxUntruncatedLen is the length up to which a string is never truncated, because the truncation mark would be
-	// longer than the string.
+	// Strings of up to maxUntruncatedLen bytes are never truncated, because the truncation mark would be longer than
+	// the string.
 	maxUntruncatedLen = 16
 	// minTruncatedSpace is the minimum space, in bytes, for showing a truncated entry. With less space, the entry is
 	// omitted.
 	minTruncatedSpace = 64
 )
 
-// Beginning truncates v to fit a budget of about *left bytes of printed text, and deducts the bytes used from the
-// budget. If anything was omitted, the remaining budget is 0 or less. Every incomplete part is marked with Shortened.
+// Beginning truncates v to about *left bytes of printed text, and marks each truncated part with Shortened. It
+// subtracts the bytes used from *left. If anything was omitted, *left ends up at 0 or below.
 func Beginning(v any, left *int) any {
 	if part, omitted, ok := AsShortened(v); ok {
 		return Shortened(Beginning(part, left), omitted)
@@ -137,8 +136,9 @@ func Beginning(v any, left *int) any {
 	return v
 }
 
-// An Excerpt collects as many leading entries of a collection as fit in a size budget. An entry that is too large is
-// truncated if it is the first entry, or if a useful part of its value fits. Otherwise it is omitted.
+// An Excerpt collects the first entries of a collection, up to a size budget. An entry that exceeds the budget is
+// normally omitted. The entry is truncated instead if it is the first one, or if at least minTruncatedSpace bytes
+// remain for its value.
 type Excerpt struct {
 	Left       *int // the remaining budget in bytes; see Beginning
 	keys, vals []any
@@ -192,8 +192,8 @@ func (e *Excerpt) Map() *Map {
 	return NewMap(es...)
 }
 
-// appendShortened appends the printed form of a value that Shortened has marked, with the same size limit as
-// appendUpTo.
+// appendShortened prints a truncated value to b: the retained part, then the number of omitted bytes or entries. The
+// last argument limits the size of the output, as in appendUpTo.
 func appendShortened(b []byte, part any, omitted, most int) []byte {
 	more := "more"
 	if omitted != Uncounted {

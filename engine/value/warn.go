@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// Warn receives warnings about data that is dropped, each once per type. It may be nil.
+// Warn, if not nil, is called when a conversion drops data. Each warning is issued once per type.
 var Warn func(text string)
 
 var warned sync.Map // *structPlan or *RecordType → nil

@@ -42,12 +42,12 @@ func TestTerminal(t *testing.T) {
 // are injected.
 func TestSimBoard(t *testing.T) { simtest.Each(t, board) }
 
-// TestLateBatch replays the seed of a past bug: a delayed event from an abandoned microbatch attempt ran its Batch
-// again in the next attempt.
+// TestLateBatch checks that a delayed event from an abandoned microbatch attempt does not run in the next attempt. With
+// this seed, such an event once ran a Batch twice.
 func TestLateBatch(t *testing.T) { simtest.One(t, 454, board) }
 
-// TestRunnerStartsWhileApplying checks that no record is missed when the microbatch runner restarts while a microbatch
-// is being applied. With this seed, a task reports its new records to the runner that is then replaced.
+// TestRunnerStartsWhileApplying checks that no record is missed if the runner restarts during a microbatch's applying
+// phase. With this seed, a task notifies the runner of new records, and the runner then restarts.
 func TestRunnerStartsWhileApplying(t *testing.T) { simtest.One(t, 19122189, board) }
 
 func board(t *testing.T, seed int64, sim *sched.Sim) {

@@ -38,8 +38,8 @@ func declareUsers(setup *Setup, s *StreamTopology) {
 			LocalTransform("$$accounts", Key("*name"), Pred(ops.IsNil), TermVal("*record"))),
 	))
 
-	// The depot is partitioned like $$followers, so a record needs no hop. AllAfter keeps the retry of a Follow from
-	// undoing a later Unfollow.
+	// The depot and $$followers are both partitioned by followee, so a record needs no hop. AllAfter also retries the
+	// records after a failed one, so a retried Follow cannot undo a later Unfollow.
 	setup.DeclareDepot("*follows", HashBy("followee"))
 	followers := helpers.DeclareOrderedSets("$$followers", s, String, String)
 	s.SourceWith(SourceOptions{Depot: "*follows", Retry: AllAfter}, "*record", SubSource("*record",
@@ -64,7 +64,7 @@ func declarePosts(setup *Setup, mb *MicrobatchTopology, announce func(post strin
 	ids := helpers.DeclareDescendingIDs("$$postIDs", mb)
 	deliver := declareTimelines(setup, mb)
 
-	// publish runs on the author's task, for the NewPost in *new.
+	// publish stores and delivers the NewPost in *new. It runs on the author's task.
 	publish := func() Stmt {
 		return Do(
 			Let("*new").Out(Keys("*author", "*key", "*text")),

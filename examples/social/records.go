@@ -13,7 +13,7 @@ type SignUp struct {
 // Follow subscribes Follower to the future posts of Followee. Its depot is *follows.
 type Follow struct{ Follower, Followee string }
 
-// Unfollow ends a subscription. It shares the depot *follows with Follow, which keeps the two in order.
+// Unfollow ends a subscription. It uses the same depot as Follow, *follows, so that both kinds of record stay in order.
 type Unfollow struct{ Follower, Followee string }
 
 // NewPost publishes a post, now or later. Its depot is *posts.
@@ -42,13 +42,13 @@ type Page struct {
 	Cursor int64
 }
 
-// postRef is an entry of a timeline. Timelines store references, so a post's text is stored once.
+// postRef is a timeline's reference to a post. Using references avoids copying the post's text to every timeline.
 type postRef struct {
 	Author string
 	ID     int64
 }
 
-// fanOut is the remaining work of delivering a post: the followers after Cursor.
+// fanOut is an unfinished delivery of a post. The followers after Cursor have yet to receive the post.
 type fanOut struct {
 	Post   postRef
 	Cursor int64

@@ -234,8 +234,8 @@ func postUnderFaults(t *testing.T, seed int64, sim *sched.Sim, l Launch) {
 	}
 }
 
-// TestRerunOfFollows checks that a user's most recent Follow or Unfollow stays in effect when an injected fault makes
-// the topology process the records a second time.
+// TestRerunOfFollows checks that a user's latest Follow or Unfollow stays in effect, even if the records are processed
+// twice.
 func TestRerunOfFollows(t *testing.T) {
 	_, err := ExploreFaults(t.Context(), "rerun", 1, func(ctx context.Context, r *FaultRun) error {
 		c := Client{r.NewCluster()}

@@ -31,15 +31,15 @@ func (e Event) idempotencyKey() string {
 	return url.QueryEscape(e.Author) + "/" + url.QueryEscape(e.Key)
 }
 
-// Signature returns the header X-Signature for a request body. A receiver computes it too, and compares the two with
-// hmac.Equal.
+// Signature returns the value of the X-Signature header for a request body. To verify a request, a receiver computes
+// this value and compares it to the header with hmac.Equal.
 func Signature(key string, body []byte) string {
 	mac := hmac.New(sha256.New, []byte(key))
 	mac.Write(body)
 	return "sha256=" + hex.EncodeToString(mac.Sum(nil))
 }
 
-// declareWebhook returns a macro that announces a Post to the URL in the setting webhook.url, if there is one.
+// declareWebhook returns a macro that announces a Post to webhook.url. Without that setting, the macro does nothing.
 //
 // The macro only appends to the depot *outbox. A separate topology sends the requests, so a slow or unavailable
 // receiver does not delay posts. If a request fails, the topology retries its record with backoff.

@@ -71,8 +71,8 @@ func (r *receiver) await(t *testing.T, n int) {
 func TestWebhook(t *testing.T) {
 	r := newReceiver(t, nil)
 	n := launch(t, settings{"webhook.url": r.URL}, Launch{Tasks: 2}, "a", "a/b")
-	// Check that idempotency keys are escaped. Unescaped, the keys of the two posts would be equal, and would contain a
-	// newline, which is invalid in a header.
+	// Check that idempotency keys are escaped. Without escaping, both posts would have the key "a/b/c\n". A newline is
+	// also invalid in a header.
 	n.post("a", "b/c\n", 0)
 	n.post("a/b", "c\n", 0)
 	r.await(t, 2)

@@ -10,9 +10,9 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// rerunOutcomes returns the different results that the commands can have when a fault makes the topology process
-// records again. It tries every placement of the fault, and reads each result from the to-do list with the given path.
-// It also checks that the list's owners always match the users' profiles.
+// rerunOutcomes runs the commands once for each possible placement of a rerun fault, which processes records twice.
+// After each run, it reads the given path from the to-do list. It returns the distinct results. It also checks that the
+// list's owners match the users' profiles.
 func rerunOutcomes(t *testing.T, faults string, list UUIDValue, commands []any, path ...Nav) []string {
 	t.Helper()
 	outcomes := map[string]bool{}

@@ -127,9 +127,9 @@ func add(column string, n any) []Nav { return Path(Key(column), Term(ops.Plus, n
 // lastStep is the number of a transaction's final step, which produces the transaction's result.
 const lastStep = linesStride
 
-// The once macro makes a transaction step idempotent. The task records each terminal's latest step, in the same event
-// as that step's writes, and skips a step that has already run. The body must bind *result, which is stored so that a
-// retry of the final step can return it.
+// once makes a step of a transaction idempotent. $$terminals holds each terminal's latest step, and is updated
+// atomically with that step's writes. The body runs only if the step is new. The body must bind *result, which is
+// stored so that a retry of the final step can return it.
 func once(step any, body ...Stmt) Stmt {
 	return Do(
 		ops.Plus(ops.Times("*sequence", lastStep), step).Out("*step"),
@@ -143,7 +143,7 @@ func once(step any, body ...Stmt) Stmt {
 	)
 }
 
-// findCustomer binds *id to *customer or, if that is 0, to the median (by first name) of the customers with *lastName.
+// findCustomer binds *id to *customer. If *customer is 0, it picks the median *lastName match, ordered by first name.
 func findCustomer(district string) Stmt {
 	return If(ops.IsZero("*customer"),
 		LocalSelect("$$byName", Key(district, "*lastName")).Out("*ids"),

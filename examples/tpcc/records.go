@@ -9,8 +9,8 @@ const (
 
 // NewOrder enters an order. Its result is the total price, or RolledBack if an item does not exist.
 //
-// Terminal and Sequence identify each writing transaction. A terminal runs one transaction at a time, and increases
-// Sequence each time.
+// Terminal and Sequence together identify a transaction that writes. A terminal (a client) runs one transaction at a
+// time, and increases Sequence for each one.
 type NewOrder struct {
 	Terminal, Sequence, Time      int64
 	Warehouse, District, Customer int64
@@ -44,7 +44,7 @@ type OrderStatus struct {
 	LastName                      string
 }
 
-// StockLevel counts the items of a district's last 20 orders whose stock is below Threshold.
+// StockLevel examines the items in a district's last 20 orders. It counts the items with stock below Threshold.
 type StockLevel struct{ Warehouse, District, Threshold int64 }
 
 // Rows is a part of the initial data. Owner is the warehouse or district to which the rows belong, or 0 for items.

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// Terminal generates the transactions of one client. They depend only on the scale and the terminal's ID.
+// Terminal generates the transactions of one client. The same scale and terminal ID always give the same transactions.
 type Terminal struct {
 	scale                   Scale
 	r                       random
@@ -61,7 +61,7 @@ func (t *Terminal) customer() (id int64, name string) {
 	return t.customerID(), ""
 }
 
-// lines generates an order's lines. They are sorted so that a database that locks rows in line order cannot deadlock.
+// lines generates an order's lines. Sorting them prevents deadlocks in a database that locks one row per line.
 func (t *Terminal) lines() []Line {
 	lines := make([]Line, t.r.between(5, 15))
 	for i := range lines {

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// InProportion runs f, which decodes an input of the given size, and fails the test if f allocates
-// disproportionately much. A decoder must reject a bogus length before it allocates memory for it.
+// InProportion checks that the decoder f allocates memory in proportion to its input, whose size is given in bytes.
+// This catches a decoder that allocates memory for a corrupt length.
 func InProportion(t *testing.T, bytes int, f func()) {
 	t.Helper()
 	before := allocated() // the metric is coarse, so allow a few megabytes of noise

@@ -44,8 +44,8 @@ func Grade(t *grade.T) {
 	}
 }
 
-// awaitBatches waits until the module's microbatch topologies, if any, have processed all records. An append waits only
-// for stream topologies.
+// awaitBatches waits until the module's microbatch topologies, if any, have processed all records. This is needed
+// because Append waits only for stream topologies.
 func awaitBatches(t *grade.T) {
 	if t.Batched(Connections, "") {
 		t.Settle()
@@ -55,17 +55,17 @@ func awaitBatches(t *grade.T) {
 // change is an event in which a connection opens or closes.
 type change struct{ depot, server string }
 
-// A run is the state of one test of the module. It tracks the lowest and highest acceptable connection count of each
-// server. The two can differ because a retried record may be counted twice.
+// run is the state of one test of the module. The maps least and most hold each server's lowest and highest acceptable
+// count. The bounds can differ because a retried record may be counted twice.
 type run struct {
 	t     *grade.T
 	c     *Cluster
 	tasks int
 	what  string
-	// If the stops field is n > 0, the grader injects a crash before the nth event that each record causes.
+	// stops selects where the grader injects a crash. A value n > 0 means before the nth event of each record.
 	stops       int
 	slow        bool
-	written     int // the number of journaled writes to skip, which belong to earlier tests
+	written     int // the number of writes that earlier tests left in the journal
 	least, most map[string]int
 }
 
@@ -93,7 +93,7 @@ func (r *run) closedFirst() (ok bool) {
 	return ok
 }
 
-// The happens method appends the record for e, and checks the connection counts.
+// happens appends the record for e, and checks the connection counts.
 func (r *run) happens(e change) bool {
 	var err error
 	deliver := func() { _, err = r.c.Depot("Connections", e.depot).Append(r.t.Context(), e.server) }
@@ -129,7 +129,7 @@ func (r *run) expect(e change, again bool) {
 	r.most[e.server]--
 }
 
-// The together method appends many changes concurrently, over a slow network.
+// together appends many changes concurrently, over a slow network.
 func (r *run) together() bool {
 	var waiting []*Future
 	r.t.Slow(time.Second)
@@ -202,7 +202,7 @@ func (r *run) look(what string, e change) bool {
 	return true
 }
 
-// The miscounted method diagnoses a wrong count for a server.
+// miscounted diagnoses a wrong count for a server.
 func (r *run) miscounted(what, server string, got any, e change) {
 	want := r.least[server]
 	n, _ := got.(int64)
@@ -239,7 +239,7 @@ func (r *run) miscounted(what, server string, got any, e change) {
 	})
 }
 
-// The strayed method searches the journal for a write that stored the server's count on the wrong task.
+// strayed searches the journal for a write that stored the server's count on the wrong task.
 func (r *run) strayed(server string) (at string, event int64, task int) {
 	for _, w := range r.t.Writes("$$open")[r.written:] {
 		if len(w.Path) > 0 && Equal(w.Path[0], server) && w.Task != grade.TaskOf(server, r.tasks) {

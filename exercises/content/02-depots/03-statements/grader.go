@@ -27,8 +27,8 @@ func Grade(t *grade.T) {
 	t.Separately(manyAccounts)
 }
 
-// The unusual method tests edge cases: an account with many transfers, a late duplicate, an amount of 0, and IDs and
-// accounts that differ only in case.
+// unusual() tests edge cases: a zero amount, names that differ only in case, an account with many transfers, and a late
+// duplicate.
 func (b *bank) unusual() {
 	send := func(r M) {
 		_, err := b.c.Depot("Bank", "*transfers").Append(b.t.Context(), r)
@@ -63,7 +63,7 @@ func (b *bank) unusual() {
 	}
 }
 
-// bank holds one launch of the module, and each account's transfers in the order in which they were appended.
+// bank is the state of one test of the module. The sent map holds each account's transfers in append order.
 type bank struct {
 	t     *grade.T
 	c     *Cluster
@@ -77,7 +77,7 @@ var accounts = []string{
 	"alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi", "ivan", "judy", "kim", "leo",
 }
 
-// The transfers method appends many transfers for several accounts, and checks all statements.
+// transfers appends many transfers for several accounts, and checks each account's bank statement.
 func (b *bank) transfers() bool {
 	b.sent = map[string]L{}
 	depot := b.c.Depot("Bank", "*transfers")
@@ -134,7 +134,7 @@ func (b *bank) read(account, what string) bool {
 	return false
 }
 
-// The mistake method returns the finding for an incorrect account statement.
+// mistake diagnoses an incorrect bank statement. It returns the finding's code and text.
 func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	times := map[string]int{}
 	for _, r := range got {
@@ -187,9 +187,9 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	return "", ""
 }
 
-// The alike function detects a module that dropped transfer r because it deduplicates by amount instead of by ID. It
-// returns the ID of a transfer in the bank statement that has the same amount as r. It returns "" if there is none, or
-// if the statement repeats any amount.
+// alike checks whether transfer r is missing because the statement was deduplicated by amount instead of by ID. It
+// returns "" if the statement repeats an amount. Otherwise it returns the ID of the listed transfer with r's amount, if
+// any.
 func alike(r any, statement []any) (id string) {
 	seen := map[string]bool{}
 	for _, s := range statement {
@@ -204,7 +204,7 @@ func alike(r any, statement []any) (id string) {
 	return id
 }
 
-// The shown function formats an entry of a bank statement for a message. Strings are quoted.
+// shown() formats an entry of a bank statement for a message. Strings are quoted.
 func shown(v any) string {
 	if s, ok := v.(string); ok {
 		return fmt.Sprintf("%q", s)
@@ -212,7 +212,7 @@ func shown(v any) string {
 	return fmt.Sprint(v)
 }
 
-// The spread method checks that the load is spread across the tasks.
+// spread checks that the transfers are distributed over more than one task.
 func (b *bank) spread() bool {
 	info, err := b.c.Depot("Bank", "*transfers").Info(b.t.Context())
 	b.t.NoError("transfers can be appended", err)
@@ -262,7 +262,7 @@ func (b *bank) explain(err error) {
 	}
 }
 
-// The together method reports whether all records of an account are in one partition.
+// together reports whether all records of an account are in one partition.
 func (b *bank) together(account string) bool {
 	partitions := map[int]bool{}
 	for _, r := range b.t.Records("*transfers") {
