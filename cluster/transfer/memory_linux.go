@@ -20,7 +20,7 @@ const (
 // Go runtime cannot recover when it exceeds such a limit.
 func MemoryLeft() int64 {
 	var size, data, other int64
-	// Ignore errors. If the file cannot be read, the current usage is taken to be 0.
+	// Read the current usage, in pages. If that fails, size and data stay 0.
 	statm, _ := os.ReadFile("/proc/self/statm")
 	_, _ = fmt.Sscan(string(statm), &size, &other, &other, &other, &other, &data)
 	left := int64(math.MaxInt64)

@@ -14,7 +14,7 @@ type Range struct{ From, To int64 }
 // Ranges is a set of numbers, as sorted ranges that neither overlap nor touch. Its text form is "1-40,42".
 type Ranges []Range
 
-// ParseRanges reads the text form. The ranges may be in any order.
+// ParseRanges parses a list of numbers and ranges, such as "1-40,42". The list may be in any order.
 func ParseRanges(text string) (Ranges, error) {
 	if text == "" {
 		return nil, nil
@@ -46,8 +46,8 @@ func Union(sets ...Ranges) Ranges {
 	return out
 }
 
-// add appends r, which must not start before the last range in rs. If the bridge argument is true, the last range is
-// extended to include r, even across a gap.
+// add appends r to rs, or merges r into the last range if the two touch. If bridge is true, they are merged even across
+// a gap. r must not start before the last range.
 func (rs *Ranges) add(r Range, bridge bool) {
 	if last := len(*rs) - 1; last >= 0 && (bridge || r.From <= (*rs)[last].To+1) {
 		(*rs)[last].To = max((*rs)[last].To, r.To)
@@ -62,7 +62,7 @@ func (rs Ranges) Has(n int64) bool {
 	return i < len(rs) && rs[i].From <= n
 }
 
-// String returns the text form.
+// String formats the ranges, as in "1-40,42".
 func (rs Ranges) String() string {
 	parts := make([]string, len(rs))
 	for i, r := range rs {

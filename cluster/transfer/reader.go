@@ -45,7 +45,7 @@ type Record struct {
 	afterSkip bool
 }
 
-// Reader reads records from tagged JSON. It holds one record in memory at a time.
+// Reader reads records from JSON, which may contain #__ type tags. It holds one record in memory at a time.
 type Reader struct {
 	// Format is Lines or Array.
 	Format Format
@@ -53,8 +53,8 @@ type Reader struct {
 	NoTags bool
 	// MaxValues limits the number of keys and values in a record, to bound memory use. 0 means no limit.
 	MaxValues int
-	// TrustLines applies MaxValues only to the first record of an input in the Lines format. That is enough to catch
-	// the mistake of importing one huge JSON document as a single record.
+	// TrustLines exempts all records but the first from MaxValues, if the format is Lines. Checking the first record is
+	// enough to catch a huge JSON document that is imported as one record by mistake.
 	TrustLines bool
 	// MaxMemory limits the estimated memory, in bytes, for decoding and sending one record. 0 means no limit.
 	MaxMemory int64
@@ -66,8 +66,8 @@ type Reader struct {
 	begun, done bool
 }
 
-// NewReader detects the input's compression and encoding, and also its format if Auto is given. The skip argument lists
-// the lines or array elements to omit.
+// NewReader returns a Reader that omits the lines or array elements listed in skip. It detects the input's compression
+// and encoding. If format is Auto, it also detects the format.
 func NewReader(in io.Reader, format Format, skip Ranges) (*Reader, error) {
 	var filters []string
 	in, err := decompress(in)
@@ -101,7 +101,7 @@ type failingReader struct{ err error }
 
 func (r failingReader) Read([]byte) (int, error) { return 0, r.err }
 
-// lookAhead is how many bytes detect may read.
+// lookAhead is the maximum number of bytes that are read to detect the input's format.
 const lookAhead = 1 << 20
 
 // detect determines the input's format. A leading "[" is ambiguous: it can start an array of records, or a first record
@@ -122,7 +122,7 @@ func detect(s *scanner) (Format, error) {
 		return Lines, nil
 	}
 	line, column := s.line, s.column
-	// The apparent array may be the first column of a CSV header, such as "[id],name".
+	// Check for a CSV header such as "[id],name", whose first column only looks like an array.
 	if s.finishLine(value.Quoted); firstField.Match(s.text) {
 		return Lines, nil
 	}
@@ -248,7 +248,8 @@ func (r *Reader) expected(what string) error {
 // is the position.
 var position = regexp.MustCompile(`(?s)^(.*)line (\d+), column (\d+)(.*)$`)
 
-// decodeAt decodes a value that starts at a line and column of the input. Positions in its error refer to the input.
+// decodeAt decodes the JSON value in text, which starts at the given line and column of the input. An error reports its
+// position within the whole input.
 func (r *Reader) decodeAt(text []byte, line, column int64) (any, error) {
 	v, err := value.FromJSON(text)
 	switch {

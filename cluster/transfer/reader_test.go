@@ -100,7 +100,7 @@ func TestReader(t *testing.T) {
 	}
 }
 
-// endless repeats a text, and counts the bytes that are read.
+// endless is an io.Reader that repeats its text forever. n counts the bytes read.
 type endless struct {
 	text string
 	n    int

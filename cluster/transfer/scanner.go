@@ -27,8 +27,8 @@ type scanner struct {
 	// maxValues and maxMemory are copied from the Reader.
 	maxValues int
 	maxMemory int64
-	// maxTextLen is the current limit on len(text). It shrinks as values are read, because each value uses up some of
-	// maxMemory.
+	// maxTextLen is the current limit on len(text). The limit shrinks with each key or value in the record, because
+	// those also count toward maxMemory.
 	maxTextLen int
 }
 
@@ -85,7 +85,7 @@ func (s *scanner) skipSpace() (c byte, ok bool) {
 	}
 }
 
-// finishLine consumes the rest of the line, and appends it to s.text, up to the given number of bytes.
+// finishLine consumes the rest of the line. The keep argument is the maximum number of bytes to append to s.text.
 func (s *scanner) finishLine(keep int) {
 	for c, ok := s.peek(); ok && !isNewline(c); c, ok = s.peek() {
 		if keep > 0 {

@@ -20,8 +20,8 @@ type Client interface {
 	PStatePage(ctx context.Context, module, pstate string, partition int, after []any) (task.EntryPage, error)
 }
 
-// These constants limit the records in flight, which have been sent but whose outcomes have not been reported. A record
-// larger than windowBytes is sent alone.
+// These constants limit the number and total size of in-flight records. A record is in flight until its outcome is
+// reported. A record larger than windowBytes is sent alone.
 const (
 	windowRecords = 1024
 	windowBytes   = 2 << 20 // bytes of JSON; the decoded values can be twenty times as large
@@ -42,7 +42,7 @@ type Depot struct {
 // Outcome is the result of one append. Its Err is nil after a success.
 type Outcome struct {
 	Record
-	// Sent is false if the record has not left the client.
+	// Sent reports whether the record may have left the client.
 	Sent bool
 	// Acks are the topologies' return values.
 	Acks task.Acks
@@ -117,8 +117,8 @@ func (d Depot) feed(w *window, next func() (Record, bool)) {
 // A flight is one append whose outcome has not been reported yet.
 type flight struct {
 	record Record
-	// started is closed when Client.Append has returned and its results are in the two fields below. This can take a
-	// long time, because Client.Append blocks while the module has no workers.
+	// started is closed when Client.Append has returned, and the pending and err fields are set. Client.Append blocks
+	// while the module has no workers, so the wait can be long.
 	started chan struct{}
 	pending engine.Pending
 	err     error

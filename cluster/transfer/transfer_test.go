@@ -298,8 +298,8 @@ func TestMixedOutcomes(t *testing.T) {
 	}
 }
 
-// TestWindow checks that Send stops at the in-flight limit if the cluster does not respond, and reports the outcomes of
-// the sent records as unknown.
+// TestWindow runs Send against a cluster that never responds. Send must stop at the in-flight limit, and report the
+// outcome of each sent record as unknown.
 func TestWindow(t *testing.T) {
 	for size, want := range map[int]int64{1: 1024, 1 << 20: 2, 100 << 20: 1} {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -326,8 +326,8 @@ func TestWindow(t *testing.T) {
 	}
 }
 
-// trimmed is a client that pretends that all records before a given offset were trimmed from the depots. Real trimming
-// would take minutes.
+// trimmed is a client that simulates trimmed depots: it hides all records before the start offset. Real trimming would
+// take minutes.
 type trimmed struct {
 	transfer.Client
 	start int64

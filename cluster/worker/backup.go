@@ -52,9 +52,8 @@ func (w *Worker) backUp(ctx context.Context, c *backup.Conn) error {
 	if err := c.Expect(ctx, backup.Resume); err != nil {
 		return err
 	}
-	// Confirm that this replica is still the leader, so that the backup does not contain a deposed leader's stale data.
-	// The backup shows the data as of the pause that has just ended. If this replica still leads now, it also led
-	// during the pause.
+	// Confirm that this replica is still the leader, because a deposed leader could have stale data. The backup's
+	// snapshot was taken earlier. If this replica still leads now, it also led then.
 	if err := store.Confirm(); err != nil {
 		return err
 	}

@@ -17,8 +17,8 @@ import (
 type Budget int64
 
 const (
-	// DefaultBudget is large enough to hold the longest possible response, full caches, and enough write buffers for
-	// full throughput, all at once.
+	// DefaultBudget is large enough for three things at once: the longest possible response, full caches, and the write
+	// buffers needed for full throughput.
 	DefaultBudget Budget = 640 << 20
 	// MinBudget leaves room for the process itself and for the buffers of fixed size.
 	MinBudget Budget = 128 << 20
@@ -42,7 +42,7 @@ func (b Budget) storeOptions(dir string) storage.Options {
 	return storage.Options{Dir: dir, Memory: b.store(), Restart: restartAdvice}
 }
 
-// limit sets the limits of an engine that runs the given number of threads.
+// limit sets the memory limits in cfg, for an engine with the given number of threads.
 func (b Budget) limit(cfg *engine.Config, threads int) {
 	each := b.share(8) / threads
 	cfg.StoreMemory, cfg.Room = b.store(), each
@@ -64,9 +64,11 @@ func (b Budget) results() *task.Results {
 	return r
 }
 
-// AllocatorEnv returns environment variables that tune glibc's allocator for a worker. It omits variables that are
-// already set. In a cgo build, the store allocates through glibc, whose default per-thread arenas retain several times
-// the size of the block cache.
+// AllocatorEnv returns environment variables that reduce the memory overhead of glibc's allocator. It omits variables
+// that are already set.
+//
+// In a cgo build, the store allocates through glibc. By default, glibc's per-thread arenas retain several times as much
+// memory as the store's block cache.
 func AllocatorEnv() (env []string) {
 	for _, v := range [][2]string{
 		{"MALLOC_ARENA_MAX", "1"}, {"MALLOC_MMAP_THRESHOLD_", "1048576"}, {"MALLOC_TRIM_THRESHOLD_", "4194304"},

@@ -12,13 +12,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A Checker runs a check of a worker's data (see client.Check). After each unit of work, it passes the unit's duration
-// to the step callback.
+// A Checker checks a worker's data (see client.Check). After each unit of work, it calls step() with the time that the
+// unit took.
 type Checker func(ctx context.Context, step func(time.Duration)) client.Checked
 
-// ServeCheck runs a Checker in a new goroutine, which it adds to the WaitGroup, and sends the progress and the result
-// to the client over l. The check stops when the context is canceled or the link closes. The last argument is an
-// optional callback, which runs after the result has been flushed to the client.
+// ServeCheck runs a Checker for the client on link l, and sends the client the progress and the result. The check runs
+// in a new goroutine of the given WaitGroup. It stops when the context is canceled or the link closes.
+//
+// The optional sent() callback runs after the result has been flushed.
 func ServeCheck(
 	alive context.Context, running *sync.WaitGroup, l *link.Link, check Checker, sent func(client.Checked),
 ) link.Handler {
@@ -59,8 +60,8 @@ func (w *Worker) Damage() error {
 	return nil
 }
 
-// FileChecker returns a Checker for client.Check.Files. The argument is the function that verifies a store's files,
-// such as storage.DB.Scrub.
+// FileChecker returns a Checker that verifies a store's files by calling scrub, such as storage.DB.Scrub. It serves
+// client.Check.Files.
 func FileChecker(scrub func(context.Context, func(time.Duration)) (int64, error)) Checker {
 	return func(ctx context.Context, step func(time.Duration)) (c client.Checked) {
 		var err error

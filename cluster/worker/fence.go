@@ -6,16 +6,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 )
 
-// Fencing makes a worker ignore messages from the deposed leader of another worker (a peer). The deposed leader may
-// still be running. Without fencing, one of its late messages could, for example, make a task discard a microbatch that
-// the peer's new leader has committed.
+// Fencing protects a worker from the deposed leaders of other workers (its peers). A deposed leader may still be
+// running and sending messages. For example, a late message could make a task discard a microbatch that the peer's new
+// leader has committed.
 //
-// Before a worker accepts a link from a peer, it stores the peer's incarnation number in the worker's own replicated
-// state. That number is called the fence. From then on, the worker and all later leaders of its replica group ignore
-// messages from lower incarnations of the peer.
+// Before a worker accepts a link from a peer, it stores the peer's incarnation number. That number is called the fence.
+// The worker then ignores messages from lower incarnations of the peer. The fence is replicated, so it also applies
+// after the worker fails over.
 
-// admit accepts an incarnation of the peer, and makes it the peer's fence: messages from older incarnations are ignored
-// from then on. It returns an error if a newer incarnation has already been admitted.
+// admit raises the peer's fence to the given incarnation number. From then on, messages from older incarnations of the
+// peer are ignored. admit returns an error if the fence is already higher.
 func (p *peer) admit(incarnation uint64) error {
 	term, name := p.w.cfg.Term, fmt.Sprint("fence ", p.i)
 	if term == nil || !fencesPeers {

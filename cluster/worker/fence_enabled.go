@@ -2,6 +2,5 @@
 
 package worker
 
-// fencesPeers is false only with the build tag broken_fence, which is used to check that the tests detect missing
-// fencing.
+// fencesPeers enables fencing. The build tag broken_fence turns it off, to check that the tests detect missing fencing.
 const fencesPeers = true

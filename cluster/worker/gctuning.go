@@ -9,16 +9,16 @@ import (
 
 const (
 	// headroom is how much a small heap may grow between garbage collections. With the default GOGC, a busy worker
-	// would collect many times per second, and each collection would rescan the loaded module, which makes up most of
-	// the live heap.
+	// would collect many times per second. Most of that work would be wasted on rescanning the loaded module.
 	headroom = 48 << 20
-	// leastHeadroom is how much the heap may grow even if that exceeds the budget.
+	// leastHeadroom is the minimum space for allocations between garbage collections. The heap gets this space even if
+	// it then exceeds the budget.
 	leastHeadroom = 16 << 20
 	limitStep     = 4 << 20
 )
 
-// KeepHeadroom adjusts the garbage collector of this process to a budget, now and after each collection. GOGC and
-// GOMEMLIMIT in the environment take precedence.
+// KeepHeadroom tunes the garbage collector to keep this process within the memory budget. The tuning is repeated after
+// each collection. GOGC and GOMEMLIMIT in the environment take precedence.
 func KeepHeadroom(b Budget) {
 	adjustGC(&collector{
 		budget: b.goLimit(), setsPercent: os.Getenv("GOGC") == "", setsLimit: os.Getenv("GOMEMLIMIT") == "",
@@ -67,8 +67,8 @@ func adjustGC(c *collector) {
 	runtime.AddCleanup(new(*int), adjustGC, c)
 }
 
-// gcPercent returns the GOGC value for the heap. The value is higher than Go's default for a small heap. It is lower
-// for a large heap with few pointers, such as one of long strings or storage buffers, which is cheap to collect.
+// gcPercent returns the GOGC value for the heap. A small heap gets up to 400, so that it is collected less often. A
+// large heap with few pointers gets as little as 25, because it is cheap to collect.
 func (h heap) gcPercent() int {
 	live := max(h.live, 1)
 	if live <= headroom {
@@ -77,9 +77,9 @@ func (h heap) gcPercent() int {
 	return 25 * int(min(max((4*max(headroom, 3*h.scanned)+live/2)/live, 1), 4))
 }
 
-// memoryLimit returns the memory limit for the Go runtime, which is normally the budget. If the live data nearly fills
-// the budget, the limit is raised above it to keep the garbage collector from running continuously. The more expensive
-// a collection is, the further the limit is raised.
+// memoryLimit returns the memory limit for the Go runtime. The limit normally equals the budget. If the live data
+// nearly fills the budget, the limit is higher, so that the garbage collector does not run continuously. A heap that is
+// expensive to scan gets more extra space.
 func (h heap) memoryLimit(budget uint64) uint64 {
 	needed := h.live + h.overhead + max(leastHeadroom, h.scanned/2, h.live/32)
 	needed += needed / 32 // add 3%, because the runtime aims that far below its limit

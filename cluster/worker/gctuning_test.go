@@ -26,8 +26,8 @@ func TestGCPercent(t *testing.T) {
 	}
 }
 
-// TestMemoryLimitDoesNotThrash checks that the limit equals the budget as long as the live data fits, and that it
-// always leaves space for allocations between collections.
+// TestMemoryLimitDoesNotThrash checks that the memory limit always leaves space for allocations between collections. If
+// the live data fits easily, the limit must equal the budget.
 func TestMemoryLimitDoesNotThrash(t *testing.T) {
 	const budget = 352 * mb
 	for live := uint64(0); live < 4096*mb; live += 7 * mb {

@@ -10,13 +10,13 @@ import (
 // requestBytes is the approximate memory overhead of a decoded request, beyond its encoded size.
 const requestBytes = 256
 
-// inbox limits the bytes of client requests that are queued for one task thread. To track the thread's progress without
-// per-request accounting, it occasionally queues a marker message. When the thread reaches a marker, all earlier
-// requests count as handled.
+// inbox limits the total size of the client requests that are queued for one task thread. It tracks the thread's
+// progress by queuing an occasional marker message, which is cheaper than tracking each request. When the thread
+// reaches a marker, all earlier requests count as handled.
 type inbox struct {
 	limit int64
-	// These counters are the total sizes, in bytes, of the requests that were received and of those that the thread has
-	// handled.
+	// received is the total size of all requests so far, in bytes. handled is the part of that total that the thread
+	// has processed.
 	received, handled atomic.Int64
 
 	mu       sync.Mutex
@@ -30,7 +30,8 @@ func newInbox(limit int) *inbox {
 	return i
 }
 
-// add counts a request that was just delivered to a task, and blocks while too many bytes are waiting.
+// add accounts for a request of the given size, which was just delivered to a task. It blocks while the inbox is over
+// its limit.
 func (i *inbox) add(size, to int, deliver func(task.Message)) {
 	total, step := i.received.Add(int64(size)), i.limit/4
 	if total/step != (total-int64(size))/step {

@@ -14,9 +14,9 @@ import (
 
 // mirrorsName is the key of the mirrorRecord in the replica group's state.
 //
-// To start, a module needs the catalogs and depot offsets of the modules that it mirrors. The first leader of an
-// instance fetches and stores them, and later leaders use the stored copy. A failover therefore does not depend on the
-// mirrored modules, which may be down or waiting for this module.
+// A module cannot start without the catalogs and depot offsets of the modules that it mirrors. The first leader fetches
+// that information and stores it under this key. Later leaders of the same instance use the stored copy. A failover
+// therefore works even if the mirrored modules are down or are waiting for this module.
 
 const mirrorsName = "mirrors"
 
@@ -104,8 +104,8 @@ func (o *otherModules) load() error {
 	return err
 }
 
-// offsetsSender answers requests for depot offsets from the mirrorRecord. If the offsets are not recorded yet, it
-// forwards the request and records the reply.
+// offsetsSender is a task.Sender that uses the mirrorRecord as a cache of depot offsets. On a cache miss, it forwards
+// the request and records the reply.
 type offsetsSender struct {
 	o      *otherModules
 	module string

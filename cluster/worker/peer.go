@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// A peer represents another worker of the same module, and outlives that worker's restarts. Two workers have one link
-// for each direction, which the sending worker dials.
+// A peer represents another worker of the same module. The peer stays valid when that worker restarts. Each pair of
+// workers has two links, one for each direction. The sender dials the link.
 type peer struct {
 	w    *Worker
 	i    int
@@ -33,8 +33,8 @@ type peer struct {
 
 // send sends a message to the peer. It returns an error only if the message is too long.
 //
-// If the link has closed, send drops the message without an error, because an error would make the affected records
-// fail. handleLost later reports the closed link to the tasks, which then retry those records.
+// If the link has closed, send silently drops the message, because an error would fail the affected records. Those
+// records are retried instead, once handleLost has notified the tasks.
 func (p *peer) send(b []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -81,7 +81,8 @@ func (p *peer) open() {
 	p.wait = nil
 }
 
-// handleLost fails the pending calls to the peer's previous process, and notifies the tasks.
+// handleLost is called when the link to the peer is lost. It fails the pending calls to the peer, and notifies the
+// local tasks.
 func (p *peer) handleLost(why error) {
 	p.conn.Lost(why)
 	p.w.notifyPeerLost()
@@ -91,11 +92,11 @@ func (p *peer) handleLost(why error) {
 // a separate link.
 func (p *peer) Receive(*link.Link, [][]byte) {}
 
-// refusedRedialDelay is the pause before redialing a peer after a refused link. Refusals occur when a different worker
-// has taken over the peer's old port, and continue until the conductors report the peer's new address.
+// refusedRedialDelay is how long to wait before redialing after a link was refused. A link is refused if a different
+// worker has taken over the peer's old port. Redialing then fails until the conductors report the peer's new address.
 const refusedRedialDelay = 500 * time.Millisecond
 
-// Gone implements link.Handler. It redials, because the cause may be a network failure rather than a crash.
+// Gone implements link.Handler. It redials the peer, which may still be running if only the network has failed.
 func (p *peer) Gone(l *link.Link, why error) {
 	if errors.Is(why, link.ErrRefused) { // wait, because an immediate retry would be refused again
 		select {

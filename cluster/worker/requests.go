@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// requests limits the memory that one client's requests and their results use, according to the worker's budget.
+// requests applies the worker's memory budget to one client's requests and results.
 type requests struct {
 	w *Worker
 	l *link.Link
@@ -41,7 +41,8 @@ func (r *requests) take(m task.Message) {
 	}
 }
 
-// TryReceive implements link.Immediate. It returns false if the request might have to wait because of backpressure.
+// TryReceive implements link.Immediate. It returns false if any inbox would be more than half full, because
+// backpressure might then block the call.
 func (c *caller) TryReceive(l *link.Link, message []byte) bool {
 	for _, in := range c.w.inboxes {
 		if in.received.Load()-in.handled.Load()+int64(len(message)) > in.limit/2 {
@@ -73,12 +74,12 @@ func (r *requests) sendParts(to task.Reply) task.SendParts {
 }
 
 const (
-	// fewBytes is how much result data may remain undelivered to a client without counting against the worker's memory
-	// budget.
+	// fewBytes is an allowance for each client's undelivered results. Up to this size, they do not count against the
+	// worker's memory budget.
 	fewBytes = 256 << 10
-	// While a large result is being delivered to one client, the selects of other clients wait for memory. These
-	// timeouts limit that wait: stalledClient applies if the delivery makes no progress, and slowClient to the whole
-	// delivery. After a timeout the other selects proceed, even if the worker then exceeds its memory budget.
+	// These timeouts limit how long one client's large result can block other selects, which wait for the result's
+	// memory. stalledClient limits the time without any progress. slowClient limits the whole delivery. After either
+	// timeout, the other selects proceed, even if the worker then exceeds its memory budget.
 	stalledClient, slowClient = 2 * time.Second, 10 * time.Second
 )
 

@@ -24,9 +24,9 @@ const (
 // restoredKey is written to the store when a restore is complete.
 var restoredKey = storage.MetaKey("restored")
 
-// Restore fills a worker's store with the data that a client sends from a backup. It calls the prepared callback when
-// the client can connect through cfg.Expose. If an earlier process has completed the restore, Restore returns at once.
-// The worker must not start after an error.
+// Restore fills a worker's store with backup data from a client. It calls prepared() once the client can connect
+// through cfg.Expose. If an earlier process has completed the restore, Restore returns at once. If Restore fails, the
+// worker must not be started.
 func Restore(ctx context.Context, cfg Config, prepared func()) error {
 	if done, err := cfg.restored(ctx); done || err != nil {
 		return err
@@ -51,7 +51,7 @@ func (cfg Config) restored(ctx context.Context) (bool, error) {
 	return done, errors.Join(err, db.Close())
 }
 
-// awaitBackup accepts one client and stores its data.
+// awaitBackup accepts one client, and writes the backup data from that client to db.
 func awaitBackup(ctx context.Context, cfg Config, db *storage.DB, prepared func()) error {
 	accepted := make(chan *backup.Conn, 1)
 	var taken atomic.Bool

@@ -20,8 +20,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// When a module is scaled, the new workers copy the data while the old workers keep running. The old workers then
-// forward each later write until they stop. They send batches of data, interleaved with these one-byte markers.
+// These one-byte markers are sent between the batches of data when a module is scaled. Each old worker first sends its
+// existing data to the new workers. It keeps running, and forwards each later write until it stops.
 const (
 	caughtUp     = "c" // all data that existed when the copy began has been sent
 	copyComplete = "o" // the old worker has stopped, and the copy is complete
@@ -37,13 +37,13 @@ const (
 type outgoingCopy struct {
 	*storage.Copy
 	done chan struct{}
-	// successor is the instance that receives the data.
+	// successor is the number of the module instance that receives the data.
 	successor uint64
-	// verify starts the verification. It is nil if the receiver is of an earlier release.
+	// verify starts verifying the copied data. It is nil if the receiver runs an earlier release without verification.
 	verify func()
 }
 
-// copy starts sending the data of the tasks that a new worker has requested in its greeting.
+// copy starts sending data to a new worker during scaling. The new worker's greeting lists the tasks to copy.
 func (w *Worker) copy(l *link.Link, hi client.Greeting) (link.Handler, error) {
 	data, err := w.engine.Copy(w.module, hi.Copy)
 	if err != nil {
@@ -139,7 +139,7 @@ func (c *outgoingCopy) send(ctx context.Context, l *link.Link) error {
 	}
 }
 
-// handOver waits until all outgoing copies are complete. Writes have stopped by the time it is called.
+// handOver waits until all outgoing copies are complete. The worker must already have stopped writing.
 func (w *Worker) handOver(ctx context.Context) error {
 	w.mu.Lock()
 	copies := maps.Clone(w.copies)
@@ -165,7 +165,7 @@ func (w *Worker) handOver(ctx context.Context) error {
 	return nil
 }
 
-// emptyStore returns the store that a copy is written to. The caller closes it.
+// emptyStore returns an empty store to receive copied or restored data. The caller must close the store.
 func (cfg Config) emptyStore() (*storage.DB, error) {
 	if cfg.Term != nil {
 		// A replicated worker gets only one attempt at a copy, so there is no leftover data to remove.
@@ -177,7 +177,7 @@ func (cfg Config) emptyStore() (*storage.DB, error) {
 	return storage.Open(cfg.Memory.storeOptions(cfg.Dir))
 }
 
-// Before describes a module instance as it was before a scaling operation. The new workers copy their data from that
+// The Before type describes the old module instance in a scaling operation. The new workers copy their data from that
 // instance.
 type Before struct {
 	Instance         uint64
@@ -187,9 +187,8 @@ type Before struct {
 // connectTimeout is the timeout for connecting to an old worker.
 const connectTimeout = 10 * time.Second
 
-// Fetch copies the data of this worker's tasks from the module's previous instance. It runs the callback once the
-// existing data has been copied and verified. It then keeps applying new writes, and returns when the old workers have
-// stopped.
+// Fetch copies the data of this worker's tasks from the module's previous instance. It calls caught() once the existing
+// data has been copied and verified. It then applies the old workers' new writes until those workers have stopped.
 func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, from Before, caught func()) error {
 	wanted := map[int][]int{} // the tasks to fetch from each old worker
 	before := placement.Layout{Tasks: tasks, Threads: from.Threads, Workers: from.Workers}
@@ -256,8 +255,8 @@ type incomingCopy struct {
 	verifying sync.WaitGroup
 
 	mu sync.Mutex
-	// incomplete counts the old workers that have not sent copyComplete. catchingUp counts those whose copies have not
-	// caught up yet.
+	// incomplete counts the old workers that have not sent copyComplete. catchingUp counts the old workers whose
+	// existing data is still being copied or verified.
 	incomplete, catchingUp int
 }
 
@@ -326,7 +325,7 @@ func (f *source) unverified() bool {
 	}
 }
 
-// count decrements *n, and runs the callback when it reaches zero.
+// count decrements *n, and runs the callback if *n is then zero.
 func (f *incomingCopy) count(n *int, then func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
-// Leave stops the worker after finishing its in-flight events. Pending requests are redirected to its successor. The
-// alone argument is true if the module's other workers keep running. If Leave returns sched.ErrEndless, the process
+// Leave finishes the in-flight events and stops the worker. Pending requests are redirected to the worker's successor.
+// The alone argument is true if the module's other workers keep running. If Leave returns sched.ErrEndless, the process
 // must exit.
 func (w *Worker) Leave(ctx context.Context, alone bool) error {
 	w.endBackpressure()

@@ -26,9 +26,9 @@ type Term struct {
 	Group func() *telemetry.Group
 }
 
-// Seal is the Term.Number key that marks a replica group whose data a scaling operation has copied. The value is the
-// number of the instance that received the copy. A new leader of a sealed group must not serve, because its writes
-// would be missing from the copy.
+// Seal is a key in the group's replicated state (see Term.Number). It is set once a scaling operation has copied the
+// group's data. Its value is the number of the receiving instance. A new leader of a sealed group must not serve,
+// because later writes would be missing from the copy.
 const Seal = "seal"
 
 // Number returns the number stored under name in the group's replicated state, or 0 if there is none.
@@ -51,11 +51,12 @@ func (t *Term) set(name string, val []byte) error {
 }
 
 // optionsName is the key of the module's dynamic options in the group's replicated state. A new leader reads the
-// options from there, because the conductors' copy may be stale or unreachable: a changed option reaches the tasks
-// before it reaches the conductors.
+// options from this key, because the conductors may be unreachable or out of date. The conductors learn of a changed
+// option only after the tasks do.
 const optionsName = "options"
 
-// loadOptions returns the options that were set while this instance ran.
+// loadOptions reads the dynamic options from the group's replicated state. It ignores options that another instance of
+// the module has stored.
 func (w *Worker) loadOptions() ([]engine.Option, error) {
 	b, found, err := w.cfg.Term.Store.Get(nil, storage.GroupKey(optionsName))
 	if !found || err != nil {

@@ -29,13 +29,13 @@ type Config struct {
 	Identity client.Identity
 	// Worker is this worker's number, and Workers is the number of workers. Thread t runs in worker t % Workers.
 	Worker, Workers int
-	// Incarnation is higher than that of any earlier process of this worker.
+	// Incarnation numbers the processes of this worker. Each new process has a higher number.
 	Incarnation uint64
 	// Dir is the worker's data directory.
 	Dir string
 	// Memory is the worker's memory budget.
 	Memory Budget
-	// Term replaces Dir if the worker is replicated.
+	// Term provides the storage of a replicated worker. If Term is set, it is used instead of Dir.
 	Term *Term
 	// The Where map locates the workers of this module and of other modules.
 	Where client.Map
@@ -48,8 +48,8 @@ type Config struct {
 	Failed func(task.FailedAttempt)
 	// SaveMetadata is optional. The worker calls it once with the result of Worker.ModuleMetadata.
 	SaveMetadata func(ctx context.Context, kept []byte) error
-	// Expose makes a link.Host accept the connections to the worker's address, until it is called again with nil. Only
-	// Restore uses this function.
+	// Expose routes the worker's incoming connections to the given link.Host. Passing nil undoes that. Only Restore
+	// calls Expose.
 	Expose func(*link.Host)
 }
 
@@ -80,7 +80,8 @@ type Worker struct {
 	runs  sync.WaitGroup
 }
 
-// Start opens the worker's data and starts its task threads. The caller must serve Host to make the worker reachable.
+// Start opens the worker's data and starts its task threads. To make the worker reachable, the caller must pass
+// incoming connections to [Worker.Host].
 func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (*Worker, error) {
 	w := &Worker{
 		cfg: cfg, module: m.Name, peers: make([]*peer, cfg.Workers), clients: map[*remote.Conn]bool{},
@@ -129,14 +130,14 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 // dirLockTimeout is how long a worker waits for its previous process to exit and release the data directory.
 const dirLockTimeout = 20 * time.Second
 
-// openEngine starts the engine, and waits if the previous process still has the data directory locked. The processes
-// can overlap when a node returns from an outage, because it stops the old worker and starts the new one at the same
-// time.
+// openEngine starts the engine. It waits while the worker's previous process still has the data directory locked. That
+// can happen after an outage, when the node stops the old process and starts the new one at the same time.
 func openEngine(ctx context.Context, cfg engine.Config) (*engine.Cluster, error) {
 	return whenFree(ctx, func() (*engine.Cluster, error) { return engine.New(cfg) })
 }
 
-// OpenStore opens a worker's directory. It waits while the previous process is still using it.
+// OpenStore opens the store in the worker's data directory. It waits while the worker's previous process has the
+// directory locked.
 func (cfg Config) OpenStore(ctx context.Context) (*storage.DB, error) {
 	return whenFree(ctx, func() (*storage.DB, error) { return storage.Open(cfg.Memory.storeOptions(cfg.Dir)) })
 }
@@ -172,14 +173,14 @@ func (w *Worker) threads(p *task.Program) task.Transport {
 // Part returns the part of the module that runs in this worker.
 func (w *Worker) Part() engine.Part { return w.part }
 
-// Stopped returns a channel that is closed when a disk write fails. Cause returns the error.
+// Stopped returns a channel that is closed when a disk write fails. Call Cause for the error.
 func (w *Worker) Stopped() <-chan struct{} { return w.engine.Stopped() }
 
 // Cause returns the disk error that stopped the worker.
 func (w *Worker) Cause() error { return w.engine.Cause() }
 
-// ended reports whether the worker is closed or has lost its leadership. Such a worker must send nothing, so that
-// clients treat it as crashed and retry, instead of receiving errors from its stopping threads.
+// ended reports whether the worker is closed or has lost its leadership. Such a worker must send nothing, not even the
+// errors of its stopping threads. Clients then treat the worker as crashed, and retry.
 func (w *Worker) ended() bool {
 	return w.alive.Err() != nil || w.cfg.Term != nil && w.cfg.Term.Alive.Err() != nil
 }
@@ -412,9 +413,10 @@ func (w *Worker) pause() {
 	}
 }
 
-// notifyPeerLost notifies all tasks of the module that messages to a peer may have been lost. It includes the tasks of
-// other workers, although those workers detect the peer's crash themselves. This worker may have forwarded their events
-// to the peer after they had already handled the crash.
+// notifyPeerLost notifies every task of the module that messages to a peer may have been lost.
+//
+// Tasks on other workers need this notice too, even if they have already handled the peer's crash. Since then, this
+// worker may have forwarded more of their events to the dead peer.
 func (w *Worker) notifyPeerLost() {
 	for t := range w.part.Program.Tasks {
 		w.part.Deliver(&task.Broken{Task: t})

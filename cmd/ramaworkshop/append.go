@@ -30,7 +30,8 @@ func unhandled(p *task.Program, depot string, record any) string {
 		depot, strings.Join(types, ", "), (&value.RecordType{Name: types[0]}).Short())
 }
 
-// processingNote describes how far a record has been processed when its append returns.
+// processingNote returns the message for a successful append. The message says whether the record has already been
+// processed.
 func processingNote(p *task.Program, depot string) string {
 	reads := func(sources []task.Source) bool {
 		return slices.ContainsFunc(sources, func(s task.Source) bool { return p.Depots[s.Depot].Name == depot })

@@ -125,8 +125,8 @@ func (f *importFlags) prepare(cmd *cobra.Command, module, depot string, job *imp
 		return err
 	}
 	job.reader.NoTags, job.reader.MaxValues = f.noTags, f.maxValues
-	// Relax the default of --max-values, which limits the size of a record, for JSON Lines input. The limit only guards
-	// against importing one huge JSON document as a single record by mistake.
+	// Unless the user has set --max-values, relax that limit for JSON Lines input. The default limit exists only to
+	// catch a huge JSON document that is imported as one record by mistake.
 	if !cmd.Flags().Changed("max-values") {
 		job.reader.TrustLines = true
 		if format == transfer.Lines || linesName.MatchString(f.file) {
@@ -265,8 +265,8 @@ func saveReport(text string) (file string, err error) {
 	return f.Name(), errors.Join(err, f.Close())
 }
 
-// report returns the message and the exit status for an import that stopped early. The list callback formats, and may
-// abbreviate, the ranges of records in the message. The suggested command to resume the import is always complete.
+// report returns the message and the exit status for an import that stopped early. It formats ranges of records with
+// list(), which may abbreviate them. The command for resuming the import is never abbreviated.
 func (f *importFlags) report(
 	err error, out importResult, module string, skipped transfer.Ranges, list func(transfer.Ranges) string,
 ) (text string, code int) {

@@ -144,8 +144,8 @@ func unknownExerciseError(c *exercises.Catalog, id string) error {
 	return fmt.Errorf("the course has no exercise %q; its exercises are: %s", id, strings.Join(c.IDs(), ", "))
 }
 
-// noCourse returns the error for a source that is not a course. For an exercise or chapter
-// directory, it points to the enclosing course.
+// noCourse returns the error for a path that is not a course. If the path is an exercise or a chapter, the error names
+// the enclosing course.
 func noCourse(source string, err error) error {
 	abs, aerr := filepath.Abs(source)
 	if aerr != nil {

@@ -193,10 +193,10 @@ func shortMinutes(n int) string {
 	return fmt.Sprintf("%dd", n/(24*60))
 }
 
-// fitLine escapes control characters, and truncates the result to a number of columns.
+// fitLine escapes the control characters in s, and truncates the result to the given width.
 func fitLine(s string, columns int) string { return ansi.Truncate(value.Escape(s), columns, "…") }
 
-// printFitted prints a table in classWidth columns. If it is too wide, the widest columns are truncated.
+// printFitted prints a table that is at most classWidth characters wide. It truncates the widest columns as needed.
 func printFitted(w io.Writer, rows [][]string) {
 	widths := make([]int, len(rows[0]))
 	total := 2 * (len(widths) - 1)

@@ -44,9 +44,9 @@ func TestClojure(t *testing.T) {
 	}
 }
 
-// readerScript reads each file with Clojure's reader, and prints the file's number of top-level forms. It then prints
-// the code points of the longest string in text.clj. Finally, it prints each symbol in the file "symbols" that Clojure
-// does not define.
+// readerScript is a Clojure program that prints three things. The first is the number of top-level forms in each file.
+// The second is the longest string in text.clj, as code points. The third is the list of undefined names in the file
+// "symbols".
 const readerScript = `
 (require 'clojure.math 'clojure.set 'clojure.string)
 (defn forms [file]
@@ -60,8 +60,8 @@ const readerScript = `
 (println (vec (remove resolve (forms "symbols"))))
 `
 
-// TestClojureReader checks that Clojure's reader accepts the translation of every solution, and finds exactly the forms
-// that were printed.
+// TestClojureReader translates every solution to Clojure, and parses the result with Clojure's own reader. The reader
+// must find the expected number of top-level forms.
 func TestClojureReader(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
@@ -103,7 +103,7 @@ func TestClojureReader(t *testing.T) {
 	want += fmt.Sprintln([]rune("quote \" backslash \\ newline \n return \r escape \x1b[2J bidi \u202e byte \xff 😀 \U000e0001"))
 	want += "[]\n"
 
-	// Check that Clojure defines every function that the DSL reference lists as built into Clojure.
+	// Collect the functions that the DSL reference attributes to Clojure itself. The script checks that they exist.
 	symbols := ""
 	for _, e := range lessons.Reference() {
 		if !strings.HasPrefix(e.Name, "ops.") {

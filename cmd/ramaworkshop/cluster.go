@@ -87,8 +87,8 @@ func (f *flags) local() (*local.Cluster, error) {
 	return c, err
 }
 
-// nodeCommand returns a command that takes a node's name and passes it to the given callback. On success, the command
-// prints successFormat, formatted with the node's name.
+// nodeCommand builds a subcommand whose only argument is a node name. The subcommand calls do() with the node name. On
+// success, it prints successFormat with the node name filled in.
 func (f *flags) nodeCommand(name, short, long string, do func(*local.Cluster, context.Context, string) error,
 	successFormat string) *cobra.Command {
 	return &cobra.Command{
@@ -122,7 +122,7 @@ func newClusterStart(f *flags) *cobra.Command {
 	return cmd
 }
 
-// reportSecrets warns if the newly started nodes lack a secret that was set at an earlier start of the cluster.
+// reportSecrets warns about each secret that was set when the cluster was started before, but is not set now.
 func (f *flags) reportSecrets(cmd *cobra.Command, c *local.Cluster, started []string) error {
 	if len(started) == 0 {
 		return nil
@@ -137,7 +137,7 @@ func (f *flags) reportSecrets(cmd *cobra.Command, c *local.Cluster, started []st
 	return err
 }
 
-// nodeNames completes the name of a node.
+// nodeNames returns the node names for shell completion.
 func (f *flags) nodeNames(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	c, err := f.local()
 	if err != nil || len(args) > 0 {
@@ -185,7 +185,7 @@ func newClusterUp(f *flags) *cobra.Command {
 			if cmd.Flags().Changed("nodes") && count < 1 {
 				return fmt.Errorf("invalid value %d for --nodes: expected 1 to %d", count, local.Most)
 			}
-			// Open the folder so that it is created on first use.
+			// Opening the workshop folder creates it if it does not exist.
 			if _, err := f.open(cmd); err != nil {
 				return err
 			}

@@ -29,8 +29,8 @@ type learner struct {
 	env   []string     // additional environment variables for the learner's commands
 }
 
-// newLearner returns a learner with a new workshop folder. It also starts a cleanup process, which deletes the folder's
-// cluster when its own standard input is closed. The cluster is therefore deleted even if the test process is killed.
+// newLearner returns a learner with a new workshop folder. It also starts a guard process, which waits for EOF on
+// standard input and then deletes the folder's cluster. The cluster is thus deleted even if the test process is killed.
 func newLearner(t *testing.T) *learner {
 	l := &learner{T: t, dir: filepath.Join(t.TempDir(), "workshop")}
 	guard := exec.Command("sh", "-c", `read line; exec ramaworkshop --dir "$0" cluster down`, l.dir)
@@ -64,8 +64,8 @@ func (l *learner) run(args ...string) (string, error) {
 	return string(out), err
 }
 
-// sees runs a command and checks that its output contains the given words. If the words start with "!", the command
-// must fail.
+// sees runs a command and checks that the output contains the first argument. A leading "!" in that argument means that
+// the command must fail.
 func (l *learner) sees(words string, args ...string) {
 	l.Helper()
 	words, fails := strings.CutPrefix(words, "!")
@@ -197,8 +197,8 @@ func TestClusterStop(t *testing.T) {
 	}
 }
 
-// TestClusterAfterCrash checks recovery from a machine crash, which leaves files that refer to processes that no longer
-// exist.
+// TestClusterAfterCrash checks recovery from a machine crash. After a crash, the cluster's files still refer to dead
+// processes.
 func TestClusterAfterCrash(t *testing.T) {
 	l := newLearner(t)
 	l.sees("node1 ", "cluster", "up", "--nodes", "1")
@@ -333,7 +333,7 @@ func TestClusterFaults(t *testing.T) {
 	l.gone(pids)
 }
 
-// TestClusterLostWorker checks that the workers on the other nodes still report their data when a node is down.
+// TestClusterLostWorker kills one node, and checks that commands still show the data of the surviving workers.
 func TestClusterLostWorker(t *testing.T) {
 	// Skip this test in the default suite. CI still runs it (see .ci/run).
 	suite.OnlyLong(t)

@@ -20,7 +20,7 @@ import (
 type targetFlags struct {
 	cluster, tlsDir string
 	cmd             *cobra.Command
-	// local is set if the selected cluster is that of a workshop folder.
+	// local is the workshop folder's cluster, if that cluster was selected. Otherwise it is nil.
 	local *local.Cluster
 }
 
@@ -53,8 +53,8 @@ func (f *flags) chooseCluster(flag string, inFolder func() (string, error)) (add
 	return env, false, nil
 }
 
-// programCluster selects the cluster for a program or a prompt. Without --dir, the workshop folder is the one that
-// contains path.
+// programCluster selects the cluster for a user's program or the REPL. If --dir is not set, it looks for a workshop
+// folder that contains the given path.
 func (f *flags) programCluster(flag, path string) (address string, isLocal bool) {
 	address, isLocal, _ = f.chooseCluster(flag, func() (string, error) {
 		return clusterAround(cmp.Or(f.dir, path)), nil
@@ -102,7 +102,8 @@ func (r *targetFlags) resolve() (address string, security *tls.Config, err error
 			"start one with \"ramaworkshop cluster up\", or specify another cluster with --cluster", c.Folder())
 	}
 	if dir := cmp.Or(r.tlsDir, os.Getenv("RAMAWORKSHOP_TLS_DIR")); dir != "" {
-		// Resolve the path in case it came from the environment. A path from --tls-dir is already resolved.
+		// Resolve the path, because it may have come from RAMAWORKSHOP_TLS_DIR. Only flag values have been resolved
+		// already.
 		if dir, err = inputPath(dir, ""); err != nil {
 			return "", nil, fmt.Errorf("RAMAWORKSHOP_TLS_DIR: %w", err)
 		}
@@ -113,7 +114,7 @@ func (r *targetFlags) resolve() (address string, security *tls.Config, err error
 	return cmp.Or(address, "localhost:1973"), security, nil
 }
 
-// dial returns a client of a node, which the caller closes.
+// dial returns an API client for the selected node. The caller must close the client.
 func (r *targetFlags) dial() (*api.Client, error) {
 	address, security, err := r.resolve()
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// up starts a new cluster of at most five nodes on ports that are reserved for the test.
+// up() starts a new cluster on ports that are reserved for the test. There are enough ports for five nodes.
 //
 // Parallel tests must use this method to create a cluster. A plain "cluster up" takes the first free ports, which may
 // belong to a stopped or starting node of another test. The two clusters would then contact each other's nodes.

@@ -89,7 +89,7 @@ func interrupt(t *testing.T, node *served, args ...string) string {
 	}
 }
 
-// TestInterruptedDeploy checks that a deploy whose source never finishes evaluating can be interrupted.
+// TestInterruptedDeploy checks that "deploy" can be interrupted while the module's source is stuck in an infinite loop.
 func TestInterruptedDeploy(t *testing.T) {
 	t.Parallel()
 	node := startNode(t, "node1")
@@ -202,8 +202,8 @@ func eventuallyPrints(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// outrun is a script command that runs ramaworkshop in a race against a time.Sleep call in a module's source file. If
-// ramaworkshop fails, outrun doubles the sleep in that file and retries.
+// outrun implements the script command "outrun FILE ARGS...". It runs "ramaworkshop ARGS...", which races against a
+// time.Sleep call in FILE. If the command fails, outrun doubles the sleep and retries.
 func outrun(ts *testscript.TestScript, _ bool, args []string) {
 	for range 6 {
 		// Treat "already exists" as success. It means that an earlier attempt did submit the module's launch.

@@ -66,8 +66,8 @@ func queries(p *task.Program, _ []string) (out []string) {
 	return out
 }
 
-// configurable returns shell completions for setting an option. They are the names of the module's topologies and
-// depots, followed by the names of the module-wide options.
+// configurable returns shell completions for setting an option: the module's topologies, its depots, and the
+// module-wide options.
 func configurable(p *task.Program, _ []string) []string {
 	return slices.Concat(streams(p, nil), microbatches(p, nil), queries(p, nil), depots(p, nil), p.OptionNames(""))
 }
@@ -78,8 +78,8 @@ func optionsOf(p *task.Program, args []string) []string { return p.OptionNames(a
 // completionTimeout is the timeout for tab completion.
 const completionTimeout = 500 * time.Millisecond
 
-// completeModuleArgs returns a shell completion function for a module name followed by names of the module's objects.
-// There are no completions if the cluster is unreachable.
+// completeModuleArgs returns a shell completion function. The first argument is completed as a module name, and each
+// later argument by the corresponding nameCompleter. There are no completions if the cluster is unreachable.
 //
 // The function leaves filtering and quoting to the shell, because the shell may have removed a leading * or $$ from the
 // typed prefix.

@@ -18,13 +18,13 @@ import (
 // flagValue is a flag's value and its origin.
 type flagValue struct {
 	value string
-	// raw is the text as written, including any quotes and trailing comment. It is needed to find data directories
-	// created by earlier releases, which treated all of this text as the path.
+	// raw is the value as written, including any quotes and trailing comment. Earlier releases used this whole text as
+	// a path, so it is needed to find their data directories.
 	raw string
 	// The from field says where the value was set: FILE:LINE, the name of an environment variable, or the flag.
 	from   string
 	inFile bool
-	// err is why the value cannot be used. It is not reported if the value is overridden.
+	// err is set if the value is invalid. The error is ignored if another source overrides the value.
 	err error
 }
 

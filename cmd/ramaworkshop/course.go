@@ -31,8 +31,8 @@ func newCourse(f *flags) *cobra.Command {
 			}
 			match := workshop.MatchOutline
 			if dir == "" {
-				// The default folder is named after the course's source, so it may already hold a different course with
-				// the same name. To detect that, also compare the exercises' start files.
+				// Also compare the exercises' start files, to tell apart two courses with the same name. Such courses
+				// would get the same default folder.
 				match = workshop.MatchStarts
 				usual, err := workshop.DefaultDir()
 				if err != nil {

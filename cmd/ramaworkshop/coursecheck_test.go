@@ -16,8 +16,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// TestDamagedExercises checks that each defect in an exercise is reported once, with its position, and the other
-// exercises are still checked.
+// TestDamagedExercises damages one exercise of a course. The course check must report the defect once, with its
+// position, and must still check the other exercises.
 func TestDamagedExercises(t *testing.T) {
 	t.Parallel()
 	g := program.NewGrader()
@@ -56,8 +56,7 @@ func TestDamagedExercises(t *testing.T) {
 			"no-hop.diff (in the patched file, main.go:17:16)", "start solution right/other"},
 	} {
 		t.Run(c.want, func(t *testing.T) {
-			// The default suite runs only two cases: one in which part of the damaged exercise is still graded, and one
-			// in which none of it is.
+			// In the default suite, run only the first case with graded files and the first case without.
 			if graded := c.checked != ""; seen[graded] {
 				suite.OnlyLong(t)
 			} else {
@@ -128,8 +127,8 @@ func checkedDraft(t *testing.T, g exercises.Grader, dir string) string {
 	return out.String()
 }
 
-// TestGoesOnWithDamaged covers an exercise whose start file is the previous exercise's solution. If that solution is
-// broken, the course check must treat the later exercise as having no start file.
+// TestGoesOnWithDamaged checks a course in which the second exercise starts from the first exercise's solution. If that
+// solution is broken, the course check must skip the second exercise's start file.
 func TestGoesOnWithDamaged(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -143,7 +142,7 @@ func TestGoesOnWithDamaged(t *testing.T) {
 	}
 	g := program.NewGrader()
 	defer g.Close()
-	// A start file must fail its grader. The second exercise's start file passes, so expect the check to report it.
+	// Expect a complaint about the second exercise's start file, because it already passes the grader.
 	if said := checkedDraft(t, g, dir); !strings.Contains(said, "✗ second start") {
 		t.Errorf("the start is right:\n%s", said)
 	}

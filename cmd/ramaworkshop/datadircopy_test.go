@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// TestBackup checks that a copy of a stopped node's data directory restores the node with all its data, even at other
-// addresses.
+// TestBackup copies the data directory of a stopped node. A node started from the copy must have all the data, even if
+// it listens on other addresses.
 func TestBackup(t *testing.T) {
 	t.Parallel()
 	dir, source := t.TempDir(), filepath.Join(t.TempDir(), "words.go")

@@ -54,8 +54,8 @@ func TestStatusWithoutLeader(t *testing.T) {
 	l.awaitPage("/metrics", `cluster_has_leader 0.*cluster_live_nodes 1.*node_is_leader 0.*worker_restarts_total.*worker_up\S+ <b>\S+ 1`)
 }
 
-// TestSIGTERMDrainsAppends checks that no REST append has an unknown outcome when a node receives SIGTERM. Each append
-// either gets a definite response or fails to connect.
+// TestSIGTERMDrainsAppends sends SIGTERM to a node during REST appends. Each append must either get a definite response
+// or fail to connect, so that its outcome is known.
 func TestSIGTERMDrainsAppends(t *testing.T) {
 	suite.OnlyLong(t)
 	l, site := withPages(t)

@@ -49,8 +49,8 @@ func newDeploy(f *flags) *cobra.Command {
 			if l.Replication < 1 {
 				return fmt.Errorf("--replication-factor must be at least 1, but got %d", l.Replication)
 			}
-			// By default, create as many workers as the replication factor, so that each node with a replica can be the
-			// leader of one worker.
+			// The number of workers defaults to the replication factor, but cannot exceed the number of threads. This
+			// default lets each replica's node lead one worker.
 			if !cmd.Flags().Changed("workers") {
 				l.Workers = max(1, min(l.Threads, l.Replication))
 			}
@@ -208,7 +208,7 @@ func deployed(w io.Writer, m status.Row) error {
 	return err
 }
 
-// printReadings prints how an update changes which topologies read which depots. For example, it reports that a new
+// printReadings prints how an update changes the topologies' depot subscriptions. For example, it reports that a new
 // topology will skip a depot's existing records.
 func printReadings(w io.Writer, all []deploy.Reading) error {
 	begun := false

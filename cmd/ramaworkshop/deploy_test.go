@@ -45,7 +45,7 @@ var Visits = Module("Visits", func(setup *Setup, topologies *Topologies) {
 // flight.
 const appenders = 32
 
-// load appends from many goroutines until it is stopped, and counts the outcomes.
+// load is a load generator. It appends from many goroutines until it is stopped, and counts the outcomes.
 type load struct {
 	c                *rama.Cluster
 	end              chan struct{}
@@ -87,8 +87,8 @@ func (l *load) run(t *testing.T, unsure func(err error) bool) {
 	}
 }
 
-// advance waits until an append that started after this call has been acknowledged. It does so by waiting for more
-// acknowledgements than there can be appends in flight.
+// advance waits until at least one new append has been acknowledged. Older appends may still be in flight, so it waits
+// for more acknowledgments than there are appenders.
 func (l *load) advance(t *testing.T) {
 	t.Helper()
 	if was := l.done.Load(); !eventually(func() bool { return l.done.Load() >= was+4*appenders }) {
@@ -106,7 +106,7 @@ func (l *load) stop(t *testing.T) {
 	}
 }
 
-// counted returns the total count of all pages.
+// counted returns the number of visits that the module has counted, summed over all pages.
 func counted(t *testing.T, c *rama.Cluster) int64 {
 	t.Helper()
 	sum := int64(0)
@@ -188,7 +188,7 @@ func TestDeploy(t *testing.T) {
 	t.Logf("the slowest append took %d ms", l.slowest.Load())
 }
 
-// killWorker kills a worker process of the first node, and waits for its replacement.
+// killWorker kills one of the given node's worker processes, and waits until the worker has restarted.
 func killWorker(t *testing.T, node *served) {
 	t.Helper()
 	c, err := api.Dial(node.address, nil)

@@ -43,8 +43,8 @@ func (s *settingFlags) changes() (deploy.Changes, error) {
 	return c, meta.Deployment{Settings: c.Set}.Check()
 }
 
-// compile builds the source for the platform of the cluster's nodes, and records the binary in the code argument. The
-// caller deletes the binary by calling the returned remove function.
+// compile builds the source for the platform of the cluster's nodes, and sets code.Executable to the result. The caller
+// must call remove() to delete the binary.
 func compile(cmd *cobra.Command, r *targetFlags, source string, code *deploy.Code) (remove func(), err error) {
 	node, err := r.dial()
 	if err != nil {

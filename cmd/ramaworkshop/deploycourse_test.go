@@ -28,7 +28,7 @@ type deployer struct {
 	patience time.Duration
 }
 
-// newDeployer returns a learner with a new folder. It also returns those exercises of the chapter that need a cluster.
+// newDeployer returns a deployer with a new workshop folder, and the list of the chapter's cluster exercises.
 func newDeployer(t *testing.T, chapter string) (d *deployer, all []*exercises.Exercise) {
 	d = &deployer{learner: newLearner(t), grader: program.NewGrader()}
 	t.Cleanup(func() { d.grader.Close() })
@@ -69,8 +69,9 @@ func (d *deployer) checkExercise(e *exercises.Exercise) {
 	}
 }
 
-// wantFinding grades an exercise's file against the current cluster, and checks that the verdict has the given finding
-// code. The code "" expects a pass, and "*" accepts any finding. commandOutput is the output of the preceding commands.
+// wantFinding grades an answer against the current cluster, and checks the verdict's finding code. If finding is "",
+// the answer must pass. If finding is "*", the answer must fail, with any code. commandOutput is included in the test's
+// failure message.
 func (d *deployer) wantFinding(finding string, e *exercises.Exercise, name string, text []byte, commandOutput string) {
 	d.Helper()
 	for end := time.Now().Add(d.patience); ; time.Sleep(time.Second) {
@@ -124,9 +125,8 @@ func (d *deployer) runCommands(e *exercises.Exercise, text []byte, commands stri
 	return string(out)
 }
 
-// TestExercisesOnCluster runs the exercises of the Deploy chapter in order on a real cluster. For each exercise, it
-// checks that the initial state fails, that wrong commands and wrong files produce the expected findings, and that the
-// solution passes.
+// TestExercisesOnCluster runs the exercises of the Deploy chapter in order on a real cluster. Each exercise must fail
+// at first, and pass with the solution. Wrong commands and wrong files must produce the expected findings.
 func TestExercisesOnCluster(t *testing.T) {
 	suite.OnlyLong(t)
 	d, all := newDeployer(t, "deploy")
@@ -139,7 +139,8 @@ func TestExercisesOnCluster(t *testing.T) {
 		}
 		d.checkExercise(e)
 	}
-	// Check that earlier exercises still pass, except those whose data a wrong answer has destroyed.
+	// Check that the earlier exercises still pass. Skip two of them, because testing a wrong answer has destroyed their
+	// data.
 	for _, e := range all {
 		if e.ID != "shopping" && e.ID != "lose-a-node" {
 			d.wantFinding("", e, "at the end", e.Solution, "")

@@ -65,7 +65,8 @@ func (x *trial) launch() {
 		"--workers", "3")
 }
 
-// awaitModule waits for the module to satisfy a condition. It returns false if the operation in progress ends first.
+// awaitModule waits until is(m) returns true for the module Visits. It gives up and returns false if the given channel
+// reports that the operation has ended.
 func (x *trial) awaitModule(what string, is func(m *meta.Module) bool, over <-chan error) bool {
 	x.Helper()
 	var after uint64
@@ -101,7 +102,8 @@ func served3(m *meta.Module) bool {
 	return true
 }
 
-// underLoad calls a function while clients append. It then compares the acknowledged appends with the module's counts.
+// underLoad runs happens() while clients are appending. It then checks that the module has counted every acknowledged
+// append.
 func (x *trial) underLoad(what string, happens func()) {
 	x.Helper()
 	l := &load{c: x.client, end: make(chan struct{})}
@@ -149,7 +151,8 @@ func (x *trial) counts(what string) {
 	}
 }
 
-// kill kills a node's process, which also stops its workers. If workersOnly is true, it kills only the workers.
+// kill kills a node's process, which also stops the node's workers. If workersOnly is true, only the workers are
+// killed.
 func (x *trial) kill(node int, workersOnly bool) {
 	pid := x.pids()[node]
 	if workersOnly {
@@ -161,8 +164,8 @@ func (x *trial) kill(node int, workersOnly bool) {
 	}
 }
 
-// TestKilledAtEachStage checks that updating and scaling lose no data, whichever process is killed at whichever stage.
-// The module is running after each operation.
+// TestKilledAtEachStage kills processes at each stage of an update and of a scaling operation. No data may be lost, and
+// the module must be running afterward.
 func TestKilledAtEachStage(t *testing.T) {
 	x := newTrial(t)
 	x.launch()

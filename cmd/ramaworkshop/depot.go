@@ -30,7 +30,7 @@ const offsetsTimeout = 5 * time.Second
 // spans holds the offset ranges of all partitions of a depot.
 type spans []offsets
 
-// Lacks describes the partitions whose offsets are missing from the result. It implements partialResult.
+// Lacks implements partialResult. It returns a message if the offsets of some partitions are missing, and "" otherwise.
 func (all spans) Lacks() string {
 	n := 0
 	for _, o := range all {
@@ -67,7 +67,7 @@ type partitionRange struct {
 	fails   int // the number of records so far whose migration failed
 }
 
-// Lacks describes the records that are missing because their migration failed. It implements partialResult.
+// Lacks implements partialResult. It returns a message if some records failed to migrate, and "" otherwise.
 func (p *partitionRange) Lacks() string {
 	if p.fails == 0 {
 		return ""
@@ -115,8 +115,8 @@ func partitions(ctx context.Context, c *client.Opened, module, depot string) (sp
 	return out, nil
 }
 
-// readRange returns a range of a partition, clamped to the stored records. Negative offsets count
-// from the end.
+// readRange returns a partition's records in the offset range [from, to). Negative offsets count from the end. The
+// range is clamped to the stored records.
 func readRange(
 	ctx context.Context, c *client.Opened, module, depot string, partition int, from, to int64,
 ) (*partitionRange, error) {

@@ -11,9 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// The where method returns the path of the workshop folder that a command uses. It uses --dir if that is set. Otherwise
-// it looks for a workshop folder that contains one of the arguments or the working directory, and finally falls back to
-// the default folder.
+// where() returns the path of the workshop folder for a command. The first choice is --dir. The second is a workshop
+// folder that contains one of args or the working directory. The last is the default folder.
 func (f *flags) where(args ...string) (string, error) {
 	if f.dir != "" {
 		return f.dir, nil
@@ -56,13 +55,13 @@ func (f *flags) course() (*workshop.Course, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Print the notices from opening the folder now, because most of them are produced only once.
+	// Print the folder's notices now, because most of them do not reappear the next time that the folder is opened.
 	folder.Tell(func(note string) { fmt.Fprintln(os.Stderr, note) })
 	return &workshop.Course{Catalog: folder.Catalog, Chapters: folder.Chapters, Route: folder.Route()}, nil
 }
 
-// sayWhere prints the path of the workshop folder, because paths in the output are relative to it. It prints nothing if
-// --dir was given, if the folder was just created, or if the working directory is inside the folder.
+// sayWhere prints the workshop folder's path when the user may not know it. Other paths in the output are relative to
+// that folder.
 func (f *flags) sayWhere(cmd *cobra.Command, folder *workshop.Folder) {
 	if f.dir == "" && !folder.Created && !inside(folder) {
 		fmt.Fprintf(cmd.ErrOrStderr(), "In %s:\n", folder.Dir)

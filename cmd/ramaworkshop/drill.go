@@ -44,7 +44,7 @@ func (s drillSeed) cause() string {
 	return []string{poisonRecord, hotPartition, pausedNode, networkPartition}[s%4]
 }
 
-// place uses the seed to choose one of n possible locations for the fault, such as a node.
+// place returns an index from 0 to n-1 that selects the fault's location, such as a node.
 func (s drillSeed) place(n int) int { return int(s/4) % n }
 
 func newClusterDrill(f *flags) *cobra.Command {
@@ -173,8 +173,8 @@ func (d drill) run(ctx context.Context) error {
 	return d.SetDrill(local.Drill{Cause: d.seed.cause(), Where: where, At: time.Now()})
 }
 
-// sendOrders appends sample orders to the drill's module, and returns the task that received the most. In a drill for a
-// hot partition or a poison record, these orders cause the fault.
+// sendOrders appends sample orders to the drill's module, and returns the task that received the most orders. Depending
+// on the drill, the orders also create a hot partition or include a poison record.
 func (d drill) sendOrders(ctx context.Context, address string) (busiest int, err error) {
 	const orders, stores = 400, 100
 	c, err := rama.OpenCluster(ctx, address)
@@ -212,8 +212,8 @@ func (d drill) sendOrders(ctx context.Context, address string) (busiest int, err
 	return slices.Index(sizes, slices.Max(sizes)), nil
 }
 
-// inject completes the drill's fault and returns its location. For a node fault, it pauses or partitions a node. The
-// other faults were already caused by sendOrders.
+// inject pauses or partitions a node, if the drill calls for that. The other faults have already been caused by
+// sendOrders. In every case, inject returns the fault's location.
 //
 // Except for a hot partition, inject waits until the status command would show the fault.
 func (d drill) inject(ctx context.Context, nodes []string, busiest int) (where string, err error) {

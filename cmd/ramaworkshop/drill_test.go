@@ -20,7 +20,7 @@ func TestDrillExercisesOnCluster(t *testing.T) {
 	d.up(3)
 	d.patience = waitLimit
 	d.wantFinding("no-drill", e, "before a drill", e.Solution, "")
-	// This call covers the hot partition fault, which the exercise's own commands inject.
+	// The exercise's own commands test the hot partition fault. The table below tests the other faults.
 	d.checkExercise(e)
 	const failing, lost = `\*orders (partition \d) offset`, `on (node\d) is lost`
 	for _, c := range []struct{ seed, cause, symptom, finding, repair string }{

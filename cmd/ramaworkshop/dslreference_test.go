@@ -52,9 +52,11 @@ func TestDSLReference(t *testing.T) {
 // selfContained matches an example that consists only of calls with literal arguments.
 var selfContained = regexp.MustCompile(`^((Run|SelectIn|TransformIn)\(.*\n?)+$`)
 
-// TestReferenceExamples checks that every example of the reference, when typed at the prompt, prints what its comments
-// say. The default suite uses one session per section. The long suite runs each longer example in a new session, to
-// show that it does not depend on earlier examples.
+// TestReferenceExamples runs every example of the DSL reference in the REPL. The output must match the example's
+// comments.
+//
+// The default suite uses one REPL session per section. The long suite gives each longer example its own session, to
+// show that the example does not depend on earlier ones.
 func TestReferenceExamples(t *testing.T) {
 	t.Parallel()
 	sessions := map[string][]*lessons.Entry{}

@@ -40,7 +40,8 @@ func (e *escaper) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// escapeOutput is the PreRun of commands that print data from a cluster.
+// escapeOutput makes a command escape control characters in its output. It is the PreRun hook of commands that print
+// cluster data.
 func escapeOutput(cmd *cobra.Command, _ []string) {
 	cmd.SetOut(&escaper{w: cmd.OutOrStdout()})
 	cmd.SetErr(&escaper{w: cmd.ErrOrStderr()})

@@ -18,7 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// exitBrokenPipe is the status that a shell reports for a process that SIGPIPE has stopped.
+// exitBrokenPipe is the exit status that shells report for a process killed by SIGPIPE.
 const exitBrokenPipe = 128 + 13
 
 func newExport() *cobra.Command {

@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui"
 )
 
-// newHelp returns a help command that also defines the terms of the course.
+// newHelp returns the "help" command, which explains commands, course terms and DSL names.
 func newHelp(f *flags) *cobra.Command {
 	return &cobra.Command{
 		Use: "help [COMMAND or TERM]", Short: "Show help for a command, or define a term",
@@ -64,11 +64,12 @@ func aboutWord(word string) string {
 	return text
 }
 
-// typeQualifier matches the "Type." prefix of a method's name. Code that calls the method does not contain this prefix.
+// typeQualifier matches the type prefix of a method name, such as "Depot." in "Depot.Append". The prefix is removed
+// before searching the lessons, because method calls do not include it.
 var typeQualifier = regexp.MustCompile(`^.*\b[A-Z]\w*\.`)
 
-// aboutEntries formats the reference entries that match a word. If the word is an entry's complete name, the other
-// entries are listed only by name.
+// aboutEntries formats the DSL reference entries that match a word. If the first entry is an exact match, the others
+// are listed only under "See also".
 func aboutEntries(word string, entries []*lessons.Entry) string {
 	var parts, others []string
 	for i, e := range entries {

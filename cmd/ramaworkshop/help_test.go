@@ -47,8 +47,8 @@ func TestHelpGroups(t *testing.T) {
 	}
 }
 
-// TestHelpTexts checks that every command has a summary, a description and an example, and its help fits a terminal.
-// Examples are not wrapped, so that they can be copied.
+// TestHelpTexts checks that every command has a summary, a description and an example. The help must fit in 80 columns.
+// Examples may be wider, because wrapping would make them hard to copy.
 func TestHelpTexts(t *testing.T) {
 	t.Parallel()
 	visit(helpRoot(), func(c *cobra.Command) {

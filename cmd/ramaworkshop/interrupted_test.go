@@ -50,8 +50,8 @@ func onTerminal(t *testing.T, cmd *exec.Cmd) (tty *os.File, shown *said, end fun
 	}
 }
 
-// TestCtrlC checks that a command exits with a single message after ctrl+c. The terminal sends the signal to all of the
-// command's processes, and any of them may handle it first.
+// TestCtrlC checks that Ctrl+C makes a command exit with exactly one message. The command has several processes, which
+// all receive the signal and may handle it in any order.
 func TestCtrlC(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()

@@ -31,8 +31,8 @@ func tellJSON(cmd *cobra.Command, args []string, why error) {
 	_ = printJSON(cmd.OutOrStdout(), told) // if printing fails, the exit code still reports the failure
 }
 
-// wantsJSON reports whether a command was given --json. It works even if flag parsing stopped earlier, at an unknown
-// flag.
+// wantsJSON reports whether a command was given --json. It also searches the raw arguments, because an unknown flag
+// stops flag parsing early.
 func wantsJSON(cmd *cobra.Command, args []string) bool {
 	f := cmd.Flags().Lookup("json")
 	if f == nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// head is the start of a program that wraps samples. It uses each of its imports, so that no sample fails with an
-// unused import.
+// head is the package clause and imports for the programs that run code samples. Its last line prevents "imported and
+// not used" errors.
 const head = `package main
 
 import (
@@ -28,8 +28,8 @@ import (
 var _, _, _, _ = fmt.Sprint, time.Now, ops.Inc, aggs.Count
 `
 
-// TestLessonSamples checks that the samples in lessons run as written, in the context that the lesson describes. In
-// each program, the line "SAMPLE text" is replaced with the Go sample that contains that text.
+// TestLessonSamples checks that the lessons' Go samples run as written. Each test case is a program that supplies a
+// sample's context. In that program, a line "SAMPLE x" is replaced with the lesson's sample that contains x.
 func TestLessonSamples(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ lesson, program, want string }{
@@ -319,7 +319,8 @@ func Main(ctx context.Context) error {
 	}
 }
 
-// runSamples replaces each line "SAMPLE text" of a program with find(text), runs it, and compares its output.
+// runSamples runs a program and compares the output with want. First, each line "SAMPLE x" in the source is replaced
+// with find(x).
 func runSamples(t *testing.T, source, want string, find func(has string) string) {
 	t.Helper()
 	text := regexp.MustCompile(`(?m)^\s*SAMPLE (.*)$`).ReplaceAllStringFunc(source, func(line string) string {
@@ -337,7 +338,8 @@ func runSamples(t *testing.T, source, want string, find func(has string) string)
 	}
 }
 
-// inModule is a program that declares a stream topology s with a depot *follows, and appends a record.
+// inModule returns a program that launches a module and appends one record to the depot *follows. The body argument is
+// the code of the module's stream topology, s.
 func inModule(body, record string) string {
 	return head + `
 var M1 = Module("M1", func(setup *Setup, topologies *Topologies) {

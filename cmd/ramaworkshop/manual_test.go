@@ -36,7 +36,7 @@ func manualSamples(t *testing.T) (samples []string) {
 	return samples
 }
 
-// withResult matches an expression that is followed by its result in a comment, and perhaps by an explanation.
+// withResult matches a sample line of the form "EXPRESSION // RESULT". An explanation may follow the result.
 var withResult = regexp.MustCompile(`(?m)^((SelectIn|TransformIn|Equal|ops\.\w+)\(.*\)) +// (true|false|.*).*$`)
 
 // expressionProgram returns a program that evaluates the expressions of a sample. It also returns the expected output,
@@ -93,8 +93,8 @@ func Main(ctx context.Context) error {
 `
 }
 
-// updated returns a program that launches the module Words and then updates it. The arguments "before" and "after" are
-// the code to run before and after the update.
+// updated returns a program that launches the module Words and then updates it. The arguments are, in order: the old
+// declarations, the code to run before the update, the new declarations, and the code to run afterward.
 func updated(old, before, next, after string) string {
 	return launched(old, before+`
 	check(c.Update(ctx, Module("Words", func(setup *Setup, topologies *Topologies) {
@@ -116,9 +116,11 @@ const (
 `
 )
 
-// manualPrograms lists the programs that run the manual's samples, except for the samples that expressionProgram
-// handles. A line "SAMPLE text" is replaced with the sample that contains the text. A blank line splits a sample into
-// two parts, which are selected by "SAMPLE 1: text" and "SAMPLE 2: text".
+// manualPrograms lists the programs that run the manual's samples. Samples that are only expressions use
+// expressionProgram instead.
+//
+// In a program, the line "SAMPLE x" is replaced with the sample that contains x. "SAMPLE 1: x" inserts only the part
+// before the sample's blank line, and "SAMPLE 2: x" inserts the part after it.
 var manualPrograms = []struct{ name, program, want string }{
 	{"functions", manualHead + `
 SAMPLE var Doubled

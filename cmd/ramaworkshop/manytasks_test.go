@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// wide is a module that stores data on every task, and one value on a single task.
+// wide is the source of a module with two PStates. $$all has data on every task, and $$one has data on only one task.
 const wide = `package wide
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"

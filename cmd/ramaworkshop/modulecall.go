@@ -19,9 +19,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
-// moduleCommand sets up cmd to call a deployed module and print the result as JSON or as text. The command takes
-// between minArgs and maxArgs arguments, of which the first is the module. The variadic functions provide shell
-// completion for the other arguments.
+// moduleCommand sets up a command that operates on a deployed module. The command calls do(), and prints the result as
+// JSON or with text(). It takes from minArgs to maxArgs arguments, starting with the module name. The nameCompleters
+// provide shell completion for the remaining arguments.
 func moduleCommand[A any](cmd *cobra.Command, minArgs, maxArgs int,
 	do func(ctx context.Context, c *client.Opened, args []string) (A, error),
 	text func(cmd *cobra.Command, a A) error, of ...nameCompleter) *cobra.Command {
@@ -82,8 +82,8 @@ func targetOf(cmd *cobra.Command) *targetFlags {
 // if nothing is missing.
 type partialResult interface{ Lacks() string }
 
-// unlessInterrupted runs a function in a goroutine, and waits until it returns or ctx is done. This lets the user
-// interrupt a call that may block indefinitely, such as a request to an unresponsive worker.
+// unlessInterrupted runs do() in a goroutine, and returns early if ctx is canceled. This lets the user interrupt a call
+// that may block indefinitely, such as a request to an unresponsive worker.
 func unlessInterrupted(ctx context.Context, do func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- do() }()

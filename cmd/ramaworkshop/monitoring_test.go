@@ -46,8 +46,8 @@ func (l *learner) awaitPage(path, want string) {
 	}
 }
 
-// TestMonitoring checks that cluster activity is visible as JSON, Prometheus metrics and time series, even after the
-// monitoring module is updated and the node is killed.
+// TestMonitoring checks that cluster activity shows up in the JSON API, the Prometheus metrics and the time series.
+// Monitoring must keep working after an update of the monitoring module and a crash of the node.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)

@@ -131,8 +131,8 @@ func readExercises(source string) (*exercises.Catalog, fs.FS, error) {
 	return nil, nil, noCourse(source, err)
 }
 
-// selectExercises returns the exercises that names select, in course order. A name is the ID of an exercise, or the ID
-// or directory name of a chapter. If names is empty, all exercises are selected.
+// selectExercises returns the named exercises, in course order. A name can be an exercise ID, a chapter ID or a
+// chapter's directory. If names is empty, all exercises are returned.
 func selectExercises(c *exercises.Catalog, names []string) ([]*exercises.Exercise, error) {
 	selects := func(name string, e *exercises.Exercise) bool {
 		return name == e.ID || c.Find(name) == nil && (name == e.Chapter || filepath.Clean(name) == path.Dir(e.Dir))

@@ -64,7 +64,7 @@ var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// workshopShop is a version of the module Shop that consists of one file in a workshop folder. It can be interpreted or
+// workshopShop is a single-file version of the module Shop, for use in a workshop folder. It can be interpreted or
 // compiled.
 const workshopShop = `package main
 
@@ -93,8 +93,8 @@ func writeFiles(t *testing.T, dir string, files map[string]string) {
 	}
 }
 
-// newNativeApp creates the Go module of a sample application. As after "go mod tidy", its go.mod and go.sum omit the
-// dependencies that only the worker binary needs.
+// newNativeApp creates the Go module of a sample application. Its go.mod and go.sum deliberately omit the worker
+// binary's extra dependencies, as they would after "go mod tidy".
 func newNativeApp(t *testing.T) (dir string) {
 	suite.ShareBuildCache(t)
 	// Set the Go cache locations explicitly, because the learner's commands run with a different home directory.

@@ -81,7 +81,8 @@ func TestHundredModules(t *testing.T) {
 			t.Errorf("%s: %s %v", name(i), out, err)
 		}
 	})
-	// visit appends to every module. It retries up to mayFail times, because an append to a dead worker fails.
+	// visit appends one record to every module, and checks the module's count. An append to a dead worker fails, so
+	// each append may be retried mayFail times.
 	visit := func(times, mayFail int64) {
 		each(func(i int) {
 			tries := int64(1)

@@ -151,8 +151,8 @@ func newNodeRemove() *cobra.Command {
 	return cmd
 }
 
-// removeNode removes a node from the cluster and returns the new cluster state. It also accepts a node that was already
-// removed, if modules still have processes assigned to that node.
+// removeNode removes a node from the cluster and returns the new cluster state. Removing a node a second time succeeds
+// as long as modules still have processes assigned to it.
 func removeNode(cmd *cobra.Command, r *targetFlags, name string) (*meta.State, error) {
 	c, err := r.dial()
 	if err != nil {
@@ -234,7 +234,7 @@ func newNodeRecover() *cobra.Command {
 	return cmd
 }
 
-// confirmed asks a question, and reports whether the answer is yes.
+// confirmed asks the user a question, and reports whether the user answered yes.
 func confirmed(cmd *cobra.Command, question string) bool {
 	fmt.Fprint(cmd.OutOrStdout(), question)
 	line := make(chan string, 1)

@@ -20,8 +20,7 @@ import (
 
 // These tests follow the procedures in docs/cluster/maintenance.md.
 
-// withWords starts three nodes and the module Words with the given number of workers, and appends
-// one word.
+// withWords starts three nodes, launches the module Words with the given number of workers, and appends one word.
 func withWords(t *testing.T, workers string) (l *learner, source string) {
 	t.Parallel()
 	l = newLearner(t)
@@ -45,7 +44,7 @@ func (l *learner) loseDisk(node string) {
 	}
 }
 
-// hasVoters waits until exactly these nodes are listed, and all are live voters.
+// hasVoters waits until the cluster consists of exactly the named nodes, and all of them are live voters.
 func (l *learner) hasVoters(names ...string) {
 	l.Helper()
 	if !eventually(func() bool {
@@ -120,7 +119,7 @@ func TestRecoverQuorum(t *testing.T) {
 	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)
 }
 
-// TestServeSurvivesClosedOutput checks that a node keeps running when the reader of its log has exited.
+// TestServeSurvivesClosedOutput checks that a node does not crash when it logs to a closed pipe.
 func TestServeSurvivesClosedOutput(t *testing.T) {
 	t.Parallel()
 	r, w, err := os.Pipe()
@@ -146,8 +145,8 @@ func TestServeSurvivesClosedOutput(t *testing.T) {
 	}
 }
 
-// TestWorkersOutliveUpgrade replaces a node's executable on disk. It checks that the node still starts workers from the
-// version that it is running.
+// TestWorkersOutliveUpgrade replaces the executable of a running node. The node must keep starting its workers from the
+// old executable.
 func TestWorkersOutliveUpgrade(t *testing.T) {
 	suite.OnlyLong(t)
 	if runtime.GOOS != "linux" {

@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
 )
 
-// defaultDataParent is the parent directory of the data directories of nodes that are started without --data.
+// defaultDataParent is where a node creates its data directory if --data is not given.
 const defaultDataParent = "ramaworkshop-data"
 
 // candidatePaths returns the absolute paths that a configured path could mean. A relative path could be relative to the
@@ -30,8 +30,8 @@ func candidatePaths(path, configFile string) []string {
 	return paths
 }
 
-// linkedCandidates returns additional locations that a relative path could mean if the configuration file is a symbolic
-// link. It resolves the path against the directory of each target in the chain of links.
+// linkedCandidates handles a configuration file that is a symbolic link. It resolves a relative path against the
+// directory of the link's target. For a chain of links, it returns one result per link.
 func linkedCandidates(path, configFile string) (paths []string) {
 	if path == "" || filepath.IsAbs(path) {
 		return nil
@@ -107,9 +107,9 @@ func inputPath(path, configFile string) (string, error) {
 
 // dataDir selects the data directory of the node with the given name.
 //
-// The configured path can be ambiguous. For example, a relative path could start at the working directory or at the
-// configuration file. If exactly one candidate contains a node's data, dataDir selects it. It accepts a new directory
-// only if the path is unambiguous or unset.
+// The configured path can be ambiguous. For example, it could be relative to the working directory or to the
+// configuration file. If exactly one candidate contains a node's data, dataDir selects that candidate. A new directory
+// is accepted only if the path is unambiguous or unset.
 //
 // dataDir returns a warning if it had to choose between interpretations of the configured path.
 func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
@@ -143,8 +143,8 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	}
 	linked := linkedCandidates(path, base)
 	found := withData(candidates)
-	// If no data was found and the configuration file is a symbolic link, also look next to the link's targets.
-	// Searching there in every case could find a second directory, and make the choice ambiguous.
+	// As a fallback, look next to the target of a symlinked configuration file. Do this only if nothing was found,
+	// because a second match would make the choice ambiguous.
 	if len(found) == 0 {
 		found = withData(slices.Concat(linked, linkedCandidates(v.raw, base)))
 	}
@@ -161,8 +161,8 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 			"absolute path, in single quotes if it has special characters", from, found[0]), nil
 	case doubt != nil:
 		return "", "", fmt.Errorf("%s: %w", from, doubt)
-	// The default data directory depends on the working directory. This is a warning and not an error, because the data
-	// setting is optional.
+	// The configuration file does not set the data directory, so the location depends on the working directory. Only
+	// warn, because the setting is optional.
 	case second != "" && v.raw == "":
 		return usual[0], fmt.Sprintf("%s does not set data, so a new, empty data directory is created in the working "+
 			"directory: %q; set data to an absolute path, or the node will not find it if it starts elsewhere", base,
@@ -178,9 +178,9 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	return usual[0], "", nil
 }
 
-// misnamedData returns a sibling of dir that holds node data under a garbled form of dir's name, such as "data #
-// comment" for "data". It returns "" if there is none. Earlier releases created such directories, because they treated
-// quotes and comments in the configuration file as part of the path.
+// misnamedData looks next to dir for node data under a garbled name, such as "data # comment" instead of "data". It
+// returns that directory, or "" if there is none. Earlier releases created such directories, because they read quotes
+// and comments in the configuration file as part of the path.
 func misnamedData(dir string) string {
 	entries, _ := os.ReadDir(filepath.Dir(dir)) // the parent need not exist
 	for _, e := range entries {

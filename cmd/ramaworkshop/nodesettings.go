@@ -65,7 +65,7 @@ func loadNodeSettings(cmd *cobra.Command, file string) (s nodeSettings, err erro
 	return s, err
 }
 
-// complete resolves the name, lists and paths of a node's configuration.
+// complete finishes a node's configuration: it splits list values, sets the default node name, and resolves paths.
 func (s nodeSettings) complete(c *node.Config) error {
 	c.Join, c.Roles = listItems(c.Join...), listItems(c.Roles...)
 	var err error
@@ -89,7 +89,7 @@ func (s nodeSettings) complete(c *node.Config) error {
 	return nil
 }
 
-// base returns the configuration file that a relative path in the given flag may be relative to. It returns "" if the
+// base returns the configuration file's path, for resolving a relative path in the given flag. It returns "" if the
 // flag was set on the command line or in the environment.
 func (s nodeSettings) base(flag string) string {
 	if v := s.values[flag]; v.inFile || v.raw == "" {

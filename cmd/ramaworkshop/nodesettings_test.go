@@ -15,8 +15,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
 )
 
-// configured resolves the flags of the serve command without starting a node. It returns a string with the node's name,
-// data directory, join addresses and log, or else the error text. The working directory is shown as ".".
+// configured writes a configuration file, and loads the settings of "serve" without starting a node. It returns the
+// error text, or a summary with the node's name, data directory, join addresses and log output. The working directory
+// is shown as ".".
 func configured(t *testing.T, file, text string, args ...string) string {
 	t.Helper()
 	here, err := os.Getwd()
@@ -101,8 +102,8 @@ func TestConfigFileSyntax(t *testing.T) {
 	}
 }
 
-// TestDataDirSelection checks that a node uses its existing data or refuses to start. It creates a new data directory
-// only if the configured path is unambiguous.
+// TestDataDirSelection checks how a node chooses its data directory. If data already exists, the node must either use
+// that data or refuse to start. A new directory is allowed only if the configured path is unambiguous.
 func TestDataDirSelection(t *testing.T) {
 	const warned = `> join=[] time=`
 	for name, c := range map[string]struct {

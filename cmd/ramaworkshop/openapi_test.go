@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-// jsonAt returns the object under a series of keys, or nil.
+// jsonAt returns the nested JSON object at the given key path, or nil if there is none.
 func jsonAt(v any, keys ...string) map[string]any {
 	m, _ := v.(map[string]any)
 	if len(keys) == 0 {
@@ -21,8 +21,8 @@ func jsonAt(v any, keys ...string) map[string]any {
 	return jsonAt(m[keys[0]], keys[1:]...)
 }
 
-// schemaMismatch describes how v differs from a schema of an OpenAPI document, or returns "". Unlike JSON Schema, it
-// also rejects fields that the schema does not list.
+// schemaMismatch validates v against a schema from the OpenAPI document. It returns a description of the mismatch, or
+// "" if v is valid. Unlike standard JSON Schema validation, it rejects unlisted fields.
 func schemaMismatch(doc, schema map[string]any, v any) string {
 	if ref, ok := schema["$ref"].(string); ok {
 		return schemaMismatch(doc, jsonAt(doc, "components", "schemas", path.Base(ref)), v)

@@ -27,8 +27,8 @@ type output struct {
 	f *os.File
 	// name is the path that the user gave. target is the same path with symbolic links resolved.
 	name, target string
-	// temporary is the path of the temporary file f, which will replace the target. It is empty if the output is
-	// written directly.
+	// temporary is the path of the temporary file that will replace the target. It is "" if the target is written
+	// directly.
 	temporary string
 }
 
@@ -74,8 +74,8 @@ func cannotWrite(name string, err error) error {
 // the process ID.
 var descriptorLink = regexp.MustCompile(`^/(?:dev|proc/(\d+)(?:/task/\d+)?)/fd/(\d+)$`)
 
-// followLinks follows symbolic links until it reaches a path that is not a link, or that refers to a file descriptor.
-// The result need not exist.
+// followLinks resolves the symbolic links in a path. It stops early at a file descriptor path, such as /dev/fd/1. The
+// resulting file need not exist.
 func followLinks(name string) (string, error) {
 	for range 40 {
 		// Use Split, because filepath.Dir would remove ".." elements before the symbolic links are resolved.
@@ -107,8 +107,8 @@ func (o *output) open(perm fs.FileMode) (err error) {
 		switch own := m[1] == "" || m[1] == strconv.Itoa(os.Getpid()); {
 		case !own:
 			o.f, err = os.OpenFile(o.target, os.O_WRONLY|os.O_APPEND, 0)
-		// Write to the descriptor that the shell has passed in. Reopening the file by name would give this process a
-		// separate file offset from the shell's.
+		// Use the descriptor that was inherited from the shell. A file reopened by name would not share the shell's
+		// file offset.
 		case fd != 1:
 			o.f, err = inheritedFile(fd, o.name)
 		}
@@ -153,8 +153,8 @@ func (o *output) compressByName() {
 
 func (o *output) isStdout() bool { return o.f == os.Stdout }
 
-// finish closes the output. If err is nil, it commits the result. Otherwise, it discards any temporary file. It returns
-// the first error.
+// finish closes the output. The err argument is the result of writing. If err is nil, any temporary file replaces the
+// target. Otherwise the temporary file is discarded. finish returns the first error.
 func (o *output) finish(err error) error {
 	if z, ok := o.Writer.(*gzip.Writer); ok && err == nil {
 		err = z.Close()
@@ -172,8 +172,8 @@ func (o *output) finish(err error) error {
 	if err != nil {
 		return err
 	}
-	// Try to rename the temporary file, and fall back to overwriting the target. Renaming is impossible if the target
-	// is a mount point, or if the user cannot modify its directory.
+	// Rename the temporary file to the target, or else copy it over the target. Renaming fails if the target is a mount
+	// point, or if the target's directory is not writable.
 	beside := filepath.Dir(o.temporary) == filepath.Dir(o.target)
 	if beside {
 		err = durable.Rename(o.temporary, o.target)

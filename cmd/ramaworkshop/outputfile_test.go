@@ -62,8 +62,8 @@ func shopNode(t *testing.T, dir string) string {
 	return env
 }
 
-// TestEveryOutput checks the commands that write output files. It uses its own symbolic links in place of /dev/stdout,
-// because a buggy command might replace the link that it writes to.
+// TestEveryOutput checks the commands that write output files. It writes to its own symbolic links instead of
+// /dev/stdout, so that a buggy command cannot replace the system's link.
 func TestEveryOutput(t *testing.T) {
 	t.Parallel()
 	descriptors := "/dev/fd"
@@ -159,8 +159,9 @@ func TestRunThatDoesNotStart(t *testing.T) {
 		if grep -e panic -e divide said; then exit 1; fi`)
 }
 
-// TestImportOfLargeRecords checks when the --max-values limit lets an import read a large record. To avoid the time
-// that decoding takes, each record ends in a syntax error. Getting that error proves that the whole record was read.
+// TestImportOfLargeRecords checks which imports are exempt from the default --max-values limit. The large record ends
+// in a syntax error, which saves the time for decoding it. If an import reports that error, it has read the whole
+// record.
 func TestImportOfLargeRecords(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// inheritedFile duplicates a descriptor that the process inherited from its parent. It rejects a descriptor with the
-// close-on-exec flag, because the process must have opened that descriptor itself.
+// inheritedFile duplicates a file descriptor that this process inherited from its parent. It rejects a descriptor with
+// the close-on-exec flag, because such a descriptor cannot have been inherited.
 func inheritedFile(fd int, name string) (*os.File, error) {
 	if flags, err := unix.FcntlInt(uintptr(fd), unix.F_GETFD, 0); err != nil || flags&unix.FD_CLOEXEC != 0 {
 		return nil, fmt.Errorf("descriptor %d is not open; redirect it, as in %[1]d>FILE", fd)

@@ -133,8 +133,7 @@ func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 	post("after")
 	await("in total", delivered, 3*len(authors))
 
-	// Posts are delivered to followers in chunks. Check bob's timeline, because he is in the second chunk, which shows
-	// that delivery continued past the first.
+	// Check that delivery continued past the first chunk of followers. The follower bob is in the second chunk.
 	var out string
 	if !eventually(func() bool {
 		out, _ = l.run("query", "Social", "timeline", `"bob"`, "0", "100", "--json", "--dir", l.dir)
@@ -144,8 +143,8 @@ func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 	}
 }
 
-// TestLessonYourRepository checks that the code and the commands of the lesson "Your own repository" work in the order
-// in which the lesson gives them.
+// TestLessonYourRepository follows the lesson "Your own repository" step by step, and checks that its code and commands
+// work.
 func TestLessonYourRepository(t *testing.T) {
 	suite.OnlyLong(t)
 	shareGoCaches(t)
@@ -235,7 +234,6 @@ func TestLessonYourRepository(t *testing.T) {
 	}
 	run(`ramaworkshop append Guestbook '*visits' --file saved.jsonl`)
 	l.seesSoon("4", "select", "Guestbook", "$$visits", `Key("alice")`)
-	// Check that only the robot's visit after the update was counted. Before the update, the module ignored that
-	// visitor.
+	// Expect only one visit for "robot", because the module ignored that visitor until the update.
 	l.seesSoon("1", "select", "Guestbook", "$$visits", `Key("robot")`)
 }

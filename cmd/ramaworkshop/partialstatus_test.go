@@ -73,8 +73,8 @@ var Endless = Module("Endless", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// TestEndlessIsNamed checks that the overview page names the source code that is blocking a task thread indefinitely.
-// This must appear on the initial page load, before any automatic refresh.
+// TestEndlessIsNamed blocks a task thread indefinitely. The overview page must name the code that is responsible, even
+// on the initial page load.
 func TestEndlessIsNamed(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)

@@ -15,7 +15,8 @@ import (
 
 // pathUse describes what a command does with a path argument.
 type pathUse struct {
-	// format names the format that the command writes to the path. It is "" if the path's extension does not matter.
+	// format describes what the command writes to the path, such as "JSON Lines". If format is "", the path's extension
+	// is not checked.
 	format string
 	// extensions lists the file extensions that suit this format. The user is warned about an extension that implies a
 	// different format (see otherFormats).
@@ -37,8 +38,8 @@ var (
 		"profile output": {format: "a pprof profile", extensions: []string{".gz"}, optional: true},
 		"backup to":      {format: "a directory of backups", isBackup: true}, "restore from": {isBackup: true},
 	}
-	// pathOperands lists the placeholders in a command's Use line that stand for a path. The keys have the same form as
-	// those of pathFlags.
+	// pathOperands lists the positional arguments that take a path. A key is the argument's placeholder in the
+	// command's Use line, optionally preceded by the command's name.
 	pathOperands = map[string]pathUse{
 		"FILE": {}, "FILE.go": {}, "DIR": {}, "FOLDER": {}, "SOURCE": {}, "COURSE": {}, "COURSE/CHAPTER/EXERCISE": {},
 		"progress export FILE": {format: "JSON", extensions: []string{".json", ".jsonl", ".txt"}},
@@ -49,7 +50,7 @@ var (
 		.gz .gzip .tgz .tar .zip .7z .rar .zst .zstd .xz .bz2 .lz4 .br .sz .snappy .gpg .age`)
 )
 
-// resolvePaths replaces each path among the flags and arguments of a command with the result of pathUse.resolve.
+// resolvePaths applies pathUse.resolve to every flag and argument that takes a path, and updates the values in place.
 func resolvePaths(cmd *cobra.Command, args []string) (err error) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		use, ok := flagRule(pathFlags, cmd, f.Name)
@@ -88,9 +89,8 @@ func (u pathUse) resolve(path string, warnings io.Writer) (string, error) {
 		return "", fmt.Errorf("a backup is a directory, so it cannot be streamed: specify a directory, or %s for one of "+
 			"that name", localName(path))
 	}
-	// Reject a path that looks remote, such as host:file, because the user would wrongly believe that the data is on
-	// another machine. The exception is an existing local input file with such a name, which an earlier release may
-	// have written.
+	// Reject a path that looks remote, such as host:file. Otherwise the user might believe that the data is on another
+	// machine. Allow such a name only for an existing input file, which an earlier release may have written.
 	if err := checkLocal(path); err != nil && (u.format != "" || u.isBackup || !exists(path)) {
 		return "", err
 	}
@@ -115,7 +115,8 @@ func (u pathUse) resolve(path string, warnings io.Writer) (string, error) {
 	return path, nil
 }
 
-// misleadingExtension returns the extension of path if it implies a format other than u.format, and otherwise "".
+// misleadingExtension returns the path's extension if that extension does not suit u.format, such as ".csv" for JSON.
+// Otherwise it returns "".
 func (u pathUse) misleadingExtension(path string) string {
 	for name := strings.ToLower(filepath.Base(path)); u.format != ""; name = strings.TrimSuffix(name, ".gz") {
 		extension := filepath.Ext(name)

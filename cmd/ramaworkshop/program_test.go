@@ -13,8 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestOwnProgram checks that the README's example runs as a standalone program when it is set up as
-// docs/modules/program.md describes.
+// TestOwnProgram follows docs/modules/program.md to run the README's example as a standalone program.
 func TestOwnProgram(t *testing.T) {
 	// Skip this test in the default suite. CI still runs it (see .ci/run).
 	suite.OnlyLong(t)

@@ -111,8 +111,8 @@ type progressReport struct {
 	Passed    int              `json:"passed"`
 	Exercises int              `json:"exercises"`
 	Chapters  []learnedChapter `json:"chapters"`
-	// The Next field is the lesson to read next. The Again field lists the lessons to review, which are those whose
-	// exercises the learner found hardest.
+	// The Next field is the lesson to read next. The Again field lists lessons to review, because the learner found
+	// their exercises hard.
 	Next  string   `json:"next,omitempty"`
 	Again []string `json:"again"`
 

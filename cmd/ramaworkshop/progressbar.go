@@ -12,12 +12,11 @@ import (
 // meter is the progress bar of an import or an export.
 type meter struct {
 	records atomic.Int64
-	// These fields hold the completed and the total amount of work, in any unit. If the total is 0, only the record
-	// count is shown, without a bar.
+	// done and total measure the progress, in any unit. If total is 0, the meter shows only the record count.
 	done, total atomic.Int64
 }
 
-// show redraws the meter on standard error, if that is a terminal. The function that it returns erases the meter.
+// show starts displaying the meter if standard error is a terminal. Call hide() to stop and erase the meter.
 func (m *meter) show(noun string) (hide func()) {
 	line := newProgressLine(os.Stderr)
 	if line.screen == nil {
@@ -54,7 +53,7 @@ func (m *meter) line(noun string, elapsed time.Duration) string {
 	return line
 }
 
-// meteredReader adds the bytes that it reads to a meter.
+// meteredReader is an io.Reader that advances a progress meter by the number of bytes read.
 type meteredReader struct {
 	r io.Reader
 	m *meter

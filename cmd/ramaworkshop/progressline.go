@@ -46,7 +46,7 @@ func (p *progressLine) clear() {
 	}
 }
 
-// The before method wraps w in a writer that erases the progress line before each write.
+// before(w) wraps w so that the progress line is erased ahead of each write.
 func (p *progressLine) before(w io.Writer) io.Writer { return belowProgress{w, p} }
 
 type belowProgress struct {

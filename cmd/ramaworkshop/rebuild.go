@@ -38,8 +38,8 @@ func newRebuild() *cobra.Command {
 					planned = true
 				}
 			}
-			// Ask for confirmation only if a rebuild is possible. Otherwise, just send the request, so that the
-			// conductors reject it and give the reason.
+			// Ask for confirmation only if a rebuild is possible. If it is not, c.Rebuild below fails and gives the
+			// reason.
 			if planned {
 				fmt.Fprintln(w, "Acknowledged records that only the other replicas have will be lost, and their directories will "+
 					"be deleted.\nIf the other nodes are unreachable but still running, stop them before you continue.")

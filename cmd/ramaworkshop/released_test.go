@@ -22,8 +22,8 @@ func commandLine() []string {
 	var walk func(c *cobra.Command)
 	walk = func(c *cobra.Command) {
 		add(append([]any{c.CommandPath()}, fields(c.Use)[1:]...)...)
-		// Record a command that takes "ID..." also as taking "ID", because it remains compatible with a release that
-		// accepted only one ID.
+		// If a command takes "ID...", also list it with a single "ID". An earlier release may have had that form, which
+		// still works.
 		if one, many := strings.CutSuffix(c.Use, "..."); many {
 			add(append([]any{c.CommandPath()}, fields(one)[1:]...)...)
 		}

@@ -45,8 +45,8 @@ func checkReleasedCluster(t *testing.T, variant string) {
 	c.checkTokens()
 }
 
-// checkLedger checks that the stored module Ledger is intact and usable. The module starts with payments 1 to 60. Its
-// microbatch topology is paused, and has processed the first 40.
+// checkLedger checks that the module Ledger is intact and usable. The archived data has 60 payments. The module's
+// microbatch topology was paused after the first 40.
 func (c *releasedCluster) checkLedger() {
 	c.eventually("every worker serves", func() bool { return c.total() != "" })
 	c.checkSent(60)
@@ -131,8 +131,8 @@ func (c *releasedCluster) start(count int, more ...string) {
 	}
 }
 
-// occupy listens on a node's previous address, to keep the node from reusing that port when it restarts. A failure to
-// listen is ignored, because the port is then unavailable to the node as well.
+// occupy listens on a node's old address, which forces the node to use a different port. An error is harmless, because
+// the node then cannot use that port either.
 func occupy(t *testing.T, address string) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {

@@ -13,7 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// The archives of these tests were written by internal/released/testdata/third/write/cluster.sh.
+// ledgerSource is the source file of the module in these tests' archives. The script
+// internal/released/testdata/third/write/cluster.sh wrote the archives.
 
 const ledgerSource = releasedData + "second/ledger/ledger.go"
 
@@ -81,9 +82,8 @@ func TestReleasedBackupAndExport(t *testing.T) {
 	c.checkDepot(60)
 }
 
-// TestReleasedCompiledModule checks that this version can open an earlier release's data for a compiled module. The
-// test archive omits the module's executable because of its size, so the test supplies a new one by updating the
-// module.
+// TestReleasedCompiledModule checks that this version can open a compiled module's data from an earlier release. The
+// module's executable is too large for the test archive, so the test updates the module to make it run.
 func TestReleasedCompiledModule(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()

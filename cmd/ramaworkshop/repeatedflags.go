@@ -54,7 +54,7 @@ func (r *repeatable) Set(text string) error {
 	return r.Value.Set(text)
 }
 
-// trackRepeats applies listFlags and singleFlags to a command and its subcommands.
+// trackRepeats wraps each flag from listFlags and singleFlags in a repeatable. It covers cmd and all its subcommands.
 func trackRepeats(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		_, isSlice := f.Value.(pflag.SliceValue)

@@ -78,7 +78,8 @@ func newRepl(f *flags) *cobra.Command {
 	return cmd
 }
 
-// filesOf reads a file, and the files in its directory that belong to the same program.
+// filesOf reads a program's source file. For a main.go in a workshop folder, it also reads the program's other files
+// from the same directory.
 func filesOf(file string) ([]exercises.File, error) {
 	text, err := textfile.ReadFile(file)
 	if err != nil {
@@ -92,7 +93,7 @@ func filesOf(file string) ([]exercises.File, error) {
 	return out, nil
 }
 
-// packageAt reads a package directory or a single file in the same way as deploy.
+// packageAt reads a Go package or a single Go file, using the same rules as the deploy command.
 func packageAt(path string) (out []exercises.File, err error) {
 	s, err := bundle.Read(path)
 	if err != nil {

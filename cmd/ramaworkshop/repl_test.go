@@ -9,7 +9,8 @@ import (
 	"testing"
 )
 
-// TestPromptKeys checks that ctrl+c interrupts only the running input at the prompt. Ctrl+d or a signal exits.
+// TestPromptKeys checks that Ctrl+C interrupts the running code without exiting the REPL. Ctrl+D and SIGTERM must exit
+// the REPL.
 func TestPromptKeys(t *testing.T) {
 	t.Parallel()
 	w := openWindow(t, "ramaworkshop", "repl").sees("Ctrl+D to exit")

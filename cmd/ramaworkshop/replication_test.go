@@ -21,7 +21,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// replicatedTally is a cluster of node processes that runs the module Tally under load. Every append must succeed.
+// replicatedTally is a test cluster that runs the module Tally under load. Each node is a separate process. Every
+// append must succeed.
 type replicatedTally struct {
 	*testing.T
 	data, source string
@@ -143,7 +144,7 @@ func (c *replicatedTally) ask(what string, holds func(n *api.Client) bool) {
 	suite.Eventually(c, what, func() bool { return holds(n) })
 }
 
-// await waits until the module's instance satisfies a condition, and returns it.
+// await waits until the current instance of Tally satisfies a condition, and returns that instance.
 func (c *replicatedTally) await(what string, holds func(i *meta.Instance) bool) (i *meta.Instance) {
 	c.Helper()
 	c.ask(what, func(n *api.Client) bool {
@@ -262,7 +263,7 @@ func TestReplicatedOperations(t *testing.T) {
 	c.run("2 workers with 3 replicas each.", "scale", "--module", "Tally", "--replication-factor", "3")
 	c.progress()
 
-	// Check that an update needs only a quorum. The missing replicas catch up later, running the updated module.
+	// Check that an update succeeds while one node is down. That node's replicas must catch up when it returns.
 	c.signal("c", syscall.SIGKILL)
 	c.await("the node is lost", func(i *meta.Instance) bool { return i.Voters(0, meta.Lost) == 1 && i.Serves() })
 	c.run("with 3 replicas each", update...)
@@ -285,8 +286,8 @@ func TestReplicatedMajorityLost(t *testing.T) {
 		t.Fatalf("rebuilding a healthy module: %v: %s", err, out)
 	}
 	c.signal("b", syscall.SIGTERM)
-	// Bring node "a" up to date by appending records. With node "b" stopped, the quorum must include "a", so an append
-	// succeeds only once "a" has the whole log.
+	// Append records to bring node "a" up to date. Node "b" is stopped, so every quorum includes "a". A successful
+	// append therefore proves that "a" has the whole log.
 	for n := range 20 {
 		_, err := c.client.Depot("Tally", "*words").Append(t.Context(), fmt.Sprint("last ", n))
 		c.must(err)
@@ -312,8 +313,8 @@ func TestReplicatedMajorityLost(t *testing.T) {
 	}
 }
 
-// TestReplicatedFromReleasedCluster checks that a module stored by an earlier release can be given replicas, and then
-// survives the loss of a node.
+// TestReplicatedFromReleasedCluster adds replicas to a module that an earlier release has stored. The module must then
+// survive the loss of a node.
 func TestReplicatedFromReleasedCluster(t *testing.T) {
 	suite.OnlyLong(t)
 	c := startReleasedCluster(t, "killed")

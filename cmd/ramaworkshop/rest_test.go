@@ -58,7 +58,7 @@ var Notes = Module("Notes", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// TestREST checks that programs in any language reach a module through HTTP.
+// TestREST checks appends, selects and queries through the REST API, including their error responses.
 func TestREST(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
@@ -72,7 +72,9 @@ func TestREST(t *testing.T) {
 	for _, q := range []struct {
 		path, body string
 		status     int
-		want       string // the start of the body or its error message; text after an ellipsis may occur anywhere
+		// want is a prefix of the response body or error message. In the form "A...B", A is the prefix, and B may occur
+		// anywhere.
+		want string
 	}{
 		{"depot/*notes/append", `{"data": {"who": "al", "what": "xs", "value": [1, 2, 3]}}`, 200, `{"keep":[1,2,3]}`},
 		{"depot/*notes/append", `{"data": {"who": "al", "what": "<b>", "value": 1.0}}`, 200, `{"keep":1.0}`},
@@ -150,7 +152,8 @@ func TestREST(t *testing.T) {
 	}
 }
 
-// posts sends a POST request, optionally from another origin, and returns the response.
+// posts sends a POST request, and returns the response's status and body. It sets the Origin header unless origin is
+// "".
 func (l *learner) posts(url, body, origin string) (status int, answer string) {
 	l.Helper()
 	r, err := http.NewRequestWithContext(l.Context(), http.MethodPost, url, strings.NewReader(body))

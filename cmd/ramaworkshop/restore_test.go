@@ -74,7 +74,7 @@ func (c *replicatedTally) module(name string) (m *meta.Module) {
 	return m
 }
 
-// tallied waits until Tally has processed all its records, and returns their number.
+// tallied waits until the module Tally has processed every stored record, and returns the number of records.
 func (c *replicatedTally) tallied() (stored int64) {
 	c.Helper()
 	cluster, err := rama.OpenCluster(c.Context(), c.anyNode().address)
@@ -247,8 +247,8 @@ func TestRestoreMirrors(t *testing.T) {
 			launch(fmt.Sprintf(readerSource, kind, binds))
 			tooOld := c.backUp("Words", dir)
 			hello("1")
-			// Repeat the backup until it shows that the module Reader has read the record. A stream topology stores its
-			// read offset later than its PState writes, so the first backup may miss it.
+			// Repeat the backup until it includes the new read offset of the module Reader. The first backup may be too
+			// early, because a stream topology saves its offset after its PState writes.
 			suite.Eventually(t, "the backup has the progress of Reader", func() bool {
 				c.backUp("Reader", dir)
 				b, err := backup.At(dir, "Reader").Manifest("")

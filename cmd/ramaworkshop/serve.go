@@ -82,8 +82,8 @@ func newServe() *cobra.Command {
 }
 
 func serve(cmd *cobra.Command, c node.Config) error {
-	// Catch SIGPIPE, so that the node survives if the reader of its output goes away, as when a log collector restarts.
-	// Do not use signal.Ignore, because the worker processes would inherit that setting.
+	// Catch SIGPIPE, so that the node survives a closed output pipe, as when a log collector restarts. Do not use
+	// signal.Ignore, because the worker processes would inherit that setting.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 	n, err := node.Open(c)
 	if err != nil {

@@ -18,10 +18,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 )
 
-// served is a node in a process of its own, on free ports of 127.0.0.1.
+// served is a running "ramaworkshop serve" process. It listens on free ports of 127.0.0.1.
 type served struct {
 	cmd            *exec.Cmd
-	file           string // the node's output
+	file           string // the file that receives the node's output
 	address, joins string
 }
 

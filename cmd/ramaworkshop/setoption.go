@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
-// setting is an option that was set.
+// setting is the result of the set-option command.
 type setting struct {
 	Module string  `json:"module"`
 	Object string  `json:"object,omitempty"`

@@ -65,8 +65,8 @@ is not affected.`,
 // shareGrace is how long a finished command waits for the learner's progress to be written to the shared directory.
 const shareGrace = 2 * time.Second
 
-// flushSharing wraps c and its subcommands so that they wait for the background export of the learner's progress before
-// they return. Cobra's PostRun hooks cannot do this, because they are skipped after an error, such as a failed check.
+// flushSharing makes c and its subcommands wait for the background export of the learner's progress. It wraps RunE,
+// because cobra skips PostRun hooks after an error, such as a failed check.
 func (f *flags) flushSharing(c *cobra.Command) {
 	for _, sub := range c.Commands() {
 		f.flushSharing(sub)

@@ -35,8 +35,7 @@ func (i interrupted) say(what error) int {
 	return i.status()
 }
 
-// signals handles the termination signals. They cancel the program's context, so that commands can
-// clean up.
+// signals catches the termination signals. A signal cancels the program's context, so that the command can clean up.
 type signals struct {
 	all  []os.Signal
 	got  chan os.Signal
@@ -48,7 +47,7 @@ type signalsKey struct{}
 // shutdownTimeout is how long a command may take to exit after a signal.
 const shutdownTimeout = 20 * time.Second
 
-// catchSignals returns the root context of all commands, which a signal cancels.
+// catchSignals returns the root context for all commands. A termination signal cancels the context.
 func catchSignals() context.Context {
 	s := &signals{got: make(chan os.Signal, 8)}
 	for _, sig := range []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT} {
@@ -79,16 +78,16 @@ func (s *signals) listen() {
 	}
 }
 
-// lend hands the terminal over to another program, such as an editor, which the callback starts. This process ignores
-// keyboard signals such as ctrl+c until the returned function is called.
+// lend hands the terminal over to another program, such as an editor. It calls start() to launch that program. This
+// process then ignores keyboard signals, such as Ctrl+C, until back() is called.
 func (s *signals) lend(start func() error) (back func(), err error) {
 	s.lent.Store(true)
 	if err := start(); err != nil {
 		s.lent.Store(false)
 		return nil, err
 	}
-	// Have the kernel discard keyboard signals, so that a ctrl+c meant for the child is not handled here after the
-	// child exits. This must follow the child's start, or the child would inherit the setting.
+	// Make the kernel discard keyboard signals. Otherwise this process might handle the child's Ctrl+C late, after the
+	// child has exited. Do this after start(), so that the child does not inherit the setting.
 	signal.Ignore(os.Interrupt, syscall.SIGQUIT)
 	return func() {
 		s.listen()
@@ -105,8 +104,8 @@ func lender(ctx context.Context) func(start func() error) (back func(), err erro
 	return nil
 }
 
-// The left function returns the final error of a command that runs until it is interrupted. Ctrl+c (SIGINT) is the
-// normal way to leave such a command, and gives nil. Any other signal gives an error.
+// left() returns an error if ctx was canceled by a signal other than SIGINT. It is for commands that run until the user
+// presses Ctrl+C, where SIGINT is a normal exit.
 func left(ctx context.Context) error {
 	if by, ok := context.Cause(ctx).(interrupted); ok && by.by != syscall.SIGINT {
 		return by
@@ -114,8 +113,8 @@ func left(ctx context.Context) error {
 	return nil
 }
 
-// interrupts redirects ctrl+c to a channel, so that it does not stop the program. The channel is
-// nil unless the input is interactive.
+// interrupts redirects Ctrl+C to the returned channel until back() is called. The boolean argument says whether the
+// input is interactive. If it is false, nothing is redirected and the channel is nil.
 func interrupts(ctx context.Context, asked bool) (keys chan os.Signal, back func(), err error) {
 	lend := lender(ctx)
 	if !asked || lend == nil {

@@ -17,7 +17,7 @@ func NewToken() (text, hash string) {
 	return text, meta.Hash([]byte(text))
 }
 
-// prefix makes tokens recognizable to people and to secret scanners.
+// prefix starts every token, so that people and secret scanners can recognize tokens.
 const prefix = "rama_"
 
 // DisplayName returns a name for a token that is safe to print. The argument is the token's ID, name or secret text.
@@ -103,8 +103,8 @@ func (d *Authorizer) tokenOf(r *http.Request) string {
 	return ""
 }
 
-// Require returns a handler that passes a request to the next handler only if the request's token has the given role.
-// It rejects other requests by calling the fail function, which works like http.Error.
+// Require wraps the next handler so that requests need a token with the given role. To reject a request, it calls
+// fail(), which works like http.Error.
 func (d *Authorizer) Require(
 	role meta.Role, next http.Handler, fail func(http.ResponseWriter, string, int),
 ) http.Handler {

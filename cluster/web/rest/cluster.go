@@ -139,8 +139,8 @@ type Worker struct {
 	Node   string           `json:"node"`
 	State  meta.WorkerState `json:"state"`
 	Reason string           `json:"reason,omitempty"`
-	// Replicas describes the worker's replicas, or is nil if the worker is not replicated. If it is set, the Node field
-	// names the node of the most recent leader replica.
+	// Replicas describes the worker's replicas, or is nil if the worker is not replicated. For a replicated worker, the
+	// Node field is the location of the most recent leader.
 	Replicas *status.Group `json:"replica_group,omitempty"`
 	telemetry.Worker
 }
@@ -227,7 +227,8 @@ func sourceDepots(p *task.Program, topology int) []string {
 	return status.Reads(p, sources)
 }
 
-// number parses a non-negative integer query parameter, or returns the default if it is absent.
+// number parses the named query parameter as a non-negative integer. The last argument is the default for a missing
+// parameter.
 func (a *apiRequest) number(name string, otherwise int) (int, error) {
 	text := a.r.FormValue(name)
 	if text == "" {
@@ -244,7 +245,7 @@ func (a *apiRequest) nodes() (any, error) { return status.ListNodes(a.ctx, a.c.N
 
 // Conductors is the status of the conductors.
 type Conductors struct {
-	// Leader is "" if there is no leader, in which case the metadata cannot change.
+	// Leader identifies the leading conductor, or is "" if there is none. Without a leader, the metadata cannot change.
 	Leader  string `json:"leader"`
 	Cluster string `json:"cluster"` // the cluster's ID
 	// Version is the version of the cluster state.

@@ -17,7 +17,7 @@ type Depot struct {
 	status.Object
 	Tick       bool        `json:"tick"` // true for a tick depot, which stores no records
 	Partitions []Partition `json:"partitions"`
-	// Lags has the lag per partition for each topology of the module that reads the depot.
+	// Lags shows how far each of the module's topologies is behind in reading this depot, per partition.
 	Lags []status.Lag `json:"partition_lag"`
 }
 
@@ -26,7 +26,7 @@ type Partition struct {
 	Partition int   `json:"partition"`
 	Start     int64 `json:"start"`
 	End       int64 `json:"end"`
-	// Silent is the error if the partition's worker did not respond.
+	// Silent holds an error message if the partition's worker did not respond.
 	Silent string `json:"silent,omitempty"`
 }
 
@@ -89,7 +89,7 @@ type Element struct {
 	Cut   bool `json:"cut"`
 }
 
-// The limits of a partition preview: the number of elements, and the printed size of each in bytes.
+// These constants limit the preview of a PState partition. maxElementBytes applies to an element's printed form.
 const (
 	maxElements     = 100
 	maxElementBytes = 1_000

@@ -18,8 +18,8 @@ type operation struct {
 	query []string
 	// body is the schema of the request body. A route without a body uses GET.
 	body object
-	// results holds one sample value for each possible type of a successful response. If it is empty, the route
-	// responds with plain text.
+	// results holds one sample value for each possible type of a successful response. It is empty for a plain-text
+	// route.
 	results []any
 	appends bool
 }
@@ -39,7 +39,7 @@ func listOf(what string) object {
 
 var pathBody = listOf(`A path: keys, and navigators such as ["mapVals"].`)
 
-// operations lists the routes that the handlers from New and Cluster serve, and the node's plain-text routes.
+// operations lists every route in the OpenAPI document: those under /rest and /api, and the node's plain-text routes.
 var operations = []operation{
 	{id: "append", path: "/rest/{module}/depot/{name}/append", appends: true,
 		summary: "Append a record, and return the topologies' return values",

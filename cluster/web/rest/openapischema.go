@@ -23,7 +23,7 @@ var (
 	notInName   = regexp.MustCompile(`[^\w.]+`)
 )
 
-// of returns the schema of a type.
+// of(t) returns the JSON Schema of the type t.
 func (all schemas) of(t reflect.Type) object {
 	switch {
 	case t.Kind() == reflect.Pointer:

@@ -10,8 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// readPath parses a path written in JSON as a list of keys and navigators. A navigator is written as [NAME, ARG...],
-// where NAME is its Java, Clojure or Go name. A leading ["pkey", KEY] selects the partition.
+// readPath parses a path that is written as a JSON list of keys and navigators. A navigator has the form [NAME,
+// ARG...], with a Java, Clojure or Go name. If the list starts with ["pkey", KEY], readPath also returns KEY, which
+// selects the partition.
 func readPath(b []byte) (*path.Compiled, *any, error) {
 	v, err := value.FromJSON(b)
 	if err != nil {
@@ -98,7 +99,8 @@ func step(v any) ([]path.Nav, error) {
 
 func single(n path.Nav, err error) ([]path.Nav, error) { return []path.Nav{n}, err }
 
-// parseSubpath parses a navigator's path argument: a list of steps, or a single step that is not a list.
+// parseSubpath parses a path that is the argument of a navigator. A list is read as a sequence of steps, and any other
+// value as a single step.
 func parseSubpath(v any) ([]path.Nav, error) {
 	if l, ok := v.(*value.List); ok {
 		return navs(value.ElemsOf(l))
@@ -177,8 +179,8 @@ func isFunction(v any) bool {
 	return ok && strings.HasPrefix(s, transfer.FunctionTag)
 }
 
-// parseFunction parses a navigator's function, and the extra arguments that the function receives after the visited
-// value.
+// parseFunction parses the arguments of a navigator that takes a function, and stores them in n. The function comes
+// first. Any further arguments will be passed to that function, after the visited value.
 func parseFunction(n *path.Nav, called string, given []any) (err error) {
 	if n.Name == "SRangeDynamic" {
 		if len(given) != 2 {
@@ -205,8 +207,8 @@ func parseFunction(n *path.Nav, called string, given []any) (err error) {
 	return err
 }
 
-// functionOf looks up a navigator's function and checks that it accepts the given number of arguments; -1 skips the
-// check.
+// functionOf returns the function that v names. It checks the function's arity against the takes argument, unless that
+// is -1.
 func functionOf(called string, v any, takes int) (*path.Func, error) {
 	if !isFunction(v) {
 		return nil, fmt.Errorf(`%s takes a function, such as "#__fcount", but got %s`, called, value.Brief(v))
@@ -227,8 +229,8 @@ func functionOf(called string, v any, takes int) (*path.Func, error) {
 	return dataflow.PathFunc(dataflow.Builtin{Op: o})
 }
 
-// rangeOptions parses the argument that follows the bounds of a sorted range: a maximum count, or an object of
-// options.
+// rangeOptions parses the optional last argument of a sorted-range navigator. The argument is either a maximum count or
+// an object of options.
 func rangeOptions(name, called string, v any) (o path.RangeOptions, err error) {
 	m, ok := v.(*value.Map)
 	if !ok {

@@ -24,7 +24,7 @@ func (d *dictionary) add(name, ours string) {
 	d.goNames[normalizeName(name)], d.written[normalizeName(name)] = ours, name
 }
 
-// suggestion returns a "did you mean" suffix for an error message, or "" if no name is similar.
+// suggestion returns a "did you mean" suffix for an error message, or "" if no known name is similar.
 func (d *dictionary) suggestion(name string) string {
 	if meant := near.Name(normalizeName(name), slices.Sorted(maps.Keys(d.goNames))); meant != "" {
 		return fmt.Sprintf("; did you mean %q?", d.written[meant])
@@ -34,7 +34,7 @@ func (d *dictionary) suggestion(name string) string {
 
 var noWord = regexp.MustCompile(`[^a-z0-9<>=+*/!?]+`)
 
-// normalizeName normalizes a name by removing language-specific capitalization and word separators.
+// normalizeName converts a name to lowercase and removes word separators, so that MAP-VALS matches mapVals.
 func normalizeName(name string) string {
 	word := strings.ReplaceAll(strings.ToLower(name), "->", "to") // for example, NIL->LIST must match NilToList
 	if word = noWord.ReplaceAllString(word, ""); word != "" {
@@ -50,8 +50,8 @@ var (
 	navName  = regexp.MustCompile(`[A-Za-z][\w<>=?-]*`)
 )
 
-// loadDictionary builds a dictionary that translates Clojure and Java names to the given Go names. It reads one section
-// of the tables in the DSL reference. The callback extracts a name from a Markdown code span.
+// loadDictionary builds a dictionary from the name tables in one section of the DSL reference. The name callback
+// extracts a name from a Markdown code span. The last argument lists the Go names to include.
 func loadDictionary(section string, name func(code string) string, ours []string) *dictionary {
 	d := &dictionary{map[string]string{}, map[string]string{}}
 	for _, t := range lessons.NameTables() {

@@ -28,10 +28,11 @@
 //	GET /api/operations?module=MODULE            a list of meta.Operation, newest first; the filter is optional
 //	GET /api/series?module=MODULE&window=hour    a monitoring.Series for an hour, day, week, month or year
 //
-// By default, a series has the module's monitoring.Load points. Add &worker=0 for one worker, or use node=NODE
-// instead of the module for a node. &topology=NAME selects monitoring.Work, &depot=*NAME selects monitoring.Records,
-// and &tasks selects monitoring.Shares. Worker counters start at zero with each process, and their durations are in
-// nanoseconds.
+// By default, /api/series returns the module's monitoring.Load points. Add &worker=0 to select one worker. Replace
+// module=MODULE with node=NODE to select a node. For other kinds of points, add &topology=NAME (monitoring.Work),
+// &depot=*NAME (monitoring.Records) or &tasks (monitoring.Shares).
+//
+// A worker's counters start at zero whenever its process starts. Durations in these counters are in nanoseconds.
 //
 // GET /openapi.json describes all of these routes. When you add a route, also add it to the operations table in
 // openapi.go.
@@ -51,7 +52,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// New returns the handler for the routes under /rest. It calls open for each request to get the cluster client.
+// New returns the handler for the routes under /rest. For each request, the handler calls open() to get a cluster
+// client.
 func New(open func(ctx context.Context) (*client.Opened, error)) http.Handler {
 	all := routeMux{mux: http.NewServeMux(), method: http.MethodPost}
 	handle := func(pattern string, answer func(r *request) (any, error), failed func(error) any) {
@@ -214,7 +216,7 @@ func invoke(r *request) (any, error) {
 	return value.JSON(v), err
 }
 
-// wrongArgCount reports whether the query topology expects a different number of arguments.
+// wrongArgCount reports whether args has the wrong length for the requested query topology.
 func (r *request) wrongArgCount(args []any) bool {
 	p, err := r.c.Program(r.module)
 	if err != nil {

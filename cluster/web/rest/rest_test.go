@@ -18,8 +18,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestFailedAppend checks that the response to a failed append states whether the record was stored, in a field and in
-// the message.
+// TestFailedAppend checks the response to a failed append. Both the "stored" field and the message must state whether
+// the record was stored.
 func TestFailedAppend(t *testing.T) {
 	for _, c := range []struct {
 		err  error

@@ -18,7 +18,7 @@ var placeholders = strings.NewReplacer("{module}", "MODULE",
 	"pstate/{name}", "pstate/$$PSTATE", "pstates/{name}", "pstates/$$PSTATE", "query/{name}", "query/QUERY",
 	"topologies/{name}", "topologies/TOPOLOGY")
 
-// routeMux is a mux that records its routes, which all use the same method.
+// routeMux is an HTTP mux that keeps a list of its routes. All of the routes use the same HTTP method.
 type routeMux struct {
 	mux    *http.ServeMux
 	method string
@@ -30,8 +30,8 @@ func (k *routeMux) handle(path string, h http.HandlerFunc) {
 	k.mux.HandleFunc(k.method+" "+path, h)
 }
 
-// withFallback registers two handlers: one for the OpenAPI document, and one for unknown routes under the given prefix.
-// The second handler responds with the list of valid routes.
+// withFallback adds a fallback handler for a URL prefix. The fallback responds to an unknown route with the list of
+// valid routes. withFallback also adds the route /openapi.json.
 func (k *routeMux) withFallback(below string) http.Handler {
 	k.mux.HandleFunc("GET /openapi.json", serveOpenAPI)
 	k.mux.HandleFunc(below, func(w http.ResponseWriter, r *http.Request) {

@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// TestValues checks that values that JSON can represent survive a round trip.
+// TestValues decodes values from JSON and encodes them again. Each case is an input and the expected output or error.
 func TestValues(t *testing.T) {
 	for _, c := range [][2]string{
 		{`1`, `1`}, {`1.0`, `1.0`}, {`1e3`, `1000.0`}, {`-0.0`, `-0.0`}, {`1e30`, `1e+30`}, {`0.5`, `0.5`}, {`null`, `null`},

@@ -14,7 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/monitoring"
 )
 
-// charts is the template data for a page's charts, which show the monitoring module's time series over one time window.
+// charts is the template data for a page's charts. All of the charts cover the same time window. Their data comes from
+// the monitoring module.
 type charts struct {
 	plots
 	Window  monitoring.Window
@@ -50,7 +51,7 @@ type change struct {
 // mostMarks is the largest number of operations that a chart marks.
 const mostMarks = 20
 
-// marks returns the latest operations on a module within a time span.
+// marks returns chart markers for a module's latest operations within the time span s.
 func (a *pageRequest) marks(module string, s span) []change {
 	var out []change
 	for _, o := range a.latest(a.seen.State.Log, len(a.seen.State.Log)) {
@@ -75,7 +76,7 @@ func (a *pageRequest) newCharts() charts {
 	if m := a.seen.State.Modules[monitoring.Module]; m == nil {
 		out.Missing = true
 	} else if status.RowOf(m).State == status.Down {
-		// Mark the monitoring module as unavailable, so that the page does not wait for its workers.
+		// Setting Wrong makes the page skip its chart queries, which would wait for workers that are down.
 		out.Wrong = "it has no running workers"
 	}
 	return out
@@ -121,8 +122,8 @@ func draw[P any](
 	if len(c.Plots) == 0 {
 		c.Axis, c.Marks, c.Coarse = shown.axis(), a.marks(a.r.PathValue("module"), shown), shown.width > w.Width()
 	} else if shown.slots != c.Axis.Slots {
-		// All plots share one time axis, so skip a series whose resolution differs from that of the plots already
-		// drawn. The resolutions differ when only some of the series have high-resolution points.
+		// Skip this series, because its resolution does not fit the time axis that all plots share. This happens when
+		// only some of the series have high-resolution points.
 		return
 	}
 	for _, m := range ms {
@@ -234,8 +235,8 @@ func (a *pageRequest) appended(c *client.Opened, module, depot string) charts {
 	return out
 }
 
-// skewWarning takes each task's share of some load. It returns a warning about a hot partition if one share is far
-// larger than the others, and "" otherwise.
+// skewWarning returns a hot-partition warning if one task has far more load than the others, and "" otherwise. parts[i]
+// is the load of task i.
 func skewWarning(parts []float64, what string) string {
 	full, share := telemetry.Uneven(parts)
 	if full < 0 {

@@ -22,7 +22,7 @@ type listed[R any] struct {
 	All   int
 }
 
-// list returns the rows that match the search text, up to the page's limit.
+// list returns up to maxRows rows that contain the search text.
 func list[R any](find string, all []R, text func(r R) string) listed[R] {
 	out := listed[R]{Find: find, All: len(all)}
 	for _, r := range all {
@@ -44,21 +44,22 @@ func matches(text, find string) bool {
 type trouble struct {
 	Module, Topology, Node string // the affected objects
 	What                   string
-	// Predicate is true if the text in the What field has no subject, so the page must put the module's name before it.
+	// Predicate is true if the What field is a sentence without a subject. The page then adds the module's name as the
+	// subject.
 	Predicate bool
 }
 
 // maxTroubles is the maximum number of problems shown on a page.
 const maxTroubles = 20
 
-// operation is an entry of the operation log. The field There is true if the operation's module still exists and can be
-// linked to.
+// operation is an entry of the operation log. The "There" field reports whether the entry's module still exists, so
+// that the page can link to it.
 type operation struct {
 	meta.Operation
 	There bool
 }
 
-// nodeFailure says what the failure of a node means for its workers.
+// nodeFailure returns a message that explains how a node's failure affects its workers.
 func nodeFailure(s *meta.State, node string) string {
 	if slices.ContainsFunc(s.ModulesOn(node), func(m string) bool { return s.Modules[m].Now().Replicated() }) {
 		return "is not responding: until it returns, only its workers that have a quorum of replicas elsewhere are available"
@@ -66,7 +67,8 @@ func nodeFailure(s *meta.State, node string) string {
 	return "is not responding: its workers are unavailable until it returns"
 }
 
-// evidence summarizes the responses of a module's workers, from which package status determines the module's health.
+// evidence summarizes the responses of a module's workers. Package status uses the summary to determine the module's
+// health.
 //
 // The initial load of a page uses a timeout that even a healthy worker may miss. Workers are therefore reported as
 // unresponsive only when the page refreshes itself.

@@ -95,8 +95,8 @@ func TestReplicaTables(t *testing.T) {
 	}
 }
 
-// TestNoSkipButtonForLostWorker checks that the topology page has no button to skip a failing record when a lost worker
-// caused the failure. The button appears only if the record itself may be the cause.
+// TestNoSkipButtonForLostWorker checks when the topology page offers to skip a failing record. The button must appear
+// if the record is to blame, but not if a lost worker is.
 func TestNoSkipButtonForLostWorker(t *testing.T) {
 	p := &task.Program{Streams: []task.Stream{{Topology: task.Topology{Name: "ids"}}}}
 	render := func(blame status.Blame) string {

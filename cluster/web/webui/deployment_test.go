@@ -11,7 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// TestDeployment checks that the page of a module shows its binary and its settings, if it has any.
+// TestDeployment checks that a module's page shows the module's binary and settings. Without either, the page must omit
+// that section.
 func TestDeployment(t *testing.T) {
 	render := func(d meta.Deployment) string {
 		in := &meta.Instance{Number: 1, Deployment: d, Workers: []meta.Worker{{Node: "a", State: meta.Serving}}}

@@ -27,7 +27,7 @@ const (
 	maxConcurrentReads = 256 // concurrent requests
 
 	maxPageElements = 1000   // elements on a page
-	maxPageBytes    = 80_000 // total bytes of values on a page
+	maxPageBytes    = 80_000 // total size of the values on a page
 )
 
 // partition is a partition of a depot or a PState.
@@ -57,7 +57,7 @@ type objectBody struct {
 	// invalid, Misfit explains why.
 	Keyed       bool
 	Key, Misfit string
-	// Task is the only partition to show, or -1 to show the non-empty partitions.
+	// Task selects a single partition to show. If Task is -1, the non-empty partitions are shown.
 	Task       int
 	Partitions []partition
 	Total      int64 // number of records
@@ -68,15 +68,15 @@ type objectBody struct {
 	// Room is the maximum printed size of each value, in bytes.
 	Room int
 	Bars bars
-	// These fields hold warnings about a hot partition. The warning in Uneven is based on recently appended records. If
-	// the depot is idle, the warning in Spread is used instead, which is based on all stored records.
+	// Uneven and Spread are warnings about a hot partition. Uneven is based on recently appended records. Spread is
+	// based on all stored records, and is used when the depot is idle.
 	Uneven, Spread string
 	Charts         charts
 	Lags           []lag
 }
 
-// readPartitions calls the given function for n partitions with limited concurrency. Partitions that have not responded
-// when ctx ends are marked Silent.
+// readPartitions reads n partitions by calling ask(i) for each, with limited concurrency. A partition is marked Silent
+// if it has not responded when ctx is done.
 func readPartitions(ctx context.Context, n int, ask func(i int) (partition, error)) ([]partition, error) {
 	out := make([]partition, n)
 	for i := range out {
@@ -165,8 +165,8 @@ func (a *pageRequest) depot() (string, any, error) {
 	}
 	b.Bars = barsOf(drawn, "Records per task", "Task", inRecords)
 	var now []float64
-	// Compare the record counts with those of earlier page views only if all partitions have responded. Otherwise a
-	// partition that is missing now would later appear to have grown suddenly.
+	// Measure the partitions' growth only if all of them have responded. A missing record count would look like sudden
+	// growth on the next page view.
 	if whole {
 		now = a.watched.grown(fmt.Sprint(p.Name, "/", name), parts)
 	}
@@ -189,8 +189,8 @@ func (a *pageRequest) depot() (string, any, error) {
 	return name, b, err
 }
 
-// partitions returns the offsets of a depot's partitions. The boolean result is false if some partitions did not
-// respond. The call uses at most half of the remaining time, and leaves the rest for reading records.
+// partitions returns the offsets of a depot's partitions, and reports whether all partitions responded. It waits for at
+// most half of the request's remaining time, so that the caller can still read records.
 func (a *pageRequest) partitions(c *client.Opened, module, depot string) (all []partition, whole bool, err error) {
 	ctx, cancel := context.WithCancel(a.ctx)
 	defer cancel()
@@ -213,8 +213,8 @@ func (a *pageRequest) task() int {
 	return n
 }
 
-// chosen returns the partitions to show in detail. That is the partition that the user has selected, if any. The
-// default is the first few non-empty partitions, plus the largest one.
+// chosen returns the partitions to show in detail. If the user has selected a partition, it returns only that one.
+// Otherwise it returns the first few non-empty partitions and the largest partition.
 func (b *objectBody) chosen(all []partition) []partition {
 	if b.Task >= 0 && b.Task < len(all) {
 		return all[b.Task : b.Task+1]
@@ -302,7 +302,7 @@ func (a *pageRequest) pstate() (string, any, error) {
 	return name, b, nil
 }
 
-// fit truncates the data to fit the page's size limits, which all partitions share.
+// fit divides the page's size limits among the partitions, and drops the elements that do not fit.
 func (b *objectBody) fit() {
 	texts := 1
 	for i := range b.Partitions {

@@ -39,15 +39,15 @@ type growth struct {
 	latest    []float64 // each partition's number of new records
 }
 
-// minRecordsForSkew is the minimum number of new records for judging a depot's skew. growthWindow is how long records
-// count as new.
+// These constants control the detection of hot partitions. Detection needs at least minRecordsForSkew new records.
+// growthWindow is how long a record counts as new.
 const (
 	minRecordsForSkew = 20
 	growthWindow      = time.Minute
 )
 
-// grown returns how many records each partition of a depot has received over recent page views, or nil if there are too
-// few new records to judge skew.
+// grown returns the number of records that each partition of a depot has gained recently. It compares the given record
+// counts with those from earlier page views. It returns nil if there are too few new records to detect a hot partition.
 func (w *depotCache) grown(depot string, now []float64) []float64 {
 	at := time.Now()
 	w.mu.Lock()

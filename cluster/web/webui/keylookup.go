@@ -19,7 +19,7 @@ func keyed(s *pstate.Schema) bool {
 	return s != nil && (s.Kind == pstate.MapSchema || s.Kind == pstate.FixedSchema)
 }
 
-// keyOf parses a key typed by the user. If the keys are strings, quotes are optional.
+// keyOf parses a PState key that the user has entered. If the schema has string keys, quotes are optional.
 func keyOf(s *pstate.Schema, text string) (any, error) {
 	v, err := value.FromJSON([]byte(text))
 	class := value.KindString // fixed keys are strings
@@ -41,8 +41,8 @@ func keyOf(s *pstate.Schema, text string) (any, error) {
 // pathTo returns a path that reads a preview of the value at a key. For a subindexed structure, the path selects
 // maxElements+1 elements, so that the caller can detect truncation.
 //
-// Selecting that range from a list fails if the list has fewer elements. For a subindexed list, the second result is
-// therefore a fallback path that selects the whole list.
+// For a subindexed list, pathTo also returns a fallback path that selects the whole list. The first path fails if the
+// list is too short.
 func pathTo(s *pstate.Schema, key any) (first, short *path.Compiled, err error) {
 	nav := []path.Nav{{Name: "Must", Args: []any{key}}}
 	at := s.At(key)
@@ -67,8 +67,8 @@ func pathTo(s *pstate.Schema, key any) (first, short *path.Compiled, err error) 
 	return first, short, err
 }
 
-// omitted returns how many elements of the subindexed structure at a key are missing from its preview. The last
-// argument is the number of elements in the preview.
+// omitted counts the elements that a preview leaves out of the subindexed structure at key. The read argument is the
+// number of elements that the preview includes.
 func (a *pageRequest) omitted(c *client.Opened, module string, s *task.PState, partition int, key any, read int) int {
 	if s.Schema.At(key).NoSize {
 		return value.Uncounted

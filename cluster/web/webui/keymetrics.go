@@ -15,10 +15,11 @@ import (
 )
 
 const (
-	// mostSurveyed limits the number of worker and replica processes that one page queries. A single module with more
-	// processes may exceed the limit.
+	// mostSurveyed limits the number of worker and replica processes that one page queries. The limit is checked
+	// between modules, so the last module may exceed it.
 	mostSurveyed = 500
-	// mostLookups limits the number of modules whose history or mirror offsets a page fetches concurrently.
+	// mostLookups limits a page's concurrent lookups. A lookup fetches one module's metric history or its lag in
+	// mirrored depots.
 	mostLookups = 8
 	// newWorkerUptime is how long a worker counts as newly started. Computing a rate normally takes two metrics
 	// reports. For a new worker one report is enough, because its counters started at zero only recently.
@@ -37,8 +38,8 @@ type readings struct {
 	workers   []worker // the available workers
 	followers []telemetry.Usage
 	troubles  []telemetry.Trouble
-	// lags holds the lag of the module's topologies. It is fetched separately, and only if the module reads another
-	// module's depot, because the workers cannot compute their lag in that depot.
+	// lags holds the lag of the module's topologies. It is set only if the module reads another module's depot. Workers
+	// cannot compute the lag in such a depot, so it takes a separate request.
 	lags []status.Lag
 }
 
@@ -84,7 +85,7 @@ func (a *pageRequest) survey(modules []*meta.Module) map[string]*readings {
 			})
 		}
 	}
-	// Ignore the error. It means only that Open has failed, in which case the page shows just the metadata.
+	// Ignore the error, which occurs only if a.Open fails. The page then shows only the cluster's metadata.
 	found, _ := a.troubles(ws)
 	for _, t := range found {
 		out[t.Module].troubles = append(out[t.Module].troubles, t)
@@ -130,8 +131,8 @@ func (r *readings) readsMirror() bool {
 type totals struct {
 	monitoring.Summary
 	failing int64
-	// These fields count the workers that responded, the workers whose rates are known, and the followers that
-	// responded.
+	// responded counts the workers that sent metrics, and rated counts the workers whose rates are known. followers
+	// counts the follower replicas that sent metrics.
 	responded, rated, followers int
 	// lagPartial is set if a responding worker could not count all of its lag.
 	lagPartial bool
@@ -151,8 +152,8 @@ func (r *readings) totals() (t totals) {
 		if w.Before == nil && w.Told.Up > newWorkerUptime {
 			continue
 		}
-		// Compute this worker's rates over the full interval between its two reports. The Since method divides the
-		// interval by the Workers field, so set that field to 1.
+		// Set Workers to 1, because the Since method divides the elapsed time by that field. One worker's rates must be
+		// based on the full elapsed time.
 		w.Told.Workers = 1
 		s := monitoring.SummaryAt(time.Time{}, w.Told.Since(w.Before, "")[telemetry.OfSummary(w.Told.Module)])
 		t.rated++
@@ -174,7 +175,8 @@ func (r *readings) totals() (t totals) {
 	return t
 }
 
-// vitals returns a module's throughput, lag, failures, disk usage and memory. history may be empty.
+// vitals returns a module's throughput, lag, failures, disk usage and memory. The history argument provides the
+// sparklines, and may be empty.
 func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.Summary]) []vital {
 	type point = monitoring.Summary
 	t, workers, processes := r.totals(), 0, 0

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// lag is the data of the template "lags": the lag of one topology in the partitions of one depot.
+// lag describes how far one topology is behind in each partition of one depot. The "lags" template renders it.
 type lag struct {
 	status.Lag
 	Module        string
@@ -24,7 +24,7 @@ type partitionLag struct {
 	Lag       int64
 }
 
-// mostLagging is the number of partitions that the table lists.
+// mostLagging is the maximum number of partitions in lag.Worst.
 const mostLagging = 10
 
 func lagsOf(module string, all []status.Lag) (out []lag) {

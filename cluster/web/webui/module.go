@@ -26,7 +26,7 @@ type topology struct {
 	Paused     bool
 	Trouble    string
 	Failing    []status.Failing
-	Waits      string // describes a wait for unavailable workers, or ""
+	Waits      string // a note on how unavailable workers affect the topology, or ""
 	Unknown    bool   // true if the topology's status is unknown
 }
 
@@ -141,7 +141,8 @@ func (a *pageRequest) module() (string, any, error) {
 	return name, b, nil
 }
 
-// minBusyFraction is the minimum fraction of time that a task must be busy for skew to be reported.
+// minBusyFraction is a threshold for hot-partition warnings. A task must be busy for at least this fraction of the
+// time.
 const minBusyFraction = 0.05
 
 // topologies returns a module's topologies, ordered by kind.
@@ -188,7 +189,8 @@ func topologies(p *task.Program, h *status.Health) []topology {
 	return out
 }
 
-// targets returns the objects of a module that have options.
+// targets groups a module's depots and topologies by the dynamic options that they accept. The module itself is also a
+// target.
 func targets(p *task.Program) []target {
 	var names []string
 	for _, t := range topologies(p, &status.Health{}) {

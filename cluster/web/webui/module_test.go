@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// TestTargets checks that objects with the same options share one form, and that module-wide options have a separate
-// form.
+// TestTargets checks that depots or topologies with the same options are grouped into one target. The module itself
+// must be a separate target.
 func TestTargets(t *testing.T) {
 	p := &task.Program{}
 	for i := range 100 {

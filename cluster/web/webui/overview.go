@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/monitoring"
 )
 
-// mostModules is the number of modules on the overview page.
+// mostModules is the maximum number of modules on the overview page.
 const mostModules = 100
 
 type modulesBody struct {
@@ -76,8 +76,8 @@ func (a *pageRequest) modules() (string, any, error) {
 		rows = append(rows, moduleRow{Row: recorded.Row(m), module: m, readings: &readings{}})
 	}
 	sortModules(rows)
-	// A page queries only a limited number of workers, so start with the modules that will be shown. The rows are
-	// already sorted with the unhealthy modules first.
+	// Separate the modules that the page will show from the others. The shown modules are queried first, because a page
+	// may query only a limited number of workers.
 	var shown, others []*meta.Module
 	for _, r := range rows {
 		if matches(r.searchText(), find) && len(shown) < mostModules {
@@ -114,7 +114,7 @@ func (a *pageRequest) modules() (string, any, error) {
 	return "Modules", b, nil
 }
 
-// historiesOf returns the recent history of some modules, or nil if the monitoring module is unavailable.
+// historiesOf returns the recent metrics of the given modules, or nil if the monitoring module is unavailable.
 func (a *pageRequest) historiesOf(modules []*meta.Module) map[string]history {
 	if charts := a.newCharts(); !charts.available() {
 		return nil

@@ -16,8 +16,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestVitals checks that a module's metric is shown as an exact value only if all of the module's processes have
-// responded. A partial sum is shown as a lower bound, or as "unknown" if the sum is 0.
+// TestVitals checks how a module's key metrics are displayed. If all processes have responded, a metric is exact.
+// Otherwise it is shown as a lower bound, or as "unknown" if that bound is 0.
 func TestVitals(t *testing.T) {
 	in := &meta.Instance{Replication: 2, Workers: make([]meta.Worker, 2), Replicas: [][]meta.Replica{{{}, {}}, {{}, {}}}}
 	m := &meta.Module{Name: "M", Instances: []*meta.Instance{in}}
@@ -63,8 +63,8 @@ func TestTroubleComesFirst(t *testing.T) {
 	}
 }
 
-// TestHistoriesAreBounded checks that fetching the metric histories of modules takes bounded time and resources. If the
-// monitoring module hangs, pages must not wait for it, and requests to it must not pile up.
+// TestHistoriesAreBounded simulates a hung monitoring module. Pages must not keep waiting for the metric histories, and
+// fetches must not pile up.
 func TestHistoriesAreBounded(t *testing.T) {
 	var modules []string
 	for i := range 50 {

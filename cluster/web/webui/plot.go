@@ -17,7 +17,7 @@ import (
 // In SVG paths, x is the slot number, and y runs from 0 (top) to 100 (bottom). Ticks are positioned in percent, so that
 // a plot fits any width without distorting its text.
 
-// plots is the data of the template "plots": some plots with the same x axis.
+// plots is a group of plots that share an x axis. The "plots" template renders it.
 type plots struct {
 	Axis  xAxis
 	Plots []plot
@@ -57,8 +57,8 @@ type tick struct {
 // unit defines how the values of a plot are formatted and how its y axis is scaled.
 type unit struct {
 	write func(v float64) string
-	// The y axis extends at least to minTop, so that negligible values do not fill the plot. Its ticks are at least
-	// minStep apart.
+	// minTop is the lowest allowed maximum of the y axis. It keeps negligible values from filling the plot. minStep is
+	// the minimum distance between ticks.
 	minTop, minStep float64
 	// step returns the distance between the ticks of an axis that runs from 0 to top.
 	step func(top float64) float64
@@ -92,7 +92,7 @@ func roundStep(top float64) float64 {
 // of two that gives at most mostSteps intervals.
 func binaryStep(top float64) float64 { return math.Exp2(math.Ceil(math.Log2(top / mostSteps))) }
 
-// yAxis returns the top and the ticks of an axis that starts at 0 and includes peak.
+// yAxis lays out a y axis for values from 0 to peak. It returns the axis's maximum and its ticks.
 func (u unit) yAxis(peak float64) (top float64, ticks []tick) {
 	peak = max(peak, u.minTop)
 	step := max(u.step(peak), u.minStep)

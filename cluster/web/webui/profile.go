@@ -21,7 +21,7 @@ const defaultProfileDuration = 10 * time.Second
 // badProfileRequest is the error for an invalid profile request.
 type badProfileRequest struct{ error }
 
-// Is makes the error match errBadRequest, so that it is handled like an invalid form.
+// Is makes errors.Is match errBadRequest, so that the response has status 400.
 func (badProfileRequest) Is(target error) bool { return target == errBadRequest }
 
 // profile serves a process's profile in the format of "go tool pprof".
@@ -48,7 +48,7 @@ func (c Cluster) profile(w http.ResponseWriter, r *http.Request) {
 }
 
 func (a *pageRequest) profiled(v *view) (b []byte, name string, err error) {
-	// Profiling is expensive, so other sites must not be able to trigger it.
+	// Reject requests from other sites, because profiling is expensive.
 	if from := a.r.Header.Get("Sec-Fetch-Site"); from == "cross-site" || from == "same-site" {
 		return nil, "", badProfileRequest{errors.New("cross-site requests are not allowed")}
 	}

@@ -12,9 +12,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/web/auth"
 )
 
-// authorize checks that the request's token has the required role, and records the token. If there is no valid token,
-// it serves the sign-in form at the requested URL. Because the URL does not change, the browser shows the requested
-// page once the user has signed in from any tab.
+// authorize reports whether the request's token has the required role. On success, it saves the token in a.token.
+//
+// If there is no valid token, authorize serves the sign-in form without a redirect. The browser thus stays at the
+// requested URL, and shows that page once the user has signed in from any tab.
 func (a *pageRequest) authorize(w http.ResponseWriter, v *view, needs meta.Role) bool {
 	if a.Auth == nil {
 		return true
@@ -33,8 +34,8 @@ func (a *pageRequest) authorize(w http.ResponseWriter, v *view, needs meta.Role)
 		}
 		b := signInBody{Back: back}
 		if len(a.r.Cookies()) > len(a.r.CookiesNamed(zoneCookie)) {
-			// The user was probably signed in, because the browser sent a cookie besides the time zone cookie. Explain
-			// why the session has ended, for example because the token was revoked.
+			// Explain why the session has ended, such as a revoked token. The browser sent a cookie other than the time
+			// zone cookie, so the user was probably signed in before.
 			b.Ended = no.Error()
 		}
 		a.askToken(w, no.Code, b)

@@ -33,8 +33,8 @@ func sparkOf(h history, u unit, value func(monitoring.Summary) float64) *spark {
 	return out
 }
 
-// histories caches the recent time series of modules for all viewers of the overview page. Only one refresh runs at a
-// time. The monitoring module is queried at most once for each new data point of a module.
+// histories caches each module's recent metrics for all viewers of the overview page. Only one refresh runs at a time.
+// An entry is refreshed at most once per sampling interval.
 type histories struct {
 	mu         sync.Mutex
 	of         map[string]cachedHistory

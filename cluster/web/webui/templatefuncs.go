@@ -45,8 +45,8 @@ var funcs = template.FuncMap{
 	"took": func(d time.Duration) string { return max(0, d).Round(time.Millisecond).String() },
 }
 
-// linkFuncs returns the functions that build URLs in templates. Only these functions add the HTTP prefix; all other
-// code works with plain routes.
+// linkFuncs returns the template functions that build URLs. They prepend the URL prefix. All other code uses routes
+// without the prefix.
 func linkFuncs(prefix string) template.FuncMap {
 	return template.FuncMap{
 		"at":     func(route string) string { return prefix + route },
@@ -59,7 +59,7 @@ func linkFuncs(prefix string) template.FuncMap {
 	}
 }
 
-// version identifies the content of the embedded scripts and style sheets.
+// version is a hash of the embedded scripts and style sheets.
 var version = func() string {
 	h := sha256.New()
 	names, _ := fs.Glob(files, "assets/*") // fails only for a malformed pattern
@@ -77,7 +77,7 @@ var version = func() string {
 // it changes.
 func asset(name string) string { return "/assets/" + name + "?" + version }
 
-// tasks formats the numbers of a thread's tasks as a list. A long list is truncated.
+// tasks formats task numbers as a comma-separated list. A long list is truncated.
 func tasks(of []task.TaskStats) string {
 	const most = 16
 	var out []string
@@ -97,8 +97,8 @@ func objectLink(module, kind, name string) string {
 	return moduleLink(module) + "/" + kind + "/" + url.PathEscape(name)
 }
 
-// blamedLogLink returns the URL of the log of the worker that caused a failure. It returns "" if the failure's reason
-// names no worker.
+// blamedLogLink finds the worker that a failure message blames, and returns the URL of that worker's log. It returns ""
+// if the message names no worker.
 func blamedLogLink(module, why string) string {
 	n, node, ok := meta.Blamed(why)
 	if !ok {
@@ -107,7 +107,7 @@ func blamedLogLink(module, why string) string {
 	return logLink(module, n, node)
 }
 
-// logLink returns the address of the log that a node keeps for a worker or its replica.
+// logLink returns the URL of worker n's log on the given node.
 func logLink(module string, n int, node string) string {
 	return objectLink(module, "workers", strconv.Itoa(n)) + "/log?" + url.Values{"node": {node}}.Encode()
 }
@@ -173,7 +173,7 @@ func show(room int, v any) string {
 	}
 }
 
-// element prints the value of an element of a PState.
+// element formats the value of a PState element.
 func element(room int, e pstate.PreviewElem) string {
 	if e.Unmarked() {
 		return show(room, e.Value) + "…"

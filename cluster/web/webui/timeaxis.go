@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-// zoneCookie names the cookie in which the page's script stores the browser's time zone and its current UTC offset in
-// minutes, such as Europe/Berlin|60.
+// zoneCookie is the name of the cookie that holds the browser's time zone. The page's script sets the cookie to the
+// zone's name and current UTC offset in minutes, such as "Europe/Berlin|60".
 const zoneCookie = "ramaworkshop-zone"
 
-// zoneOf returns the time zone of the browser, or that of the node if the browser has not sent one.
+// zoneOf returns the browser's time zone. It falls back to the server's local time zone.
 func zoneOf(r *http.Request) *time.Location {
 	c, err := r.Cookie(zoneCookie)
 	if err != nil {
@@ -30,7 +30,8 @@ func zoneOf(r *http.Request) *time.Location {
 	return time.FixedZone("", minutes*60)
 }
 
-// zoneName returns the abbreviation of a time's zone, or a name such as UTC+05:30 if it has none.
+// zoneName returns the abbreviation of t's time zone, such as "CET". For a zone without an abbreviation, it returns the
+// offset, such as "UTC+05:30".
 func zoneName(t time.Time) string {
 	if name, _ := t.Zone(); name != "" && name[0] != '+' && name[0] != '-' {
 		return name
@@ -45,8 +46,8 @@ type span struct {
 	slots int
 }
 
-// spanOf returns the time range of a plot that ends at the given time, in that time's zone. The range is divided into
-// slots of the given width, which line up with the monitoring module's data points.
+// spanOf returns a plot's time range, which ends with the current slot. The range has the given duration and slot
+// width. The slots line up with the monitoring module's data points.
 func spanOf(now time.Time, lasts, width time.Duration) span {
 	last := time.UnixMilli(now.UnixMilli() / width.Milliseconds() * width.Milliseconds())
 	return span{last.Add(width - lasts).In(now.Location()), width, int(lasts / width)}
@@ -73,7 +74,7 @@ func slotted[P any](s span, points []P, at func(P) time.Time, value func(P) floa
 	return out
 }
 
-// axis returns the labels of the slots, and ticks at round clock times.
+// axis returns the x axis for the span, with a label for each slot and ticks at round clock times.
 func (s span) axis() xAxis {
 	layout := "Jan 2 15:04 "
 	if s.width < time.Minute {
@@ -85,8 +86,8 @@ func (s span) axis() xAxis {
 		labels[i] = t.Format(layout) + zoneName(t)
 	}
 	out := xAxis{Slots: s.slots, Labels: strings.Join(labels, "|")}
-	// Search for tick positions in steps of 15 minutes. This reaches the full hours of every time zone, because all UTC
-	// offsets are multiples of 15 minutes.
+	// Search for tick positions in steps of 15 minutes. All UTC offsets are multiples of 15 minutes, so the search hits
+	// every full hour in any time zone.
 	step := 15 * time.Minute
 	if s.lasts() < time.Hour {
 		step = time.Minute

@@ -68,7 +68,7 @@ func (a *pageRequest) traces() (string, any, error) {
 	return "Traces of " + p.Name, b, nil
 }
 
-// record returns the record named in the request. ok is false if there is none.
+// record parses the depot, partition and offset of a record from the URL. ok is false if the URL names no depot.
 func (a *pageRequest) record() (of trace.Record, ok bool) {
 	if of.Depot = a.r.FormValue("depot"); of.Depot == "" {
 		return of, false
@@ -105,7 +105,7 @@ type traceView struct {
 	Steps  []traceStep
 	More   int
 	Lanes  []lane
-	// The Follow field links to this record's traces in the other modules that read its depot.
+	// Follow holds links to this record's traces in other modules, which read the record through a mirror.
 	Follow []relatedRecord
 	picture
 }
@@ -115,7 +115,7 @@ type traceStep struct {
 	After, Took, Stored string
 	Lane                lane
 	What                string
-	// The Other field links to the trace of another record that this step refers to. It is nil if there is none.
+	// If this step refers to another record, Other links to that record's trace. Otherwise it is nil.
 	Other *relatedRecord
 	Bad   string
 }
@@ -211,7 +211,6 @@ func (w *traceView) summary(took string, goesOn bool) string {
 	return "Processing took " + s
 }
 
-// describeSpan returns a description of a span.
 func describeSpan(s trace.Span) string {
 	switch {
 	case s.Kind == trace.Append:

@@ -43,7 +43,8 @@ type percents float64
 
 func (p percents) String() string { return fmt.Sprintf("%.2f%%", float64(p)) }
 
-// The heights of a lane and of the time labels. They must match trace.css.
+// laneHigh is the height of a lane, and timesHigh is the height of the time labels, in pixels. Both must match
+// trace.css.
 const (
 	laneHigh  = 40
 	timesHigh = 24
@@ -136,7 +137,7 @@ func (p *picture) hop(
 	}
 }
 
-// time adds a time label above the lanes, unless it would overlap another.
+// time adds a time label at x, unless the label would overlap the previous label or the right edge.
 func (p *picture) time(x percents, since int64) {
 	const room = 18 // a label's width, in percent of a narrow window
 	if n := len(p.Times); n > 0 && x-p.Times[n-1].X < room || x > 100-room {

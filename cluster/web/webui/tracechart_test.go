@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
-// TestTimeline checks that the chart's marks are in chronological order, within bounds and wide enough to see for any
-// durations.
+// TestTimeline draws traces with random durations. The chart's marks must be in chronological order, within bounds, and
+// wide enough to see.
 func TestTimeline(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 200 {

@@ -19,7 +19,8 @@ type relatedRecord struct {
 	Link string
 }
 
-// relatedFinder finds the traces of other records that a trace should link to, including those in other modules.
+// relatedFinder builds the links from one record's trace to the traces of related records. Those records may be in
+// other modules.
 type relatedFinder struct {
 	a      *pageRequest
 	c      *client.Opened
@@ -73,7 +74,7 @@ func (o *relatedFinder) arrivals(module string) map[uint64]trace.Record {
 	return came
 }
 
-// follow finds the traces of a record in the modules that mirror its depot.
+// follow returns links to a record's traces in other modules. It searches the modules that mirror the record's depot.
 func (o *relatedFinder) follow(of trace.Record) []relatedRecord {
 	var out []relatedRecord
 	for _, name := range slices.Sorted(maps.Keys(o.a.seen.State.Modules)) {

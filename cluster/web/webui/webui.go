@@ -29,13 +29,13 @@ type Cluster struct {
 	Nodes func(ctx context.Context, q *api.NodesQuery) ([]api.Node, error)
 	// Open returns a client of the cluster.
 	Open func(ctx context.Context) (*client.Opened, error)
-	// Dial returns a client of the node at an address. The caller does not close it.
+	// Dial returns a client for the node at the given address. The web UI does not close the client.
 	Dial func(address string) (*api.Client, error)
 	// Auth checks tokens. It is nil if the cluster requires none.
 	Auth *auth.Authorizer
 
-	// Prefix is the path that links start with, such as /rama. The caller must strip the prefix from request paths and
-	// add it to redirects.
+	// Prefix is prepended to the path of every link. An example is "/rama". The caller must strip the prefix from
+	// request paths and add it to redirects.
 	Prefix string
 
 	pages     func() map[string]*template.Template
@@ -55,7 +55,7 @@ const (
 //go:embed html assets
 var files embed.FS
 
-// parsePages returns the template of each page, with links that start with a prefix.
+// parsePages parses the page templates, and returns them by page name. Their links start with the given prefix.
 func parsePages(prefix string) map[string]*template.Template {
 	out := map[string]*template.Template{}
 	base := template.Must(template.New("").Funcs(funcs).Funcs(linkFuncs(prefix)).
@@ -74,8 +74,8 @@ type view struct {
 	Title string
 	At    string // the current section: modules, workers, nodes, conductors or operations
 	Node  string
-	// Leader is the node of the leading conductor, or "" if there is no leader. The two counts are the number of live
-	// nodes and the total number of nodes.
+	// Leader names the node of the leading conductor, or is "" if there is no leader. Alive counts the live nodes, and
+	// Nodes counts all nodes.
 	Leader       string
 	Alive, Nodes int
 	Module       string // the page's module, or ""
@@ -87,7 +87,7 @@ type view struct {
 	Body  any
 }
 
-// Changes reports whether the viewer may make changes.
+// Changes reports whether the viewer is allowed to modify the cluster.
 func (v view) Changes() bool { return v.Who == nil || v.Who.Role == meta.Admin }
 
 // pageRequest holds the state of one request for a page.
@@ -104,7 +104,7 @@ type pageRequest struct {
 // seconds.
 var Profiles = []string{"GET /modules/{module}/workers/{worker}/profile/{kind}", "GET /nodes/{node}/profile/{kind}"}
 
-// New returns the handler of the pages.
+// New returns the HTTP handler of the web UI.
 func New(c Cluster) http.Handler {
 	c.paces, c.watched, c.histories = &reportHistory{}, &depotCache{}, &histories{of: map[string]cachedHistory{}}
 	c.pages = sync.OnceValue(func() map[string]*template.Template { return parsePages(c.Prefix) })
@@ -161,7 +161,7 @@ func withSecurityHeaders(next http.Handler) http.Handler {
 	})
 }
 
-// withCaching lets browsers cache an asset indefinitely if its URL has the current version.
+// withCaching lets browsers cache an asset indefinitely, provided that the URL includes the current version hash.
 func withCaching(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.RawQuery == version {

@@ -88,7 +88,7 @@ func (a *pageRequest) workersOf(which func(w worker) bool) []worker {
 	return out
 }
 
-// workerOf returns a worker's recorded state, without its metrics.
+// workerOf describes worker n of a module instance, using only the cluster's metadata. It fetches no metrics.
 func (a *pageRequest) workerOf(module string, in *meta.Instance, n int) worker {
 	w := worker{Module: module, Instance: in.Number, Nth: n, Worker: in.Workers[n]}
 	w.module, w.instance = a.seen.State.Modules[module], in
@@ -113,8 +113,8 @@ func (a *pageRequest) fetchMetrics(ws []worker) error {
 		}
 		byNode[w.Node][key{w.Module, w.Incarnation}] = true
 	}
-	// Call Telemetry separately for each node. Each call has a limit on concurrent requests, so with a single call the
-	// workers of a frozen node could block the requests to all other workers.
+	// Call Telemetry once per node, because each call has its own limit on concurrent requests. In a single call, the
+	// workers of a frozen node could use up that limit and block all other requests.
 	var told []telemetry.Worker
 	var mu sync.Mutex
 	var asking sync.WaitGroup
@@ -150,7 +150,7 @@ func (a *pageRequest) fetchMetrics(ws []worker) error {
 	return nil
 }
 
-// troubles fetches the workers' metrics and derives their modules' problems.
+// troubles fetches the metrics of the workers in ws, and returns the problems that those metrics show.
 func (a *pageRequest) troubles(ws []worker) ([]telemetry.Trouble, error) {
 	if err := a.fetchMetrics(ws); err != nil {
 		return nil, err
@@ -226,7 +226,7 @@ func (a *pageRequest) worker() (string, any, error) {
 	return fmt.Sprintf("Worker %d of %s", w.Nth, w.Module), b, nil
 }
 
-// nodeNamed returns a client of a node.
+// nodeNamed returns an API client for the node with the given name.
 func (a *pageRequest) nodeNamed(name string) (*api.Client, error) {
 	i := slices.IndexFunc(a.nodes, func(n api.Node) bool { return n.Name == name && n.State != "missing" })
 	if i < 0 {
@@ -246,8 +246,7 @@ type reportHistory struct {
 
 // reportPair holds two earlier reports of a worker.
 type reportPair struct {
-	// These two reports were taken one baselineInterval apart. The older one is nil until the first interval has
-	// passed.
+	// older and newer are reports taken about baselineInterval apart. During the first interval, older is nil.
 	older, newer *telemetry.Worker
 	at           time.Time
 }
@@ -258,7 +257,8 @@ const (
 	minRateInterval, baselineInterval, cacheTTL = time.Second, 10 * time.Second, time.Minute
 )
 
-// baseline records a worker's report and returns an earlier one to compare it with, or nil if there is none.
+// baseline saves the metrics report w. It returns an earlier report of the same worker for computing rates, or nil if
+// there is none.
 func (p *reportHistory) baseline(w *telemetry.Worker) *telemetry.Worker {
 	now := time.Now()
 	key := fmt.Sprint(w.Module, "/", w.Instance, "/", w.Worker, "/", w.Incarnation)

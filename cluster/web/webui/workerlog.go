@@ -16,13 +16,12 @@ const maxLogLines = 1000
 // logBody is the log of a worker.
 type logBody struct {
 	worker
-	// The On field holds the worker's process history and log, as fetched from its node. If fetching fails, the Silent
+	// The On field holds the worker's process history and log. If they could not be fetched from the node, the Silent
 	// field holds the error.
 	On     *api.Worker
 	Silent string
 	Find   string
-	// The Other field is the node whose log the URL requests. It is empty when the log is shown as part of the worker's
-	// page.
+	// On the standalone log page, Other names the node that stores the log. It is empty on the worker's page.
 	Other string
 }
 

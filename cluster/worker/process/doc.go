@@ -4,7 +4,7 @@
 // configuration, loads the module with a [Loader], and runs a worker.Worker until the supervisor orders it to
 // stop. It also applies the module's dynamic options and logs failing records, at a limited rate.
 //
-// This package must not import the interpreter, which would otherwise be linked into the binary of every compiled
+// This package must not import the interpreter. An import would link the interpreter into the binary of every compiled
 // module.
 //
 // The process answers the supervisor's heartbeats even while the module is busy. It exits when its standard input

@@ -32,7 +32,7 @@ const (
 	maxFailures = 1000
 )
 
-// failureLog turns the failed attempts of a worker's topologies into "warn" lines for its node.
+// failureLog logs the failed attempts of a worker's topologies. It sends them to the node as "warn" lines.
 type failureLog struct {
 	now   func() time.Time
 	lines chan string

@@ -6,11 +6,11 @@ import (
 	"strconv"
 )
 
-// listen opens a TCP listener on the first free port of an inclusive range, on the host of the given address. If the
-// range is the zero value, the address is used as it is.
+// listen opens a TCP listener. If ports is the zero value, it listens on address. Otherwise it takes only the host from
+// address, and uses the first free port from ports[0] through ports[1].
 func listen(address string, ports [2]int) (net.Listener, error) {
 	l, err := net.Listen("tcp", address)
-	// If listening failed, the host is unusable, so do not try the ports in the range.
+	// An error here means that the host is unusable, so other ports would fail too.
 	if err != nil || ports == [2]int{} {
 		return l, err
 	}

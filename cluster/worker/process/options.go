@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// confirmTimeout is how long a starting worker waits for the leader to confirm that the options are current.
+// confirmTimeout is how long a starting worker waits for up-to-date dynamic options from the leading conductor.
 const confirmTimeout = 3 * time.Second
 
 // options returns the module's dynamic options. If the cluster has no leader, they come from the node's last known

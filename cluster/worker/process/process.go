@@ -27,8 +27,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A Loader loads a module from its packed source code, given the name of the package-level variable that declares the
-// module. The writer receives the module's output.
+// A Loader loads a module from its packed source code. The variable argument names the package-level variable that
+// declares the module. The module's output goes to log.
 type Loader func(source []byte, variable string, d ramabridge.Deployment, log io.Writer) (*engine.Module, error)
 
 // Main is the main function of a worker process. The in and out arguments connect it to its supervisor (see package
@@ -42,8 +42,8 @@ func Main(ctx context.Context, load Loader, in io.Reader, out, log io.Writer) er
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	out = &syncWriter{w: out}
-	// Give the orders channel space for both "run" and "leave", so that the goroutine below never blocks on it and
-	// keeps answering heartbeats while the worker is busy.
+	// Buffer both possible orders, "run" and "leave". The goroutine below must never block on this channel, because it
+	// also answers heartbeats.
 	p := &process{log: &syncWriter{w: log}, orders: make(chan string, 2)}
 	if err = json.Unmarshal(first, &p.spec); p.spec.Heartbeat {
 		fmt.Fprintln(out, "pong")
@@ -79,7 +79,7 @@ type process struct {
 	server *tls.Config // nil without certificates
 	out    *tls.Config
 	node   *api.Client
-	// identity identifies the worker's instance.
+	// identity holds the IDs of the worker's cluster and store.
 	identity client.Identity
 }
 
@@ -88,7 +88,8 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	if err := json.Unmarshal(p.spec.Args, &p.args); err != nil {
 		return fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 	}
-	// Scaling copies the old workers' data, which cannot be read without the module's metadata in args.After.
+	// spec.Before is set when the module is being scaled. Scaling needs the module's metadata (args.After) to read the
+	// old workers' data.
 	if p.spec.Before != nil && p.args.After == nil {
 		return errors.New("the request to scale the module does not include the module's metadata: retry the command")
 	}
@@ -201,7 +202,7 @@ func (p *process) order(ctx context.Context) (string, error) {
 	}
 }
 
-// serve accepts connections to the worker until it is asked to stop.
+// serve accepts connections until the worker is asked to stop.
 func (p *process) serve(ctx context.Context, w *worker.Worker, out io.Writer) error {
 	address, stop, err := p.listen(w.Host())
 	if err != nil {
@@ -256,7 +257,7 @@ func (p *process) identify(ctx context.Context) (client.Identity, error) {
 	if err != nil {
 		return id, err
 	}
-	// A missing module is not an error here, because the node is then about to stop this process.
+	// Ignore a missing module, because in that case the node is about to stop this process.
 	if m := seen.State.Modules[p.spec.Module]; m != nil {
 		for _, i := range m.Instances {
 			if i.Number == p.spec.Instance {
@@ -295,7 +296,7 @@ func (p *process) saveMetadata(ctx context.Context, kept []byte) error {
 		if err == nil {
 			return nil
 		}
-		// Retry after a concurrent change, and for as long as there is no leader.
+		// Retry after a timeout (as when there is no leader) or a version conflict. Any other error is final.
 		timedOut := api.Later(err) || errors.Is(err, context.DeadlineExceeded)
 		if ctx.Err() != nil || !timedOut && !errors.Is(err, meta.ErrVersion) {
 			return fmt.Errorf("cannot save the module's metadata to the conductors: %w", err)

@@ -95,7 +95,7 @@ func (p *process) runReplica(
 	}
 }
 
-// followGroup passes the changes of the cluster's state to the replica.
+// followGroup watches the cluster state, and passes each update of the replica group to r.
 func (p *process) followGroup(ctx context.Context, r *replicated.Replica, seen *api.Seen) {
 	for ctx.Err() == nil {
 		next, err := p.node.Newer(ctx, api.StateQuery{After: seen.State.Version, Observed: &seen.Observed})

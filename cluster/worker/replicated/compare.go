@@ -19,26 +19,28 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// The leader compares the replicas' data one key range (a "part") at a time, so that no store snapshot stays open for
-// long. For each part, the leader commits a log entry called a checkpoint. Every replica opens a snapshot (a
-// storage.Export) when it applies that entry, so all snapshots show the same log position. The leader then asks each
-// replica for its digest of the part.
+// The leader compares the replicas' data one key range at a time, so that no store snapshot stays open for long. Such a
+// range is called a part.
+//
+// For each part, the leader commits a log entry called a checkpoint. Each replica opens a snapshot (a storage.Export)
+// when it applies the checkpoint, so all snapshots show the same log position. The leader then asks each replica for a
+// digest of the part.
 
 const (
-	// partBytes is the amount of data that is compared at one checkpoint.
+	// partBytes is the size of one part.
 	partBytes = 16 << 20
-	// checkpointLimit is the timeout for two waits: a digest request waiting for its checkpoint to be applied, and an
-	// open snapshot waiting for its digest request.
+	// checkpointLimit is how long a digest request waits for the replica to apply the checkpoint. It is also how long
+	// the replica keeps a snapshot open if no request arrives.
 	checkpointLimit = 10 * time.Second
 )
 
 var checkpointKey = storage.GroupKey("checkpoint")
 
-// A checkpoint is a replicated write, stored under checkpointKey, that marks the log position at which the replicas
-// compare one key range. After a failover, the new leader resumes the comparison at the key in the From field.
+// A checkpoint is a log entry that makes the replicas compare one key range. The latest checkpoint is stored under
+// checkpointKey, so that a new leader can resume the comparison after a failover.
 type checkpoint struct {
-	// ID identifies the comparison of the key range whose first key is in the From field. It is 0 if the checkpoint
-	// requests no comparison.
+	// ID identifies the comparison, or is 0 if there is nothing to compare. From is the first key of the range to
+	// compare.
 	ID   uint64 `json:"id,omitempty"`
 	From []byte `json:"from,omitempty"`
 	// Diverged lists the replicas that must stop because their data differs from the majority's.
@@ -47,10 +49,10 @@ type checkpoint struct {
 
 // compareState holds a replica's state for the comparison of data.
 type compareState struct {
-	// partMu ensures that the replicas compare only one key range (part) at a time. The leader holds it from committing
-	// the range's checkpoint until it has received the replicas' digests.
+	// partMu ensures that only one key range (part) is compared at a time. The leader holds partMu while it commits a
+	// checkpoint and collects the digests.
 	partMu sync.Mutex
-	// undecided is set on the leader if the replicas differed in the last comparison and no majority of them agreed.
+	// undecided is set on the leader if the last comparison found a difference, but no majority with identical data.
 	undecided atomic.Bool
 
 	exporting sync.Mutex
@@ -67,10 +69,11 @@ func (r *Replica) lastCheckpoint() (c checkpoint, err error) {
 	return c, err
 }
 
-// onCheckpoint opens the store snapshot from which this replica computes its digest for a comparison. If that fails,
-// the leader gets no digest from this replica. It also stops the replica if the checkpoint lists it as diverged.
+// onCheckpoint runs after the store has applied a checkpoint, and before any later log entry.
 //
-// It is called after the store has applied a checkpoint, and before any later log entry.
+// If the checkpoint lists this replica as diverged, the replica stops. If the checkpoint requests a comparison,
+// onCheckpoint opens a store snapshot for computing the digest. If the snapshot cannot be opened, the leader gets no
+// digest from this replica.
 func (r *Replica) onCheckpoint() {
 	c, err := r.lastCheckpoint()
 	if slices.Contains(c.Diverged, r.cfg.ID) {
@@ -129,7 +132,7 @@ func (r *Replica) digest(ctx context.Context, id uint64) (c client.Checked) {
 	return c
 }
 
-// serveCheck handles a link that asks for a check.
+// serveCheck runs the requested check of the replica's data, and sends the result over l.
 func (r *Replica) serveCheck(l *link.Link, c client.Check) link.Handler {
 	switch s, _ := r.driver.watch(); {
 	case c.Files:
@@ -162,8 +165,8 @@ func (l *leader) compareInBackground(ctx context.Context) {
 		})
 		l.recordComparison(l.term, c)
 		if c.Error == "" && last.From == nil && len(c.Compared) == len(g.Replicas) {
-			// The comparison itself has written parts+1 log entries. Remember where the log ends if nothing else was
-			// written, so that the next pass can be skipped in that case.
+			// Compute where the log ends after the comparison's own parts+1 entries. If the log still ends there at the
+			// next pass, nothing else was written, and that pass is skipped.
 			compared = before + parts + 1
 		}
 	}
@@ -185,8 +188,8 @@ func (t *term) commitCheckpoint(c checkpoint) error {
 	return t.propose(t.d.node.Split(b.Bytes()).Observed())
 }
 
-// compare compares this replica's data with that of the up-to-date followers, starting at a key. It stops at the
-// first difference.
+// compare compares this replica's data with the data of the active followers. It starts at the given key, and stops at
+// the first difference.
 func (r *Replica) compare(ctx context.Context, t *term, from []byte, step func(time.Duration)) (c client.Checked) {
 	if t == nil {
 		return client.Checked{Error: errDeposed.Error()}
@@ -228,7 +231,8 @@ func (r *Replica) compare(ctx context.Context, t *term, from []byte, step func(t
 	}
 }
 
-// comparePart returns the digests of the replicas that respond, and how long the local digest took.
+// comparePart collects each replica's digest of one key range. Replicas that do not respond are omitted. It also
+// returns the time spent on the local digest.
 func (r *Replica) comparePart(
 	ctx context.Context, t *term, from []byte, replicas []uint64,
 ) (digests map[uint64]client.Checked, worked time.Duration, err error) {

@@ -1,13 +1,14 @@
 // Package replicated runs one replica of a worker in real time.
 //
-// A [Replica] drives the Raft state machine of package engine/replica (driver.go) and exchanges its messages with the
-// other replicas over links (transport.go). For each term in which it leads, it runs a new worker.Worker on a storage
-// handle that writes through the log (lead.go). The Replica and that Worker share one address. Clients find the Worker
-// by subscribing to the replicas.
+// A [Replica] drives the Raft state machine of package engine/replica (driver.go). It exchanges Raft messages with the
+// other replicas over links (transport.go). Whenever a Replica becomes the leader, it starts a new worker.Worker, whose
+// writes go through the Raft log (lead.go). The Replica and that Worker share one address. Clients find the Worker by
+// subscribing to the replicas.
 //
 // The conductors decide which replicas should exist ([Group]), and the leader changes the Raft membership to match.
 //
-// Each replica verifies its files in the background (health.go), and the leader compares their data (compare.go).
+// Each replica verifies its own files in the background (health.go). The leader also compares the data of all replicas
+// (compare.go).
 //
 // Invariants:
 //   - A term has at most one Worker, and that Worker sends nothing after the term has ended.

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
 )
 
-// driver runs a replica.Node in real time. It provides a lock, a clock, and one goroutine for each queue (lane) of disk
-// jobs.
+// driver runs a replica.Node in real time. It supplies the Node's lock and clock. It also runs the Node's disk jobs,
+// with one goroutine per job queue (lane).
 type driver struct {
 	began time.Time
 	// The send function transmits a Raft message, and returns false if the message was dropped. The fail function
@@ -31,14 +31,14 @@ type driver struct {
 
 // state is the part of a replica's status that other goroutines wait for.
 type state struct {
-	// term is set while the replica leads.
+	// term is the current leadership term, or nil if this replica is not the leader.
 	term     *term
 	leader   uint64
 	settled  uint64
 	unwanted bool
 }
 
-// errDeposed is the error with which a term ends when the replica loses the leadership.
+// errDeposed is the cancellation cause of a term when the replica loses the leadership.
 var errDeposed = errors.New("this replica is no longer the leader")
 
 func (d *driver) now() int64 { return time.Since(d.began).Milliseconds() }
@@ -131,7 +131,7 @@ func (d *driver) set(next state) {
 	}
 }
 
-// watch returns the state, and a channel that is closed when it changes.
+// watch returns the current state, and a channel that is closed on the next state change.
 func (d *driver) watch() (state, <-chan struct{}) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -10,12 +10,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
 )
 
-// reliefRetry is how often a leader on an impaired node looks for a follower that can take over.
+// reliefRetry is the interval between attempts to move the leadership away from an impaired node.
 const reliefRetry = 200 * time.Millisecond
 
-// handOverWhenImpaired transfers the leadership to a healthier replica if the leader's node is impaired or its store is
-// damaged. Unlike handOver, it does not finish the work in progress first, because that work is probably blocked by the
-// stalled disk or the cut link.
+// handOverWhenImpaired waits until the leader's store is damaged or its node is impaired. It then transfers the
+// leadership to a healthier replica. Unlike handOver, it does not wait for work in progress, which the fault has
+// probably blocked.
 func (l *leader) handOverWhenImpaired(ctx context.Context) {
 	for {
 		g, changed := l.watchGroup()
@@ -62,8 +62,8 @@ func (g Group) nodeOf(id uint64) string {
 	return ""
 }
 
-// preferred returns the ID of the group's preferred leader, if that replica is a follower that is ready to take over
-// and its node is not impaired. Otherwise it returns 0.
+// preferred returns the ID of the group's preferred leader if that replica can take over now, and 0 otherwise. To take
+// over, the replica must be an up-to-date follower on a healthy node.
 func (l *leader) preferred() uint64 {
 	g, _ := l.watchGroup()
 	id := meta.Preferred(g.Replicas)

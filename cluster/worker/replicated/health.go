@@ -28,8 +28,8 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// throttle returns the callback that a background check calls after each step. The callback sleeps for restFactor times
-// the step's duration.
+// throttle returns a callback that slows down a background check. After each step of the check, the callback sleeps for
+// restFactor times the step's duration.
 func throttle(ctx context.Context) func(time.Duration) {
 	return func(worked time.Duration) { sleep(ctx, restFactor*worked) }
 }
@@ -42,8 +42,8 @@ func (r *Replica) scrub() {
 	}
 }
 
-// watchStore stops the replica when its store cannot be written, and reports its health. A replica with a corrupt file
-// keeps running until it has been replaced, because the group may need its vote.
+// watchStore reports changes in the replica's health, and stops the replica if the store becomes unwritable. A corrupt
+// file does not stop the replica, because the group may need the replica's vote until a replacement has joined.
 func (r *Replica) watchStore() {
 	check := time.NewTicker(time.Second)
 	defer check.Stop()

@@ -16,12 +16,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
-// These keys name numbers that are stored in the replica group's replicated state (see worker.Term.Number).
+// These are keys in the group's replicated state. Each key holds a number (see worker.Term.Number).
 const (
-	// lastInstance is the key for the number of the newest module instance that has used this group's data.
+	// The lastInstance key records the newest module instance that has used this group's data.
 	lastInstance = "instance"
-	// fillState is the key for the progress of Config.Fill. Its value is fillBegun or fillDone, or 0 if the group's
-	// data does not come from Config.Fill.
+	// The fillState key records the progress of Config.Fill: fillBegun or fillDone. The value is 0 if Config.Fill has
+	// never run.
 	fillState = "fill"
 
 	fillBegun, fillDone = 1, 2
@@ -62,16 +62,16 @@ type leader struct {
 	*Replica
 	term   *term
 	config worker.Config
-	// filling is set while Config.Fill runs. It prevents a leadership transfer, because another leader could not resume
-	// the copy.
+	// filling is set while Config.Fill copies data into the group. The leadership must not move during that time,
+	// because another leader could not resume the copy.
 	filling atomic.Bool
 
 	reporting sync.Mutex
 	reported  meta.Leadership
 }
 
-// report calls Config.Leads if the leader's status has changed. An empty argument keeps the worker state that was last
-// reported.
+// report passes the leader's status to Config.Leads, if the status has changed. If state is "", the previously reported
+// state is kept.
 func (l *leader) report(state meta.WorkerState) {
 	l.reporting.Lock()
 	defer l.reporting.Unlock()
@@ -97,8 +97,8 @@ func (l *leader) run() error {
 
 	l.report(meta.Starting)
 	defer l.cfg.Leads(meta.Leadership{})
-	// Use the term's context, because ctx is canceled when a shutdown begins. An impaired leader must still be able to
-	// hand over then, or the shutdown would wait for stalled work.
+	// Use the term's context, because ctx is canceled as soon as a shutdown begins. An impaired leader must be able to
+	// hand over during a shutdown too. Otherwise the shutdown would wait for stalled work.
 	go l.handOverWhenImpaired(l.term.alive)
 	if err := l.prepare(ctx); err != nil {
 		return err
@@ -186,9 +186,9 @@ func (l *leader) fill(ctx context.Context) error {
 	}
 }
 
-// unseal keeps a new leader from serving while the group is sealed, that is, after a scaling operation has copied the
-// group's data (see worker.Seal). If the scaling fails, unseal removes the seal and returns. If the scaling succeeds,
-// unseal blocks until this replica is stopped.
+// unseal blocks while the group is sealed, so that a new leader does not start serving. A group is sealed once a
+// scaling operation has copied its data (see worker.Seal). If the scaling fails, unseal removes the seal and returns.
+// Otherwise it blocks until this replica is stopped.
 func (l *leader) unseal(ctx context.Context) error {
 	successor, err := l.config.Term.Number(worker.Seal)
 	for err == nil && successor != 0 {

@@ -2,6 +2,6 @@
 
 package replicated
 
-// confirmsReads is false only with the build tag broken_readindex. That build is used to check that the torture tests
-// detect stale reads.
+// confirmsReads makes a leader confirm its leadership for reads. The build tag broken_readindex turns this off, to
+// check that the torture tests detect stale reads.
 const confirmsReads = true

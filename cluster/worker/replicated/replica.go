@@ -26,26 +26,29 @@ import (
 // Config configures a Replica.
 type Config struct {
 	ID uint64
-	// Worker configures the Worker of each term. Its Dir and Incarnation are those of the replica's process.
+	// Worker is the configuration for the worker that runs while this replica leads. Worker.Dir and Worker.Incarnation
+	// refer to the replica's process.
 	Worker worker.Config
 	Module *engine.Module
 	Launch engine.Launch
-	// Fill, if set, loads the data of a new group through cfg.Term, for example from the workers of another instance.
-	// If Fill calls the prepared callback, the leader reports the state Prepared. The Worker starts when Fill has
-	// returned and the Run channel is closed.
+	// Fill, if set, writes a new group's initial data to cfg.Term. The data may come from a backup or from another
+	// instance. Fill calls prepared() to make the leader report the state meta.Prepared. The Worker starts when Fill
+	// has returned and the Run channel is closed.
 	Fill func(ctx context.Context, cfg worker.Config, prepared func()) error
 	Run  <-chan struct{}
 	// Leads is called whenever the replica's leadership changes. It must not block.
 	Leads func(meta.Leadership)
-	// Started, if set, is called for each Worker. The function that it returns is called when the Worker has ended.
+	// Started, if set, is called after each Worker starts. It returns a cleanup function, which is called when that
+	// Worker stops.
 	Started func(*worker.Worker) (ended func())
-	// Rebalance is how long the preferred leader must stay caught up as a follower before the leadership returns to it.
-	// The default is 30 seconds plus 5 seconds times the worker's number, so that a module's leaders move one at a
+	// Rebalance is the delay before the leadership returns to the preferred replica. That replica must stay caught up
+	// for the whole delay. For worker n, the default is 30 + 5*n seconds, so that a module's leaders move one at a
 	// time.
 	Rebalance time.Duration
 	// Health, if set, is called whenever the health of the running replica changes.
 	Health func(meta.Health)
-	// CheckEvery is the pause between two background checks of the files. Replicas are compared half as often.
+	// CheckEvery is the pause between background checks of the replica's files. The pause between comparisons of the
+	// replicas' data is twice as long.
 	CheckEvery time.Duration
 	// KeepLog is passed to replica.Config.
 	KeepLog int64
@@ -59,7 +62,7 @@ type Group struct {
 	// Copying is set while a scaling operation copies data into the group. The operation fails if the leader changes
 	// during the copy.
 	Copying bool
-	// Abandoned reports whether the given instance belongs to a scaling operation that is known to have failed.
+	// Abandoned reports whether scaling to the given instance is known to have failed.
 	Abandoned func(instance uint64) bool
 	// Options are the module's dynamic options.
 	Options []engine.Option
@@ -74,15 +77,14 @@ type Replica struct {
 	driver    *driver
 	transport *transport
 	server    link.Switch
-	reset     meta.Reset // the request to rebuild the group that Start applied, if any
+	reset     meta.Reset // the group rebuild request that was applied at startup, if any
 
-	// The alive context is canceled when the replica fails or is closed. leadCtx is canceled then too, and also by
-	// Leave.
+	// Both contexts are canceled when the replica fails or is closed. leadCtx is also canceled by Leave.
 	alive, leadCtx context.Context
 	fail           context.CancelCauseFunc
 	leave          context.CancelFunc
-	// leaveAlone is the argument of Leave. stuckErr is sched.ErrEndless if a Worker has a stuck thread, and nil
-	// otherwise. leadDone is closed when the replica will run no more Workers.
+	// leaveAlone is true if only this replica is stopping (see Leave). stuckErr is sched.ErrEndless if a Worker has a
+	// stuck thread. leadDone is closed when the replica will run no more Workers.
 	leaveAlone bool
 	stuckErr   error
 	leadDone   chan struct{}
@@ -161,8 +163,8 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	return r, nil
 }
 
-// claim checks that the store belongs to this replica and has not lost data. The argument is the last process
-// incarnation that is known to have opened the store, or 0 for a new replica.
+// claim checks that the store belongs to this replica and has not lost data. Its argument is the incarnation number of
+// the last process known to have opened the store. The number is 0 for a new replica.
 func (r *Replica) claim(opened uint64) error {
 	dir := r.cfg.Worker.Dir
 	id, err := replica.StoredID(r.db)
@@ -215,7 +217,7 @@ func (r *Replica) explain(err error) error {
 // Server returns the server for connections to the replica and to its Worker.
 func (r *Replica) Server() link.Server { return &r.server }
 
-// Failed returns a channel that is closed when the replica has stopped, and Err then returns the reason.
+// Failed returns a channel that is closed when the replica stops. Call Err for the reason.
 func (r *Replica) Failed() <-chan struct{} { return r.alive.Done() }
 
 // Err returns why the replica has stopped.
@@ -276,9 +278,8 @@ const (
 
 // Leave finishes the work in progress and closes the replica. If it returns sched.ErrEndless, the process must exit.
 //
-// The alone argument is true if only this replica is stopping. If it is the leader, it then transfers the leadership.
-// If the whole group is stopping, a follower waits for the leader to finish, because the leader needs a quorum until
-// then.
+// Pass true if only this replica is stopping. A leader then transfers the leadership. Pass false if the whole group is
+// stopping. A follower then waits for the leader, which needs a quorum to finish its work.
 func (r *Replica) Leave(ctx context.Context, alone bool) error {
 	r.driver.do(func(n *replica.Node, _ int64) { n.Retire() })
 	r.leaveAlone = alone

@@ -16,8 +16,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// transport manages a replica's links. There are two links to every other replica (see route), and one from each client
-// that subscribes to leader announcements.
+// transport manages a replica's links. It dials two links to every other replica (see route). It also accepts links
+// from clients that subscribe to leader announcements.
 type transport struct {
 	r    *Replica
 	host *link.Host
@@ -28,8 +28,8 @@ type transport struct {
 	announced   []byte
 }
 
-// route identifies one of the two links to another replica. Entries and snapshots have their own link, so that they do
-// not delay heartbeats.
+// route identifies one of the two links to another replica. Log entries and snapshots use the bulk link, so that they
+// do not delay heartbeats on the other link.
 type route struct {
 	replica uint64
 	bulk    bool
@@ -43,10 +43,10 @@ type outgoing struct {
 }
 
 const (
-	// mostQueued is the number of unacknowledged bytes on a link at which further messages are dropped. Dropping is
-	// safe, because Raft retransmits.
+	// mostQueued limits the unacknowledged bytes on a link. At the limit, new messages are dropped. That is safe,
+	// because Raft retransmits them.
 	mostQueued = 16 << 20
-	// redial is the pause before a replica is dialed again after its link has ended.
+	// redial is the delay before reconnecting to a replica.
 	redial = 100 * time.Millisecond
 )
 

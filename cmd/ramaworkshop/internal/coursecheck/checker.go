@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// Checker checks a course whose author may still be writing it.
+// Checker finds problems in a course, which may be an incomplete draft.
 type Checker struct {
 	*workshop.Course
 	// Report is called with each problem.
@@ -41,8 +41,8 @@ func (d *Checker) CheckTexts() error {
 	return err
 }
 
-// Gradable returns those of the given exercises that can be graded. If ids is empty, it considers the whole course. It
-// reports a problem for each exercise that cannot be graded, and for each unreadable answer file.
+// Gradable filters ids down to the exercises that can be graded. An empty ids means the whole course. Gradable reports
+// a problem for each broken exercise and each unreadable answer file.
 func (d *Checker) Gradable(ids []string) (whole []string) {
 	for _, e := range d.Catalog.Exercises {
 		if len(ids) > 0 && !slices.Contains(ids, e.ID) {
@@ -91,9 +91,9 @@ func (d *Checker) clearDependentStarts(broken *exercises.Exercise) {
 	}
 }
 
-// place converts a position in an exercise's Go file, as a learner sees it, to a position in the author's course
-// directory. The line numbers differ, because the author's file has an extra first line. A grader file that exercises
-// share is looked up in the chapter's directory.
+// place converts a position in the learner's copy of a Go file to the position in the author's copy. The author's copy
+// has an extra first line. If the file is not in the exercise's directory, place tries the chapter's directory, which
+// holds shared grader files.
 func (d *Checker) place(e *exercises.Exercise, file, at string) string {
 	_, at, _ = strings.Cut(at, ":")
 	line, col, _ := strings.Cut(at, ":")

@@ -49,8 +49,8 @@ func unknownWord(word string) string {
 	return s + "."
 }
 
-// reread reloads the session's source files if they have changed, and returns the result. It returns nil if they have
-// not changed.
+// reread reloads the session's source files, and returns the resulting errors and notes. It returns nil if the files
+// have not changed.
 func (t *evaluator) reread(ctx context.Context) (*program.Answer, error) {
 	if t.Reload == nil {
 		return nil, nil
@@ -86,7 +86,7 @@ func (t *evaluator) declares(name string) bool {
 	return slices.ContainsFunc(list, func(c interp.Candidate) bool { return c.Name == name && c.Package == "" })
 }
 
-// wordIn returns the prompt command (step, help or exit) that text contains, or "" if text is Go code.
+// wordIn returns the prompt command (step, help or exit) that the input invokes. It returns "" if the input is Go code.
 func (t *evaluator) wordIn(text string) string {
 	word, rest, _ := strings.Cut(strings.TrimSpace(text), " ")
 	switch word {
@@ -119,8 +119,8 @@ func (t *evaluator) complete(text string, at int) (from int, out []tui.Completio
 	return from, out
 }
 
-// steps returns the stepper options for the last call. If there is nothing to step through, the string result explains
-// why.
+// steps returns the options for opening the stepper on the user's last call. If there is nothing to step through, the
+// string result explains why.
 func (t *evaluator) steps() (o tui.StepOptions, why string, err error) {
 	s, err := t.session.Steps()
 	if err != nil {

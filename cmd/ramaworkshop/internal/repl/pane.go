@@ -18,8 +18,9 @@ type console struct {
 	last string
 }
 
-// OpenConsole starts a prompt for a pane of the terminal UI, and returns it with the input history. There must be at
-// least one file. If the files have an error, the prompt starts without them and loads them when they are fixed.
+// OpenConsole starts a prompt for a pane of the terminal UI. It returns the prompt and the input history. options.Files
+// must not be empty. If a file has an error, the prompt starts without any files, and loads them once the error is
+// fixed.
 func OpenConsole(ctx context.Context, options Options, say func(tui.Said)) (tui.Console, []string, error) {
 	c := &console{evaluator: evaluator{Options: options}, say: say}
 	o := program.SessionOptions{Stdout: c, Stderr: c, Files: c.Files, Show: c.show, Cluster: c.Cluster}

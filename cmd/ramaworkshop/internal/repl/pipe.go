@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// runLines runs input line by line, from a pipe or a terminal without line editing. It continues after
-// an input fails, and reports the failure through the exit status.
+// runLines evaluates input line by line, without line editing. It continues after an error. If the input is not a
+// terminal and any line has failed, it returns ErrFailed at the end.
 func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 	asked := r.isInteractive(in)
 	keys, back, err := r.term.Interrupts(ctx, asked)

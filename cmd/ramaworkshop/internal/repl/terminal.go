@@ -17,8 +17,8 @@ import (
 
 // Options configures a prompt.
 type Options struct {
-	// Cluster is the address of the cluster that the prompt's predefined variable c connects to. If it is empty, c is
-	// an in-process cluster.
+	// Cluster is the address of the cluster for the prompt's predefined variable c. If the address is empty, c is an
+	// in-process cluster.
 	Cluster string
 	// Files are the source files whose declarations are in scope. Reload reads their current contents, and is nil if
 	// there are no files.
