@@ -17,7 +17,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// The input resembles natural text: a few words are frequent, and most are rare.
+// These constants set the size of the word-count input. The input resembles natural text: a few words are frequent, and
+// most are rare.
 const (
 	lineWords = 100
 	textLines = 100_000
@@ -38,7 +39,7 @@ func text(lines int) []string {
 	return out
 }
 
-// wordCount counts the words of lines in microbatches.
+// wordCount is a module that counts words with a microbatch topology. Each record is a line of text.
 var wordCount = Module("Words", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*lines", Random)
 	mb := topologies.Microbatch("words")
@@ -51,8 +52,8 @@ var wordCount = Module("Words", func(setup *Setup, topologies *Topologies) {
 	))
 })
 
-// microbatchWords measures how fast a microbatch topology counts the words of lines that are already in the depot. The
-// baseline is a special-purpose program.
+// microbatchWords measures how fast a microbatch topology counts words. The input is already in the depot when the
+// measurement starts. The baseline is a plain Go program that counts the same words.
 func microbatchWords(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "batch-words", What: "words/s counted exactly once by a microbatch topology, on disk, 10 million words",
@@ -170,7 +171,8 @@ func sums(body ...Stmt) *ModuleDef {
 	})
 }
 
-// twoPhase counts the messages that a two-phase sum sends. The baseline sends every number to one task.
+// twoPhase counts the messages between tasks when numbers are summed with two-phase aggregation. The baseline sends
+// every number to one task instead.
 func twoPhase(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "two-phase", What: "messages sent between tasks when a Batch sums 10,000 numbers on 64 tasks (two-phase " +
@@ -225,7 +227,7 @@ func messages(ctx context.Context, m *ModuleDef) (float64, error) {
 	return float64(hops), nil
 }
 
-// growthOfGroups checks that the time of a Batch is linear in its number of groups.
+// growthOfGroups checks that the running time of a Batch grows linearly with the number of GroupBy groups.
 var growthOfGroups = benchmarks(growth{
 	name: "groups", what: "groups/s created by a Batch that puts each of N rows in its own " +
 		"group", small: 20_000, large: 200_000, minRatio: 0.6,

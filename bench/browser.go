@@ -27,7 +27,8 @@ type browser struct {
 	session string
 }
 
-// findBrowser returns a Chromium in PATH that openBrowser can control, or "".
+// findBrowser returns the path of a Chromium or Chrome executable. It returns "" on Windows, or if PATH has no such
+// executable.
 func findBrowser() string {
 	if runtime.GOOS == "windows" {
 		return ""
@@ -48,7 +49,8 @@ func openBrowser(path string) (b *browser, err error) {
 		if err == nil {
 			return
 		}
-		ended := b.close() // the browser's output is complete only after it has exited
+		// Stop the browser first, so that its error output is complete.
+		ended := b.close()
 		lines := strings.Split(strings.TrimSpace(said.String()), "\n")
 		err = errors.Join(fmt.Errorf("%s: %w: %s", path, err, lines[len(lines)-1]), ended)
 	}()

@@ -40,7 +40,8 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 // WorkerArg is the command-line argument that starts this program as a worker process. It must be the only argument.
 const WorkerArg = "cluster-worker"
 
-// deployed starts a node in this process, runs the module in separate worker processes, and returns a client.
+// deployed starts a node in this process and deploys the Words module to it. The workers run as separate processes. The
+// results are a client and a cleanup function.
 func deployed(ctx context.Context, workers int) (*Cluster, func() error, error) {
 	c, _, end, err := deployedOn(ctx, node.Config{}, workers)
 	return c, end, err

@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// cpuTime returns the user and system time of all threads of a process. It reads the process's CPU clock, because
-// /proc/PID/stat counts in steps of 10 ms, and an idle worker uses only a few such steps in a minute.
+// cpuTime returns the user and system time of all threads of a process. It reads the process's CPU clock. The 10 ms
+// resolution of /proc/PID/stat would be too coarse to measure an idle worker.
 func cpuTime(pid int) (time.Duration, error) {
 	clock := int32(^pid<<3 | 2) // the ID of the process's CPU clock; see clock_getcpuclockid(3)
 	var t unix.Timespec
@@ -21,7 +21,7 @@ func cpuTime(pid int) (time.Duration, error) {
 
 // machineCPU returns the CPU time that all processes and the kernel have used since boot, or 0 if it is unknown.
 func machineCPU() time.Duration {
-	stat, _ := os.ReadFile("/proc/stat") // after an error, the counts stay 0
+	stat, _ := os.ReadFile("/proc/stat") // if the read fails, the function returns 0
 	var user, nice, system, idle, wait, irq, softIRQ time.Duration
 	_, _ = fmt.Sscanf(string(stat), "cpu %d %d %d %d %d %d %d", &user, &nice, &system, &idle, &wait, &irq, &softIRQ)
 	return (user + nice + system + irq + softIRQ) * 10 * time.Millisecond

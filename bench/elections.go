@@ -56,8 +56,8 @@ func (s replicationSize) falseElections(ctx context.Context) (Figure, error) {
 	return f, err
 }
 
-// termsAfterKill shows that the benchmark can detect an election. It kills a leader, waits for the election, and
-// returns how much the sum of the Raft terms has grown. The last argument is the sum before the kill.
+// termsAfterKill forces an election by killing a leader, to show that the benchmark can detect elections. It returns
+// the number of new Raft terms. The before argument is the result of c.terms before the kill.
 func (c *nodeCluster) termsAfterKill(ctx context.Context, before uint64) (float64, error) {
 	all, err := c.replicas(ctx, "Words", 0)
 	if err != nil {

@@ -12,8 +12,8 @@ import (
 	"testing"
 )
 
-// waitingTimes names the figures that measure how long a user waits. Only these figures may have an absolute target
-// instead of a target relative to a baseline.
+// waitingTimes names the benchmarks that measure how long a user waits. Only these may have an absolute target
+// (Figure.AtMost). All other targets are relative to a baseline.
 var waitingTimes = []string{
 	"save-verdict", "save-all", "cost-report", "cold-check", "explore-todo", "first-paint", "redeploy",
 }
@@ -21,8 +21,8 @@ var waitingTimes = []string{
 // Check that every figure has a baseline, and that only the figures in waitingTimes have an absolute target. Running
 // the benchmarks takes many minutes, so the test inspects the Figure literals in the source instead.
 func TestEveryFigureHasABaseline(t *testing.T) {
-	// Collect the names of all figures, to check later that every benchmark has a figure. Start with the names that are
-	// computed at run time, because the test cannot find those in the source.
+	// The seen slice collects the names of all figures. Some names are computed at run time and do not appear in the
+	// source, so they are listed here.
 	seen := []string{"cluster-1", "cluster-2", "tpcc", "tpcc-tcp", "tpcc-40"}
 	for _, b := range growths {
 		seen = append(seen, b.Name)

@@ -6,17 +6,16 @@ import (
 	"slices"
 )
 
-// growths lists the scalability benchmarks, which compare the cost of an operation at a large and a
-// small data size.
+// growths lists the scalability benchmarks. Each one measures an operation at a small and at a large data size.
 var growths = slices.Concat(growthOfRows, growthOfValues, growthOfTasks, growthOfJournals, growthOfGroups)
 
 // growth describes a scalability benchmark, which measures one operation at a small and a large data size.
 type growth struct {
 	name, what   string
 	small, large int
-	// minRatio is the target: the rate at the large size, divided by the rate at the small size, must be at least
-	// minRatio. A constant-time operation has a ratio of about 1. Operations that process all the data report their
-	// rate per element.
+	// minRatio is the lowest acceptable value of (rate at the large size) / (rate at the small size). A constant-time
+	// operation has a ratio of about 1. For an operation that processes all the data, the rate is in elements per
+	// second.
 	minRatio float64
 	// The open function prepares the data for one size. Each call of the returned op counts as n operations. The
 	// returned end function releases the resources.

@@ -13,8 +13,8 @@ var growthOfJournals = benchmarks(growth{
 	name: "journal-list", what: "journal entries/s encoded and decoded, where each of N entries adds one element to a " +
 		"list",
 	small: 400, large: 4000,
-	// The large list is ten times as long as the small one, so re-encoding the whole list for each entry would give a
-	// ratio of 0.1. A ratio of 1 is out of reach, because finding the changed element takes linear time.
+	// The target is low because finding the changed element takes linear time. It still catches an encoder that writes
+	// the whole list for each entry, which would have a ratio of 0.1.
 	minRatio: 0.2,
 	open: func(_ context.Context, size int) (func() error, int, func(), error) {
 		es := growingList(size)

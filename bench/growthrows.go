@@ -92,8 +92,8 @@ func queue(_ context.Context, size int) (op func() error, n int, end func(), err
 	return op, 1, s.end, nil
 }
 
-// clearing returns an operation that creates and deletes a small structure. The size argument is the number of rows
-// that are already pending in the batch.
+// clearing returns an operation that creates and deletes a small subindexed map. Beforehand, it fills another map with
+// the given number of uncommitted entries.
 func clearing(_ context.Context, size int) (op func() error, n int, end func(), err error) {
 	s, err := openStructures()
 	if err != nil {

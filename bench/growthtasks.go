@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// growthOfTasks lists the scalability benchmarks for tasks. They measure fully processed appends as
-// the task's other state grows.
+// growthOfTasks lists the scalability benchmarks for tasks. They measure how the append rate depends on the number of
+// depots, topologies, unfinished records and so on.
 var growthOfTasks = benchmarks(
 	appends("grow-declared", "appends/s to one of N depots, where a single topology writes to a separate PState for "+
 		"each depot", 5, 1000, wide(1)),
@@ -50,8 +50,8 @@ func appends(
 		}}
 }
 
-// wide returns a function that launches a module that counts the records of n depots. If the topologies argument is 0,
-// each depot gets its own topology. Otherwise, all depots share one topology.
+// wide returns a function that launches a module with n depots. The module counts each depot's records. If the
+// topologies argument is 0, each depot gets its own topology. Otherwise, all depots share one topology.
 func wide(topologies int) func(ctx context.Context, c *Cluster, n int) (func(), error) {
 	return func(ctx context.Context, c *Cluster, n int) (func(), error) {
 		return nil, c.Launch(ctx, Module("M", func(setup *Setup, ts *Topologies) {
@@ -118,8 +118,8 @@ func manyFailing(ctx context.Context, c *Cluster, n int) (func(), error) {
 	}))
 }
 
-// between appends n records in pairs. The callback appends the first record of each pair, and the second is an ordinary
-// record.
+// between appends n records. It alternates between calling the callback, which appends a special record, and appending
+// an ordinary record.
 func between(ctx context.Context, c *Cluster, n int, other func(d *Depot) error) error {
 	d := c.Depot("M", "*in0")
 	for range n / 2 {

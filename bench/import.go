@@ -66,8 +66,8 @@ func importLines(ctx context.Context, c *client.Opened, lines []byte, n int) (fl
 	return float64(n) / time.Since(start).Seconds(), err
 }
 
-// transferMemory returns a benchmark of the peak memory that the append and export commands use for about size bytes of
-// JSON Lines. Both commands stream their data, so their memory use should not grow with its size.
+// transferMemory returns a benchmark of the peak memory of the append and export commands. The size argument is the
+// approximate amount of data in bytes. Both commands stream the data, so their memory use should be constant.
 func transferMemory(size int) func(context.Context) (Figure, error) {
 	return func(ctx context.Context) (Figure, error) {
 		f := Figure{
@@ -125,8 +125,8 @@ func (n *byteCounter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// commandMemory runs this program as a child process, and returns the child's peak memory in MB. It polls /proc,
-// because the peak that the wait4 system call reports includes the parent's memory.
+// commandMemory runs this program as a child process, and returns the child's peak memory in MB. It polls /proc for the
+// value. The wait4 system call also reports a peak, but that value includes the parent's memory.
 func commandMemory(ctx context.Context, stdin io.Reader, stdout io.Writer, args ...string) (peak float64, err error) {
 	exe, err := os.Executable()
 	if err != nil {

@@ -35,8 +35,8 @@ func monitored(ctx context.Context) (f Figure, err error) {
 	for i := range 5 {
 		var rate [2]float64
 		for n := range 2 {
-			// Alternate whether the run with monitoring comes first or second, because the second run starts with more
-			// stored data.
+			// Each round has one run with monitoring and one without. The second run starts with more stored data, so
+			// swap the order in every round to be fair.
 			with := (i+n)%2 == 0
 			if with {
 				if _, err := to.Launch(ctx, monitoring.Source(), monitoring.Module, one); err != nil {

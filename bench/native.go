@@ -21,8 +21,8 @@ import (
 //go:embed internal/hashing/module.go
 var hashingSource string
 
-// workshopModule is the go.mod file of a workshop folder. Package nativebuild locates the rama library for such a
-// folder automatically.
+// workshopModule is a go.mod file like the one in a learner's workshop folder. With this file, package nativebuild
+// finds the rama library automatically.
 const workshopModule = `module hashing
 
 go 1.26
@@ -43,7 +43,7 @@ type nativeCluster struct {
 	dir string
 }
 
-// withNative launches the module on a new cluster, with a replica on each node, and calls measure.
+// withNative starts a cluster, deploys the compiled Hashing module with a replica on each node, and calls measure.
 func (f *Figure) withNative(ctx context.Context, nodes int, measure func(*nativeCluster) error) (err error) {
 	c := &nativeCluster{}
 	if c.dir, err = os.MkdirTemp("", "ramaworkshop-bench-"); err != nil {
@@ -67,7 +67,7 @@ func (f *Figure) withNative(ctx context.Context, nodes int, measure func(*native
 	return measure(c)
 }
 
-// build compiles a version of the module.
+// build compiles the Hashing module with its version constant set to the given number.
 func (c *nativeCluster) build(ctx context.Context, version int) (code *deploy.Code, err error) {
 	source, temp := filepath.Join(c.dir, "source"), filepath.Join(c.dir, "build")
 	text := strings.Replace(hashingSource, "version = 1", fmt.Sprint("version = ", version), 1)
@@ -84,8 +84,8 @@ func (c *nativeCluster) build(ctx context.Context, version int) (code *deploy.Co
 	return code, err
 }
 
-// functions measures the speed of Go functions in a compiled module on a cluster. The baseline is the same module in
-// this process.
+// functions is the benchmark "native". It measures how fast a compiled module runs Go code on a cluster. The baseline
+// is the same module in this process.
 func (s nativeSize) functions(ctx context.Context) (f Figure, err error) {
 	f = Figure{
 		Name: "native", Unit: "/s", AtLeast: 0.9, Peer: "the same module in process",

@@ -29,8 +29,8 @@ type nodeCluster struct {
 
 func nodeName(index int) string { return fmt.Sprint("bench", index+1) }
 
-// start starts count nodes with their data in dir, and waits until they have formed a cluster. The caller must call
-// close, also after an error.
+// start starts the given number of nodes, and waits until they have formed a cluster. The nodes store their data in
+// dir. The caller must call c.close even if start fails.
 func (c *nodeCluster) start(ctx context.Context, dir string, cfg node.Config, count int) error {
 	exe, err := os.Executable()
 	if err != nil {
@@ -65,7 +65,7 @@ func (c *nodeCluster) start(ctx context.Context, dir string, cfg node.Config, co
 	return err
 }
 
-// launch deploys the module that the source assigns to the named variable.
+// launch deploys a module from source code. The variable argument names the Go variable that holds the module.
 func (c *nodeCluster) launch(ctx context.Context, source, variable string, l deploy.Launched) error {
 	to := &deploy.Cluster{Opened: c.admin, Stdout: io.Discard}
 	_, err := to.Launch(ctx, &bundle.Source{Files: []bundle.File{{Name: "module.go", Text: source}}}, variable, l)
@@ -95,10 +95,11 @@ type replicaProcess struct {
 	term uint64
 }
 
-// replicas returns the replica processes of a module, once all replicas are serving and every worker has a leader.
+// replicas returns the replica processes of a module. It first waits until all replicas are serving and every worker
+// has a leader.
 //
-// Leadership eventually moves to each worker's preferred replica, which would disturb a measurement, so replicas also
-// waits for that move. The balance argument is the timeout for this second wait.
+// It also waits for each worker's preferred replica to become the leader, because a later change of leader would
+// disturb the measurement. The balance argument limits this second wait.
 func (c *nodeCluster) replicas(
 	ctx context.Context, module string, balance time.Duration,
 ) (all []replicaProcess, err error) {
@@ -132,7 +133,7 @@ func (c *nodeCluster) replicas(
 	return all, err
 }
 
-// workers returns the processes of a module without replication.
+// workers returns the worker processes of an unreplicated module.
 func (c *nodeCluster) workers(ctx context.Context, module string) (all []replicaProcess, err error) {
 	_, i, err := c.instance(ctx, module)
 	if err != nil {
@@ -148,7 +149,7 @@ func (c *nodeCluster) workers(ctx context.Context, module string) (all []replica
 	return all, nil
 }
 
-// instance returns the cluster's current state, and the instance of a module in it.
+// instance returns the cluster's current state and the module's running instance.
 func (c *nodeCluster) instance(ctx context.Context, module string) (*meta.State, *meta.Instance, error) {
 	seen, err := c.admin.Node().State(ctx, api.StateQuery{Fresh: true})
 	if err != nil {
@@ -184,7 +185,8 @@ func (c *nodeCluster) pid(ctx context.Context, name string, q api.WorkerQuery) (
 // pollLimit is how long poll waits.
 const pollLimit = 2 * time.Minute
 
-// poll waits until a condition holds. Errors are retried, and the last one is reported after pollLimit.
+// poll waits until the callback returns true without an error. After pollLimit, poll returns a timeout error together
+// with the callback's last error.
 func poll(ctx context.Context, what string, holds func() (bool, error)) error {
 	for end := time.Now().Add(pollLimit); ; {
 		ok, err := holds()

@@ -7,6 +7,6 @@ import (
 	"os"
 )
 
-// waits is a stub that always fails. The Unix version prepares an extra pipe for a child process, but on other systems
-// a child cannot inherit extra pipes.
+// waits always fails, because only on Unix can a child process inherit extra pipes. See pipe_unix.go for the real
+// implementation.
 func waits(*os.File) error { return errors.ErrUnsupported }

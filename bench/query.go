@@ -112,7 +112,8 @@ func medianLatency(n int, request func(i int) error) func() (float64, error) {
 	}
 }
 
-// selectOutside measures a select of one value from a worker process, against a GET from a Redis process.
+// selectOutside measures the latency of reading one value from a worker in another process. The baseline is a Redis
+// GET.
 func selectOutside(ctx context.Context) (f Figure, err error) {
 	f = Figure{
 		Name: "select-outside", What: "median latency of selecting one value from a worker in another process",
@@ -124,7 +125,7 @@ func selectOutside(ctx context.Context) (f Figure, err error) {
 		return f, err
 	}
 	const count, requests = 10, 2000
-	keys := make([]string, 1000) // the keys to select; the flood function stores them
+	keys := make([]string, 1000) // the keys that the call to flood below writes
 	for i := range keys {
 		keys[i] = fmt.Sprint("word-", i)
 	}

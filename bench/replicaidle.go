@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// replicaIdle measures the CPU use of replicas that have data but no load, and reports the highest use of any process.
+// replicaIdle measures the CPU use of idle replicas that hold data. It reports the busiest process.
 func (s replicationSize) replicaIdle(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "replica-idle", Unit: "%", RatioAtMost: 4, Peer: "the busiest idle worker of the same module at factor 1",
@@ -31,7 +31,7 @@ func (s replicationSize) replicaIdle(ctx context.Context) (Figure, error) {
 		if err != nil {
 			return err
 		}
-		if err := sleep(ctx, s.idle/6); err != nil { // let the background work caused by the load finish
+		if err := sleep(ctx, s.idle/6); err != nil { // wait for the background work after the appends to finish
 			return err
 		}
 		before, err := c.replicas(ctx, "Words", s.balance)

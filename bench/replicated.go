@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
 )
 
-// factor is the replication factor of the replication benchmarks, and their number of nodes.
+// factor is both the replication factor and the number of nodes in the replication benchmarks.
 const factor = 3
 
 // replicationSize is the amount of work in the replication benchmarks. Tests use small amounts.
@@ -22,7 +22,7 @@ type replicationSize struct {
 	round     time.Duration // duration of one round of "todo-replicated"
 	idle      time.Duration // duration of the benchmark "replica-idle"
 	elections time.Duration // duration of the benchmark "false-elections"
-	balance   time.Duration // the longest wait for the preferred replicas to lead
+	balance   time.Duration // how long to wait for the preferred replicas to become leaders
 }
 
 var fullSize = replicationSize{

@@ -21,9 +21,9 @@ func tinySize(period time.Duration) replicationSize {
 	return replicationSize{appends: 200, clients: 3, round: period, idle: 5 * period, elections: 5 * period}
 }
 
-// leavesNothing fails the test if a child process or a temporary file remains at its end.
+// leavesNothing registers a cleanup that fails the test if any child process or temporary file is left behind.
 func leavesNothing(t *testing.T) {
-	// Avoid t.TempDir, because the user that PostgreSQL runs as cannot access that directory.
+	// PostgreSQL may run as another user, who could not access a directory from t.TempDir.
 	dir, err := os.MkdirTemp("", "bench-")
 	if err == nil {
 		err = os.Chmod(dir, 0o755)
@@ -143,8 +143,8 @@ func TestAsynchronousPostgresIsRejected(t *testing.T) {
 	}
 }
 
-// Check that cpuTime grows while a process runs, and never exceeds the total that the kernel reports when the process
-// exits.
+// Check that cpuTime grows while a process runs. The result must not exceed the CPU time that the kernel reports at
+// exit.
 func TestCPUTime(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("requires Linux")

@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
 )
 
-// restAppend compares sequential appends over HTTP with those of a Go client of the same worker.
+// restAppend compares the rate of sequential appends through the REST API and through the Go client.
 func restAppend(ctx context.Context) (f Figure, err error) {
 	f = Figure{
 		Name: "rest-append", Unit: "/s", AtLeast: 0.5,

@@ -1,6 +1,6 @@
 package bench
 
-// alternate measures a result and its baseline in alternating rounds, and sets the figure to the medians.
+// alternate calls measure and baseline in turn for several rounds, and stores the median results in f.
 func (f *Figure) alternate(measure, baseline func() (float64, error)) error {
 	return f.alternateRounds(1, 5, measure, baseline)
 }

@@ -16,15 +16,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// saveTime is the time from saving the solution of an exercise to its recorded verdict.
+// saveTime is the grading latency of one exercise: the time from saving the solution until the verdict is recorded.
 type saveTime struct {
 	id     string
 	median float64 // in milliseconds
-	// searches is set if the grader reported the progress of a fault search.
+	// searches is true if the grader ran a fault search and reported its progress.
 	searches bool
 }
 
-// timeSaves saves each solution several times in a watched workshop folder.
+// timeSaves measures the grading latency of each exercise. It saves each solution several times in a temporary workshop
+// folder.
 func timeSaves(ctx context.Context, g *program.Grader, all []*exercises.Exercise, times int) ([]saveTime, error) {
 	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
 	if err != nil {
@@ -63,8 +64,8 @@ func timeSaves(ctx context.Context, g *program.Grader, all []*exercises.Exercise
 				return nil, err
 			}
 			saved, ok := <-saves
-			// Skip events for other files. They occur because passing an exercise also changes the next exercise's
-			// file.
+			// Skip events until the one for this save arrives. There are other events because passing an exercise
+			// changes the next exercise's file.
 			for ok && (saved.Exercise.ID != e.ID || !bytes.Equal(saved.Text, text)) {
 				saved, ok = <-saves
 			}

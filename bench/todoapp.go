@@ -1,6 +1,6 @@
 package bench
 
-// This file is also deployed as source (todoSource), so it must not refer to the rest of the package.
+// This file must not refer to the rest of the package, because it is also deployed on its own (see todoSource).
 
 import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"

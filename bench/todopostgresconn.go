@@ -66,7 +66,7 @@ func (p *postgres) prepare(ctx context.Context, functions map[string]string) (*p
 	return c, nil
 }
 
-// request sends a message, and returns the first column of the response. If ctx ends first, it closes the session.
+// request sends a message, and returns the first column of the response. Canceling ctx closes the connection.
 func (c *postgresConn) request(ctx context.Context, m pgproto3.FrontendMessage) (column []string, err error) {
 	defer context.AfterFunc(ctx, func() { c.socket.Close() })()
 	c.front.Send(m)
@@ -79,13 +79,13 @@ func (c *postgresConn) request(ctx context.Context, m pgproto3.FrontendMessage) 
 	return column, nil
 }
 
-// receive reads one response, and calls row with the first column of each row.
+// receive reads one response, and passes the first column of each row to the callback.
 func (c *postgresConn) receive(row func(first []byte)) error {
 	var failed error
 	for {
 		m, err := c.front.Receive()
 		if err != nil {
-			return cmp.Or(failed, err) // the server disconnects after a fatal error
+			return cmp.Or(failed, err) // prefer the server's error, which may explain the disconnect
 		}
 		switch m := m.(type) {
 		case *pgproto3.DataRow:

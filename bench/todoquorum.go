@@ -65,8 +65,8 @@ func (q *postgresQuorum) checkStreaming(ctx context.Context) error {
 	return err
 }
 
-// verify checks that commits succeed with one standby running, and block with none. It stops both standbys, so call it
-// last.
+// verify checks that replication is synchronous. Commits must succeed with one standby running, and block with none
+// running. Call verify last, because it stops both standbys.
 func (q *postgresQuorum) verify(ctx context.Context) error {
 	if err := q.checkStreaming(ctx); err != nil {
 		return err

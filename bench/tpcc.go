@@ -24,7 +24,7 @@ import (
 type tpccBenchmark struct {
 	name    string
 	scale   tpcc.Scale
-	remote  bool // the module runs in a worker process
+	remote  bool // whether the module runs in a separate worker process
 	perCPU  bool // report transactions per CPU-second, not per second
 	atLeast float64
 	round   time.Duration
@@ -35,14 +35,14 @@ const (
 	tpccRound   = 3 * time.Second
 )
 
-// tpccSystem is a loaded database and its clients.
+// tpccSystem is one side of the TPC-C comparison: a populated database and its clients.
 type tpccSystem struct {
 	execute []func(context.Context, any) (int64, error) // one function for each client
-	// The idle channel is a queue of the unused TPC-C terminals (transaction generators). Clients rotate through the
-	// terminals, so that even a few clients cover all warehouses.
+	// idle is a queue of the TPC-C terminals (transaction generators) that are not in use. A client takes the next
+	// terminal for each transaction, so that even a few clients cover all warehouses.
 	idle chan *tpcc.Terminal
 
-	// The totals since the last reset.
+	// These fields are totals since the last call to reset.
 	transactions atomic.Int64
 	elapsed, cpu time.Duration
 }
@@ -55,7 +55,7 @@ func newTPCCSystem(scale tpcc.Scale) *tpccSystem {
 	return s
 }
 
-// run keeps the given number of clients busy for d.
+// run executes transactions on the given number of concurrent clients for the duration d.
 func (s *tpccSystem) run(ctx context.Context, clients int, d time.Duration) error {
 	began, cpu := time.Now(), machineCPU()
 	errs := make([]error, clients)
@@ -79,7 +79,7 @@ func (s *tpccSystem) run(ctx context.Context, clients int, d time.Duration) erro
 	return cmp.Or(errs...)
 }
 
-// settleCPU waits until the machine is almost idle, for at most limit.
+// settleCPU waits until the machine is almost idle or the time limit has passed.
 func settleCPU(limit time.Duration) {
 	const interval = 100 * time.Millisecond
 	for range limit / interval {
@@ -206,9 +206,10 @@ func sameResults(ctx context.Context, ours, peer *tpccSystem) error {
 	return nil
 }
 
-// compare measures the engine and PostgreSQL in alternating rounds. It first warms up both, and finds the number of
-// connections at which PostgreSQL is fastest. The result covers all rounds, because a median would hide the slow rounds
-// in which compactions run.
+// compare measures the engine (ours) and PostgreSQL (peer) in alternating rounds. Before that, it warms up both systems
+// and finds PostgreSQL's best number of connections.
+//
+// The result is the average over all rounds. A median would hide the rounds that compactions slow down.
 func (b tpccBenchmark) compare(ctx context.Context, f *Figure, ours, peer *tpccSystem) error {
 	if err := errors.Join(ours.run(ctx, tpccClients, b.round), peer.run(ctx, tpccClients, b.round)); err != nil {
 		return err
@@ -216,7 +217,7 @@ func (b tpccBenchmark) compare(ctx context.Context, f *Figure, ours, peer *tpccS
 	peer.reset()
 	connections, best := 0, -1.0
 	for n := 4; n <= tpccClients; n *= 2 {
-		// Only PostgreSQL is being tuned here, but run the engine too, so that both systems have the same time to fill
+		// This loop tunes only PostgreSQL (peer). The engine (ours) runs too, so that both get the same time to warm
 		// their caches.
 		if err := errors.Join(ours.run(ctx, tpccClients, b.round/2), peer.run(ctx, n, b.round/2)); err != nil {
 			return err

@@ -17,7 +17,7 @@ import (
 //go:embed tpcc.sql
 var tpccFunctions string
 
-// loadTPCC creates the tables of examples/tpcc, and fills them with the same data.
+// loadTPCC creates the TPC-C tables in PostgreSQL, and fills them with the data from examples/tpcc.
 func (p *postgres) loadTPCC(ctx context.Context, s tpcc.Scale) error {
 	c, err := p.open(ctx)
 	if err != nil {
@@ -72,7 +72,7 @@ func copyText(rows tpcc.Rows, columns []string) (text []byte) {
 	return text
 }
 
-// connectTPCC opens a session in which the five transactions are prepared.
+// connectTPCC opens a session with a prepared statement for each of the five TPC-C transactions.
 func (p *postgres) connectTPCC(ctx context.Context) (*postgresConn, error) {
 	const three, seven = "($1, $2, $3)", "($1, $2, $3, $4, $5, $6, $7)"
 	return p.prepare(ctx, map[string]string{
@@ -80,7 +80,7 @@ func (p *postgres) connectTPCC(ctx context.Context) (*postgresConn, error) {
 	})
 }
 
-// execute is tpcc.Execute for PostgreSQL.
+// execute runs a TPC-C transaction in PostgreSQL. It is the counterpart of tpcc.Execute.
 func (c *postgresConn) execute(ctx context.Context, tx any) (int64, error) {
 	switch t := tx.(type) {
 	case tpcc.NewOrder:
@@ -119,7 +119,7 @@ func (c *postgresConn) call(ctx context.Context, function string, args ...any) (
 	return strconv.ParseInt(column[0], 10, 64)
 }
 
-// auditTPCC is tpcc.Audit for PostgreSQL.
+// auditTPCC checks the TPC-C consistency conditions in PostgreSQL. It is the counterpart of tpcc.Audit.
 func (p *postgres) auditTPCC(ctx context.Context) error {
 	districts, err := p.query(ctx, "table inconsistent")
 	if len(districts) > 0 {

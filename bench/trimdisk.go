@@ -25,7 +25,8 @@ var Archive = Module("Archive", func(setup *Setup, topologies *Topologies) {
 // replicaLogMB is the maximum size of a replica's log, in MB, once the other replicas have caught up.
 const replicaLogMB = 80
 
-// trimDisk fills a depot, trims away 99% of it, and measures each node's disk usage. Nothing is written after the trim.
+// trimDisk returns a benchmark that fills a depot, trims 99% of the records, and measures each node's disk usage. The
+// space must be freed without any further writes.
 func trimDisk(count, replication int) func(context.Context) (Figure, error) {
 	return func(ctx context.Context) (f Figure, err error) {
 		const tasks = 16

@@ -73,8 +73,8 @@ func appendDocuments(ctx context.Context, d *Depot, shelf string, from, to int) 
 	})
 }
 
-// memorySize configures the benchmark "worker-memory". Documents are grouped under PState keys called shelves. The
-// benchmark fills the shelf "first", and then stores nine times as many documents on the shelf "rest".
+// memorySize configures the benchmark "worker-memory". The documents field is the number of documents stored under the
+// PState key "first". Nine times as many are stored under the key "rest".
 type memorySize struct {
 	documents int
 	budget    worker.Budget
@@ -162,8 +162,8 @@ type documents struct {
 	shelves *PState
 }
 
-// storeAndRead stores a range of documents under one PState key (the shelf). It then reads that key's documents and the
-// whole depot, page by page.
+// storeAndRead appends the documents with IDs in [from, to), using shelf as their PState key. It then reads the
+// documents back from the PState, and reads the whole depot.
 func (d documents) storeAndRead(ctx context.Context, shelf string, from, to int) error {
 	const page = 1000
 	if err := appendDocuments(ctx, d.depot, shelf, from, to); err != nil {
@@ -193,8 +193,8 @@ func (d documents) storeAndRead(ctx context.Context, shelf string, from, to int)
 	return nil
 }
 
-// selectFirst runs four concurrent selects of all documents under the PState key "first". Two iterate over the
-// documents, and two read them as one range.
+// selectFirst runs four concurrent selects of all documents under the PState key "first". Two of the selects use
+// MapVals directly, and two use a range navigator.
 func (d documents) selectFirst(ctx context.Context, count int) error {
 	paths := [][]Nav{{Key("first"), MapVals}, {Key("first"), SortedMapRangeFrom(0), MapVals}}
 	return inParallel(4, 0, 4, func(i int) error {
@@ -213,7 +213,7 @@ func (d documents) selectTooMuch(ctx context.Context) error {
 	return nil
 }
 
-// checkTexts checks the number of texts, and a sample of their contents.
+// checkTexts checks that texts holds the documents with IDs in [from, to). It compares only a sample of the contents.
 func checkTexts(texts []any, from, to int) error {
 	if len(texts) != to-from {
 		return fmt.Errorf("selected %d documents from %d on, but expected %d", len(texts), from, to-from)

@@ -12,11 +12,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Each transfer of a binary uses one gRPC stream. The caller sends a BinaryQuery, and the node replies whether the
-// transfer will take place. The side that has the binary then sends it in chunks. After an upload, the node sends a
-// second reply once it has stored the binary durably.
+// This file transfers the binaries of compiled modules. Each transfer uses one gRPC stream. The client sends a
+// BinaryQuery, and the node replies whether to proceed. The binary then follows in chunks. After an upload, the node
+// replies again to confirm that the binary is stored durably.
 
-// chunkSize is the maximum number of bytes of a binary that one message carries.
+// chunkSize is the maximum size of one chunk of a binary, in bytes.
 const chunkSize = 1 << 20
 
 var transfers = []grpc.StreamDesc{
@@ -108,7 +108,7 @@ func (c *Client) beginTransfer(ctx context.Context, name string, b meta.Binary) 
 	if err != nil {
 		return nil, false, c.explain(ctx, err)
 	}
-	// Ignore a send error, because receiving the reply reports the stream's failure too.
+	// Ignore a send error. If the stream has failed, awaitReply returns the error.
 	_ = s.SendMsg(&BinaryQuery{b, proof})
 	follows, err := c.awaitReply(ctx, s)
 	return s, follows, err
@@ -142,7 +142,8 @@ func (c *Client) Upload(ctx context.Context, b meta.Binary, content io.Reader) e
 	return err
 }
 
-// Download passes the node's copy of a binary to the store callback. The callback must verify the content.
+// Download fetches a binary from the node, and passes the content to the store callback. The callback must verify the
+// content.
 func (c *Client) Download(ctx context.Context, b meta.Binary, store func(content io.Reader) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

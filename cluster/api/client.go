@@ -25,7 +25,7 @@ import (
 type Client struct {
 	// Conn is the gRPC connection. It can also be used for the node's other services.
 	Conn *grpc.ClientConn
-	// By is the user name that the cluster's operation log records for this client's commands. It defaults to the user
+	// By is the user name to record in the cluster's operation log for this client's commands. The default is the user
 	// who runs this process.
 	By       string
 	address  string
@@ -41,7 +41,7 @@ const (
 	MaxMessage = 64 << 20
 
 	callTimeout     = 30 * time.Second // the timeout of a call whose context has no deadline
-	longPollTimeout = 20 * time.Second // the longest wait for a newer state
+	longPollTimeout = 20 * time.Second // how long a node waits for a newer state before it responds
 )
 
 // Dial returns a client for the node at the given address. It does not connect yet, so the first request reports any
@@ -92,12 +92,12 @@ func call[A any](ctx context.Context, c *Client, name string, q any, opts ...grp
 	return a.Value, nil
 }
 
-// temporaryError is the error of a node that is temporarily unable to serve a request. The request may be retried.
+// temporaryError means that a node cannot serve a request at the moment. The request may be retried.
 type temporaryError struct{ text string }
 
 func (l *temporaryError) Error() string { return l.text }
 
-// Later reports whether a request that failed with err may be retried later, because the failure is temporary.
+// Later reports whether err is a temporary failure, so that the request may be retried later.
 func Later(err error) bool {
 	var l *temporaryError
 	return errors.As(err, &l)
@@ -192,7 +192,7 @@ func (c *Client) Worker(ctx context.Context, q WorkerQuery) (*Worker, error) {
 	return call[*Worker](ctx, c, "Worker", &q)
 }
 
-// Conducts asks the node how far its conductor (its member of the Raft group) has progressed in the Raft log.
+// Conducts returns the node's progress in the conductors' Raft log.
 func (c *Client) Conducts(ctx context.Context) (meta.Progress, error) {
 	return call[meta.Progress](ctx, c, "Conducts", &ConductsQuery{})
 }
@@ -202,8 +202,8 @@ func (c *Client) Profile(ctx context.Context, q ProfileQuery) ([]byte, error) {
 	return call[[]byte](ctx, c, "Profile", &q)
 }
 
-// Vouch asks the node to vouch for a founder, which is another node that wants to bootstrap a new cluster. By vouching,
-// the node promises to join the founder's cluster and no other.
+// Vouch asks the connected node to promise that it will join only the cluster of the founder q. A founder is a node
+// that wants to bootstrap a new cluster.
 func (c *Client) Vouch(ctx context.Context, q Founder) (Vouched, error) {
 	return call[Vouched](ctx, c, "Vouch", &q)
 }
@@ -239,8 +239,8 @@ func (c *Client) Order(ctx context.Context, q Order) (meta.Answer, error) {
 	return call[meta.Answer](ctx, c, "Do", &q)
 }
 
-// OrderAsOwner is like Order, but can also submit commands that only the node's owner may give, such as deploying a
-// compiled module. If the node refuses the command as unauthorized, OrderAsOwner sends it again with a Proof.
+// OrderAsOwner is like Order, but also handles privileged commands, such as deploying a compiled module. If a node
+// without TLS refuses the command as unauthorized, OrderAsOwner sends the command again with a Proof.
 func (c *Client) OrderAsOwner(ctx context.Context, q Order) (meta.Answer, error) {
 	a, err := c.Order(ctx, q)
 	if !errors.Is(err, meta.ErrUnauthorized) || c.secure {
@@ -277,9 +277,11 @@ func (c *Client) Do(ctx context.Context, a meta.Action) (meta.Answer, error) {
 // maxWorkerFailures is how many times a new worker may fail before Settled stops waiting for it.
 const maxWorkerFailures = 5
 
-// Settled waits for a launch, update, scale or destroy operation to finish. The operation is identified by the Answer
-// that Do returned for it. Settled returns the module, or nil if the module no longer exists. It returns an error if
-// the operation fails or is stuck. The optional callbacks receive each intermediate state of the module.
+// Settled waits for a launch, update, scale or destroy operation to finish. Pass it the Answer that Do returned for the
+// operation. The optional callbacks receive each intermediate state of the module.
+//
+// Settled returns the module, or nil if the module no longer exists. It returns an error if the operation fails or is
+// stuck.
 func (c *Client) Settled(
 	ctx context.Context, module string, a meta.Answer, seen ...func(m *meta.Module),
 ) (*meta.Module, error) {
@@ -296,8 +298,7 @@ func (c *Client) Settled(
 				continue
 			}
 			if strings.HasPrefix(o.Failed, "the update failed") {
-				// The message of a rolled-back update already says which operation failed, so do not prefix it with
-				// o.What.
+				// o.Failed already names the operation, so omit o.What.
 				return m, fmt.Errorf("%s: %s", module, o.Failed)
 			}
 			if o.Failed != "" {

@@ -159,8 +159,8 @@ func TestUnreachable(t *testing.T) {
 	}
 }
 
-// TestStalled checks the error for a paused node. Connecting to a paused process succeeds, because the kernel accepts
-// the connection, but the process never responds.
+// TestStalled checks the error for a node whose process is paused. The test imitates such a node with a listener that
+// never responds.
 func TestStalled(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -11,13 +11,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Protocol is the version of the interfaces that a compiled module's binary uses: the supervisor's protocol, this API,
-// the requests of package inspect, and the messages between workers. A node executes a binary only if both have the
-// same version. Increase the first number when a binary of the previous release would no longer work.
+// Protocol is the compatibility version for compiled modules. A node runs a module's binary only if the node and the
+// binary have the same Protocol. The version covers the supervisor's protocol, this API, the requests of package
+// inspect, and the messages between workers.
+//
+// Increase the number before the dot when a change breaks binaries built with the previous release.
 var Protocol = fmt.Sprintf("1.%d", task.WireVersion)
 
-// Unfit returns why a node cannot run a deployment, or "" if it can. The text completes a sentence that starts with the
-// node's name.
+// Unfit returns the reason why n cannot run the deployment, or "" if n can run it. The reason is worded to follow the
+// node's name in a sentence.
 func (n Node) Unfit(d meta.Deployment) string {
 	switch b := d.Binary; {
 	case d.Plain():
@@ -41,7 +43,7 @@ func (n Node) Available() bool {
 	return n.State == "alive" && !n.Drained && n.Disk != meta.DiskStalled && slices.Contains(n.Roles, "supervisor")
 }
 
-// BinaryQuery names a binary on the receiving node.
+// BinaryQuery is a request to a node about one compiled module's binary.
 type BinaryQuery struct {
 	Binary meta.Binary `json:"binary"`
 	// Proof authorizes a caller that has no certificate. The methods of Client fill it in by calling Client.Prove.
@@ -56,7 +58,8 @@ type Shipment struct {
 	Proof string `json:"proof,omitempty"`
 }
 
-// Inspection asks a node to run a compiled module's binary and pass it Request, an encoded inspect.Request.
+// Inspection asks a node to run a compiled module's binary. The Request field is the binary's input, an encoded
+// inspect.Request.
 type Inspection struct {
 	BinaryQuery
 	Request json.RawMessage `json:"request"`
@@ -64,14 +67,14 @@ type Inspection struct {
 
 // Inspected is the outcome of an Inspection.
 type Inspected struct {
-	// Response is the binary's response. If there is none, Failed describes how the process exited.
+	// Response is the binary's response. If the binary did not respond, Failed describes how its process exited.
 	Response json.RawMessage `json:"response,omitempty"`
 	Failed   string          `json:"failed,omitempty"`
 	// Output is what the module's code has printed.
 	Output string `json:"output,omitempty"`
 }
 
-// Peer returns a client of another node, with the same certificates. The caller closes it.
+// Peer returns a client for another node, using c's TLS configuration. The caller must close the new client.
 func (c *Client) Peer(address string) (*Client, error) { return Dial(address, c.security) }
 
 // transferLimit is how long one node may take to upload a binary to another.

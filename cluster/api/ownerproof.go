@@ -17,14 +17,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// SecretName is the name of a node's secret file. A node that does not use TLS lets a caller manage compiled modules
-// only if the caller can read this file. See Proof.
+// SecretName is the name of a node's secret file. Without TLS, only callers that can read this file may manage compiled
+// modules on the node. See Proof.
 const SecretName = "native-secret"
 
 // Proof returns a token with which a caller proves that it can read a node's secret file.
 //
-// The token is valid only for the address that the caller has connected to. Otherwise a fake server could obtain a
-// token from a caller and replay it to the real node.
+// The token is valid only for the given node address. This prevents a fake server from collecting a token and replaying
+// it to the real node.
 func Proof(secret []byte, node net.Addr) string {
 	address, _ := netip.ParseAddrPort(node.String()) // a TCP address always parses
 	mac := hmac.New(sha256.New, secret)

@@ -31,24 +31,25 @@ type Service interface {
 	Log(ctx context.Context, q *LogQuery) (string, error)
 	// Worker returns the process history and log of a worker on this node.
 	Worker(ctx context.Context, q *WorkerQuery) (*Worker, error)
-	// Conducts reports how far this node's conductor has progressed in the Raft log.
+	// Conducts returns this node's progress in the conductors' Raft log.
 	Conducts(ctx context.Context, q *ConductsQuery) (meta.Progress, error)
 	// Profile returns a profile of this node's process.
 	Profile(ctx context.Context, q *ProfileQuery) ([]byte, error)
-	// Vouch asks this node to vouch for the caller as the founder of a new cluster. By vouching, this node promises to
-	// join that cluster and no other.
+	// Vouch is called by a node that wants to bootstrap a new cluster. It asks this node for a promise to join only
+	// that cluster.
 	Vouch(ctx context.Context, q *Founder) (Vouched, error)
 	// Survey returns this node's local view of the cluster. Peers call it when they cannot find a leader, or after they
 	// have been restored.
 	Survey(ctx context.Context, q *SurveyQuery) (*Surveyed, error)
-	// Drain sets or clears the mark that keeps new workers off this node.
+	// Drain marks this node as drained, or clears the mark. A drained node takes no new workers.
 	Drain(ctx context.Context, q *Drainage) (Empty, error)
 	// Remove asks the leader to remove a node that is not running.
 	Remove(ctx context.Context, q *Removal) (Empty, error)
 	// Leave does nothing. It exists because conductors of earlier releases call it when they shut down.
 	Leave(ctx context.Context, q *Leaver) (Empty, error)
 
-	// SecretFile returns the name of the file from which a caller without a certificate computes its Proof.
+	// SecretFile returns the path of the node's secret file. A caller without a certificate reads this file to compute
+	// a Proof.
 	SecretFile(ctx context.Context, q *Empty) (string, error)
 	// Upload prepares this node to receive a binary, and returns a function that stores the content. The function is
 	// nil if the node already has an intact copy.
@@ -61,7 +62,7 @@ type Service interface {
 	Inspect(ctx context.Context, q *Inspection) (*Inspected, error)
 }
 
-// StateQuery asks for a State.
+// StateQuery is a request for the cluster state.
 type StateQuery struct {
 	// After is the state version that the caller already has. The node delays its response until it has a newer version
 	// or the long-poll timeout (Polled) expires. If After is 0, the node responds immediately.
@@ -72,15 +73,15 @@ type StateQuery struct {
 	Log bool `json:"log,omitempty"`
 	// Tokens includes the access tokens in the response.
 	Tokens bool `json:"tokens,omitempty"`
-	// Observed is set by callers that route messages to workers, to the Seen.Observed digest of their previous
-	// response. The node then also ends the long poll when the digest changes. In addition, while the cluster has no
-	// leader, the response keeps the addresses of workers on unreachable nodes.
+	// Observed is the Seen.Observed digest from the caller's previous response. Callers that route messages to workers
+	// set this field, which has two effects. First, the node also responds when the digest changes. Second, while the
+	// cluster has no leader, the response still has the addresses of workers on unreachable nodes.
 	Observed *uint32 `json:"observed,omitempty"`
 	Hops     int     `json:"hops,omitempty"` // how many times the request has been forwarded
 }
 
-// AnsweredBy reports whether a state with the given version and Seen.Observed digest is new to the caller, and
-// therefore ends the long poll.
+// AnsweredBy reports whether a state is new to the sender of q, so that the long poll can end. The arguments are the
+// state's version and its Seen.Observed digest.
 func (q StateQuery) AnsweredBy(version uint64, observed uint32) bool {
 	return version > q.After || version == q.After && q.Observed != nil && *q.Observed != observed
 }
@@ -92,11 +93,11 @@ const ObservedBits = 24
 // source code.
 type Seen struct {
 	State *meta.State `json:"state"`
-	// Leader is the name of the lead conductor's node. It is "" if there is no leader, in which case the state cannot
-	// change.
+	// Leader is the name of the node that is the Raft leader, or "" if there is none. Without a leader, the state
+	// cannot change.
 	Leader string `json:"leader,omitempty"`
-	// Observed is a digest of the uncommitted observations that the node has merged into State, or 0 if there are none.
-	// Examples are an impaired node, and a worker that restarted while there was no leader to commit the restart.
+	// Observed is a digest of the uncommitted changes in State, or 0 if there are none. The node adds such changes from
+	// its own observations, for example that a node is impaired, or that a worker restarted while there was no leader.
 	Observed uint32 `json:"observed,omitempty"`
 }
 
@@ -119,8 +120,8 @@ type Node struct {
 	Voter bool `json:"voter,omitempty"`
 	// Drained is set for a node that takes no new workers.
 	Drained bool `json:"drained,omitempty"`
-	// Platform is the node's GOOS/GOARCH, and Protocol is its protocol version. Nodes of earlier releases have
-	// neither.
+	// Platform is the node's GOOS/GOARCH, and Protocol is the node's protocol version. Both are empty for nodes of
+	// earlier releases.
 	Platform string `json:"platform,omitempty"`
 	Protocol string `json:"protocol,omitempty"`
 	// AllowNative is set for a node that runs compiled modules.
@@ -135,7 +136,7 @@ type Order struct {
 	Proof   string          `json:"proof,omitempty"` // see BinaryQuery.Proof
 }
 
-// SourceQuery asks for a source by its hash.
+// SourceQuery requests the module source code with the given hash.
 type SourceQuery struct {
 	Hash string `json:"hash"`
 	Hops int    `json:"hops,omitempty"`
@@ -160,8 +161,8 @@ type WorkerQuery struct {
 
 // Worker is a worker's process history and log, as recorded by its node.
 type Worker struct {
-	// Starts is the number of times that the worker has been started since the node started. Processes describes the
-	// most recent of those runs, oldest first.
+	// Starts counts how often the node has started the worker since the node itself came up. Processes lists the
+	// worker's most recent processes, oldest first.
 	Starts    int       `json:"starts"`
 	Processes []Process `json:"processes"`
 	Log       []string  `json:"log"`
@@ -195,8 +196,8 @@ type Founder struct {
 	Name string `json:"name"`
 }
 
-// Vouched is a node's response to Service.Vouch. Free is true if the node was free to join the caller's new cluster,
-// and has now promised to join no other.
+// Vouched is a node's response to Service.Vouch. Free is true if the node promises to join only the caller's new
+// cluster.
 type Vouched struct {
 	Free bool   `json:"free"`
 	Why  string `json:"why,omitempty"` // the reason if Free is false
@@ -217,23 +218,23 @@ type Removal struct {
 	Hops int    `json:"hops,omitempty"`
 }
 
-// Drainage is a request to mark the receiving node as drained (taking no new workers), or to clear that mark. Name must
-// be the receiving node's name.
+// Drainage is the request of Service.Drain. Name must be the name of the receiving node. While Drained is set, the node
+// takes no new workers.
 type Drainage struct {
 	Name    string `json:"name"`
 	Drained bool   `json:"drained"`
 }
 
-// SurveyQuery is the request of Service.Survey. By default it requests the node's copy of the cluster state, if the
-// copy's version is greater than the After field. Setting Position or Health requests the node's Raft position or
-// health instead.
+// SurveyQuery is the request of Service.Survey. By default, the node returns its cluster state if the state's version
+// is greater than the After field. If Position or Health is set, the node returns its Raft position or its health
+// instead.
 type SurveyQuery struct {
 	After    uint64 `json:"after,omitempty"`
 	Position bool   `json:"position,omitempty"`
 	Health   bool   `json:"health,omitempty"`
 }
 
-// Health is what a node has measured about its own disk and links.
+// Health is a node's own report on its disk and its network connections.
 type Health struct {
 	Disk meta.Disk `json:"disk,omitempty"`
 	// Reaches lists the nodes that answered this node's last probe. CutFrom lists the nodes that repeatedly fail to
@@ -261,8 +262,8 @@ type Surveyed struct {
 
 const service = "ramaworkshop.Node"
 
-// Register serves a node's API on a gRPC server. The mayCall function authorizes each call, so that some methods can be
-// reserved for callers that are themselves nodes.
+// Register serves a node's API on a gRPC server. The mayCall function authorizes each call. For example, it can
+// restrict a method to other nodes.
 func Register(s *grpc.Server, node Service, mayCall func(ctx context.Context, method string) error) {
 	g := &authorizedService{node, mayCall}
 	s.RegisterService(&grpc.ServiceDesc{ServiceName: service, HandlerType: (*any)(nil), Methods: []grpc.MethodDesc{
@@ -280,8 +281,8 @@ type authorizedService struct {
 	mayCall func(ctx context.Context, method string) error
 }
 
-// responseEnvelope wraps the result of a call. If the node has rejected the request, the envelope carries the
-// meta.Refusal. Sent as a gRPC error, the refusal would lose its Kind and could be mistaken for a connection error.
+// responseEnvelope holds either the result of a call or the node's refusal. A refusal is not sent as a gRPC error,
+// because it would lose its Kind and could be mistaken for a connection error.
 type responseEnvelope[A any] struct {
 	Value   A             `json:"value"`
 	Refused *meta.Refusal `json:"refused,omitempty"`

@@ -30,8 +30,8 @@ var (
 // ErrUnsupported means that the node runs an earlier release that does not implement the method.
 var ErrUnsupported = errors.New("this request is not supported by the node's release of ramaworkshop: upgrade the node")
 
-// unreachableError describes a failure to connect to a node. With errors.Is, it matches both ErrUnreachable and the
-// optional, more specific error in its sentinel field.
+// unreachableError describes a failure to connect to a node. It always matches ErrUnreachable. It also matches the
+// sentinel field, an optional error such as ErrNoTLS.
 type unreachableError struct {
 	text     string
 	sentinel error
@@ -46,8 +46,8 @@ func (u *unreachableError) Is(target error) bool {
 const startClusterAdvice = `Start a node with "ramaworkshop serve" or a local cluster with ` +
 	`"ramaworkshop cluster up", or use --cluster to specify another address`
 
-// IfRefused returns a Dial option that sets the advice in "connection refused" errors. The default advice is to start a
-// cluster, which is wrong if the address came from a running cluster.
+// IfRefused returns a Dial option that replaces the advice at the end of "connection refused" errors. By default, these
+// errors advise starting a cluster. Use IfRefused when the cluster is known to be running.
 func IfRefused(advice string) grpc.DialOption { return ifRefused{advice: advice} }
 
 type ifRefused struct {

@@ -186,7 +186,7 @@ func TestSelectingBackups(t *testing.T) {
 	}
 }
 
-// onePlace is a fake client.Map that always reports a single worker, at the address "old".
+// onePlace is a fake client.Map that always reports a single worker. The worker's address is the string "old".
 type onePlace struct{ client.Map }
 
 func (onePlace) Place(context.Context, string, uint64) (*client.Place, error) {

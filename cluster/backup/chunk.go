@@ -33,8 +33,8 @@ func (h *Hash) UnmarshalText(text []byte) error {
 	return err
 }
 
-// Chunk sizes are measured before compression. Changing these sizes or isBoundary does not break existing backups, but
-// the next backup will share few chunks with them.
+// These constants are uncompressed sizes in bytes. Changing them, or isBoundary, moves the chunk boundaries. Existing
+// backups stay valid, but the next backup can reuse few of their chunks.
 const (
 	minChunk     = 16 << 10
 	typicalChunk = 256 << 10
@@ -76,9 +76,8 @@ func (c *Chunker) Add(key, val []byte) error {
 	return nil
 }
 
-// isBoundary reports whether the entry with the given key and size should start a new chunk. The result is
-// pseudo-random, based on the key's hash. Larger entries are proportionally more likely to start a chunk, so the
-// typical chunk size does not depend on the size of the values.
+// isBoundary reports whether an entry should start a new chunk. The choice is pseudo-random, based on the key's hash.
+// The probability is size/typicalChunk, so chunks have about the same size for small and for large entries.
 func isBoundary(key []byte, size int) bool {
 	f := fnv.New64a()
 	f.Write(key)
@@ -123,7 +122,7 @@ var compressors = sync.Pool{New: func() any {
 	return w
 }}
 
-// compress appends the compressed file representation of a chunk to buf.
+// compress encodes the entries as a compressed chunk file, and appends the result to buf.
 func compress(buf, entries []byte) []byte {
 	out := bytes.NewBuffer(binary.BigEndian.AppendUint32(append(buf, chunkMagic...), uint32(len(entries))))
 	w := compressors.Get().(*flate.Writer)

@@ -55,8 +55,8 @@ const Protocol = "backup 1"
 // window is the flow-control limit: the number of bytes that a sender may have in flight.
 const window = 4 << 20
 
-// Conn is one end of a backup or restore connection. It implements link.Handler. It is not safe for concurrent use, and
-// must be closed. If its messages are not read, it applies backpressure to the peer.
+// Conn is one end of a backup or restore connection. It implements link.Handler. The peer's sends eventually block if
+// nobody reads from the Conn. A Conn is not safe for concurrent use, and must be closed.
 type Conn struct {
 	link  *link.Link
 	inbox chan []byte
@@ -123,8 +123,8 @@ func (c *Conn) Expect(ctx context.Context, want Kind) error {
 	return err
 }
 
-// Each reads messages until a Done message arrives, and returns that message's body. The messages before Done must have
-// the given kind, and their bodies are passed to the visit function.
+// Each calls visit with the body of every message until a Done message arrives. It returns the body of the Done
+// message. Any other message must have the wanted kind.
 func (c *Conn) Each(ctx context.Context, want Kind, visit func(body []byte) error) ([]byte, error) {
 	for {
 		kind, body, err := c.Next(ctx)
@@ -171,8 +171,8 @@ func chunkMessage(task int, name Hash) []byte {
 	return append(binary.BigEndian.AppendUint16([]byte{byte(Chunk)}, uint16(task)), name[:]...)
 }
 
-// SendChunk sends a chunk. The last argument is the set of chunks that the receiver already has. For those chunks, only
-// the hash is sent.
+// SendChunk sends a chunk's hash and compressed content. It omits the content if the hash is in the "have" set, which
+// lists the chunks that the receiver already stores.
 func (c *Conn) SendChunk(ctx context.Context, task int, entries []byte, have map[Hash]bool) error {
 	name := Hash(sha256.Sum256(entries))
 	message := chunkMessage(task, name)
@@ -182,8 +182,8 @@ func (c *Conn) SendChunk(ctx context.Context, task int, entries []byte, have map
 	return c.send(ctx, message, window)
 }
 
-// Received is a decoded Chunk message. File is the compressed chunk, and Entries is the uncompressed one. Both are
-// empty if the sender sent only the hash, because the receiver already has the chunk.
+// Received is a decoded Chunk message. File is the compressed content, and Entries is the uncompressed content. Both
+// are empty if the message contained only the chunk's hash (Name).
 type Received struct {
 	Task          int
 	Name          Hash
@@ -207,7 +207,7 @@ func ParseChunk(body []byte) (r Received, err error) {
 // workers are the client's connections to the workers of a module.
 type workers []*Conn
 
-// replyLimit is the timeout for connecting to all workers, and also for freezing and resuming them.
+// replyLimit is the timeout for connecting to, freezing and resuming the workers.
 const replyLimit = 10 * time.Second
 
 var errNoReply = fmt.Errorf("no response within %v", replyLimit)

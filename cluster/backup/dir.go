@@ -17,7 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// ErrDamaged matches the error of a backup with a missing, truncated or altered file.
+// ErrDamaged means that a file of a backup is missing, truncated or altered.
 var ErrDamaged = errors.New("is damaged")
 
 // Dir gives access to the backups of one module in a backup directory.
@@ -28,7 +28,7 @@ type Dir struct {
 
 const (
 	manifestSuffix = ".manifest"
-	// idLayout formats a time as an ID. IDs sort in the order of their backups.
+	// idLayout is the time layout of backup IDs. With this layout, IDs sort chronologically.
 	idLayout = "20060102-150405.000"
 )
 
@@ -37,7 +37,7 @@ var (
 	moduleDir  = regexp.MustCompile(`^([\w-]+)-[0-9a-f]{8}$`)
 )
 
-// At returns the backups of a module in the directory root, which need not exist.
+// At returns the Dir for a module's backups under the given root directory. The directory need not exist.
 func At(root, module string) *Dir {
 	// Append a hash of the module name, so that different modules never share a directory. Without it, "a.b" and "a_b"
 	// would collide, as would "A" and "a" on a case-insensitive file system.
@@ -87,8 +87,8 @@ func (d *Dir) Manifest(id string) (*Manifest, error) {
 	return d.read(id)
 }
 
-// fileInPath detects a file where a directory is expected. It returns d.path or one of its ancestors if that path
-// exists and is not a directory, and "" otherwise.
+// fileInPath checks d.path and its ancestors for a file where a directory is expected. It returns the path of that
+// file, or "" if there is none.
 func (d *Dir) fileInPath() string {
 	for path := d.path; path != filepath.Dir(path); path = filepath.Dir(path) {
 		if info, err := os.Stat(path); err == nil && !info.IsDir() {

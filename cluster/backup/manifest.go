@@ -26,8 +26,8 @@ type Manifest struct {
 	ID     string    `json:"id"`
 	Time   time.Time `json:"time"`
 	Module string    `json:"module"`
-	// Instance is the number of the module instance (deployment) that was backed up. It is an upper bound on the
-	// module's ID, which is also an instance number.
+	// Instance is the number of the module instance (deployment) that was backed up. Module IDs are instance numbers
+	// too, and this module's ID is at most Instance.
 	Instance uint64 `json:"instance"`
 	Origin
 
@@ -52,7 +52,7 @@ type Manifest struct {
 	Chunks [][]Hash `json:"chunks"`
 }
 
-// MirrorOffset is the offset up to which a topology has read a partition of another module's depot.
+// MirrorOffset records how far a topology has read in one partition of another module's depot.
 type MirrorOffset struct {
 	Module    string `json:"module"`
 	Depot     string `json:"depot"`
@@ -93,8 +93,7 @@ func decodeManifest(file []byte) (*Manifest, error) {
 	err := json.Unmarshal(body, m)
 	switch {
 	case m.Format > Format:
-		// Report a newer format in preference to a decoding error, because the newer format may be the cause of that
-		// error.
+		// Check the format before err, because a newer format may be the reason why decoding failed.
 		return nil, newerFormat(m.Format)
 	case err != nil:
 		return nil, fmt.Errorf("is not a valid manifest (%w)", err)

@@ -23,7 +23,7 @@ func (o Origin) Describe() string {
 
 // manifestsWithOrigin yields the readable manifests that have an Origin, newest first.
 func (d *Dir) manifestsWithOrigin(yield func(*Manifest) bool) {
-	// Ignore the error here. The backup or restore that follows lists the directory again and reports it.
+	// Ignore the error. The backup or restore lists the directory again later, and reports the error then.
 	ids, _ := d.IDs()
 	for _, id := range slices.Backward(ids) {
 		if m, err := d.read(id); err == nil && m.Cluster != "" && !yield(m) {
@@ -32,8 +32,8 @@ func (d *Dir) manifestsWithOrigin(yield func(*Manifest) bool) {
 	}
 }
 
-// CheckWriter guards against two clusters sharing a backup directory by accident. It returns an error if the directory
-// has backups from other clusters, but none from o.Cluster or o.RestoredFrom.
+// CheckWriter prevents two clusters from sharing a backup directory by accident. It succeeds if the directory has a
+// backup from o.Cluster or o.RestoredFrom. Otherwise, a backup from any other cluster is an error.
 func (d *Dir) CheckWriter(o Origin) error {
 	var other *Manifest
 	for m := range d.manifestsWithOrigin {
@@ -51,13 +51,13 @@ func (d *Dir) CheckWriter(o Origin) error {
 		d.root, d.module, other.Describe(), o.Describe())
 }
 
-// CheckLatest returns an error if the user must choose a backup explicitly, because several clusters have written to
-// the directory and the latest backup may be the wrong one. The argument is the ID of the cluster to restore into, or
-// "" if it is unknown.
+// CheckLatest checks that it is safe to restore the latest backup by default. If several clusters have written to the
+// directory, it returns an error that asks the user to choose a backup. The argument is the ID of the target cluster,
+// or "" if the ID is unknown.
 //
-// Backups from several clusters are accepted if they form a chain: each cluster was restored from the previous one, and
-// the module never returns to an earlier cluster. If the latest backup has no Origin although an older one does,
-// CheckLatest fails, because the latest backup could be from any cluster.
+// Several clusters are allowed if the module has moved from each cluster to the next by a restore, and never moves
+// back. A latest backup without an Origin could be from any cluster, so it causes an error if an older backup has an
+// Origin.
 func (d *Dir) CheckLatest(into string) error {
 	var latest []*Manifest // the latest backup of each cluster
 	ambiguous := false

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// testOrigin parses an Origin. For example, "ba" is cluster b, restored from a backup of cluster a. "-" is the empty
-// Origin of an earlier release.
+// testOrigin builds an Origin from a short code. The code "ba" means cluster b, restored from a backup of cluster a.
+// The code "-" means an empty Origin, as written by earlier releases.
 func testOrigin(text string) Origin {
 	if text == "-" {
 		return Origin{}
@@ -30,7 +30,7 @@ func TestOrigins(t *testing.T) {
 		{"a ba", "ba", true, true},
 		{"a ba bb", "c", false, true},
 		{"a ba cb", "dc", true, true},
-		{"a ba", "a", true, false}, // restoring into cluster a, whose copy b wrote the latest backup
+		{"a ba", "a", true, false}, // the target is cluster "a", but "b" wrote the latest backup
 		{"a ba a", "c", false, false},
 		{"a ba a ba", "ba", true, false},
 		{"a b", "a", true, false},

@@ -8,9 +8,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/placement"
 )
 
-// Send restores a backup: it transfers the data to the workers of a new module instance, and tells them to start. The
-// last argument is the instance's number of task threads. If the transfer fails, the workers fail too. To learn whether
-// the workers have started, the caller must ask the conductors.
+// Send restores a backup. It sends the data to the workers of a new module instance, and then tells the workers to
+// start. The threads argument is the new instance's number of task threads.
+//
+// If the transfer fails, the workers fail too. Success does not mean that the workers have started: the caller must ask
+// the conductors.
 func Send(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest, to *client.Place, threads int) error {
 	all, err := dial(ctx, cluster, to, client.Greeting{Module: m.Module, Restore: true})
 	defer all.close()

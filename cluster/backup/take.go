@@ -14,14 +14,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// Summary describes a completed backup. The sizes are those of the compressed chunks and the binary, in bytes.
+// Summary describes a completed backup. The byte counts cover the compressed chunks and, for a compiled module, its
+// binary.
 type Summary struct {
 	Module string    `json:"module"`
 	ID     string    `json:"id"`
 	Time   time.Time `json:"time"`
 	Chunks int       `json:"chunks"`
 	Bytes  int64     `json:"bytes"`
-	// NewChunks and NewBytes count only the chunks that were transferred, and not those reused from an earlier backup.
+	// NewChunks and NewBytes exclude the chunks that were reused from an earlier backup.
 	NewChunks int64 `json:"new_chunks"`
 	NewBytes  int64 `json:"new_bytes"`
 }
@@ -37,13 +38,14 @@ type backupJob struct {
 	cluster  *client.Cluster
 	dir      *Dir
 	manifest *Manifest
-	// stored records, for each task, the intact chunks that are already in the backup directory, with their file sizes.
+	// stored lists the intact chunks that are already in the backup directory. stored[task][hash] is the size of a
+	// chunk's file.
 	stored              []map[Hash]int
 	newChunks, newBytes atomic.Int64
 }
 
-// Take backs up a running instance. The caller must first fetch the module's metadata and describe the instance in m.
-// Take fills in the remaining fields of m.
+// Take backs up a running module instance to d. The manifest m must already describe the instance and contain the
+// module's metadata. Take fills in the remaining fields.
 func Take(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest) (*Summary, error) {
 	if err := d.Create(); err != nil {
 		return nil, err
@@ -83,8 +85,8 @@ func Take(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest) (*S
 	return s, nil
 }
 
-// findStored fills t.stored with the chunks that need not be transferred again: the intact chunks of the latest
-// readable backup.
+// findStored fills t.stored with the intact chunks of the latest readable backup. These chunks need not be transferred
+// again.
 func (t *backupJob) findStored(ctx context.Context) error {
 	ids, err := t.dir.IDs()
 	if err != nil {
@@ -159,8 +161,8 @@ func (t *backupJob) place(ctx context.Context) (*client.Place, error) {
 	}
 }
 
-// snapshot makes all workers capture their data at the same instant. It blocks writes on every worker (Freeze), and
-// only then unblocks them (Resume). It fails if a worker has resumed on its own too early.
+// snapshot makes all workers capture their data at the same instant. First it sends Freeze, which blocks a worker's
+// writes. Once all workers are frozen, it sends Resume. It fails if a worker did not stay frozen until Resume.
 func (all workers) snapshot(ctx context.Context) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, replyLimit, errNoReply)
 	defer cancel()

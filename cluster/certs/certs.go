@@ -54,8 +54,8 @@ func permissionError(err error) error {
 
 // Node returns a node's TLS configurations for incoming and outgoing connections.
 //
-// The first certificate of the server configuration is the node certificate, which handshakes use. If dir has a usable
-// certificate for browsers, it is included as the second one, only so that [Web] can find it.
+// server.Certificates[0] is the node certificate, which is used in handshakes. If dir has a usable browser certificate,
+// it becomes server.Certificates[1]. Only [Web] uses that entry.
 func Node(dir string) (server, out *tls.Config, err error) {
 	pair, pool, err := load(dir, node, time.Now())
 	if err != nil {
@@ -72,9 +72,11 @@ func Node(dir string) (server, out *tls.Config, err error) {
 	}, clientConfig(pair, pool), nil
 }
 
-// Web derives the TLS configuration for HTTPS from the server configuration that [Node] returned. HTTPS clients need no
-// certificate. The server presents the browser certificate while it is valid, and otherwise falls back to the node
-// certificate. Apple's systems reject the fallback because of its long lifetime.
+// Web returns the TLS configuration for HTTPS, given the server configuration from [Node]. HTTPS clients need no
+// certificate.
+//
+// The server presents the browser certificate. If that is missing or expired, the server presents the node certificate,
+// whose lifetime is too long for Apple's systems to accept.
 func Web(server *tls.Config) *tls.Config {
 	presenting := func(pair tls.Certificate) *tls.Config {
 		return &tls.Config{

@@ -23,8 +23,8 @@ import (
 
 const (
 	day = 24 * time.Hour
-	// backdate is subtracted from the start of a new certificate's validity, so that machines with slow clocks accept
-	// the certificate.
+	// backdate is how far in the past a new certificate's validity starts. It lets machines with slow clocks accept the
+	// certificate.
 	backdate = day
 	lifetime = 10 * 365 * day
 	// webLifetime is the lifetime of the certificate for browsers. Apple's systems reject a server certificate that is
@@ -58,7 +58,8 @@ func create(dir string, now time.Time, hosts ...string) (renewed bool, err error
 	if _, err = os.Stat(filepath.Join(dir, authority+".pem")); errors.Is(err, fs.ErrNotExist) {
 		key := filepath.Join(dir, authority+"-key.pem")
 		if _, err := os.Stat(key); err == nil {
-			// Refuse to create a new CA, because that would overwrite what may be the only copy of the existing CA key.
+			// The CA certificate is missing, but its key exists. Do not create a new CA, which could overwrite the only
+			// copy of the key.
 			return false, fmt.Errorf("%s exists, but %s.pem is missing: copy %[2]s.pem from a node. To create a new "+
 				"certificate authority instead, which existing nodes will not trust, delete the key first", key, authority)
 		}

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// expiryWarningPeriod is the remaining validity at which a node starts to warn that a certificate will expire.
+// expiryWarningPeriod is how long before a certificate expires the node starts to log warnings.
 const expiryWarningPeriod = 90 * day
 
 // Expiry is the time at which a certificate file stops being valid.
@@ -22,7 +22,7 @@ type Expiry struct {
 	At   time.Time
 }
 
-// Expiries lists the certificates in dir. It omits files that are missing or cannot be read.
+// Expiries returns the expiry times of the certificates in dir. It skips missing and unreadable files.
 func Expiries(dir string) []Expiry { return expiries(dir, authority, node, client, web) }
 
 func expiries(dir string, names ...string) (out []Expiry) {

@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// aged returns a TLS directory that was created some time ago.
+// aged creates a TLS directory whose certificates have the given age.
 func aged(t *testing.T, age time.Duration) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "tls")

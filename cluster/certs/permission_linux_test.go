@@ -26,8 +26,8 @@ func unprivileged(f func() error) error {
 	return <-done
 }
 
-// TestPermissionDenied checks that the error for an unreadable file advises fixing the permissions, and not creating
-// new certificates with "tls init".
+// TestPermissionDenied checks the error for an unreadable file. The error must advise fixing the permissions. It must
+// not advise creating new certificates with "tls init".
 func TestPermissionDenied(t *testing.T) {
 	for _, unreadable := range []string{"", ".", "ca.pem", "node-key.pem", "client-key.pem", GossipKey} {
 		dir := aged(t, 0)

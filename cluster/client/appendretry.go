@@ -30,12 +30,12 @@ type appendCall struct {
 	seq   uint64
 	began time.Time
 	done  atomic.Bool
-	// The lost field is non-nil once an attempt has gone unanswered. It holds that attempt's error.
+	// lost is the error of the first attempt that got no response, or nil if there was no such attempt.
 	lost error
 }
 
-// identify returns the deduplication ID for an attempt of an append, and the appendCall that tracks the append. Pass a
-// nil appendCall for the first attempt, and the returned one for retries.
+// identify returns the ID by which a task detects duplicates of an append. For the first attempt, the call argument is
+// nil, and identify creates an appendCall. Pass that appendCall again for each retry.
 func (ids *appendIDs) identify(a *task.Append, call *appendCall) (depot.AppendID, *appendCall) {
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
@@ -69,8 +69,8 @@ func (c *appendCall) retry(why error) bool {
 	return true
 }
 
-// Answer implements task.Reply. After an unanswered attempt, a retry's "not stored" error is reported as an unknown
-// outcome, because the unanswered attempt may have stored the record.
+// Answer implements task.Reply. If an earlier attempt got no response (c.lost), that attempt may have stored the
+// record. In that case, Answer turns a "not stored" error into an "outcome unknown" error.
 func (c *appendCall) Answer(v any, err error) {
 	c.done.Store(true)
 	if err == nil || c.lost == nil {
@@ -86,8 +86,8 @@ func (c *appendCall) Answer(v any, err error) {
 // GivenUp reports whether the caller has stopped waiting.
 func (c *appendCall) GivenUp() bool { return task.Abandoned(c.to) }
 
-// identify gives a client's append the ID with which workers detect duplicates. It leaves other messages unchanged. If
-// the workers do not support deduplication, a first attempt gets no ID, and a retry fails with an error.
+// identify sets the deduplication ID of w's message, if the message is an append from a client. If the workers cannot
+// deduplicate, the append gets no ID, and identify refuses a retry with an error.
 func (v *routeTable) identify(w *queuedMessage, to *workerConn) error {
 	m, recognized := w.m, to.prog != nil && to.prog.Deduplicates
 	if route, ok := m.(*task.Route); ok {
@@ -109,8 +109,9 @@ func (v *routeTable) identify(w *queuedMessage, to *workerConn) error {
 // allDeduplicate reports whether all workers can deduplicate retried appends. During a rolling upgrade, workers of an
 // earlier release may lack that feature.
 func (v *routeTable) allDeduplicate(before *routeTable) bool {
-	// An unavailable worker cannot report whether it deduplicates. Assume that it does in two cases: all workers did in
-	// the previous route table, or the module is replicated (every release that supports replication deduplicates).
+	// An unavailable worker (w == nil) cannot report whether it deduplicates. Assume that it does if the module is
+	// replicated, because every release with replication deduplicates. Also assume so if all workers in the previous
+	// route table deduplicated.
 	assumed := v.place.Replicas != nil || before != nil && before.deduplicates
 	for _, w := range v.conns {
 		if w == nil && !assumed || w != nil && !w.prog.Deduplicates {

@@ -23,8 +23,8 @@ func TestFloorWaitsForOldestOpenAppend(t *testing.T) {
 	if floor != first.seq {
 		t.Errorf("the floor is %d while append %d is open", floor, first.seq)
 	}
-	// Age the first append, which is still unanswered, past the retry limit. It must then no longer hold back id.Floor,
-	// the lowest sequence number that may be retried.
+	// id.Floor is the lowest sequence number that may still be retried. Make the first append too old to retry, and
+	// check that the floor moves past it.
 	first.began = first.began.Add(-time.Hour)
 	if id, _ := ids.identify(&task.Append{}, third); id.Floor != third.seq || id.Seq != third.seq {
 		t.Errorf("the retry of append %d has the ID %+v", third.seq, id)

@@ -61,7 +61,7 @@ func WorkerID(instance uint64, worker int) string {
 type Cluster struct {
 	locator Map
 	host    *link.Host
-	// outage returns an error while no node is reachable.
+	// outage returns an error if all nodes are currently unreachable, and nil otherwise.
 	outage func() error
 	// The alive context is canceled by Close.
 	alive context.Context
@@ -98,9 +98,9 @@ func (c *Cluster) Module(name string) (*task.Program, task.Sender, error) {
 	return v.prog, v, nil
 }
 
-// Assume lets the client address a module that may be unavailable, by using a saved copy of its catalog (the
-// description of its objects). Afterwards, Cluster.Module returns the saved catalog when it would otherwise block. The
-// returned Sender queues messages until the module is available.
+// Assume registers a saved catalog (the description of a module's objects) for use while the module is unavailable.
+// Cluster.Module then returns this catalog instead of blocking. The returned Sender queues messages until the module is
+// available.
 func (c *Cluster) Assume(name string, catalog *task.Program) task.Sender {
 	m := c.module(name)
 	v := &routeTable{m: m, place: &Place{}, prog: catalog}
@@ -131,7 +131,7 @@ func (c *Cluster) Modules() []string {
 	return names
 }
 
-// Close fails all pending requests. It does not close the link host, which belongs to the caller of New.
+// Close fails all pending requests. It does not close the link.Host that was passed to New.
 func (c *Cluster) Close() {
 	c.end()
 	c.mu.Lock()

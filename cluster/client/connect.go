@@ -12,16 +12,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// connect connects to a module's workers and returns a new route table. The last argument is the previous route table,
-// or nil. Its connections are reused for worker processes that have not changed.
+// connect connects to a module's workers and returns a new route table. The before argument is the previous route
+// table, or nil. If a worker process has not changed, connect reuses the existing connection.
 func (m *module) connect(ctx context.Context, place *Place, before *routeTable) (*routeTable, error) {
 	v := &routeTable{m: m, place: place}
-	// Stop connecting if the module's workers are replaced meanwhile, because the old workers may never respond.
+	// The goroutine below cancels this attempt if the module's list of workers changes, because the old workers may
+	// never respond.
 	ctx, cancel := context.WithTimeout(ctx, unavailableTimeout)
 	defer cancel()
 	go func() {
 		defer cancel()
-		for n := 0; ctx.Err() == nil; n++ { // retry the lookup, because the node that answers it may be down
+		for n := 0; ctx.Err() == nil; n++ { // retry, because the lookup fails while the node is down
 			if _, err := m.c.locator.Place(ctx, m.name, place.Version); err == nil ||
 				errors.Is(err, engine.ErrModuleNotFound) {
 				return
@@ -59,9 +60,8 @@ func (m *module) connect(ctx context.Context, place *Place, before *routeTable) 
 	return v, nil
 }
 
-// readCatalogs waits until each connected worker has sent its catalog (the description of the module's objects), and
-// stores the catalog in v.prog. It fails if no worker is connected, because messages cannot be routed without a
-// catalog.
+// readCatalogs waits for each connected worker to send the catalog, which describes the module's objects. It stores the
+// catalog in v.prog. Routing needs a catalog, so readCatalogs fails if no worker is connected.
 func (v *routeTable) readCatalogs(ctx context.Context) error {
 	for w := range v.available() {
 		if err := w.awaitCatalog(ctx); err != nil {
@@ -97,8 +97,9 @@ func (m *module) connTo(place *Place, i int, before *routeTable) *workerConn {
 // stragglerTimeout is how long to wait for the remaining workers after the first one has responded.
 const stragglerTimeout = time.Second
 
-// awaitGreetings waits for the first message from each worker. A worker that stays silent while others respond may have
-// crashed undetected, so the route table proceeds without it. If that worker responds later, the table is rebuilt.
+// awaitGreetings waits for the first message from each worker. If only some workers respond, the others may have
+// crashed, so their connections move from v.conns to v.silent. If a silent worker responds later, the route table is
+// rebuilt.
 func (m *module) awaitGreetings(ctx context.Context, v *routeTable) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -23,28 +23,28 @@ import (
 type failoverTiming struct {
 	// refresh is the interval at which the current node is asked for the list of nodes.
 	refresh time.Duration
-	// The stalled field is the response timeout after which the client looks for another node.
+	// stalled is how long the client waits for a response before it looks for another node.
 	stalled time.Duration
-	// The remember field is how long the client keeps the address of a node that has disappeared from the node list.
-	// The list may be temporarily incomplete, because a newly started node knows few of its peers.
+	// remember is how long the client keeps a node's address after the node disappears from the node list. A node can
+	// be missing from the list only temporarily, because a newly started node reports few of its peers.
 	remember time.Duration
 }
 
 var defaultTiming = failoverTiming{refresh: 2 * time.Second, stalled: 3 * time.Second, remember: 10 * time.Minute}
 
-// failover routes a client's API calls to a working node. It prefers the node whose address was passed to Open. It
-// switches nodes if the current one is unreachable, stalls, or knows no leader while another node does. A node that
-// knows no leader may be partitioned, and would then report stale worker addresses.
+// failover routes a client's API calls to a working node. It prefers the home node, whose address was passed to Open.
+// It switches nodes if the current node is unreachable or stalls. It also switches from a node that knows no leader to
+// a node that knows one, because the first node may be partitioned and have stale worker addresses.
 //
-// failover is installed as a gRPC interceptor, so it applies to every method of its api.Clients. Repeating a call is
-// safe, because a command keeps its ID and the conductors apply each ID once.
+// failover is a gRPC interceptor, so it applies to every method of api.Client. Repeating a call on another node is
+// safe, because the conductors deduplicate commands by ID.
 type failover struct {
 	home     string // the address that was passed to Open
 	security *tls.Config
 	timing   failoverTiming
 	cluster  string // the cluster's ID; set by start
-	// The declined flag is set when a node has answered "retry later". It makes failover.watch probe that node, because
-	// a node that was removed from the cluster may give that answer forever.
+	// declined is set when the current node answers "retry later". The watch method then probes the node, because a
+	// node that was removed from the cluster may give this answer forever.
 	declined atomic.Bool
 
 	alive    context.Context
@@ -55,7 +55,7 @@ type failover struct {
 	clients map[string]*api.Client // keyed by address
 	known   map[string]knownNode   // keyed by node name
 	current *selectedNode
-	// The tried field is non-nil while no node is reachable. It lists the addresses that were last probed.
+	// tried lists the probed addresses if no node has answered. It is nil while some node is reachable.
 	tried []string
 }
 
@@ -120,8 +120,8 @@ func (a *failover) currentNode() *selectedNode {
 	return a.current
 }
 
-// choose switches to the node at the given address, and moves the calls in flight there. It does nothing if the first
-// argument is no longer the current node, which means that another goroutine has already switched.
+// choose switches from the given node to the node at address. Calls in flight are repeated on the new node. If another
+// goroutine has already switched nodes, choose does nothing.
 func (a *failover) choose(was *selectedNode, address string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -204,8 +204,8 @@ func (a *failover) watch() {
 	}
 }
 
-// seekLeader switches to a node that knows the cluster's leader. If no node does, it switches back to the initial node
-// (a.home), provided that it answers.
+// seekLeader switches to a node that knows the cluster's leader. If there is no such node, seekLeader tries to switch
+// back to the initial node (a.home).
 func (a *failover) seekLeader(from *selectedNode) {
 	probes, cancel := context.WithCancel(a.alive)
 	defer cancel()
@@ -261,8 +261,8 @@ func (a *failover) refresh(ctx context.Context, n *selectedNode) (led bool, err 
 	return led, nil
 }
 
-// probe checks that a node answers at the given address and belongs to this cluster. The cluster is checked because
-// another cluster may have reused the address.
+// probe checks that a node of this cluster answers at the given address. It compares the cluster ID, because another
+// cluster may have reused the address.
 func (a *failover) probe(ctx context.Context, address string) error {
 	_, err := a.stateAt(ctx, address)
 	return err
@@ -290,8 +290,8 @@ func (a *failover) stateAt(ctx context.Context, address string) (*api.Seen, erro
 	return seen, err
 }
 
-// failOver probes all nodes concurrently, and switches to the first node that answers, other than the current one. It
-// returns the addresses that it has probed.
+// failOver replaces the given node. It probes all nodes concurrently, and switches to the first other node that
+// answers. It returns the probed addresses.
 func (a *failover) failOver(ctx context.Context, from *selectedNode) []string {
 	addresses := a.addresses()
 	probes, cancel := context.WithCancel(ctx)

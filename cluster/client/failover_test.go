@@ -25,7 +25,8 @@ type fakeCluster struct {
 	nodes []api.Node
 }
 
-// fakeNode reports its own name as the leader's name, so that a test can tell which node has answered.
+// fakeNode is a node of a fakeCluster. It returns its own name in Seen.Leader, so that a test can tell which node has
+// answered.
 type fakeNode struct {
 	api.Service
 	*grpc.Server
@@ -93,8 +94,8 @@ func (n *fakeNode) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 	return meta.Answer{}, n.stall(ctx)
 }
 
-// openClient opens a client through the given node, and waits until it knows all nodes. The duration is the response
-// timeout after which the client switches nodes.
+// openClient opens a client through the given node, and waits until the client knows all nodes. The client switches
+// nodes if a response takes longer than the given duration.
 func (c *fakeCluster) openClient(at *fakeNode, stalled time.Duration) *Opened {
 	o, err := open(c.t.Context(), at.address, nil, failoverTiming{10 * time.Millisecond, stalled, time.Hour})
 	if err != nil {
@@ -175,8 +176,8 @@ func TestFailsOverFromAStalledNode(t *testing.T) {
 	n1, n2 := c.start("n1"), c.start("n2")
 	o := c.openClient(n1, 500*time.Millisecond)
 	n1.stallsOnCommand.Store(true)
-	// Repeat until n1 receives the command. On a slow machine, the client may briefly fail over to n2 and send it
-	// there.
+	// Repeat until n1 receives a command. On a slow machine, the client may fail over too early and send the command
+	// only to n2.
 	for len(n1.commands) == 0 {
 		for len(n2.commands) > 0 {
 			<-n2.commands

@@ -10,15 +10,15 @@ import (
 type Greeting struct {
 	// Wire is the caller's version of the message format (task.WireVersion).
 	Wire int `json:"wire"`
-	// Catalog is the newest format in which the client can read a module's catalog (the description of its objects). 0
-	// means the original format.
+	// Catalog is the newest version of the catalog format that the caller can read. Version 0 is the original format. A
+	// catalog describes a module's objects.
 	Catalog  int    `json:"catalog,omitempty"`
 	Module   string `json:"module"`
 	Instance uint64 `json:"instance"`
 	// Identity identifies the instance that the caller wants to reach.
 	Identity
-	// Worker and Sum are set only if the caller is another worker of the same instance. They are the caller's worker
-	// number and the checksum of its program.
+	// Worker is the caller's worker number, and Sum is the checksum of the caller's program. Both are set only if the
+	// caller is a worker of the same instance.
 	Worker *int   `json:"worker,omitempty"`
 	Sum    uint64 `json:"sum,omitempty"`
 	// Metadata requests only the module's metadata.
@@ -29,8 +29,7 @@ type Greeting struct {
 	Telemetry bool `json:"telemetry,omitempty"`
 	// Trace requests only the trace of a record. The zero Record requests the latest traces.
 	Trace *trace.Record `json:"trace,omitempty"`
-	// Profile requests only a profile of the worker's process, and names the kind of profile. The Lasts field is the
-	// sampling duration.
+	// Profile, if set, names the kind of process profile to return. The Lasts field is the sampling duration.
 	Profile string        `json:"profile,omitempty"`
 	Lasts   time.Duration `json:"lasts,omitempty"`
 	// Copy requests the data of the listed tasks, which the calling worker is taking over.

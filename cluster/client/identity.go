@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 )
 
-// Identity lets a worker detect a caller that meant to reach a different worker. The module name, instance number and
-// address are not sufficient: all three can recur in another cluster that was set up the same way, or in the same
-// cluster after a recovery.
+// Identity uniquely identifies a module instance, so that a worker can refuse a caller that wants a different instance.
+// The module name, instance number and address are not unique enough. They can all repeat in another cluster, or in the
+// same cluster after a recovery.
 //
 // An empty field matches any value, because callers of earlier releases send no Identity.
 type Identity struct {
@@ -22,15 +22,16 @@ type Identity struct {
 	Store   string `json:"store,omitempty"`
 }
 
-// Admit returns an error if a worker process with this identity must refuse the caller. It is used as link.Guard.Check.
+// Admit checks whether a worker with this identity may accept the caller, and returns an error if not. It is used as
+// link.Guard.Check.
 func (id Identity) Admit(c link.Caller) error {
 	var hi Greeting
 	if err := json.Unmarshal(c.Greeting, &hi); err != nil {
 		return fmt.Errorf("invalid worker handshake: %w", err)
 	}
 	differ := func(a, b string) bool { return a != "" && b != "" && a != b }
-	// Workers and replicas must present a node certificate. This also applies to a caller that merely uses a worker's
-	// or replica's peer ID, because its connection could displace that of the real process.
+	// An internal caller (a worker or a replica) must present a node certificate. Any caller with a worker's or
+	// replica's peer ID counts as internal, because its connection could displace the real process's connection.
 	internal := hi.Worker != nil || hi.Replica != 0 || hi.Copy != nil ||
 		strings.HasPrefix(c.ID, workerPrefix) || strings.HasPrefix(c.ID, replicaPrefix)
 	switch {

@@ -64,7 +64,7 @@ func TestAdmit(t *testing.T) {
 				got := make(singleResponse, 1)
 				l := h.Dial(listener.Addr().String(), "", hello, got)
 				return func() error {
-					_ = l.Send([]byte("ping")) // a refusal is reported to the handler
+					_ = l.Send([]byte("ping")) // a failure is reported through the got channel
 					return (<-got).err
 				}
 			}

@@ -15,8 +15,10 @@ import (
 )
 
 // This file finds the leader among the replicas of each worker. The client subscribes to all replicas, and each replica
-// announces when it starts or stops serving as leader. The client uses the conductors mainly for the replicas'
-// addresses, because they learn of a new leader late, or not at all while they have no quorum.
+// announces when it starts or stops serving as leader.
+//
+// The conductors mainly supply the replicas' addresses. Asking the conductors for the leader would not be enough: they
+// learn of a new leader late, and only while they have a quorum.
 
 // Announcement is the JSON message in which a replica tells subscribed clients whether it is serving as leader.
 type Announcement struct {
@@ -35,8 +37,8 @@ func ReplicaID(instance uint64, worker int, replica uint64) string {
 // from the conductors.
 const localVersionBit = 1 << 63
 
-// leaderMap wraps a Map. For a replicated module, it reports each worker at the address of the replica that currently
-// leads.
+// leaderMap is a Map that tracks the leaders of replicated modules. In its results, each worker has the address of the
+// worker's current leader replica.
 type leaderMap struct {
 	Map
 	host  *link.Host
@@ -50,8 +52,8 @@ type leaderMap struct {
 // trackedModule holds the state of one replicated module. Its fields are guarded by leaderMap.mu.
 type trackedModule struct {
 	name string
-	// The reported field is the latest Place from the conductors. The place field is a copy in which each worker is
-	// replaced by its announced leader.
+	// reported is the latest Place from the conductors. The place field is the same Place, updated with the leaders
+	// that the replicas have announced.
 	reported, place *Place
 	subscriptions   map[replicaAt]*subscription
 	changed         chan struct{}
@@ -170,7 +172,7 @@ func (l *leaderMap) subscribe(t *trackedModule, place *Place) {
 	l.update(t)
 }
 
-// update recomputes t.place from the conductors' report and the replicas' announcements. The caller holds l.mu.
+// update recomputes t.place from t.reported and the replicas' latest announcements. The caller holds l.mu.
 func (l *leaderMap) update(t *trackedModule) {
 	next := *t.reported
 	next.Workers = slices.Clone(next.Workers)

@@ -23,12 +23,12 @@ type module struct {
 	changed chan struct{}
 	sent    uint64
 	waiting []queuedMessage
-	// The parked queue holds messages for workers that the latest route table has no connection to. They are retried
-	// with the next table.
+	// parked holds the messages whose target worker is not connected in the latest route table. The messages are
+	// retried with the next table.
 	parked []queuedMessage
 	latest *routeTable // the newest table, whether or not it is active
-	// The assumed table is set by Cluster.Assume. It has a saved catalog but no connections. While there is no active
-	// table, awaitTable returns this one instead of blocking.
+	// assumed is a fallback table with a saved catalog but no connections (see Cluster.Assume). While there is no
+	// active table, awaitTable returns the fallback instead of blocking.
 	assumed *routeTable
 	// expiryScheduled is set while the timer that expires queued messages is running.
 	expiryScheduled bool
@@ -72,16 +72,16 @@ func (m *module) notify() {
 	m.changed = make(chan struct{})
 }
 
-// send sends a message, or queues it while the module is unavailable. The first argument is the route table that the
-// message was built for, which determines how the message numbers depots and PStates.
+// send sends a message, or queues it while the module is unavailable. The message refers to depots and PStates by
+// number. The given route table defines those numbers.
 func (m *module) send(of *routeTable, msg task.Message) {
 	m.mu.Lock()
 	m.sent++
 	m.dispatch(&m.waiting, queuedMessage{table: of, m: msg, seq: m.sent}, m.active)
 }
 
-// resend retries a message that failed when it was sent through the route table v. It invalidates v, and queues the
-// message until there is a newer table. If a newer table is already active, the message is sent immediately.
+// resend retries a message after sending it through the route table v has failed. It invalidates v. The message is sent
+// as soon as a newer table is active.
 func (m *module) resend(v *routeTable, w queuedMessage) {
 	if w.since = (time.Time{}); w.call != nil && w.call.lost != nil {
 		w.since = w.call.began
@@ -133,7 +133,7 @@ func (m *module) invalidateLocked(v *routeTable) {
 	}
 }
 
-// find looks up the module's workers until it can connect to them, and then sends the queued messages.
+// find locates and connects to the module's workers, retrying as necessary. It then sends the queued messages.
 func (m *module) find(before *routeTable) {
 	ctx := m.c.alive
 	for n := 0; ctx.Err() == nil; n++ {

@@ -18,8 +18,8 @@ type Nodes struct{ *api.Client }
 
 var _ Map = Nodes{}
 
-// Place implements Map. Place.Version must change whenever either the state's version or the api.Seen.Observed digest
-// does, so it holds the former in its high bits and the latter in its low bits.
+// Place implements Map. Place.Version combines two values, so that it changes when either of them changes. The high
+// bits are the state's version, and the low bits are the api.Seen.Observed digest.
 func (n Nodes) Place(ctx context.Context, module string, after uint64) (*Place, error) {
 	observed := uint32(after & (1<<api.ObservedBits - 1))
 	q := api.StateQuery{After: after >> api.ObservedBits, Observed: &observed}
@@ -44,7 +44,7 @@ func (n Nodes) Place(ctx context.Context, module string, after uint64) (*Place, 
 	}
 }
 
-// noModule makes an error match engine.ErrModuleNotFound without repeating that error's text.
+// noModule wraps an error so that it also matches engine.ErrModuleNotFound. The message stays the same.
 type noModule struct{ error }
 
 func (n noModule) Unwrap() []error { return []error{n.error, engine.ErrModuleNotFound} }

@@ -50,8 +50,8 @@ func open(ctx context.Context, address string, security *tls.Config, p failoverT
 	founded, cancel := context.WithTimeout(ctx, bootstrapTimeout)
 	defer cancel()
 	if err := nodes.start(founded); err != nil {
-		// Return only the original error. If it were joined with an error from close, the CLI would print each one
-		// separately and drop the context that callers have added.
+		// Ignore the error from close instead of joining it with err. The CLI prints joined errors separately, and
+		// would lose the context that callers add.
 		_ = nodes.close()
 		return nil, err
 	}
@@ -64,8 +64,8 @@ func open(ctx context.Context, address string, security *tls.Config, p failoverT
 	return o, nil
 }
 
-// errDeploy returns the error with which Launch and Update always fail. They receive a module as a Go value, but a
-// remote cluster needs its source code.
+// errDeploy returns the error for Launch and Update. These methods take a module as a Go value, but a remote cluster
+// needs the module's source code.
 func errDeploy(do, module, action string) error {
 	return fmt.Errorf(`%s %s: modules must be deployed to a remote cluster as source code: run "ramaworkshop deploy `+
 		`--action %s --source DIR --module NAME"`, do, module, action)
@@ -102,7 +102,7 @@ func destroyError(err error) error {
 	return err
 }
 
-// moduleInUse makes an error match engine.ErrInUse without repeating that error's text.
+// moduleInUse wraps an error so that it also matches engine.ErrInUse. The message stays the same.
 type moduleInUse struct{ error }
 
 func (m moduleInUse) Unwrap() []error { return []error{m.error, engine.ErrInUse} }
@@ -134,7 +134,7 @@ func (o *Opened) PauseMicrobatch(ctx context.Context, module, topology string, o
 	return nil
 }
 
-// Skip makes a stream topology skip a failing record and records that in the operation log.
+// Skip makes a stream topology skip a failing record. It also adds an entry to the operation log.
 func (o *Opened) Skip(
 	ctx context.Context, module, topology, depot, source string, partition int, offset int64,
 ) error {

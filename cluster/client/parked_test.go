@@ -17,8 +17,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// shop is a test fixture with a client and a two-worker module named Shop. It runs in virtual time. It implements the
-// client's Map, but never signals a change of address, so the client has to poll.
+// shop is a test fixture with a client and a two-worker module named Shop. It runs in virtual time.
+//
+// The fixture also serves as the client's Map. It does not notify the client when an address changes, so the client
+// must poll.
 type shop struct {
 	t     *testing.T
 	net   link.Memory
@@ -110,8 +112,8 @@ func (s *shop) awaitMessage() task.Reply {
 	}
 }
 
-// TestFailureAfterTheNextView checks that a failed call is resent even if the client has already switched to its next
-// view of the workers (a new route table) when the failure arrives.
+// TestFailureAfterTheNextView makes a call fail after the client has switched to a new route table (the "next view").
+// The client must still resend the call.
 func TestFailureAfterTheNextView(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
@@ -129,8 +131,9 @@ func TestFailureAfterTheNextView(t *testing.T) {
 	})
 }
 
-// TestParkedAfterTheNextView checks a race: a call is parked (queued for an unavailable worker) just after the client
-// has switched to its next view of the workers, a new route table. The call must still be delivered.
+// TestParkedAfterTheNextView sends a call through an old route table just after the client has switched to a new one
+// (the "next view"). The old table has no connection to the worker, so it parks the call. The call must still be
+// delivered.
 func TestParkedAfterTheNextView(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
@@ -186,8 +189,8 @@ func TestAddressOfAnotherWorker(t *testing.T) {
 	})
 }
 
-// TestAppendWithoutWorkers checks that an append that reaches no worker fails with "nothing was stored". If the nodes
-// are unreachable too, the error must list them.
+// TestAppendWithoutWorkers checks the error of an append when no worker responds. The error must say "nothing was
+// stored". If the nodes are unreachable too, the error must list their addresses.
 func TestAppendWithoutWorkers(t *testing.T) {
 	for want, outage := range map[string]error{
 		`nothing was stored: module Shop: none of its workers has responded (waited 30s); run "ramaworkshop status Shop" for details`: nil,
@@ -206,8 +209,8 @@ func TestAppendWithoutWorkers(t *testing.T) {
 	}
 }
 
-// TestSilentWorkerOutlivesFailedConnect checks that a failed attempt to build a new route table does not close the
-// existing link to a silent worker (one that has not responded yet).
+// TestSilentWorkerOutlivesFailedConnect starts with a link to a silent worker, which has not responded yet. The link
+// must stay open when a later call to connect fails.
 func TestSilentWorkerOutlivesFailedConnect(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")

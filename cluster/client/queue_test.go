@@ -33,8 +33,8 @@ func answered(t *testing.T, f *task.Future) error {
 	}
 }
 
-// TestWaitsNoLonger checks that a request for an unavailable worker times out with an error that says whether the
-// record was stored.
+// TestWaitsNoLonger checks that requests for an unavailable worker time out. For an append, the error must say whether
+// the record was stored.
 func TestWaitsNoLonger(t *testing.T) {
 	c := New(nowhere{}, nil)
 	defer c.Close()

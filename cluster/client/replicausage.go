@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Follower is a replica of a worker that is not currently the leader.
+// Follower is one of a worker's non-leader replicas.
 type Follower struct {
 	meta.Replica
 	Module   string

@@ -57,8 +57,8 @@ func (v *routeTable) unusable() bool {
 	return false
 }
 
-// outdated reports whether the route table should be rebuilt. Typically the module's workers have changed, or the link
-// to a worker that had not responded has since connected or closed.
+// outdated reports whether the route table should be rebuilt. This is the case if the table is unusable, if a
+// connection in v.silent has closed, or if the module's workers have changed.
 func (v *routeTable) outdated() bool {
 	if v.unusable() || slices.ContainsFunc(v.silent,
 		func(w *workerConn) bool { return w != nil && !w.connectedTo(w.instance, w.Worker) }) {
@@ -75,7 +75,7 @@ func (v *routeTable) movedTo(p *Place) bool {
 	return p.Instance != v.place.Instance || !slices.Equal(p.Workers, v.place.Workers)
 }
 
-// follow watches the module's location and invalidates the table when it changes.
+// follow watches the module's list of workers, and invalidates v when the list changes.
 func (v *routeTable) follow() {
 	version := v.place.Version
 	for n := 0; v.m.c.alive.Err() == nil && !v.unusable(); n++ {
@@ -95,12 +95,12 @@ func (v *routeTable) follow() {
 	}
 }
 
-// drain prepares the switch from v to a new route table. It waits briefly for outstanding responses from the workers
-// that the new table no longer uses, so that the messages they reject can be resent in their original order.
+// drain runs before the next route table replaces v. It waits up to a second for pending responses from the workers
+// that are being replaced. Any messages that those workers reject can then be resent in their original order.
 //
-// A replicated module can be updated while an old leader is frozen or unreachable, and that leader will never respond.
-// If the wait times out for a replicated module, drain therefore closes the old instance's connections, which causes
-// their requests to be retried.
+// If the wait times out and the module is replicated, drain closes the connections to the old instance, so that the
+// pending requests are retried. This is necessary because an update can replace a frozen or unreachable leader, which
+// would never respond.
 func (v *routeTable) drain(next *routeTable) {
 	waits := func(w *workerConn) bool { return w != nil && !slices.Contains(next.conns, w) && w.conn.Load().Waits() }
 	for end := time.Now().Add(time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
@@ -124,8 +124,8 @@ func (v *routeTable) end(why error) {
 	}
 }
 
-// forward sends a message to its worker. Messages refer to depots and PStates by number, and each instance of a module
-// has its own numbering, so a message that was built for another instance is translated first.
+// forward sends a message to its worker. If the message was built for another instance of the module, forward first
+// translates its depot and PState numbers, which can differ between instances.
 func (v *routeTable) forward(w queuedMessage) {
 	if w.table.place.Instance != v.place.Instance {
 		if err := task.Readdress(w.m, engine.HeirOf(v.m.name, w.table.prog, v.prog)); err != nil {
@@ -152,8 +152,8 @@ func (v *routeTable) forward(w queuedMessage) {
 	way.conn.Load().Send(w.m)
 }
 
-// reply intercepts the response to a message. If the worker did not process the message, reply resends it to the
-// process that replaces the worker.
+// reply wraps a caller's task.Reply to retry a message. If the worker did not process the message, the wrapper resends
+// the message to the worker's replacement.
 type reply struct {
 	v  *routeTable
 	w  queuedMessage

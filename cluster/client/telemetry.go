@@ -66,8 +66,8 @@ func (c *Cluster) Profile(
 	return profile, nil
 }
 
-// Telemetry collects metrics from the workers of each module's current instance, restricted to those that the filter
-// function accepts. The results are sorted by module and worker. If a worker does not respond, its result has an empty
+// Telemetry collects the metrics of the workers that the filter function accepts. It considers only each module's
+// current instance. The results are sorted by module and worker. If a worker does not respond, its result has an empty
 // Threads field.
 func (c *Cluster) Telemetry(
 	ctx context.Context, s *meta.State, which func(m *meta.Module, w meta.Worker) bool,
@@ -104,8 +104,8 @@ func (c *Cluster) Telemetry(
 		}
 		b, err := c.requestOnce(ctx, place, w.Worker, Greeting{Module: w.Module, Telemetry: true})
 		var response telemetry.Worker
-		// Ignore a response that is not this module's metrics. A worker of an earlier release does not understand the
-		// request, and sends a different kind of message.
+		// Accept the response only if it holds this module's metrics. Workers of earlier releases do not support the
+		// request, and send some other message.
 		if err == nil && json.Unmarshal(b, &response) == nil && response.Module == w.Module {
 			*w = response
 		}

@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// TestAdviceForPrograms checks that the errors of rama.OpenCluster give advice that applies to programs, instead of
-// naming a command-line flag.
+// TestAdviceForPrograms checks the advice in the errors of rama.OpenCluster. The caller is a Go program, so the advice
+// must name an environment variable or an argument instead of a CLI flag.
 func TestAdviceForPrograms(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := certs.Create(dir); err != nil {

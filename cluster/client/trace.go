@@ -23,8 +23,8 @@ func (c *Cluster) Traces(ctx context.Context, module string, of trace.Record) ([
 		}
 		b, err := c.requestOnce(ctx, place, i, Greeting{Module: module, Trace: &of})
 		var response telemetry.Traced
-		// Ignore a response that is not this module's traces. A worker of an earlier release does not understand the
-		// request, and sends a different kind of message.
+		// Accept the response only if it holds this module's traces. Workers of earlier releases do not support the
+		// request, and send some other message.
 		if err == nil && json.Unmarshal(b, &response) == nil && response.Module == module {
 			out[i] = response
 		}

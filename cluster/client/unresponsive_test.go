@@ -27,8 +27,8 @@ type nobody struct{}
 func (nobody) Receive(*link.Link, [][]byte) {}
 func (nobody) Gone(*link.Link, error)       {}
 
-// TestOneIsSilent checks that a worker that never responds, as after an undetected crash, does not block access to the
-// other workers. Once it restarts, the client must use it again.
+// TestOneIsSilent checks that one unresponsive worker does not block access to the other workers. When the unresponsive
+// worker comes back, the client must use it again.
 func TestOneIsSilent(t *testing.T) {
 	var net link.Memory
 	start := func(worker int, address string) {

@@ -18,8 +18,8 @@ type Check struct {
 	Files bool `json:"files,omitempty"`
 	// Compare asks a leader to compare all data with that of its followers.
 	Compare bool `json:"compare,omitempty"`
-	// Digest asks a replica for the digest of its data in one key range. The value is the ID of the log entry that
-	// specifies the range.
+	// Digest asks a replica to hash its data in one key range. The range is specified by an entry in the replica's log,
+	// and Digest is the ID of that entry.
 	Digest uint64 `json:"digest,omitempty"`
 }
 
@@ -37,8 +37,8 @@ type Checked struct {
 	Bytes  int64  `json:"bytes,omitempty"`
 	Damage string `json:"damage,omitempty"`
 
-	// Sum is the digest of the key range that Check.Digest has requested. Next is the first key of the following range,
-	// or nil after the last range.
+	// Sum and Next answer Check.Digest. Sum is the hash of the requested key range. Next is the first key of the
+	// following range, or nil after the last range.
 	Sum  uint64 `json:"sum,omitempty"`
 	Next []byte `json:"next,omitempty"`
 

@@ -19,7 +19,7 @@ type workerConn struct {
 	link          *link.Link
 	catalog       chan []byte   // receives the worker's first message, which is its catalog
 	responded     chan struct{} // closed when the catalog arrives or the link fails
-	respondedOnce sync.Once     // ensures that the channel above is closed only once
+	respondedOnce sync.Once     // guards the closing of the responded channel
 	conn          atomic.Pointer[remote.Conn]
 	prog          *task.Program
 
@@ -89,8 +89,8 @@ func (w *workerConn) awaitCatalog(ctx context.Context) error {
 	}
 }
 
-// send sends b on the link. It wraps a link failure in task.ErrMoved, which makes the client resend the message. The
-// error for an oversized message is not wrapped, because resending cannot help.
+// send sends b on the link. If that fails, the error wraps task.ErrMoved, which makes the client resend the message.
+// The exception is an oversized message, for which resending cannot help.
 func (w *workerConn) send(b []byte) error {
 	err := w.link.Send(b)
 	if err != nil && len(b) <= link.Longest {

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// ModuleMetadata fetches a running module's metadata from one of its workers. An update is checked for compatibility
-// with this metadata (see engine.Launch.After). The call is retried if the worker crashes.
+// ModuleMetadata fetches a running module's metadata from one of the workers, and retries if that worker is
+// unavailable. The metadata is needed to check that an update is compatible (see engine.Launch.After).
 func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, unavailableTimeout)
 	defer cancel()

@@ -21,9 +21,9 @@ import (
 // Streams is the transport for Raft traffic between conductors.
 type Streams interface {
 	net.Listener
-	// Dial connects to a member of the Raft group. If a different node now has the member's address, either Dial or the
-	// returned connection must fail. Otherwise that node could cast the member's vote, because Raft requests do not
-	// name their recipient.
+	// Dial connects to a member of the Raft group. The connection must fail if a different node has taken over the
+	// member's address. Raft requests do not name their recipient, so the wrong node could otherwise vote in the
+	// member's place.
 	Dial(to meta.Member, timeout time.Duration) (net.Conn, error)
 }
 
@@ -43,7 +43,7 @@ type Config struct {
 	AddressOf func(id string) string
 }
 
-// Conductor is a node's member of the Raft group that replicates the cluster state.
+// Conductor is one member of the Raft group that replicates the cluster state.
 type Conductor struct {
 	cfg             Config
 	raft            *raft.Raft
@@ -55,8 +55,8 @@ type Conductor struct {
 	done    chan struct{} // closed when Close has begun
 	ended   raft.Future   // completes once Raft has shut down
 
-	// barrier is the latest term in which this conductor has completed a Raft barrier as leader. A barrier ensures that
-	// all earlier entries have been applied.
+	// barrier is the latest term in which a call to raft.Barrier has succeeded. Such a call ensures that all earlier
+	// log entries have been applied.
 	barrier atomic.Uint64
 
 	mu      sync.Mutex
@@ -97,8 +97,8 @@ func Open(cfg Config) (*Conductor, error) {
 	rc.LocalID = raft.ServerID(cfg.ID)
 	rc.Logger = logger
 	rc.HeartbeatTimeout, rc.ElectionTimeout, rc.LeaderLeaseTimeout = cfg.Election, cfg.Election, cfg.Election
-	// CommitTimeout bounds how late an idle follower learns of a commit. It can be long, because Conductor.Apply
-	// normally notifies the followers immediately by appending an extra log entry.
+	// CommitTimeout is the longest delay before an idle follower learns of a commit. A long timeout is fine, because
+	// Conductor.Apply notifies the followers immediately.
 	rc.CommitTimeout = 2 * cfg.Election
 	rc.SnapshotInterval, rc.SnapshotThreshold, rc.TrailingLogs = time.Minute, 200, 200
 	rc.NoLegacyTelemetry = true
@@ -113,8 +113,8 @@ func Open(cfg Config) (*Conductor, error) {
 	return c, nil
 }
 
-// watch runs in the background and has two jobs. It stops the conductor if the disk fails. It also replaces the short
-// startup election timeout with the given one as soon as a leader is known.
+// watch runs in the background, and stops the conductor if the disk fails. Once a leader is known, it also raises the
+// election timeout to the given value.
 func (c *Conductor) watch(election time.Duration) {
 	look := time.NewTicker(election / 20)
 	defer look.Stop()
@@ -258,8 +258,8 @@ func enqueueTimeout(ctx context.Context) time.Duration {
 	return 10 * time.Second
 }
 
-// lazyFuture delays the submission of a Raft operation until its Error method is called. Submitting can block on a slow
-// disk. The delay moves that blocking into Conductor.wait, where the caller can cancel it.
+// lazyFuture is a raft.Future that submits its operation only when Error is called. Submitting can block on a slow
+// disk. Conductor.wait calls Error in a separate goroutine, so the caller can still give up.
 type lazyFuture func() raft.Future
 
 // Error implements raft.Future.

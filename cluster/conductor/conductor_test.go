@@ -42,7 +42,7 @@ type testNode struct {
 	dir  string
 	db   *storage.DB
 	full atomic.Bool // simulates a full disk
-	// The writes field counts disk writes. A test locks the mutex to simulate a hung disk, which blocks all writes.
+	// writes counts the disk writes. Locking the hung mutex blocks all writes, which simulates a hung disk.
 	writes atomic.Int64
 	hung   sync.RWMutex
 }
@@ -144,7 +144,7 @@ func same(t *testing.T, nodes []*testNode) {
 // applied exactly once, and that a restarted conductor catches up.
 func TestLeadersAreLost(t *testing.T) {
 	nodes := threeNodes(t)
-	var mu sync.RWMutex // guards nodes
+	var mu sync.RWMutex // guards the nodes slice
 	var next atomic.Int64
 	stop := make(chan struct{})
 	var clients sync.WaitGroup
@@ -266,8 +266,8 @@ func encoded(t *testing.T, c meta.Command) []byte {
 	return b
 }
 
-// TestFullDisk checks that a conductor with a full disk reports the error and stops while the others continue, and that
-// it recovers once there is space.
+// TestFullDisk fills one conductor's disk at a time. That conductor must stop with an error while the others continue.
+// It must recover after a restart with free space.
 func TestFullDisk(t *testing.T) {
 	nodes := threeNodes(t)
 	if _, err := do(t, nodes, launched(1)); err != nil {

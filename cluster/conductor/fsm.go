@@ -17,8 +17,9 @@ type result struct {
 	err    error
 }
 
-// Apply applies a command. A command that this release cannot decode stops the conductor, because skipping it could
-// make the state diverge. After an upgrade, the conductor replays the log and continues.
+// Apply applies the command in a log entry. If the command cannot be decoded, Apply stops the conductor, because
+// skipping a command could make the conductors' states diverge. Once upgraded to a release that knows the command, the
+// conductor replays the log and continues.
 func (m *stateMachine) Apply(entry *raft.Log) any {
 	m.mu.Lock()
 	state, stopped := m.state, m.err != nil

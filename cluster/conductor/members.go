@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// raftAddress formats a member's address for the Raft configuration, as NAME/ID@HOST:PORT. HOST:PORT alone is not
-// enough: a new node can reuse that of an old node, but the Raft library requires unique addresses and uses them to
-// identify votes and connections.
+// raftAddress formats a member's address for the Raft configuration, as NAME/ID@HOST:PORT. The Raft library needs
+// unique addresses, because it identifies votes and connections by address. HOST:PORT alone is not unique, because a
+// new node can reuse an old node's host and port.
 func raftAddress(m meta.Member) raft.ServerAddress {
 	return raft.ServerAddress(m.Name + "/" + m.ID + "@" + m.Address)
 }
@@ -60,10 +60,10 @@ func (c *Conductor) Leader() meta.Member {
 	return memberAt(id, address)
 }
 
-// Leads reports whether this conductor leads.
+// Leads reports whether this conductor is the Raft leader and is not suspended.
 func (c *Conductor) Leads() bool { return c.raft.State() == raft.Leader && !c.isSuspended() }
 
-// Bootstrap creates a cluster with the given members. Only one of them may call it.
+// Bootstrap creates a cluster with the given members. It must be called on only one of the members.
 func (c *Conductor) Bootstrap(members []meta.Member) error {
 	return c.raft.BootstrapCluster(configurationOf(members...)).Error()
 }
@@ -87,8 +87,10 @@ func (c *Conductor) HandOver(ctx context.Context, to meta.Member) error {
 type resolver struct{ c *Conductor }
 
 // ServerAddr implements raft.ServerAddressProvider. The result always includes the member's ID, which Dial needs to
-// verify the peer. ServerAddr never fails, because Raft would then use the address from its stored configuration, and
-// earlier releases stored addresses without the ID.
+// verify the peer.
+//
+// ServerAddr must not return an error. Raft would then fall back to its stored address, which lacks the ID if an
+// earlier release wrote it.
 func (r resolver) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	m := meta.Member{ID: string(id)}
 	if r.c.cfg.AddressOf != nil {

@@ -54,8 +54,8 @@ func PositionOf(db *storage.DB) (p meta.Position, err error) {
 	return p, errors.Join(err, it.Close())
 }
 
-// Export reads a consistent copy of the Raft state. It calls the send function with a key, then with that key's value,
-// then with the next key, and so on.
+// Export sends a consistent copy of the stored Raft state. It calls send twice for each entry: first with the key, and
+// then with the value.
 func Export(db *storage.DB, send func([]byte) error) error {
 	it, err := db.Iter(raftPrefix, storage.After(raftPrefix))
 	if err != nil {
@@ -69,9 +69,9 @@ func Export(db *storage.DB, send func([]byte) error) error {
 	return errors.Join(err, it.Close())
 }
 
-// Import atomically replaces the stored Raft state with one that Export produced on another node. The receive function
-// returns the exported keys and values, followed by io.EOF. A nil function clears the state. Call Abstain before
-// opening a Conductor on the imported state.
+// Import atomically replaces the stored Raft state with the output of another node's Export. The receive function
+// returns the exported keys and values, followed by io.EOF. If receive is nil, Import only clears the state. Call
+// Abstain before opening a Conductor on the imported state.
 func Import(db *storage.DB, receive func() ([]byte, error)) error {
 	b := db.NewBatch()
 	defer b.Close()
@@ -96,8 +96,8 @@ func Import(db *storage.DB, receive func() ([]byte, error)) error {
 	return db.Apply(b)
 }
 
-// Abstain prevents a conductor from voting in any term up to and including the given one, by storing a dummy vote. Use
-// it when the conductor's stored votes may have been lost, so that it cannot vote twice in one term.
+// Abstain stores a dummy vote, so that the conductor cannot vote in the given term or any earlier term. Call it if the
+// stored votes may have been lost. Otherwise the conductor could vote twice in one term.
 func Abstain(db *storage.DB, term uint64) error {
 	p, err := PositionOf(db)
 	if err != nil {
@@ -162,8 +162,8 @@ func Recover(db *storage.DB, self meta.Member, by string, at time.Time) error {
 	return raft.RecoverCluster(rc, fsm, logStore{db}, stableStore{db: db}, newSnapshots(db), nil, configurationOf(self))
 }
 
-// recoveryFSM is the state machine that Recover uses. Just before it takes a snapshot, it applies one extra command,
-// which records the recovery.
+// recoveryFSM is the state machine that Recover uses. Its Snapshot method first applies one extra command (the last
+// field), which records the recovery in the cluster state.
 type recoveryFSM struct {
 	*stateMachine
 	last meta.Command

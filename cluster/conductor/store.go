@@ -28,7 +28,7 @@ var (
 	snapshotKey = storage.MetaKey("raft snapshot")
 )
 
-// logStore is raft's log. Each of its writes is durable when it returns.
+// logStore implements raft.LogStore. Every write is durable when the method returns.
 type logStore struct{ db *storage.DB }
 
 func logKey(index uint64) []byte {
@@ -105,9 +105,9 @@ func (l logStore) DeleteRange(first, last uint64) error {
 
 // stableStore stores Raft's current term and vote.
 //
-// It cannot report a failed write, because the Raft library would panic. Instead, a failed write blocks until the
-// conductor has closed its transport, and then returns nil. This is safe because the vote that was not stored can no
-// longer be sent.
+// The Raft library panics if a write returns an error. After a failed write, Set therefore waits until the conductor
+// has closed its transport, and then returns nil. This is safe, because the conductor can no longer send the unsaved
+// vote to anyone.
 type stableStore struct {
 	db              *storage.DB
 	transportClosed <-chan struct{}
@@ -146,7 +146,7 @@ func (v stableStore) GetUint64(key []byte) (uint64, error) {
 	return binary.BigEndian.Uint64(b), nil
 }
 
-// The snapshots type stores only the latest snapshot. A new snapshot replaces the old one in a single write batch.
+// snapshots implements raft.SnapshotStore. It keeps only the latest snapshot, and replaces it atomically.
 type snapshots struct {
 	db *storage.DB
 	// This mutex serializes snapshot writes. Raft takes local snapshots and installs the leader's snapshots on

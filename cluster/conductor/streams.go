@@ -104,8 +104,9 @@ func (v *Service) Streams() Streams { return v.current.Load() }
 
 // serveRaft serves a connection from another conductor. The connection closes when serveRaft returns.
 func (v *Service) serveRaft(stream grpc.ServerStream) error {
-	// Get the current transport before authorizing the caller. A cluster recovery replaces the Conductor and closes its
-	// transport. In the opposite order, a caller authorized just before a recovery could reach the new Conductor.
+	// Load the transport before authorizing the caller, because a cluster recovery may replace the Conductor between
+	// the two steps. A caller that was authorized before the recovery then gets the old, closed transport, and cannot
+	// reach the new Conductor.
 	s := v.current.Load()
 	if err := v.Authorize(stream.Context(), ServiceName); err != nil {
 		return err
@@ -148,8 +149,8 @@ type byteStream interface {
 	RecvMsg(m any) error
 }
 
-// carry copies bytes in both directions between a gRPC stream and a net.Conn. It returns when either of them is closed,
-// or when the transport is.
+// carry copies bytes in both directions between a gRPC stream and conn. It returns when the stream, conn or s is
+// closed.
 func (s *streams) carry(stream byteStream, conn net.Conn) {
 	over := make(chan struct{}, 2)
 	go func() {

@@ -8,9 +8,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file suspends a conductor by disconnecting it from the others, which is the only way to replace a leader whose
-// disk has stalled. That leader's main Raft loop is blocked, so it cannot transfer the leadership. Its heartbeats
-// continue outside the loop, so the followers do not start an election either.
+// This file suspends a conductor by disconnecting it from the other conductors. This is the only way to replace a
+// leader whose disk has stalled. The leader cannot hand over, because its main Raft loop is blocked. The followers
+// start no election, because the leader still sends heartbeats.
 
 var errSuspended = errors.New("this conductor is suspended because its node is impaired")
 
@@ -28,7 +28,7 @@ func (c *Conductor) Suspend(on bool) {
 	}
 }
 
-// suspension returns a channel that is closed as soon as the conductor is suspended, which may already be the case.
+// suspension returns a channel that is closed when the conductor is suspended.
 func (c *Conductor) suspension() <-chan struct{} {
 	c.mu.Lock()
 	defer c.mu.Unlock()

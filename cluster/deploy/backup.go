@@ -16,7 +16,7 @@ func (c *Cluster) Backup(ctx context.Context, module, dir string) (*backup.Summa
 	return c.backUp(ctx, module, dir, false)
 }
 
-// BackupShared is Backup for a directory that other clusters may also use.
+// BackupShared is like Backup, but also accepts a directory that other clusters use.
 func (c *Cluster) BackupShared(ctx context.Context, module, dir string) (*backup.Summary, error) {
 	return c.backUp(ctx, module, dir, true)
 }
@@ -87,8 +87,8 @@ func (c *Cluster) ID(ctx context.Context) (string, error) {
 	return seen.State.Cluster, nil
 }
 
-// withMetadata returns a copy of JSON-encoded meta.Args with the given module metadata in the After field. It clears
-// Delete and Restore, which applied only to the previous deployment.
+// withMetadata decodes a meta.Args from JSON, sets its After field to the given metadata, and encodes it again. It also
+// clears the Delete and Restore fields, which applied only to the previous deployment.
 func withMetadata(encoded json.RawMessage, metadata []byte) (json.RawMessage, error) {
 	var args meta.Args
 	if err := json.Unmarshal(encoded, &args); err != nil {

@@ -64,9 +64,9 @@ func (c *Cluster) LaunchCode(ctx context.Context, code *Code, l Launched) (*meta
 	return c.do(ctx, m.name, &launch)
 }
 
-// Update replaces a running module with a new version, after checking that the two are compatible. The last argument
-// lists the depots and PStates to delete. The second result lists the topologies and depot subscriptions that the
-// update removed or added.
+// Update replaces a running module with a new version, after checking that the versions are compatible. The del
+// argument lists the depots and PStates to delete. Each returned Reading describes a topology or depot subscription
+// that the update removed or added.
 func (c *Cluster) Update(ctx context.Context, code *Code, del []string) (*meta.Module, []Reading, error) {
 	var state *meta.State
 	var check *inspect.Check
@@ -89,8 +89,8 @@ func (c *Cluster) Update(ctx context.Context, code *Code, del []string) (*meta.M
 	update := &meta.Update{Module: m.name, Source: m.source, Args: args, Needs: m.Needs}
 	update.Binary, update.Settings = m.binary, check.Settings
 	if !m.Migrates {
-		// Prepare a rollback to the previous version. An update with a migration gets none, because the previous
-		// version could not read migrated data.
+		// Allow a rollback to the previous version by setting update.Back. This is possible only without a migration,
+		// because the previous version cannot read migrated data.
 		var back meta.Args
 		if err := json.Unmarshal(now.Now().Args, &back); err != nil {
 			return nil, nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", m.name, err)

@@ -11,9 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Drain marks a node so that it gets no new workers, and moves its workers or replicas to other nodes, one module at a
-// time. The api.Client must be connected to the node to drain. The callback is called for each module that has been
-// moved. A failed drain can be repeated.
+// Drain marks node n so that it gets no new workers. It then moves n's workers and replicas to other nodes, and calls
+// the callback after each module. The direct argument must be a client connected to n. A failed drain can be repeated.
 func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, moved func(*meta.Module)) error {
 	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
 	if err != nil {
@@ -30,8 +29,7 @@ func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, mov
 	if err := c.Mark(ctx, n.Name, direct, true); err != nil {
 		return err
 	}
-	// Read the state again, because a module may have been launched on the node between the first read and the drain
-	// mark.
+	// Read the state again, because a module may have been launched on the node just before c.Mark took effect.
 	if seen, err = c.Node().State(ctx, api.StateQuery{Fresh: true}); err != nil {
 		return err
 	}
@@ -63,7 +61,7 @@ func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, mov
 	return nil
 }
 
-// gossipTimeout is how long Cluster.Mark waits for gossip to spread a change of a node's drain mark.
+// gossipTimeout is how long Cluster.Mark waits for its change to reach other nodes by gossip.
 const gossipTimeout = 10 * time.Second
 
 // Mark marks the named node as drained, or clears the mark. The api.Client must be connected to that node. Mark waits

@@ -20,7 +20,7 @@ func (c *Cluster) metadata(ctx context.Context, m *meta.Module) ([]byte, error) 
 		}
 		return args.After, nil
 	}
-	if !m.Now().ServesSome() { // no worker is serving, but they may only be restarting
+	if !m.Now().ServesSome() { // wait, because the workers may just be restarting
 		later, err := c.awaitAllWorkers(ctx, m.Name)
 		if err != nil {
 			return nil, err

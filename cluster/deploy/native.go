@@ -67,16 +67,16 @@ func Platform(ctx context.Context, node *api.Client, goos, goarch string) (strin
 		"with the environment variables GOOS and GOARCH", strings.Join(chosen, ", "))
 }
 
-// stagedBinary is a binary that has been uploaded to one node, from which it is copied to the others.
+// stagedBinary is a binary that has been uploaded to a first node. That node later copies the binary to the other
+// nodes.
 type stagedBinary struct {
 	binary meta.Binary
 	first  *api.Client
-	nodes  []api.Node // the nodes that can run the binary; it was uploaded to nodes[0]
+	nodes  []api.Node // the nodes that can run the binary; nodes[0] received the upload
 	output io.Writer
 }
 
-// stage uploads a binary to one of the nodes that can run it. The caller must close the result's API client (the field
-// named first).
+// stage uploads a binary to one of the nodes that can run it. The caller must close the client in stagedBinary.first.
 func (c *Cluster) stage(ctx context.Context, file string, b meta.Binary) (*stagedBinary, error) {
 	if err := binaries.Check(b); err != nil {
 		return nil, err
@@ -117,8 +117,8 @@ func upload(ctx context.Context, to *api.Client, file string, b meta.Binary) err
 	return to.Upload(ctx, b, f)
 }
 
-// ask runs the binary with the given request, on the node that it was uploaded to. It records the binary's protocol
-// version in s.binary.
+// ask runs the binary on s.nodes[0] with the given request, and returns the response. It also stores the binary's
+// protocol version in s.binary.
 func (s *stagedBinary) ask(ctx context.Context, q inspect.Request) (*inspect.Response, error) {
 	request, err := json.Marshal(q)
 	if err != nil {
@@ -138,15 +138,15 @@ func (s *stagedBinary) ask(ctx context.Context, q inspect.Request) (*inspect.Res
 			"deployed%s", node.Name, ran.Failed, printed)
 	}
 	var r inspect.Response
-	// Check the protocol version before reporting a decoding error, because a version mismatch may be the cause of that
-	// error.
+	// Save a decoding error for later, and check the protocol version first. A version mismatch may be the reason why
+	// decoding failed.
 	undecodable := json.Unmarshal(ran.Response, &r)
 	s.binary.Protocol = r.Protocol
 	if why := node.Unfit(meta.Deployment{Binary: &s.binary}); why != "" {
 		return nil, fmt.Errorf("node %s %s", node.Name, why)
 	}
-	// The binary runs twice, first to describe the module and then to check it. Show its output only for the second run
-	// or after an error, so that the output of init functions does not appear twice.
+	// The binary runs twice: first to describe the module, and then with q.Check. Print its output only for the second
+	// run or after an error. Otherwise the output of init functions would appear twice.
 	if q.Check != nil || r.Error != "" {
 		fmt.Fprint(s.output, ran.Output)
 	}
@@ -161,9 +161,8 @@ func (s *stagedBinary) ask(ctx context.Context, q inspect.Request) (*inspect.Res
 	return &r, nil
 }
 
-// spread copies the uploaded binary to the other eligible nodes, and returns the nodes that now have it. It requires a
-// majority of them, so that the binary survives the loss of a node. The remaining nodes fetch the binary when they need
-// it.
+// spread copies the binary from s.nodes[0] to the rest of s.nodes, and returns the nodes that have it. A majority of
+// s.nodes must have a copy, so that the binary survives the loss of a node. The other nodes fetch the binary on demand.
 func (s *stagedBinary) spread(ctx context.Context) (holders []string, err error) {
 	errs := make([]error, len(s.nodes))
 	var copying sync.WaitGroup

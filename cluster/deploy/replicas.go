@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// blockedTimeout is how long a command waits for a replica membership change that cannot proceed, for example because a
-// worker has no leader.
+// blockedTimeout is how long a command waits while a change of replicas is blocked, for example because a worker has no
+// leader.
 const blockedTimeout = 15 * time.Second
 
 // MoveReplicas moves a module's replicas off the named node, which need not be running. It waits until the replacement
@@ -27,8 +27,8 @@ func (c *Cluster) MoveReplicas(ctx context.Context, module, node string) (*meta.
 		func(i *meta.Instance) bool { return !slices.Contains(i.Nodes(), node) })
 }
 
-// AwaitLosses waits until each of the module's replicas whose node is missing has been marked as lost, and returns the
-// module. The marking can be slow, because a newly elected lead conductor first gives missing nodes time to return.
+// AwaitLosses waits until the module's replicas on missing nodes are marked as lost, and returns the module. This can
+// take a while, because a newly elected lead conductor first gives the nodes time to return.
 func (c *Cluster) AwaitLosses(ctx context.Context, module string) (*meta.Module, error) {
 	for waited := false; ; waited = true {
 		nodes, err := c.Node().Nodes(ctx)
@@ -73,8 +73,8 @@ func (c *Cluster) submit(ctx context.Context, a meta.Action) (meta.Answer, error
 	return done, err
 }
 
-// Rebuild recovers a module's workers whose replica groups have lost their quorum. It creates a new group for each of
-// them, and waits until the new groups are complete.
+// Rebuild replaces each of the module's replica groups that has lost its quorum. It waits until the new groups are
+// complete.
 func (c *Cluster) Rebuild(ctx context.Context, module string) (*meta.Module, error) {
 	nodes, err := c.Node().Supervisors(ctx)
 	if err != nil {
@@ -115,7 +115,7 @@ func (c *Cluster) changeReplicas(
 	return nil, mayContinue(err, module)
 }
 
-// obstacle returns the reason why an instance's replica groups cannot change their members, or "".
+// obstacle describes what prevents the instance from adding or removing replicas. It returns "" if nothing does.
 func obstacle(i *meta.Instance) string {
 	for n, group := range i.Replicas {
 		if i.Leader(n) == nil {

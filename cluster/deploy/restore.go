@@ -19,8 +19,8 @@ import (
 )
 
 // Restore launches a module from a backup, and waits until the module runs. The caller must have verified the backup.
-// The Launched argument can override the backup's numbers of threads, workers and replicas, but not its number of
-// tasks.
+// Non-zero fields of l override the backup's numbers of threads, workers and replicas. The number of tasks cannot be
+// changed.
 func (c *Cluster) Restore(
 	ctx context.Context, d *backup.Dir, b *backup.Manifest, l Launched, changes Changes,
 ) (*meta.Module, error) {
@@ -75,8 +75,8 @@ func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
 	return nil
 }
 
-// checkOffsets checks the other modules' depots that the backed-up module reads. It returns an error if the backup's
-// read position in one of them is beyond the depot's current end.
+// checkOffsets checks the backup's read offsets in other modules' depots (b.Mirrors). An offset beyond the current end
+// of the depot is an error, because the restored module would skip new records.
 func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err error) {
 	partitions := map[[2]string][]engine.Partition{}
 	for _, read := range b.Mirrors {
@@ -103,9 +103,9 @@ func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err err
 	return nil
 }
 
-// checkCode loads the module that a backup contains, and checks it against this cluster. The module must accept its
-// settings, the objects that it mirrors must exist, and the mirrored depots must be the same ones as when the backup
-// was taken. For a compiled module, checkCode also uploads the binary to the nodes.
+// checkCode loads the module from a backup, and checks that it can run on this cluster. The module must accept its
+// settings. Every mirrored object must exist, and every mirrored depot must be the same depot as at the time of the
+// backup. For a compiled module, checkCode also uploads the binary to the nodes.
 func (c *Cluster) checkCode(
 	ctx context.Context, d *backup.Dir, b *backup.Manifest, settings map[string]string,
 ) (*checkedModule, error) {
@@ -127,8 +127,8 @@ func (c *Cluster) checkCode(
 	})
 }
 
-// failureLimit is how long Restore waits, after a failed transfer, for the conductors to mark the launch as failed.
-// Without the wait, an immediate retry by the user would find the old launch still in progress.
+// failureLimit is how long Restore waits for the conductors to record that a restore has failed. Without the wait, a
+// user who retries at once would find the failed restore still in progress.
 const failureLimit = 10 * time.Second
 
 // sendBackup waits until all workers of a launch are prepared, sends them the backup, and waits for the outcome of the

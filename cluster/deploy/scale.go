@@ -18,7 +18,7 @@ func (c *Cluster) Scale(ctx context.Context, module string, l Launched) (*meta.M
 	return c.scale(ctx, module, l, "")
 }
 
-// scale is like Scale, but places no workers on the node that the avoid argument names.
+// scale implements Scale. The avoid argument optionally names a node that must get no workers.
 func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid string) (*meta.Module, error) {
 	m, err := c.awaitAllWorkers(ctx, module)
 	if err != nil {
@@ -55,8 +55,7 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 	return c.do(ctx, module, scale)
 }
 
-// restartTimeout is how long Scale waits for a module's workers to be running before it proceeds. They may still be
-// restarting, for example after a previous Scale failed.
+// restartTimeout is how long to wait for a module's workers to finish restarting, for example after a failed Scale.
 const restartTimeout = 10 * time.Second
 
 // awaitAllWorkers waits until all workers of a module are running and returns the module. On timeout, it returns the

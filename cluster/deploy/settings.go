@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// Changes are changes to the settings of a module.
+// Changes lists the module settings to set and to remove.
 type Changes struct {
 	Set   map[string]string
 	Unset []string

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// A Reading describes how an update changed what a module reads: it removed a whole topology, or it added or removed a
-// topology's subscription to a depot.
+// A Reading describes one effect of an update on the module's topologies. Either a whole topology was removed, or a
+// topology's subscription to a depot was added or removed.
 type Reading struct {
 	Topology string `json:"topology"`
 	// Depot is the depot whose subscription was added or removed. It is empty if the whole topology was removed.
@@ -19,17 +19,18 @@ type Reading struct {
 	// Gone is true if the topology or subscription was removed. If it is false, the subscription is new, and reads only
 	// the records appended after the update.
 	Gone bool `json:"gone"`
-	// Left is the number of records that a removed topology had not processed, or nil if its workers did not report
-	// it.
+	// Left is the number of records that a removed topology left unprocessed. It is nil if the number is unknown.
 	Left *int64 `json:"left,omitempty"`
 }
 
 // backlogPollInterval is the interval at which workers are polled for the backlog of a topology that is being removed.
 const backlogPollInterval = 100 * time.Millisecond
 
-// pollBacklog starts to poll a module's workers for the number of unprocessed records in each topology. Polling is
-// needed because the workers exit during an update and cannot be asked afterwards. The returned function stops the
-// polling and returns the last known backlogs, or nil if some worker never responded.
+// pollBacklog starts to poll a module's workers for each topology's backlog of unprocessed records. The old workers
+// exit during an update, so they cannot be asked afterwards.
+//
+// The returned function stops the polling. It returns the last known backlogs, keyed by topology, or nil if some worker
+// never responded.
 func (c *Cluster) pollBacklog(ctx context.Context, s *meta.State, module string) func() map[string]int64 {
 	ctx, cancel := context.WithCancel(ctx)
 	over := make(chan struct{})
@@ -76,7 +77,7 @@ func (c *Cluster) pollBacklog(ctx context.Context, s *meta.State, module string)
 	}
 }
 
-// readings lists the topologies and sources that an update changed, with the backlog of each removed topology.
+// readings converts r to a list of Reading values. The map gives the number of unprocessed records for each topology.
 func readings(r *engine.Readings, left map[string]int64) []Reading {
 	var out []Reading
 	for _, g := range r.Gone {

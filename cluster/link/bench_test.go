@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// echo sends everything back.
+// echo is a Handler that returns each message to its sender.
 type echo struct{}
 
 func (echo) Receive(l *Link, messages [][]byte) {
@@ -22,8 +22,8 @@ func (echo) Receive(l *Link, messages [][]byte) {
 }
 func (echo) Gone(*Link, error) {}
 
-// The callers type is a Handler with one channel per waiting goroutine. Each reply starts with the index of the channel
-// to signal.
+// callers is a Handler that wakes the goroutine that is waiting for a reply. The first four bytes of a reply are the
+// index of that goroutine's channel.
 type callers []chan struct{}
 
 func (c callers) Receive(_ *Link, messages [][]byte) {

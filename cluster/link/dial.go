@@ -53,8 +53,8 @@ func (l *Link) connect() bool {
 
 // greet performs the handshake on a new connection and attaches the connection to the link.
 func (l *Link) greet(c Conn) error {
-	// If the link is closed during the handshake, close the connection too, but only after a delay in which the peer
-	// can be notified.
+	// If the link is closed during the handshake, close c too. Wait for closeTimeout first, so that there is time to
+	// notify the peer.
 	defer context.AfterFunc(l.alive, func() { l.host.o.After(closeTimeout, c.Close) })()
 	late := l.host.o.After(handshakeTimeout, c.Close)
 
@@ -104,8 +104,7 @@ func (l *Link) leave(c Conn, no *closeError) error {
 	return no
 }
 
-// errStaleGreeting rejects a delayed handshake from an old connection attempt, when the link has already accepted a
-// newer attempt.
+// errStaleGreeting is the error for a handshake that arrives late, after the link has accepted a newer connection.
 var errStaleGreeting = &closeError{ErrLost, "the link is using a newer connection"}
 
 // attach makes c the link's connection and resumes sending after the last frame that the peer received.

@@ -1,8 +1,8 @@
 package link
 
-// This file implements a fast path for lightly loaded links, which sends and delivers a message without handing it to
-// another goroutine. A handoff wakes an OS thread, which takes about as long as a loopback network hop. That cost is
-// negligible for a batch of messages, but not for a single request or response.
+// This file implements a fast path for lightly loaded links. The fast path sends and delivers a message without handing
+// it to another goroutine. A handoff wakes an OS thread, which takes about as long as a loopback network hop. That
+// delay matters for a single request or response.
 
 // Immediate is an optional interface for a Handler. It lets the goroutine that reads the connection deliver a message
 // itself, which saves a goroutine switch.
@@ -12,16 +12,15 @@ type Immediate interface {
 	TryReceive(from *Link, message []byte) bool
 }
 
-// directBytes limits the fast path in which Link.Send writes to the connection itself. The fast path is used only while
-// at most this many bytes are unacknowledged. That amount always fits in the connection's buffer, so the write cannot
-// block.
+// directBytes is the most unacknowledged data with which Link.Send may still write to the connection directly. This
+// amount always fits in the connection's buffer, so the write cannot block.
 const directBytes = 4 << 10
 
-// An alternation detects a request-response pattern, in which a link sends and receives single messages in turn.
-// Batching cannot help such a link.
+// An alternation detects request-response traffic, in which a link alternately sends one message and receives one. Such
+// traffic gains nothing from batching.
 type alternation struct {
-	// These fields are the lengths of the current and the previous run of consecutive messages in one direction. Sent
-	// messages count as positive and received ones as negative, so -2 means two messages received in a row.
+	// The run field counts the latest consecutive messages in one direction. It is positive for sent messages and
+	// negative for received ones. The before field is the value that run had when the direction last changed.
 	run, before int
 }
 

@@ -27,12 +27,12 @@ func (k *immediate) TryReceive(l *Link, message []byte) bool {
 	return true
 }
 
-// echoing returns a link to a test worker, the worker's handler and the client's handler. The worker normally echoes
-// each message. If the last argument is true, it uses Options.Batched and only records the messages.
+// echoing starts a test worker that echoes each message. It returns a link to the worker, the worker's handler and the
+// client's handler. If batched is true, the worker uses Options.Batched and does not echo.
 func echoing(t *testing.T, net *Memory, batched bool) (l *Link, there, back *immediate) {
 	there, back = &immediate{}, &immediate{}
-	// The test of batched mode measures the delay of acknowledgments. An echo would carry the acknowledgment back
-	// immediately, so do not echo in that mode.
+	// Echo only in unbatched mode. The test of batched mode measures how long acknowledgments are delayed, and an echo
+	// would deliver the acknowledgment at once.
 	if !batched {
 		there.each = func(l *Link, m []byte) { _ = l.Send(m) }
 	}

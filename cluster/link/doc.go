@@ -1,10 +1,12 @@
 // Package link delivers messages between two processes, in order and exactly once for as long as both are running,
 // even if their connection fails. Messages are opaque byte slices.
 //
-// A Host represents this process. It dials other processes and accepts their connections. In both cases the result is
-// a Link, which is bidirectional and outlives individual connections: frames are numbered, buffered until they are
-// acknowledged, and retransmitted after a reconnect. A restarted process has a higher incarnation and counts as a
-// different peer. The links to its predecessor end with a call to Handler.Gone.
+// A Host represents this process. It dials other processes and accepts their connections. In both cases the result is a
+// bidirectional Link. A Link survives the loss of a connection: it numbers its frames, keeps them until they are
+// acknowledged, and resends them after reconnecting.
+//
+// A restarted process has a higher incarnation number and counts as a different peer. The links to the old process end
+// with a call to Handler.Gone.
 //
 // Conn abstracts the transport. Processes use length-prefixed frames over TCP or TLS (Network, Listen), or a gRPC
 // stream if one of them runs an earlier release. Tests use Memory.
@@ -20,6 +22,6 @@
 //	confirmed  3 ack
 //	end        4 code reason
 //
-// Numbers are varints. So that a version mismatch can always be reported, two parts of the format must never change:
-// the start of a handshake message, up to the sender's identity ("self"), and the refusal message.
+// Numbers are varints. Two parts of the format must never change: the refusal message, and the start of a handshake
+// message up to the sender's identity ("self"). They are needed to report a version mismatch.
 package link

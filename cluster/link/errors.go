@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// The reasons why a link ends. A link's error has a more specific message, and matches one of these with errors.Is.
+// These errors are the reasons why a link can end. Test for them with errors.Is.
 var (
 	// ErrClosed means that either side closed the link.
 	ErrClosed = errors.New("the link is closed")

@@ -10,8 +10,8 @@ type nobody struct{}
 func (nobody) Receive(*Link, [][]byte) {}
 func (nobody) Gone(*Link, error)       {}
 
-// FuzzFrames checks that any input is either accepted or rejected with an error, and the delivered messages match the
-// input's frames.
+// FuzzFrames checks that arbitrary input is either accepted or rejected with an error. The delivered messages must
+// match the frames in the input.
 func FuzzFrames(f *testing.F) {
 	frames := func(fs ...[]byte) (b []byte) {
 		for _, f := range fs {

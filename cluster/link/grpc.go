@@ -37,8 +37,8 @@ func Register(s *grpc.Server, h Server) {
 		Streams: []grpc.StreamDesc{frames}}, h)
 }
 
-// ServerOptions returns the gRPC server options that links need. They permit the client's keepalive pings and enable
-// the server's. Without them, gRPC closes idle connections and links have to reconnect.
+// ServerOptions returns the gRPC server options that links need. The options enable keepalive pings in both directions.
+// Without these options, gRPC closes idle connections, and links have to reconnect.
 func ServerOptions() []grpc.ServerOption {
 	return append(netfault.Self().ServerOptions(),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: pingInterval / 2, PermitWithoutStream: true}),

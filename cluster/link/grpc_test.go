@@ -25,7 +25,7 @@ import (
 	"google.golang.org/grpc/health/grpc_health_v1"
 )
 
-// listen serves a host, which may be nil, on a free port until the test ends.
+// listen runs a gRPC server on a free port until the test ends. If h is not nil, the server accepts links for h.
 func listen(t testing.TB, h *Host, options ...grpc.ServerOption) (addr string) {
 	t.Helper()
 	at, err := net.Listen("tcp", "127.0.0.1:0")

@@ -20,19 +20,19 @@ type Caller struct {
 
 // A Guard authorizes every incoming connection before passing it to a Host.
 //
-// Options.Accept is not sufficient for authorization, because it is called only for new links. An impostor that uses a
-// known peer's ID could resume that peer's existing link, or close its links by pretending that the peer has restarted.
+// Options.Accept cannot do this job, because it is called only for new links. An impostor with a known peer's ID could
+// still resume that peer's links, or end them by faking a restart.
 type Guard struct {
 	Server Server
-	// Check returns an error to refuse a connection. The remote side sees ErrWrongPeer if the error matches it, and
-	// ErrRefused otherwise.
+	// Check returns an error to refuse a connection. If the error matches ErrWrongPeer, the dialer gets ErrWrongPeer.
+	// Otherwise the dialer gets ErrRefused.
 	Check func(Caller) error
 	// Report is called with the error for each refused connection.
 	Report func(error)
 }
 
-// Serve implements Server. The Conn must be the one that the transport created. If another Server has wrapped it, the
-// Guard cannot read the caller's certificate.
+// Serve implements Server. The connection must come directly from the transport, because Serve cannot read the caller's
+// certificate from a wrapped Conn.
 func (g *Guard) Serve(c Conn) {
 	p := peek(c)
 	if p == nil {

@@ -11,13 +11,12 @@ import (
 
 // A Handler receives the messages that arrive on links.
 //
-// Calls for one link are sequential. While a call runs, the link buffers up to 8 MB of incoming frames and then applies
-// backpressure. It also keeps processing acknowledgments, so a handler can wait for its own messages to be acknowledged
-// (see Link.Room) without deadlocking.
+// Calls for one link never overlap. While a call runs, the link buffers up to 8 MB of incoming frames, and then applies
+// backpressure. The link still processes acknowledgments, so a handler can call Link.Room without deadlocking.
 type Handler interface {
-	// Receive is called with messages in the order in which they were sent. The handler owns the bytes, but the outer
-	// slice is reused. Messages that arrived together share memory, so copy a short message before retaining it for
-	// long.
+	// Receive is called with messages in the order in which they were sent. The handler may keep each message, but not
+	// the outer slice, which is reused. The messages of one call share a buffer. To keep a short message for a long
+	// time, copy it so that the buffer can be freed.
 	Receive(from *Link, messages [][]byte)
 	// Gone is called when a link ends, unless this process closed the link itself. For example, the peer may have
 	// exited, restarted, refused the link, or been unreachable for too long. No further calls follow. Unacknowledged
@@ -31,16 +30,15 @@ type Options struct {
 	// Dial connects to an address. An error that matches ErrRefused or ErrProtocol ends the link. Other errors are
 	// retried.
 	Dial func(ctx context.Context, addr string) (Conn, error)
-	// Accept is called for each new incoming link. It returns the link's handler, or an error whose text is sent to the
-	// peer as a refusal. Accept may already call Link.Send, but no messages flow until it returns. If Accept is nil,
-	// all links are refused.
+	// Accept is called for each new incoming link, and returns the link's handler. An error refuses the link, and the
+	// error's text is sent to the peer. Accept may call Link.Send, but the messages are held until Accept returns. If
+	// Accept is nil, all links are refused.
 	Accept func(l *Link, greeting []byte) (Handler, error)
 	// Lost is the reconnect timeout: a link that stays disconnected for this long ends with ErrLost. The default is 30
 	// seconds. The timeout starts when the disconnection is detected, which can take up to 15 seconds.
 	Lost time.Duration
-	// Batched indicates that the application already batches and acknowledges its messages. Links then add no batching
-	// delay of their own, and acknowledge frames only once a second. The slower acknowledgments make the peer's
-	// Link.Room calls block longer.
+	// Set Batched if the application batches and acknowledges messages itself. Links then send without a batching
+	// delay, and acknowledge frames only once a second. As a result, the peer's calls to Link.Room block longer.
 	Batched bool
 	// After starts a timer that calls f in a new goroutine, and returns a function that cancels the timer. The default
 	// uses time.AfterFunc.
@@ -53,7 +51,8 @@ type Options struct {
 }
 
 const (
-	// handshakeTimeout is the handshake timeout. closeTimeout is how long to wait for the peer to close a connection.
+	// handshakeTimeout limits the duration of a handshake. closeTimeout limits the wait for the peer to close a
+	// connection.
 	handshakeTimeout = 10 * time.Second
 	closeTimeout     = time.Second
 )
@@ -240,8 +239,8 @@ func sendRefusal(c Conn, no *closeError, after func(time.Duration, func()) func(
 	}
 }
 
-// admit finds or creates the link for an incoming handshake. If the host is closing, admit returns neither a link nor a
-// refusal. A refusal would be final, whereas the dialer should retry in case this process is restarted.
+// admit finds or creates the link for an incoming handshake. If the host is closing, admit returns (nil, nil) instead
+// of a refusal. A refusal would stop the dialer from retrying, although this process may be restarted.
 func (h *Host) admit(c Conn, hi *hello) (*Link, *closeError) {
 	self := h.o.Self
 	if hi.want != "" && hi.want != self.ID {

@@ -6,8 +6,8 @@ import (
 )
 
 const (
-	// ackDelay is how long an acknowledgment waits to be piggybacked on an outgoing frame. The acknowledgment is sent
-	// immediately once the unacknowledged data reaches ackBytes.
+	// ackDelay is how long an acknowledgment is held back, in case an outgoing frame can carry it. Once ackBytes of
+	// data are unacknowledged, the acknowledgment is sent immediately.
 	ackDelay = 5 * time.Millisecond
 	ackBytes = window / 4
 )
@@ -15,8 +15,8 @@ const (
 // An arrival is a received frame that has not been passed to the handler yet.
 type arrival struct {
 	size int
-	// The frame's messages stay encoded until they are delivered. Splitting them earlier would need a slice header per
-	// message, which can exceed the size of short messages.
+	// messages holds the frame's messages, still encoded. They are split only on delivery to save memory, because a
+	// slice header can be larger than a short message.
 	messages []byte
 	long     []byte // the reassembled message, if this frame was its last part
 }

@@ -66,7 +66,8 @@ func newLink(h *Host, handler Handler) *Link {
 	return l
 }
 
-// Peer returns the remote process. For a dialed link, it is known once Ready has returned.
+// Peer returns the identity of the remote process. For a dialed link, the result is valid only after Ready has
+// succeeded.
 func (l *Link) Peer() Peer {
 	l.mu.Lock()
 	defer l.mu.Unlock()

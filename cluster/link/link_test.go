@@ -99,7 +99,7 @@ type hostPair struct {
 	net            *Memory
 	client, worker *Host
 	atClient, at   recorder
-	log            recorder // the errors that the worker passes to Options.Report
+	log            recorder // records the errors that the worker passes to Options.Report
 }
 
 func newTwo() *hostPair {
@@ -315,8 +315,8 @@ func TestCloseInGreeting(t *testing.T) {
 	})
 }
 
-// TestDecidesOnce checks that Options.Accept decides only once about a link, even if the connection breaks and is
-// reestablished during the call.
+// TestDecidesOnce checks that Options.Accept is called only once per link, even if the link reconnects while Accept is
+// running.
 func TestDecidesOnce(t *testing.T) {
 	bubble(t, func(t *testing.T, w *hostPair) {
 		w.worker.o.Accept = func(l *Link, greeting []byte) (Handler, error) {

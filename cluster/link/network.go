@@ -18,8 +18,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
-// preface is the first data that each side of a tcpConn sends. It has the same length as the HTTP/2 preface. A server
-// of an earlier release, which speaks only gRPC, therefore rejects it immediately instead of waiting for more bytes.
+// preface is the first data that each side of a tcpConn sends. It is as long as the HTTP/2 preface, so that a gRPC-only
+// server from an earlier release rejects it at once. With a shorter preface, that server would wait for more bytes.
 //
 // Each side sends one frame after the preface. The dialer sends its node's name, for simulated partitions (see
 // netfault.Side.Agent). The listener sends its reason for refusing the connection, if any.
@@ -81,8 +81,8 @@ func dialTCP(ctx context.Context, creds credentials.TransportCredentials, addr s
 	return c, refusal, err
 }
 
-// sendPreface sends the connection preface, followed by a frame with the given text. It appends a newline so that the
-// frame is never empty, because the receiver skips empty frames as keepalives.
+// sendPreface sends the connection preface, followed by a frame with the given text and a newline. The newline keeps
+// the frame from being empty. The receiver would skip an empty frame as a keepalive.
 func (c *tcpConn) sendPreface(text string) error {
 	_, _ = c.out.WriteString(preface) // a write error is returned by the Send call below
 	return c.Send([][]byte{[]byte(text + "\n")})
@@ -169,7 +169,8 @@ func (d *dispatcher) serve(c *tcpConn) {
 	}
 }
 
-// replayConn is a connection that first returns the bytes that were already read from it.
+// replayConn wraps a connection from which some bytes were already read. Read returns those bytes again before any new
+// data.
 type replayConn struct {
 	net.Conn
 	from io.Reader

@@ -26,7 +26,7 @@ func listenBoth(t testing.TB, s Server, security *tls.Config) (addr string) {
 	return at.Addr().String()
 }
 
-// mutualTLS returns the configurations of a server and a client with certificates of one authority.
+// mutualTLS returns TLS configurations for a server and a client. The same CA signs both certificates.
 func mutualTLS(t *testing.T) (server, client *tls.Config) {
 	ca := certificate(t, nil)
 	pool := x509.NewCertPool()
@@ -36,8 +36,8 @@ func mutualTLS(t *testing.T) (server, client *tls.Config) {
 	return server, &tls.Config{Certificates: []tls.Certificate{*certificate(t, ca)}, RootCAs: pool}
 }
 
-// TestReleasesConnect checks that processes of the current and earlier releases can connect in every combination. They
-// must use gRPC only if one of them is of an earlier release.
+// TestReleasesConnect checks that processes of the current and of an earlier release can connect to each other. Two
+// current processes must use plain TCP framing. Any other pair must use gRPC.
 func TestReleasesConnect(t *testing.T) {
 	if len(preface) != len("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n") {
 		t.Errorf("the preface has %d bytes, unlike that of HTTP/2", len(preface))

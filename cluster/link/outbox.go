@@ -6,13 +6,14 @@ import (
 )
 
 const (
-	// frameSize is the maximum payload of a frame. Longer messages are split into parts. gRPC's limit is 4 MB.
+	// frameSize is the maximum payload of a frame. It is well below gRPC's message limit of 4 MB. Longer messages are
+	// split into parts.
 	frameSize = 512 << 10
 	// window is the flow control limit on bytes that have been sent but not yet handled by the peer. It bounds the
 	// peer's memory use.
 	window = 8 << 20
-	// maxCopiedSize is the size of the longest message that is copied into a frame's buffer. For short messages,
-	// copying is cheaper than keeping a separate slice.
+	// Messages of up to maxCopiedSize bytes are copied into a frame's buffer. For short messages, copying is cheaper
+	// than keeping a separate slice.
 	maxCopiedSize = 4 << 10
 	// The initial and maximum sizes of the buffers that short messages are copied into.
 	firstPiece, largestPiece = 512, 64 << 10
@@ -71,7 +72,8 @@ func (o *outbox) push(f *frame) {
 	o.bytes += f.size
 }
 
-// open returns a frame with space for n more bytes: the last frame if it is unsent and has space, or else a new one.
+// open returns a frame with space for n more bytes. It reuses the last frame if that frame is unsent and has enough
+// space. Otherwise it adds a new frame.
 func (o *outbox) open(n int) *frame {
 	if last := len(o.frames) - 1; last >= o.sentOnce {
 		if f := o.frames[last]; f.kind == kindMessages && f.size+n <= frameSize {

@@ -13,7 +13,7 @@ func TestOutboxMemory(t *testing.T) {
 	for _, c := range []struct {
 		name             string
 		shortest, beyond int
-		most             float64 // bytes allocated for each byte sent
+		most             float64 // the maximum number of bytes allocated per byte sent
 	}{
 		{"short", 50, 150, 1.7},
 		{"around what is copied", maxCopiedSize - 500, maxCopiedSize + 500, 0.8},

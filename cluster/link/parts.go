@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// SendParts is like Send, but takes one message as several slices. The slices of a long message are not copied, and
-// each is released as soon as the peer has acknowledged it.
+// SendParts is like Send, but the message is the concatenation of the parts. If the message is longer than one frame,
+// the parts are not copied. The link drops each part as soon as the peer acknowledges it.
 func (l *Link) SendParts(parts [][]byte) error {
 	total := 0
 	for _, p := range parts {

@@ -97,7 +97,7 @@ func TestNoGreeting(t *testing.T) {
 	})
 }
 
-// TestFramesThatDoNotFit checks that an invalid frame ends its own link on both sides, and no other link.
+// TestFramesThatDoNotFit checks that both sides close a link after an invalid frame. Other links must stay open.
 func TestFramesThatDoNotFit(t *testing.T) {
 	messages := append(numbers(kindMessages, 0, 1), 1, 'a', 1, 'b')
 	part := func(number, total, offset uint64, n int) []byte {
@@ -265,7 +265,8 @@ func TestTooLong(t *testing.T) {
 	})
 }
 
-// TestLateGreeting checks that a stale greeting, read after a newer one for the same link, does not disturb the link.
+// TestLateGreeting checks that a link keeps working when the greeting of an old connection attempt arrives after a
+// newer greeting.
 func TestLateGreeting(t *testing.T) {
 	bubble(t, func(t *testing.T, w *hostPair) {
 		connect := func(hi hello) Conn {

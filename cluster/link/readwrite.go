@@ -7,11 +7,11 @@ import (
 	"sync"
 )
 
-// The writer goroutine yields the processor this many times before it sends a frame, so that other goroutines can add
-// more messages to the frame.
+// yields is how many times the writer goroutine calls runtime.Gosched before it sends a frame. Other goroutines can
+// meanwhile add more messages to the frame.
 var yields = 2
 
-// runConn runs the link over c until c fails. It reports whether any frame was received.
+// runConn sends and receives the link's frames on c until c fails. It reports whether any frame was received.
 func (l *Link) runConn(c Conn) bool {
 	var writer sync.WaitGroup
 	writer.Go(func() {

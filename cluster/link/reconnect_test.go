@@ -116,8 +116,8 @@ func (h *randomRun) fate(string, int) Fate {
 	return Arrives
 }
 
-// setBreakRate makes one in the given number of frames break its connection, or none for 0. It returns the previous
-// setting.
+// setBreakRate sets how often connections break, and returns the previous rate. At rate n, about one in n frames breaks
+// its connection. At rate 0, no frame does.
 func (h *randomRun) setBreakRate(breaks int) int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -208,8 +208,8 @@ func (h *randomRun) run() error {
 	return h.now.wrong
 }
 
-// restart restarts the client (side 0) or the worker (side 1). It checks that the surviving side is notified exactly
-// once, and has received a prefix of the messages sent to it.
+// restart restarts the client (side 0) or the worker (side 1). It checks that the other side gets exactly one call to
+// Gone. That side may miss only the last messages that were sent to it.
 func (h *randomRun) restart(side int) error {
 	before := h.now
 	h.start(side)
@@ -218,7 +218,7 @@ func (h *randomRun) restart(side int) error {
 		err = h.dial()
 	}
 	time.Sleep(3 * time.Second)
-	often := h.setBreakRate(0) // stop breaking connections, so that one attempt succeeds
+	often := h.setBreakRate(0) // stop breaking connections, so that reconnecting can succeed
 	time.Sleep(3 * time.Second)
 	h.setBreakRate(often)
 	before.mu.Lock()

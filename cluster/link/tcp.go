@@ -22,8 +22,8 @@ const (
 	silentBeats = 5
 )
 
-// A tcpConn sends each frame as a 4-byte length and the bytes. Unlike a gRPC stream, it has no goroutines of its own:
-// Send and Receive make their system calls themselves.
+// A tcpConn implements Conn over TCP. Each frame has a 4-byte length prefix. Unlike a gRPC stream, a tcpConn does its
+// I/O directly on the goroutines that call Send and Receive.
 type tcpConn struct {
 	authenticated
 	raw    net.Conn
@@ -33,8 +33,9 @@ type tcpConn struct {
 	sending sync.Mutex
 	out     *bufio.Writer
 
-	sent   atomic.Bool  // data was sent in the current keepalive interval
-	silent atomic.Int32 // keepalive intervals for which Read has been blocked; negative outside Read
+	sent atomic.Bool // data was sent in the current keepalive interval
+	// silent counts the keepalive intervals since the current Read call began. It is negative between calls.
+	silent atomic.Int32
 	closed atomic.Bool
 }
 

@@ -25,7 +25,7 @@ func (p Peer) String() string { return p.ID }
 // A hello is the dialer's handshake message.
 type hello struct {
 	from             Peer
-	number           uint64 // identifies the link among those that the process has dialed
+	number           uint64 // the link's number, unique within the dialing process
 	attempt          uint64 // increases with each connection attempt of the link
 	want             string // the expected peer ID, or ""
 	peerKnown        bool   // the link has connected before, so knownIncarnation is valid
@@ -36,8 +36,8 @@ type hello struct {
 
 // progress records which of the peer's frames one side has received and handled.
 type progress struct {
-	accepted uint64 // the last frame received
-	handled  uint64 // the last frame whose messages the handler is done with
+	accepted uint64 // the number of the last frame received
+	handled  uint64 // the number of the last frame that the handler has finished
 }
 
 // A welcome is the response to a hello: the listener's identity and progress, or the reason for a refusal.
@@ -195,8 +195,8 @@ func count(b []byte) (n int, err error) {
 	return n, r.err()
 }
 
-// split splits a frame's payload into messages and appends them to the given slice. The messages share the payload's
-// memory, but have no spare capacity.
+// split appends each message in the frame payload b to the given slice. The messages are subslices of b without spare
+// capacity.
 func split(b []byte, out [][]byte) [][]byte {
 	r := reader{b: b}
 	for len(r.b) > 0 {

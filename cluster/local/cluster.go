@@ -46,27 +46,27 @@ type Cluster struct {
 	PortOffset int
 	// Network, if set, gives each node its own IP address. By default, all nodes listen on the loopback interface.
 	Network Network
-	// TLS is the configuration for connecting to the nodes. It is required if the nodes use certificates, which they
-	// must do if the Network field is set.
+	// TLS is the configuration for connecting to nodes that use certificates. If Network is set, the nodes must use
+	// certificates.
 	TLS *tls.Config
 
 	folder string
 	dir    string
 }
 
-// A Network gives each node an IP address of its own, on which all ports are free.
+// A Network gives each node its own IP address. All ports must be free at that address.
 type Network interface {
 	// Host returns the node's IP address.
 	Host(node string) string
-	// Enter returns the command-line prefix that runs a program inside the node's network. That command must exec the
-	// program instead of starting it as a child process.
+	// Enter returns a wrapper command that runs a program inside the node's network. The program's command line is
+	// appended to it. The wrapper must exec the program, not start a child process.
 	Enter(node string) []string
 }
 
 // clusterFile is the content of cluster.json.
 type clusterFile struct {
-	// Dir is the cluster's original directory. Running nodes are found by this path in their command lines, even if the
-	// directory has since been moved.
+	// Dir is the directory in which the cluster was created. The nodes have this path in their command lines, so it
+	// identifies their processes even after the directory has been moved.
 	Dir   string  `json:"dir"`
 	Nodes []*Node `json:"nodes"`
 }
@@ -125,11 +125,11 @@ func (c *Cluster) write(k *clusterFile) error {
 }
 
 // locked calls the given function while holding a file lock, so that only one command changes the cluster at a time.
-// The lock file is in .ramaworkshop and not in the cluster's directory, because a command may delete the latter.
+// The lock file is in .ramaworkshop, because a command may delete the cluster's own directory.
 func (c *Cluster) locked(ctx context.Context, do func() error) error {
 	beside := filepath.Join(c.folder, ".ramaworkshop")
-	// The lock file's directory is missing outside a workshop folder, or in a partly deleted one. Run without the lock
-	// in that case.
+	// Run without the lock if .ramaworkshop is missing. This happens if c.folder is not a workshop folder, or was
+	// partly deleted.
 	if _, err := os.Stat(beside); err != nil {
 		return do()
 	}

@@ -54,8 +54,8 @@ func (c *Cluster) destroy(ctx context.Context, by syscall.Signal) error {
 		return err
 	}
 	for _, e := range entries {
-		// Keep cluster.json until everything else is deleted, so that the directory is still recognized as a cluster's
-		// if the deletion is interrupted.
+		// Delete cluster.json last. If the deletion is interrupted, this file still marks the directory as a cluster
+		// directory.
 		if e.Name() != "cluster.json" {
 			if err := os.RemoveAll(c.path(e.Name())); err != nil {
 				return err
@@ -65,8 +65,8 @@ func (c *Cluster) destroy(ctx context.Context, by syscall.Signal) error {
 	return os.RemoveAll(c.dir)
 }
 
-// dataDirs returns the paths by which to find the cluster's nodes in the process table: the cluster's directory, and
-// also its original location if it has been moved.
+// dataDirs returns the directories that may appear in the command lines of the cluster's nodes. The first is c.dir. If
+// the cluster was moved, the second is its original directory.
 func (c *Cluster) dataDirs() []string {
 	out := []string{c.dir}
 	var k clusterFile

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// Drill describes a troubleshooting drill: a fault that was injected without telling the learner what it is. A grader
-// compares the learner's diagnosis with it.
+// Drill describes a troubleshooting drill, in which the learner must diagnose a secretly injected fault. A grader
+// compares the learner's diagnosis with this record.
 type Drill struct {
 	Cause string    `json:"cause"`
 	Where string    `json:"where"`

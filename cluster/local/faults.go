@@ -181,8 +181,8 @@ func errEnded(n *Node) error {
 		"data", n.Name, n.Name)
 }
 
-// signalNode sends a signal to the processes of a node. The node process is signaled before its workers, so that it
-// starts no new workers.
+// signalNode sends a signal to a node and its workers. It signals the node first, so that the node cannot start a new
+// worker in between.
 func signalNode(n *Node, s syscall.Signal) error {
 	err := signal([]int{n.PID}, s)
 	all, bad := processes()

@@ -72,7 +72,7 @@ func escape(path string) string {
 type logFollower struct {
 	w    io.Writer
 	last string           // the file that was printed last
-	read map[string]int64 // the bytes read from each file
+	read map[string]int64 // the number of bytes read from each file
 }
 
 // next prints the content that has been added to a file since the previous call. The first call prints the file's last
@@ -101,9 +101,8 @@ func (f *logFollower) next(file string) error {
 // initialTailBytes is how many bytes of a log are shown initially.
 const initialTailBytes = 64 << 10
 
-// tail returns the end of a file, and the file's size. If the last argument is true, it reads from the given offset, or
-// from the start if log rotation has made the file shorter than that. If it is false, tail ignores the offset and
-// returns the last lines.
+// tail returns the end of a file, and the file's size. If known is true, tail starts at the given offset. Otherwise it
+// returns the file's last lines. An offset past the end means that the log was rotated, so tail starts at 0.
 func tail(file string, from int64, known bool) ([]byte, int64, error) {
 	r, err := os.Open(file)
 	if errors.Is(err, fs.ErrNotExist) {

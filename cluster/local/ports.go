@@ -44,7 +44,7 @@ func (c *Cluster) assignPorts(n *Node, others []*Node) error {
 	return nil
 }
 
-// freeFrom searches a range of ports, given by its start and length, and returns the first free loopback address.
+// freeFrom returns a loopback address with the lowest free port in the range [first, first+count).
 func freeFrom(first, count int, udp bool, taken map[string]bool) (string, error) {
 	for port := first; port < first+count; port++ {
 		if a := net.JoinHostPort("127.0.0.1", strconv.Itoa(port)); !taken[a] && isFree(a, udp) {

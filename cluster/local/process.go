@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// process is a process of this machine.
+// process is an entry in the operating system's process table.
 type process struct {
 	pid, parent int
 	stopped     bool
@@ -15,7 +15,7 @@ type process struct {
 
 type table []process
 
-// nodeArgs returns the leading command-line flags of a node. The node's process is later found by searching for them.
+// nodeArgs returns the first command-line flags of a node. These flags also identify the node in the process table.
 func nodeArgs(dir, name string) []string {
 	return []string{"--name=" + name, "--data=" + filepath.Join(dir, name)}
 }

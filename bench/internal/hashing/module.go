@@ -1,5 +1,5 @@
-// Package hashing defines a CPU-bound Rama module. The benchmark "native" compares the module's speed in the
-// benchmark's own process with its speed when it is deployed as a compiled binary.
+// Package hashing defines a CPU-bound Rama module for the benchmark "native". The benchmark runs the module both
+// in-process and as a deployed binary, and compares the speeds.
 package hashing
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"

@@ -1,5 +1,5 @@
-// Package binaries stores the executables of compiled modules in a directory, named by their SHA-256. Nodes and
-// backups use it.
+// Package binaries stores the executables of compiled modules, on nodes and in backups. Each file is named after the
+// SHA-256 hash of its content.
 //
 // Invariants:
 //   - A file gets its name only after it was verified and synced, so an interrupted transfer leaves no binary.
@@ -23,7 +23,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// MaxSize is the size of the largest binary.
+// MaxSize is the maximum size of a binary, in bytes.
 const MaxSize = 1 << 30
 
 // Store.Verify returns these errors. Their messages are meant to follow a file name, as in "FILE is missing".
@@ -44,7 +44,7 @@ func (s Store) Path(b meta.Binary) string {
 	return filepath.Join(s.Dir, filepath.Base(b.Hash)+s.Suffix)
 }
 
-// Check returns an error if a binary is too large or its description is invalid.
+// Check returns an error if b exceeds MaxSize or has an invalid field.
 func Check(b meta.Binary) error {
 	if b.Size > MaxSize {
 		return fmt.Errorf("the binary has %d MB, but the limit is %d MB", b.Size>>20, MaxSize>>20)
@@ -134,8 +134,8 @@ func fill(f *os.File, b meta.Binary, content io.Reader) error {
 	return f.Sync()
 }
 
-// Collect deletes the files that were last stored or renewed before the given time, including temporary files left by a
-// crash. The first argument is the set of hashes of binaries that must not be deleted.
+// Collect deletes the files that were last modified before the given time. This includes temporary files left by a
+// crash. It spares the binaries whose hashes are in the keep set.
 func (s Store) Collect(keep map[string]bool, before time.Time) error {
 	entries, err := os.ReadDir(s.Dir)
 	if errors.Is(err, fs.ErrNotExist) {

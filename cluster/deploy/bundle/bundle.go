@@ -20,8 +20,8 @@ import (
 // Source is the deployable source code of a module: the Go files of its package.
 type Source struct {
 	Files []File `json:"files"`
-	// Renamed is set only for a compiled module, whose Source declares the types of several packages in one package. It
-	// maps the names used there, such as model_User, to the originals, such as model.User.
+	// Renamed maps generated names, such as model_User, to the original names, such as model.User. It is set only for a
+	// compiled module. Such a module has a generated Source that merges the types of several packages.
 	Renamed map[string]string `json:"renamed,omitempty"`
 	// Excluded are the names of the files that build constraints exclude.
 	Excluded []string `json:"-"`
@@ -76,7 +76,7 @@ func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 	defer late.Stop()
 	configure := func(module string) (d ramabridge.Deployment, err error) {
 		if s.Configure != nil {
-			// Pause the load timeout while Configure runs, because it may wait for the cluster.
+			// Stop the load timer while Configure runs, because Configure may have to wait for the cluster.
 			late.Stop()
 			d, err = s.Configure(module)
 			late.Reset(loadTimeout)

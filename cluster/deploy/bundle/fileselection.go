@@ -13,9 +13,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// LoadNeeded is like Load, but also handles a package main that contains both a module and a command-line program. The
-// program's files may import packages that modules cannot use. If the whole package fails to load, LoadNeeded retries
-// with only the files that the module needs, and prints a notice. It returns the module and the source to deploy.
+// LoadNeeded is like Load, but can omit files that the module does not need. It returns the module and the source to
+// deploy.
+//
+// A package main may contain both a module and a command-line program, and the program may have imports that the
+// interpreter does not support. If the whole package fails to load, LoadNeeded therefore retries with only the module's
+// files, and prints a notice.
 func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Source, error) {
 	m, err := s.Load(name, stdout)
 	if !errors.As(err, new(Problems)) {
@@ -25,8 +28,8 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 	if c == nil {
 		return nil, s, cmp.Or(s.checkCgo(), err)
 	}
-	// Also select each file in which a variable initializer calls a function with side effects, because the call may
-	// change standard library state that the module relies on. Skip the file if adding it causes type errors.
+	// Also select the files whose variable initializers have side effects. Such an initializer may change state in the
+	// standard library, and the module may rely on the change. Keep each file only if the selection still type-checks.
 	for i, f := range c.files {
 		if !c.taken[i] && slices.ContainsFunc(f.initializers, c.usesEffects) {
 			more := &selection{source: s, files: c.files, taken: slices.Clone(c.taken)}
@@ -53,8 +56,8 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 	return m, less, err
 }
 
-// checkCgo returns an error if the source needs cgo. Callers report this error instead of any type errors, which may be
-// caused by the lack of cgo.
+// checkCgo returns an error if the source needs cgo. Callers prefer this error to type errors, because the missing cgo
+// support may be their real cause.
 func (s *Source) checkCgo() error {
 	names := s.cgoFiles()
 	if names == nil {
@@ -70,13 +73,12 @@ type selection struct {
 	source *Source
 	files  []*fileSummary
 	taken  []bool
-	// The reasons field holds messages for the user. Each explains why a file was selected because of a variable
-	// initializer.
+	// reasons explains to the user why takeEffects added each of its files.
 	reasons []string
 }
 
-// newSelection selects the files that a module needs. The module is identified by the name of its package variable, and
-// "" means all modules. The result is nil if the source is not a package main or does not define that module.
+// newSelection selects the files needed by the module in the named package variable. An empty name selects the files of
+// all modules. The result is nil if the source is not a package main or does not define the module.
 func newSelection(s *Source, variable string) *selection {
 	c := &selection{source: s, taken: make([]bool, len(s.Files))}
 	for _, f := range s.Files {
@@ -98,8 +100,8 @@ func newSelection(s *Source, variable string) *selection {
 	return c
 }
 
-// take adds file i to the selection, together with its dependencies: the files that declare the names it uses, and the
-// files that declare methods on its types.
+// take adds file i and its dependencies to the selection. Another file is a dependency if it declares a name that file
+// i uses, or a method on a type from file i.
 func (c *selection) take(i int) {
 	if c.taken[i] {
 		return
@@ -112,8 +114,8 @@ func (c *selection) take(i int) {
 	}
 }
 
-// takeEffects adds files to the selection if their variable initializers may affect the module. This applies to an
-// initializer such as "var _ = register()", and to one that may modify a variable in an already selected file.
+// takeEffects selects the files whose variable initializers may affect the module. An initializer qualifies if its
+// value is discarded, as in "var _ = register()", or if it may modify a variable in a selected file.
 func (c *selection) takeEffects() {
 	for i, f := range c.files {
 		for _, in := range f.initializers {
@@ -142,8 +144,8 @@ func (c *selection) usesEffects(in initializer) bool {
 	})
 }
 
-// reaches determines whether code that uses the given names may modify a variable in the selected files, directly or
-// indirectly. It returns that variable's name, or "" if there is none.
+// reaches follows the given references transitively, and looks for one that may modify a variable in a selected file.
+// It returns the variable's name, or "" if there is none.
 func (c *selection) reaches(refers []string, seen set) string {
 	for _, name := range refers {
 		if seen[name] {

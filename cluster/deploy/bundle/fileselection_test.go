@@ -17,9 +17,9 @@ var Counts = Module("Counts", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// TestCommandsAreLeftOut checks which files are deployed when a module shares its package with a command-line program
-// that has unsupported imports. A file is omitted unless the module refers to it, it declares methods of the module's
-// types, or it runs code at initialization.
+// TestCommandsAreLeftOut checks which files are deployed when a module shares its package with a command-line program.
+// The program's files have unsupported imports, and should be omitted. However, a file must be kept if the module
+// refers to it, if it declares a method on one of the module's types, or if it has an init function.
 func TestCommandsAreLeftOut(t *testing.T) {
 	const main = "package main\n\nimport \"os\"\n\nfunc main() { os.Exit(size(\"\")) }\n"
 	const size = "package main\n\nfunc size(s string) int { return len(s) }\n"

@@ -22,15 +22,15 @@ import (
 // ErrExcluded is returned if build constraints exclude every Go file in a directory.
 var ErrExcluded = errors.New("build constraints exclude all Go files")
 
-// Read is ReadFor with the platform of this machine.
+// Read calls ReadFor with this machine's platform.
 func Read(path string) (*Source, error) { return ReadFor(path, runtime.GOOS+"/"+runtime.GOARCH) }
 
 // ReadFor reads a Go file or a package directory. In a directory, it reads the files that "go build" would select for
 // platform (GOOS/GOARCH), with cgo disabled and with the tags in GOFLAGS. Like the go command, it ignores build
 // constraints if path names a single file.
 //
-// Although cgo is disabled, files that import "C" are normally read, so that LoadNeeded can report an error about them.
-// They are skipped if the user has set CGO_ENABLED=0, or if the package has a fallback file with a !cgo constraint.
+// Files that import "C" are an exception: ReadFor includes them, so that LoadNeeded can report that cgo is unsupported.
+// It skips them only if CGO_ENABLED=0 is set, or if the package has a fallback file with a !cgo constraint.
 func ReadFor(path, platform string) (*Source, error) {
 	info, err := os.Stat(path)
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 // may import packages whose types are not available.
 type fileSummary struct {
 	names, uses set
-	// The effects set names the file's functions that are assumed to have side effects, because they contain a call
-	// whose results are unused.
+	// effects names the file's functions that probably have side effects. A function counts if it contains a call whose
+	// results are unused.
 	effects set
 	// receiverTypes holds the receiver types of the file's methods.
 	receiverTypes set
@@ -20,8 +20,8 @@ type fileSummary struct {
 	hasInit, module bool
 	// The refers field maps each of the file's functions, methods and variables to the names that its declaration uses.
 	refers map[string][]string
-	// The state set lists the uses of names that could modify one of this file's variables. "=x" stands for an
-	// assignment to x. A plain "x" stands for any use of x, which matters if x may be a map or a pointer, for example.
+	// state holds the references that could modify one of this file's variables. For a variable x, it contains "=x" (an
+	// assignment to x). If x may be a map or a pointer, for example, it also contains "x" (any use of x).
 	state set
 	// initializers lists the variable initializers that call a function.
 	initializers []initializer
@@ -34,8 +34,8 @@ type initializer struct {
 	discarded bool
 }
 
-// Each use of a name is recorded as a string. These prefixes mark special uses: "=x" for an assignment to x, and ".m"
-// for a selector such as v.m.
+// These constants are prefixes that mark how a name is used. For example, "=x" records an assignment to x, and ".m"
+// records a selector such as v.m.
 const (
 	assigned = "=" // a variable that is assigned, or whose address is taken
 	method   = "."
@@ -98,9 +98,8 @@ func (d *fileSummary) addVariables(f *ast.File, spec *ast.ValueSpec, own string)
 		variable, d.module = n.Name, d.module || n.Name == own
 		d.state[assigned+n.Name] = true
 		if isModule || n.Name == own {
-			// Do not record the names that a module's definition uses. Code that merely refers to the module variable
-			// neither modifies the module nor runs its handlers in this process, so it causes no side effects through
-			// those names.
+			// Do not record references for the module variable. Using this variable has no side effects: it neither
+			// modifies the module nor runs the module's handlers.
 			continue
 		}
 		d.refers[n.Name] = refers
@@ -111,8 +110,8 @@ func (d *fileSummary) addVariables(f *ast.File, spec *ast.ValueSpec, own string)
 		}
 	}
 	if !isModule && slices.ContainsFunc(spec.Values, calls) {
-		// "var _ = f()" exists only for its side effects. A declaration with a type, such as "var _ fmt.Stringer =
-		// Size(0)", is a compile-time assertion instead.
+		// Treat "var _ = f()" as a call that is made for its side effects. Exclude declarations with a type, such as
+		// "var _ fmt.Stringer = Size(0)", which are only compile-time assertions.
 		discarded := variable == "_" && spec.Type == nil
 		d.initializers = append(d.initializers, initializer{variable, refers, discarded})
 	}
@@ -121,7 +120,8 @@ func (d *fileSummary) addVariables(f *ast.File, spec *ast.ValueSpec, own string)
 // references returns the package-level names and selectors that a syntax node uses.
 func references(f *ast.File, code ast.Node) (refers []string) {
 	add := func(prefix string, e ast.Expr) {
-		// Skip local names. A package-level name is either unresolved or found in the file's scope.
+		// Record only package-level names. Such a name is either unresolved (id.Obj is nil) or declared in the file's
+		// scope.
 		if id, ok := ast.Unparen(e).(*ast.Ident); ok && (id.Obj == nil || id.Obj == f.Scope.Lookup(id.Name)) {
 			refers = append(refers, prefix+id.Name)
 		}

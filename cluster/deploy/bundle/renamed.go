@@ -15,8 +15,8 @@ import (
 // text inside a literal is not mistaken for a name.
 var qualified = regexp.MustCompile(`"(?:\\.|[^"\\])*"|\x60[^\x60]*\x60|'(?:\\.|[^'\\])*'|[\pL_][\pL\d_]*\.[\pL\d_]+`)
 
-// Local rewrites a Go expression to use the names that the source declares. For example, model.User becomes model_User.
-// s may be nil.
+// Local replaces the original names in a Go expression with the generated names from s.Renamed. For example, model.User
+// becomes model_User. The receiver may be nil.
 func (s *Source) Local(expression string) string {
 	if s == nil {
 		return expression
@@ -29,8 +29,8 @@ func (s *Source) Local(expression string) string {
 	})
 }
 
-// Original returns v with its record types renamed to the names that the module uses. For example, model_User becomes
-// model.User. s may be nil.
+// Original returns v with the generated names of its record types replaced by the original names. For example,
+// model_User becomes model.User. The receiver may be nil.
 func (s *Source) Original(v any) any {
 	if s == nil || len(s.Renamed) == 0 {
 		return v

@@ -23,9 +23,9 @@ type Declarations struct {
 	Renamed map[string]string `json:"renamed,omitempty"`
 }
 
-// Declare generates Go declarations for the given types and constants, and for all types that they refer to. The
-// constants are keyed by qualified name. Names from package pkg are declared unchanged, unless they are reserved. Other
-// names get a prefix, as in model_User.
+// Declare generates Go declarations for the given types and constants, and for every type that they refer to. The
+// constants are keyed by qualified name. A name from package pkg stays unchanged, unless it is in the reserved list.
+// All other names get a package prefix, as in model_User.
 func Declare(pkg string, types []reflect.Type, constants map[string]any, reserved []string) *Declarations {
 	d := &declarer{pkg: pkg, names: map[reflect.Type]string{}, taken: map[string]bool{}, renamed: map[string]string{}}
 	for _, name := range append([]string{"rama", "ops", "any"}, reserved...) {
@@ -43,7 +43,8 @@ func Declare(pkg string, types []reflect.Type, constants map[string]any, reserve
 			continue
 		}
 		typ := ""
-		// Omit the type of a plain string constant, because the original may have been untyped.
+		// Declare the constant's type, unless the type is plain string. A string constant may have been untyped in the
+		// original.
 		if v.Type() != reflect.TypeFor[string]() {
 			typ = d.refer(v.Type()) + " "
 		}
@@ -91,8 +92,8 @@ func (d *declarer) identifier(qualified string) string {
 	return name
 }
 
-// refer returns the Go source that denotes t in the generated file. For a named type, it also generates the
-// declaration.
+// refer returns the type expression for t in the generated file. If t is a named type, refer also adds t's declaration
+// to the file.
 func (d *declarer) refer(t reflect.Type) string {
 	switch {
 	case d.names[t] != "":
@@ -111,8 +112,8 @@ func (d *declarer) refer(t reflect.Type) string {
 	return name
 }
 
-// opaque reports whether a generated declaration cannot reproduce how t converts to a Rama value. Examples are
-// interfaces and structs whose fields are all unexported.
+// opaque reports whether t must be declared as "any", because a generated copy of t would not convert to the same Rama
+// value. Examples are interfaces, and structs with only unexported fields.
 func opaque(t reflect.Type) bool {
 	switch t.Kind() {
 	case reflect.Interface, reflect.Func, reflect.Chan, reflect.UnsafePointer:

@@ -29,7 +29,7 @@ const (
 
 // Input is what a binary reads from standard input.
 type Input struct {
-	// Node is the address of the node that runs the binary, and TLSDir is its TLS directory.
+	// Node is the address of the node that runs the binary. TLSDir is that node's TLS directory.
 	Node    string          `json:"node"`
 	TLSDir  string          `json:"tls_dir,omitempty"`
 	Request json.RawMessage `json:"request"`
@@ -61,8 +61,8 @@ type Check struct {
 	Tasks    int               `json:"tasks"`
 	Threads  int               `json:"threads"`
 	Workers  int               `json:"workers"`
-	// The After field is the metadata of the module's existing data: from the running version, or from the backup if
-	// Restore is set. The Delete field lists the depots and PStates to delete. See engine.Launch.
+	// The After field holds the metadata of the module's running version, or of the backup if Restore is set. The
+	// Delete field lists the depots and PStates to delete. See engine.Launch.
 	After   []byte   `json:"after,omitempty"`
 	Delete  []string `json:"delete,omitempty"`
 	Restore bool     `json:"restore,omitempty"`
@@ -72,7 +72,7 @@ type Check struct {
 type Result struct {
 	// Needs lists the modules whose objects this module mirrors.
 	Needs []string `json:"needs,omitempty"`
-	// Settings lists the setting keys that the module read.
+	// Settings lists the keys of the settings that the module reads.
 	Settings []string         `json:"settings,omitempty"`
 	Migrates bool             `json:"migrates,omitempty"`
 	Readings *engine.Readings `json:"readings,omitempty"`
@@ -101,7 +101,7 @@ func (c *Check) Run(cluster *engine.Router, m *engine.Module) (r *Result, err er
 var errNoModule = errors.New("the source does not define a module: declare one in a package variable, such as var " +
 	`Words = Module("Words", func(setup *Setup, topologies *Topologies) { ... })`)
 
-// Select picks a module from a map that is keyed by the names of package variables. The requested name may have a
+// Select returns the module in the named package variable. The map is keyed by variable name. The name may have a
 // package qualifier, and may be "" if there is only one module.
 func Select[M any](modules map[string]M, variable string) (m M, err error) {
 	own := variable[strings.LastIndex(variable, ".")+1:]

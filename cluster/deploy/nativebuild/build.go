@@ -1,7 +1,7 @@
-// Package nativebuild compiles the package of a module into the binary that nodes run, with the user's Go toolchain.
+// Package nativebuild compiles a module's Go package into a binary that nodes can run. It uses the user's Go toolchain.
 //
-// The binary needs a main function that calls package rama/native, and that package's dependencies. [Build] supplies
-// the generated files through an overlay, and the dependencies through a temporary copy of go.mod or go.work.
+// [Build] generates a main function that calls package rama/native, and adds it with "go build -overlay". The
+// dependencies of rama/native are added to a temporary copy of go.mod or go.work.
 //
 // Invariants:
 //   - No file in the user's directories is written.
@@ -29,7 +29,7 @@ const (
 	mainPackage = library + "/rama/native"
 )
 
-// Errors returned when this machine lacks something that compiling requires.
+// Build returns these errors if a prerequisite is missing on this machine.
 var (
 	ErrToolchain = errors.New("--native needs the Go toolchain")
 	ErrLibrary   = errors.New("compiling in a workshop folder needs the source code of ramaworkshop")
@@ -45,8 +45,8 @@ type builder struct {
 	overlay map[string]string
 }
 
-// Build compiles a package directory, or a single Go file, for a GOOS/GOARCH. It writes the binary to the given
-// temporary directory and returns its path. The io.Writer receives notices about files that the build omits.
+// Build compiles a package directory or a single Go file for the given platform (GOOS/GOARCH). It writes the binary to
+// the temp directory, and returns the binary's path. Notices about omitted files go to the notes writer.
 func Build(ctx context.Context, source, platform, temp string, notes io.Writer) (binary string, err error) {
 	b := &builder{temp: temp, overlay: map[string]string{}}
 	if err := b.locate(source); err != nil {
@@ -134,7 +134,8 @@ func (b *builder) run(ctx context.Context, verb string, args ...string) ([]byte,
 	return b.goCommand(ctx, slices.Concat([]string{verb, "-overlay", file}, b.flags, args)...)
 }
 
-// goCommand runs the go command in the package's directory. Its error has the command's diagnostics.
+// goCommand runs the go command in the package's directory. If the command fails, the error contains its standard error
+// output.
 func (b *builder) goCommand(ctx context.Context, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Env, cmd.WaitDelay = b.dir, append(append(os.Environ(), "PWD="+b.dir), b.env...), time.Second

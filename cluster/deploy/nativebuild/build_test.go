@@ -60,8 +60,8 @@ func TestLayouts(t *testing.T) {
 	const shop, vendored = "shop 1 3 3\n", "package shop\nimport _ \"" + mainPackage + "\"\n"
 	const broken = "package main\nimport _ \"" + library + "/rama\"\nfunc main() { x() }\n"
 	const cgo = "package shop\nimport \"C\"\nfunc sum() {}\n"
-	// These files create a version conflict. The application requires dep.test/dep v1.0.0, but the package rama/native,
-	// which the build adds, indirectly requires v1.1.0.
+	// These files create a version conflict. The application requires dep.test/dep v1.0.0. The build adds package
+	// rama/native, which indirectly requires v1.1.0.
 	upgrade := map[string]string{
 		"app/go.mod": layout["app/go.mod"] + "require dep.test/dep v1.0.0\nreplace dep.test/dep => ../dep\n" +
 			"replace dep.test/gateway => ../gateway\n",

@@ -14,7 +14,7 @@ const enableCgo = "set the environment variable CGO_ENABLED=1; the nodes then ne
 type cgoUse struct {
 	// files lists all files that import "C".
 	files []string
-	// The unreplaced field lists the cgo files of those user packages that have no pure Go fallback.
+	// unreplaced lists the user's own cgo files for which there is no pure Go fallback.
 	unreplaced []string
 }
 
@@ -78,7 +78,7 @@ func (u cgoUse) check() error {
 		"CGO_ENABLED=0", strings.Join(u.unreplaced, ", "), enableCgo)
 }
 
-// explain appends a note to a build error that lists the files omitted because cgo is disabled.
+// explain adds a note to a build error. The note lists the files that were omitted because cgo is disabled.
 func (u cgoUse) explain(err error) error {
 	if len(u.files) == 0 {
 		return err

@@ -20,9 +20,8 @@ const (
 	importPrefix  = "ramaworkshop_"
 )
 
-// generate creates the source code that turns the user's package into a worker binary, adds it to the build overlay,
-// and returns the package to build. One generated file is placed in the user's package, so that it can refer to
-// unexported names.
+// generate adds the generated code for a worker binary to the overlay, and returns the package to build. One of the
+// generated files goes into the user's package, because that file refers to unexported names.
 func (b *builder) generate(packages []listedPackage) (target string, err error) {
 	root := packages[len(packages)-1]
 	var imports, variables, named, constants strings.Builder
@@ -100,8 +99,8 @@ func partOf(p, root listedPackage) bool {
 // packageDecls lists the package-level names that the generated code refers to.
 type packageDecls struct{ variables, types, constants []string }
 
-// scan returns the package-level declarations of a package. If the package has a main function, scan disables it in the
-// overlay, because the binary gets a generated one.
+// scan returns the package-level declarations of p. It also disables p's main function, if any, through the overlay.
+// The binary uses a generated main function instead.
 func (b *builder) scan(p listedPackage) (d packageDecls, err error) {
 	specs := map[string]*ast.TypeSpec{}
 	for _, name := range slices.Concat(p.GoFiles, p.CgoFiles) {
@@ -135,8 +134,8 @@ func (b *builder) scan(p listedPackage) (d packageDecls, err error) {
 }
 
 func (d *packageDecls) add(decl *ast.GenDecl, specs map[string]*ast.TypeSpec) {
-	// The flag carries over from one spec to the next, because a constant without a value inherits the previous
-	// constant's type.
+	// The typed flag persists across iterations, because a constant without a value has the type of the previous
+	// constant.
 	typed := false
 	for _, spec := range decl.Specs {
 		switch spec := spec.(type) {
@@ -168,9 +167,9 @@ func isString(e ast.Expr) bool {
 	return ok && literal.Kind == token.STRING
 }
 
-// concrete reports whether the named type is known to be neither generic nor an interface, so that generated code can
-// safely use it. (Some interfaces are valid only as constraints.) The depth argument limits how many definitions of the
-// form "type A B" are followed.
+// concrete reports whether the named type is certainly neither generic nor an interface. Generated code avoids
+// interfaces because some are valid only as type constraints. For "type A B", concrete examines B, up to the given
+// recursion depth.
 func concrete(name string, specs map[string]*ast.TypeSpec, depth int) bool {
 	spec := specs[name]
 	if spec == nil {

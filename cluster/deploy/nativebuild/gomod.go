@@ -65,9 +65,8 @@ func (b *builder) list(ctx context.Context, args ...string) (packages []listedPa
 	return packages, nil
 }
 
-// resolve lists the user's package and its dependencies. It also makes the dependencies of rama/native, which the
-// generated code imports, available to the build. The user's go.mod normally lacks them, because the application does
-// not import rama/native.
+// resolve lists the user's package and its dependencies. It also adds the dependencies of rama/native to the build. The
+// user's go.mod normally lacks these, because only the generated code imports rama/native.
 func (b *builder) resolve(ctx context.Context, s settings) ([]listedPackage, error) {
 	text, err := os.ReadFile(s.GOMOD)
 	if err != nil {
@@ -111,9 +110,9 @@ func (b *builder) resolve(ctx context.Context, s settings) ([]listedPackage, err
 	return packages, b.copyModule(mod, root)
 }
 
-// checkVersions returns an error if adding the generated code would change the version of one of the application's
-// dependencies. It must be called after builder.generate, because the go command ignores the requirements of
-// rama/native until the generated code imports that package.
+// checkVersions returns an error if the generated code would change the version of one of the application's
+// dependencies. Call it after b.generate. Until then, nothing imports rama/native, so the go command ignores that
+// package's requirements.
 func (b *builder) checkVersions(ctx context.Context, own []listedPackage, target string) error {
 	all, err := b.list(ctx, "-e", target) // with -e, broken packages are left for "go build" to report
 	if err != nil {
@@ -163,9 +162,9 @@ func (b *builder) replaceStubs(mod *modfile.File) error {
 	return b.copyModule(mod, root)
 }
 
-// copyModule makes the build use temporary copies of go.mod and go.sum, extended with the entries of the ramaworkshop
-// library in the given directory. If the go command had to add those entries itself, it would download unrelated
-// modules and query the checksum database.
+// copyModule makes the build use temporary copies of go.mod and go.sum. It adds the requirements and checksums of the
+// ramaworkshop library, whose directory is root. Without these entries, the go command would download unrelated modules
+// and query the checksum database.
 func (b *builder) copyModule(mod *modfile.File, root string) error {
 	text, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	if err != nil {
