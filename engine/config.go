@@ -10,50 +10,52 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Config says what a cluster in this process is made of. The zero Config is one in memory, on
-// the machine's clock.
+// Config configures a cluster in this process. The zero Config keeps data in memory and uses the real clock.
 type Config struct {
-	// Dir keeps the data on disk; "" in memory.
+	// Dir is the data directory. If it is empty, the data is kept in memory.
 	Dir string
-	// Store, if set, is used instead of Dir, and stays open after Close. It is usually a handle on a replicated store.
-	// Spill is then the local store behind it.
+	// Store, if set, is used instead of Dir, and stays open after Close. It is usually a replicated store. In that
+	// case, Spill is the underlying local store.
 	Store, Spill *storage.DB
 	// Scheduler runs the threads; nil means sched.Real.
 	Scheduler sched.Scheduler
-	// Seed decides what is random; 0 takes a random one.
+	// Seed is the random seed. If it is 0, a seed is chosen at random.
 	Seed uint64
-	// Journal records what happens; nil records nothing.
+	// Journal, if set, records the run.
 	Journal *journal.Recorder
 	// Cost, if set, counts what operations cost. It requires a simulation.
 	Cost *cost.Meter
-	// Print takes what dataflow prints; nil drops it.
+	// Print receives the text that dataflow code prints. If Print is nil, the text is discarded.
 	Print func(text string)
 	// Failed, if set, is called for each failed attempt of a record or a microbatch: see task.Env.
 	Failed func(task.FailedAttempt)
-	// Fault may refuse writes to storage, and Tap sees them, in tests and benchmarks.
+	// Fault and Tap are hooks for tests and benchmarks. Fault can make a write to storage fail. Tap observes each
+	// write.
 	Fault func() error
 	Tap   func(b *storage.Batch)
-	// Fail may fail an event of a topology before it begins, by its record's attempt from 0 on.
+	// Fail, if set, is called before a topology's event runs, and can fail the event by returning an error. The attempt
+	// argument is 0 the first time that a record is processed.
 	Fail func(topology string, attempt int) error
-	// Room is how many bytes the rows of Batches may have in the memory of a thread, 0 for what is usual.
+	// Room is each thread's memory limit for the rows of batch blocks, in bytes. 0 selects the default.
 	Room int
-	// Memory has the other limits of each thread, and StoreMemory is storage.Options.Memory.
+	// Memory holds each thread's memory limits, other than Room. StoreMemory is passed to storage.Options.Memory.
 	Memory      task.Memory
 	StoreMemory int
-	// Budget, if not 0, is the memory in bytes from which those limits are derived.
+	// Budget, if not 0, is a total amount of memory in bytes. Room, Memory and StoreMemory are derived from it.
 	Budget int64
-	// Restart is storage.Options.Restart.
+	// Restart is passed to storage.Options.Restart.
 	Restart string
-	// Forget says which PStates forget what topologies write to them: tests that do not notice it test nothing.
+	// Forget reports whether to discard the topologies' writes to a PState. It is used to check a module's tests, which
+	// should fail when writes are lost.
 	Forget func(pstate string) bool
-	// Skip says which records are skipped as soon as they fail.
+	// Skip reports whether a failed record should be skipped instead of retried.
 	Skip func(w journal.Work) bool
-	// Elsewhere finds the modules that run in other processes; nil for a cluster in one.
+	// Elsewhere locates modules that run in other processes. It is nil in a single-process cluster.
 	Elsewhere Elsewhere
 	// Transport returns the transport to a module's threads in other processes. It is nil if all threads run in this
 	// one.
 	Transport func(p *task.Program) task.Transport
-	// First is above every Thread.Start of the process before, see task.Env.
+	// First must be greater than every Thread.Start value that the previous process used; see task.Env.
 	First uint64
 }
 

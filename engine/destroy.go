@@ -8,14 +8,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Destroy stops a module and deletes its data, unless another module mirrors its objects.
+// Destroy stops a module and deletes its data. It fails if another module mirrors any of this module's objects.
 func (c *Cluster) Destroy(ctx context.Context, module string) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed.Load() {
 		return task.ErrClosed
 	}
-	if err := ctx.Err(); err != nil { // it may have ended while others changed modules
+	if err := ctx.Err(); err != nil { // ctx may have been cancelled during the wait for c.mu
 		return err
 	}
 	r, err := c.hosted(module)

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// fanOut sends n requests to a module's tasks and collects the replies. It sends all requests before it waits for any
-// reply, because there may be thousands. A request that is unanswered when ctx ends gets the context's error.
+// fanOut sends n requests to a module's tasks and collects the replies. There may be thousands of requests, so it sends
+// all of them before waiting. A request that is unanswered when ctx ends gets the context's error.
 func (c *Router) fanOut(
 	ctx context.Context, r *running, n int, question func(i int, to task.Reply) task.Message,
 ) ([]any, []error) {

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Launch starts a module. Data that a module of that name left on disk is taken up again.
+// Launch starts a module. If an earlier module with the same name left data on disk, the new module reuses that data.
 func (c *Cluster) Launch(ctx context.Context, m *Module, l Launch) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -47,8 +47,8 @@ func (c *Cluster) Launch(ctx context.Context, m *Module, l Launch) error {
 	return nil
 }
 
-// start starts the threads of a module. previous is the pool that they replace, and changes is the batch that
-// r.env.Opened applies. Both may be nil.
+// start starts the threads of a module. The last two arguments are used only in a replicated simulation, and may be
+// nil. "previous" is the thread pool being replaced. "changes" is the storage batch that r.env.Opened applies.
 func (c *Cluster) start(r *running, previous sched.Pool, changes *storage.Batch) (err error) {
 	if sim, ok := c.sched.(*sched.Sim); ok && r.replication.Factor > 1 {
 		replication := r.replication
@@ -63,7 +63,7 @@ func (c *Cluster) start(r *running, previous sched.Pool, changes *storage.Batch)
 	return err
 }
 
-// compiled returns the program of a module that is to be launched. b gets what changes in the data that is here.
+// compiled() compiles a module for a launch. It adds any required changes to the stored data to b.
 func (c *Cluster) compiled(m *Module, l Launch, b *storage.Batch) (*task.Program, *numbers, error) {
 	num, err := loadNumbers(c.db, m.Name)
 	if err != nil {
@@ -100,8 +100,8 @@ func (c *Cluster) compiled(m *Module, l Launch, b *storage.Batch) (*task.Program
 	return prog, num, nil
 }
 
-// taken is what is done when a module's threads are open, before they run: what is stored about the
-// module becomes that of the new one.
+// taken() returns the callback that commits a launch or update. The callback applies b, which holds the new module's
+// metadata, and adds e to the journal. It runs after the module's threads are opened and before they start.
 func (c *Cluster) taken(b *storage.Batch, e journal.Entry) func() error {
 	return func() error {
 		err := c.db.Apply(b)
@@ -112,7 +112,7 @@ func (c *Cluster) taken(b *storage.Batch, e journal.Entry) func() error {
 	}
 }
 
-// launched is the journal's entry of a launch.
+// launched returns the journal entry for the launch of p.
 func launched(p *task.Program, millis int64) journal.Entry {
 	e := journal.Entry{
 		Kind: journal.Launch, Module: p.Name, Millis: millis, To: p.Tasks, Partition: p.Threads,

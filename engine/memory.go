@@ -14,11 +14,11 @@ const (
 )
 
 // divideBudget sizes the caches that all modules share. The store and the cache of encoded rows each get a quarter of
-// the budget. The row cache effectively uses twice its share, because the Go heap grows to twice its live size between
-// garbage collections.
+// the budget. In practice, the encoded rows use twice that much, because the Go heap doubles between garbage
+// collections.
 func (cfg *Config) divideBudget() {
 	budget := cfg.Budget
-	if budget == 0 { // a process with a memory limit keeps half of it for the program
+	if budget == 0 { // use the default, capped at half of the process's memory limit
 		budget = max(min(DefaultBudget, debug.SetMemoryLimit(-1)/2), MinBudget)
 	}
 	if cfg.StoreMemory == 0 {
@@ -29,7 +29,7 @@ func (cfg *Config) divideBudget() {
 	}
 }
 
-// threadLimits returns the limits of each thread of a module: task.Env.Room and task.Env.Memory.
+// threadLimits returns the per-thread memory limits for task.Env.Room and task.Env.Memory.
 func (cfg *Config) threadLimits(threads int) (room int, m task.Memory) {
 	if cfg.Budget == 0 {
 		return cfg.Room, cfg.Memory

@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// microbatchAt returns the index of a microbatch topology among all of the module's topologies.
+// microbatchAt returns the topology index of the named microbatch topology. Stream topologies are numbered first,
+// followed by microbatch topologies.
 func (r *running) microbatchAt(module, name string) (int, error) {
 	var names []string
 	for i, m := range r.prog.Microbatches {
@@ -81,7 +82,8 @@ func (c *Router) isPaused(ctx context.Context, module, topology string) bool {
 	return err == nil && p.Paused
 }
 
-// Leads returns the state of a microbatch topology on task 0, the task that leads each microbatch.
+// Leads returns the progress of a microbatch topology on its lead task. That is task 0, which coordinates every
+// microbatch.
 func (c *Router) Leads(ctx context.Context, module, topology string) (task.Progressed, error) {
 	v, err := c.microbatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
 		return &task.Progress{Topology: i, Reply: to}

@@ -17,8 +17,7 @@ func (c *Router) Preview(
 	if err != nil {
 		return pstate.Preview{}, err
 	}
-	// Reject workers whose release is too old to support Preview. They are recognized by the lack of schemas in their
-	// catalog.
+	// A missing schema means that the workers run an older release, which does not support Preview.
 	if r.prog.PStates[i].Schema == nil {
 		return pstate.Preview{}, fmt.Errorf("inspect %s: the workers of module %s run an older release that does not "+
 			"support inspection: restart their nodes with the release that you are using", name, module)

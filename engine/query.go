@@ -67,8 +67,8 @@ func (c *Router) Invoke(ctx context.Context, module, query string, args []any) (
 	return v.(task.Answered).V, nil
 }
 
-// queryError makes the error of a query that was interrupted by a crash match task.ErrUnanswered. Callers then get the
-// same error no matter which of the query's tasks crashed.
+// queryError wraps err so that it matches task.ErrUnanswered, if a crash interrupted the query. Callers thus get the
+// same error regardless of which task crashed.
 func queryError(err error) error {
 	var f *task.Failure
 	if errors.As(err, &f) && (f.Cause == task.CauseDied || f.Cause == task.CauseUnanswered) {

@@ -17,8 +17,8 @@ import (
 // Removed objects are deleted only when all new workers are running, so the update can be rolled back until then. Every
 // step is idempotent, so a worker can restart at any point.
 
-// ModuleMetadata returns the encoded metadata against which an update of the module is checked. It contains the numeric
-// IDs and schemas of the module's objects, and the list of finished migrations.
+// ModuleMetadata returns a module's encoded metadata, which is needed to validate an update. The metadata contains the
+// numeric IDs and schemas of the module's objects, and the list of finished migrations.
 func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, error) {
 	num, err := loadNumbers(c.db, module)
 	if err != nil {
@@ -39,8 +39,8 @@ func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, er
 
 // pendingMigrations asks the tasks for the progress of any migrations that may be unfinished.
 //
-// If a task does not reply, the result is nil and all migrations count as unfinished. Waiting is not an option: the
-// task may be blocked in faulty user code that the update is meant to fix.
+// If a task does not reply in time, the result is nil and all migrations count as unfinished. The timeout is needed
+// because the task may be stuck in the faulty user code that the update is meant to fix.
 func (c *Cluster) pendingMigrations(ctx context.Context, module string, num *numbers) ([]Migrating, error) {
 	some := false
 	for _, shape := range num.shapes {
@@ -112,11 +112,11 @@ func (c *Cluster) Copy(module string, tasks []int) (*storage.Copy, error) {
 	return c.db.Copy(r.prog.ID, tasks), nil
 }
 
-// succeeds compiles m as the successor of the module whose metadata is l.After. The third argument holds the numeric
-// IDs that the module's objects have in this process's store.
+// succeeds() compiles m as an update of a running module. l.After holds the old module's metadata. The "local" argument
+// holds the numeric object IDs from this process's store.
 //
-// It adds deletions to both batches. The first batch deletes the leftovers of an earlier failed update. The second
-// deletes the data that m no longer uses.
+// Deletions for the leftovers of an earlier failed update are added to the batch b. Deletions for the data that m no
+// longer uses are added to the batch "obsolete".
 //
 // checkDependents, if not nil, verifies that m still provides the objects that other modules mirror. A starting worker
 // passes nil to avoid a deadlock: the check contacts the other modules' workers, which may be waiting for this worker.

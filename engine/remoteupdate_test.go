@@ -16,9 +16,9 @@ func (a *countingElsewhere) Module(string) (*task.Program, task.Sender, error) {
 	return nil, nil, ErrModuleNotFound
 }
 
-// TestUpdatedWorkerDoesNotWaitForOtherModules checks that a new worker does not ask other modules which objects they
-// mirror. The client has already asked when it validated the update. If workers asked too, two modules that are updated
-// at the same time would deadlock.
+// TestUpdatedWorkerDoesNotWaitForOtherModules checks that a worker does not contact other modules when it starts after
+// an update. Such contact could deadlock two modules that are updated at the same time. The client has already checked
+// the other modules' mirrors.
 func TestUpdatedWorkerDoesNotWaitForOtherModules(t *testing.T) {
 	open := func(others Elsewhere) *Cluster {
 		c, err := New(Config{Elsewhere: others})

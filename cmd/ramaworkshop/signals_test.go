@@ -57,7 +57,7 @@ func openWindow(t *testing.T, name string, args ...string) *window {
 		}
 	}
 	write("bin/editor", "#!/bin/sh\ntrap 'exit 130' INT\necho x >> ~/edits\n"+
-		"echo Editor $(($(wc -l < ~/edits))) runs.\nwhile :; do sleep 0.1; done\n") // keyboard signals stay enabled
+		"echo Editor $(($(wc -l < ~/edits))) runs.\nwhile :; do sleep 0.1; done\n") // this editor leaves ctrl+c enabled
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -97,8 +97,9 @@ func openWindow(t *testing.T, name string, args ...string) *window {
 	return w
 }
 
-// These patterns filter Kitty keyboard protocol sequences out of the program's output. The test's terminal emulator
-// misreads them as "restore cursor", which would make each new prompt erase the screen.
+// kittyKeyboard matches the sequences of the Kitty keyboard protocol. The test removes them from the output, because
+// its terminal emulator misreads them as "restore cursor". unfinishedSequence matches an escape sequence that is cut
+// off at the end of a read.
 var kittyKeyboard, unfinishedSequence = regexp.MustCompile(`\x1b\[[?<=>][0-9;]*u`), regexp.MustCompile(`\x1b(\[[?<=>]?[0-9;]*)?$`)
 
 func (w *window) read() {
@@ -122,7 +123,7 @@ func (w *window) read() {
 	}
 }
 
-// sees waits until text is on the screen, or the test times out.
+// sees waits until the given text is on the screen. It fails the test after a minute without new output.
 func (w *window) sees(text string) *window {
 	w.t.Helper()
 	for {
@@ -195,7 +196,7 @@ func (w *window) awaitRestored() {
 	}
 }
 
-// exercise navigates to the exercise mend-the-counts.
+// exercise opens the exercise "mend-the-counts" in the UI.
 func (w *window) exercise() *window {
 	const id = "mend-the-counts"
 	w.sees("quit").press("/").sees("find:").press(id).sees("find: " + id).press("\r").sees("Showing matches for")
@@ -204,7 +205,7 @@ func (w *window) exercise() *window {
 
 const endless = "package main\n\nimport \"context\"\n\nfunc Main(ctx context.Context) error {\n\tfor {\n\t}\n}\n"
 
-// TestSignals checks that a signal stops the workshop and restores the terminal in every state.
+// TestSignals sends signals to the workshop in each UI state. The workshop must exit and restore the terminal.
 func TestSignals(t *testing.T) {
 	t.Parallel()
 	states := map[string]func(t *testing.T) *window{
@@ -255,8 +256,8 @@ func TestSignals(t *testing.T) {
 	}
 }
 
-// TestInterruptKey checks ctrl+c in three situations: a running editor receives it, the UI treats it as an ordinary
-// key, and the watch command exits.
+// TestInterruptKey checks the effect of ctrl+c. While an editor is running, the key interrupts only the editor.
+// Otherwise, it makes the UI or the watch command exit with status 0.
 func TestInterruptKey(t *testing.T) {
 	t.Parallel()
 	w := openWindow(t, "ramaworkshop").exercise()
@@ -279,8 +280,8 @@ func TestStopped(t *testing.T) {
 	for range 2 {
 		w.press("\x1a").sees("Stopped").press("clear; echo $((6*7)) > seen; cat seen\r").sees("42").press("fg\r").sees("q quit")
 	}
-	// Suspend the job, kill it, and poll until it has exited. Bash's "wait" builtin cannot replace the polling, because
-	// it returns early for a job that bash still considers suspended.
+	// Suspend the job, kill it, and poll until it has exited. Do not use bash's "wait" builtin, which returns early for
+	// a suspended job.
 	w.press("\x1a").sees("Stopped").press("clear; p=$(jobs -p); kill %1; while kill -0 $p 2>&-; do sleep .1; done\r")
 	w.sees("Exit 143")
 	w.press("stty -a | grep -o ' isig'\r").sees("isig").press("exit\r")

@@ -6,7 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/bytesize"
 )
 
-// sizeFlag is a number of bytes that is written with a binary unit, such as 512MB.
+// sizeFlag is a command-line flag for a size in bytes. It accepts binary units, as in 512MB.
 type sizeFlag struct{ bytes *int64 }
 
 // Set implements pflag.Value.

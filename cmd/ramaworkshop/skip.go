@@ -71,7 +71,7 @@ chapters, and reopens any skipped exercises from that chapter on.`,
 // findChapter returns the chapter with the given number, ID or directory name, or nil.
 func findChapter(folder *workshop.Folder, name string) *lessons.Chapter {
 	name = strings.TrimRight(name, `/\`)
-	number, _ := strconv.Atoi(name) // 0 if it is not a number
+	number, _ := strconv.Atoi(name) // 0 if the name is not a number
 	for i, c := range folder.Chapters {
 		if number == i+1 || name == c.ID || name == fmt.Sprintf("%02d-%s", i+1, c.ID) {
 			return c

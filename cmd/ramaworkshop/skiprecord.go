@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// skipResult is the result of skipping a record, which then counts as processed.
+// skipResult is the output of the skip-record command. It identifies the skipped record.
 type skipResult struct {
 	Module    string `json:"module"`
 	Topology  string `json:"topology"`

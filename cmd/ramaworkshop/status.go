@@ -36,7 +36,7 @@ func printStatus(w io.Writer, s status.Module) error {
 	fmt.Fprint(w, value.Escape(s.Name+" "+s.Summary()))
 	switch {
 	case s.Reason == "":
-	// The module's condition has changed since the reason was recorded, so introduce the reason with "Earlier".
+	// Reason describes a past event here, not the module's current Condition, so print it with "Earlier".
 	case s.State == meta.Running && s.Condition != status.Condition(s.State):
 		fmt.Fprintf(w, "\nEarlier, %s", hangingIndent(s.Reason))
 	default:
@@ -77,7 +77,7 @@ func printStatus(w io.Writer, s status.Module) error {
 		if o.Requested() {
 			came = "requested"
 		} else if o.Ended != nil {
-			// Clamp the duration to 0, because the two times may come from the clocks of different nodes.
+			// Never print a negative duration. The start and end times may come from the clocks of different nodes.
 			came = fmt.Sprint(max(0, o.Ended.Sub(o.At).Round(time.Millisecond)))
 		}
 		if o.Failed != "" {

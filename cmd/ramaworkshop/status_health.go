@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// shownRecords limits the number of failing records printed. They often share one cause.
+// shownRecords is the maximum number of failing records to print. A few suffice, because they often share a cause.
 const shownRecords = 5
 
 func printHealth(w io.Writer, h *status.Health, module string) {
@@ -100,7 +100,7 @@ func printFailing(w io.Writer, records []status.Failing, module string) {
 	}
 	fmt.Fprintln(w)
 	printLine(w, "Failing records: %d%s", n, more)
-	// Put the record that most likely caused the failure first, because the printed advice refers to the first record.
+	// Sort the most likely culprit first, because the advice printed below refers to the first record.
 	rank := func(f status.Failing) int {
 		switch {
 		case f.Blame == status.BlameRecord:

@@ -24,7 +24,7 @@ func printObjects(w io.Writer, os []status.Object) {
 		}
 		t.row(o.Name, is)
 	}
-	_ = t.Flush() // write errors are ignored, as for the surrounding output
+	_ = t.Flush() // ignore write errors, as the other print calls do
 }
 
 func printTopologies(w io.Writer, ts []status.Topology) {
@@ -45,5 +45,5 @@ func printTopologies(w io.Writer, ts []status.Topology) {
 		}
 		t.row(of.Name, of.Kind, waits)
 	}
-	_ = t.Flush() // write errors are ignored, as for the surrounding output
+	_ = t.Flush() // ignore write errors, as the other print calls do
 }

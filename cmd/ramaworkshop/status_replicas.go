@@ -35,8 +35,7 @@ func printGroups(w io.Writer, i *meta.Instance, groups []status.Group) error {
 	}
 	for _, g := range groups {
 		for _, r := range g.Replicas {
-			// Print why a replica has failed, unless its node is lost. The advice printed for the worker already names
-			// the lost nodes.
+			// Print why the replica has failed. Skip replicas on lost nodes, which status.Advice reports below.
 			if r.Reason != "" && r.Condition != status.Condition(meta.Lost) {
 				fmt.Fprintf(w, "  replica of worker %d on %s: %s\n",
 					g.Worker, value.Escape(r.Node), hangingIndent(r.Reason))

@@ -26,7 +26,7 @@ func matchesAll(t *testing.T, text string, patterns ...string) {
 	}
 }
 
-// bankWith returns the state of a cluster with one module, whose second worker is w.
+// bankWith returns a cluster state that contains one module, Bank. Worker 0 is serving, and worker 1 is w.
 func bankWith(leader string, w meta.Worker) *api.Seen {
 	return &api.Seen{Leader: leader, State: &meta.State{Modules: map[string]*meta.Module{"Bank": {
 		Name: "Bank", State: meta.Running,
@@ -81,8 +81,8 @@ func TestPrintWithoutLeader(t *testing.T) {
 	matchesAll(t, nodes.String(), first, `n1 +alive, drained`, `Conductor n2 is missing`, `node recover`)
 }
 
-// TestPrintFrozenWorker checks that the output advises skipping or filtering a record only if the record itself is bad,
-// and not if it is merely waiting for a frozen worker.
+// TestPrintFrozenWorker checks the advice to skip or filter a failing record. The advice must not appear for a record
+// that is only waiting for a frozen worker. It must appear for a bad record.
 func TestPrintFrozenWorker(t *testing.T) {
 	m := status.Known(bankWith("n1", meta.Worker{Node: "n2", State: meta.Serving, Reason: supervisor.Unresponsive}), "Bank")
 	m.Missing = []status.Missing{{Worker: 1, Node: "n2", Why: "is not responding"}}

@@ -80,8 +80,7 @@ func TestToken(t *testing.T) {
 		}
 	}
 	other, _ := run("token", "create", "--role", "admin")
-	// Revoke the token by its secret, twice. The output must not contain the secret, even when the token is already
-	// invalid.
+	// Revoke the token twice, identifying it by its secret. Neither attempt may print the secret.
 	for range 2 {
 		if out, said := run("token", "revoke", strings.TrimSpace(other)); strings.Contains(out+said, "rama_") || out+said == "" {
 			t.Errorf("revoke prints %q and says %q", out, said)

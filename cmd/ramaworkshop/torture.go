@@ -89,7 +89,7 @@ history and the logs, and prints their location.`,
 	return cmd
 }
 
-// shownViolations limits the number of violations in the text report, because one lost batch can cause hundreds.
+// shownViolations is the maximum number of violations in the text report. One lost batch can cause hundreds.
 const shownViolations = 10
 
 func printTortureReport(w io.Writer, r *torture.Report) error {
@@ -127,7 +127,7 @@ func printTortureReport(w io.Writer, r *torture.Report) error {
 	return err
 }
 
-// printOutages prints how long service was interrupted while one node or link was impaired.
+// printOutages prints a table that shows how long each kind of fault interrupted the service.
 func printOutages(w io.Writer, outages map[string]torture.Outage) error {
 	if len(outages) == 0 {
 		return nil

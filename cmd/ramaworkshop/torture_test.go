@@ -20,7 +20,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/torture"
 )
 
-// tortureCommand returns a command with a temporary directory of its own.
+// tortureCommand returns a torture command, and the new directory that the command uses as TMPDIR.
 func tortureCommand(t *testing.T, program string, args ...string) (cmd *exec.Cmd, tmp string) {
 	tmp = t.TempDir()
 	cmd = exec.Command(program, append([]string{"torture", "--rate", "30", "--seed", os.Getenv(suite.Variable)}, args...)...)
@@ -51,8 +51,8 @@ func runTorture(t *testing.T, program string, status int, args ...string) (repor
 
 func TestTorture(t *testing.T) {
 	suite.OnlyLong(t)
-	// Run until the second kill, which ensures that every kind of fault occurs. Faults are injected in rounds, with
-	// each kind once per round, so the first round is complete by then.
+	// Faults are injected in rounds, and a round contains each kind of fault once. Running until the second kill
+	// therefore covers every kind.
 	report := runTorture(t, "ramaworkshop", 0, "--kills", "2", "--workloads", "bank,set,register",
 		"--faults", "kill,pause,partition,depose,wipe,restart,replay")
 	if len(report.Faults) != 7 {
@@ -96,9 +96,9 @@ func TestTortureOperationsAndDamage(t *testing.T) {
 	}
 }
 
-// TestTortureCatchesBrokenBuild checks that the torture command detects deliberately introduced bugs. It builds one
-// binary with build tags that each disable a safety mechanism. Each test case then injects the fault that one of those
-// mechanisms protects against.
+// TestTortureCatchesBrokenBuild checks that the torture command detects deliberate bugs. Each build tag below disables
+// one safety mechanism. The test builds one binary with all the tags. Each case then injects a fault that exposes one
+// of the bugs.
 func TestTortureCatchesBrokenBuild(t *testing.T) {
 	suite.OnlyLong(t)
 	cases := []struct {

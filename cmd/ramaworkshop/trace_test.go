@@ -29,7 +29,7 @@ func TestTracePage(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		// Mark the request as an automatic page refresh, for which the server waits longer for the workers.
+		// X-Again marks the request as an automatic refresh. The server then gives the workers more time to reply.
 		r.Header.Set("X-Again", "1")
 		answer, err := http.DefaultClient.Do(r)
 		if err != nil {
@@ -87,7 +87,7 @@ func TestTracePage(t *testing.T) {
 	t.Run("browser", func(t *testing.T) { fitsBrowser(t, way) })
 }
 
-// fitsBrowser checks the page of a trace in a wide and a narrow window.
+// fitsBrowser checks that the trace page at the given URL fits both a wide and a narrow window.
 func fitsBrowser(t *testing.T, way string) {
 	for _, width := range []int{1280, 390} {
 		ctx := newBrowser(t, width).ctx
@@ -104,7 +104,8 @@ func fitsBrowser(t *testing.T, way string) {
 	}
 }
 
-// forwarderSource is the source of a module that reads the visits and appends each one to a depot of another module.
+// forwarderSource is the source code of two modules. The module "After" reads the *visits depot and appends each record
+// to a depot of the module "Log".
 const forwarderSource = `package after
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"
@@ -124,8 +125,7 @@ var After = Module("After", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// TestTraceOverModules checks that a trace links across modules: from a record to the modules that read it, and from
-// there to the records that those modules append.
+// TestTraceOverModules checks the links between trace pages for a record that passes through three modules.
 func TestTraceOverModules(t *testing.T) {
 	b := newBrowser(t, 1280)
 	l, site := withPages(t)

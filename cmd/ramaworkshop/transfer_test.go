@@ -88,7 +88,7 @@ func TestImportAndExport(t *testing.T) {
 	l.shellPrints(`ramaworkshop append Ledger '*in' 'Deposit{"ann", 5, []byte{1}}'`, 0)
 	l.shellPrints(`ramaworkshop export Ledger '*in'`, 0, fmt.Sprintf(deposit, "5"))
 
-	// Check that an import stops at a bad line, and prints the command that resumes it.
+	// Check that an import stops at a bad line and prints a command for resuming the import.
 	write := func(cents ...string) {
 		text := "\ufeff"
 		for _, c := range cents {
@@ -160,8 +160,8 @@ func TestImportAndExport(t *testing.T) {
 	}
 	l.shellPrints(report.Resume+" <numbers", 0)
 	l.shellPrints(`ramaworkshop export Ledger '*numbers' | sort >got; test -z "$(uniq -d got)"`, 0)
-	// Compare the stored records with the input, unless the import reported appends with an unknown outcome. That can
-	// happen on a busy machine, if the last acknowledgements arrive too late.
+	// If the outcome of every append is known, the stored records must equal the input. On a busy machine, some
+	// outcomes may be unknown, because the last acknowledgements arrive too late.
 	if report.Unknown == "" {
 		l.shellPrints(`cmp got numbers`, 0)
 	}

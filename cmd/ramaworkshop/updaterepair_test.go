@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// TestUpdateRepairsModuleThatCannotStart checks that an update repairs a module that can no longer start after a
-// restart of its node, and keeps the module's data.
+// TestUpdateRepairsModuleThatCannotStart uses a module that fails to start after its node restarts. An update must
+// repair the module and keep the data.
 func TestUpdateRepairsModuleThatCannotStart(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)

@@ -39,8 +39,8 @@ func (c *replicatedTally) damageFiles(dir, pattern string) {
 	}
 }
 
-// The replaced method waits until a replica of worker 0 has been replaced, and the given directories have been deleted.
-// The first argument is the module's instance from before the replacement.
+// replaced() waits until a replica of worker 0 has been replaced and all dirs have been deleted. It detects the
+// replacement by comparing the current instance with the given, older instance.
 func (c *replicatedTally) replaced(before *meta.Instance, dirs ...string) *meta.Instance {
 	c.Helper()
 	i := c.await("the replica is replaced", func(i *meta.Instance) bool {
@@ -76,7 +76,7 @@ func TestVerify(t *testing.T) {
 	c.start("a")
 	i = c.replaced(i, dir)
 
-	// Change one replica's data, so that its files are valid but it differs from the other replicas.
+	// Add a stray key to one replica. Its files stay valid, but its data now differs from that of the other replicas.
 	dir = c.firstWorker("b")
 	c.signal("b", syscall.SIGTERM)
 	db, err := storage.Open(storage.Options{Dir: dir})

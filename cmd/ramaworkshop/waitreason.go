@@ -24,8 +24,8 @@ func (r *targetFlags) explainDelay(cmd *cobra.Command, c *client.Opened, module 
 	return whenSlow(cmd, func(ctx context.Context) string { return r.whyWait(ctx, c, module) })
 }
 
-// whenSlow prints the result of the explain function on standard error after a delay. Calling the returned function
-// before then cancels the message.
+// whenSlow starts a timer for explainAfter. When the timer fires, it calls explain and prints the result on standard
+// error. The returned function cancels the timer and the message.
 func whenSlow(cmd *cobra.Command, explain func(context.Context) string) (answered func()) {
 	ctx, cancel := context.WithCancel(cmd.Context())
 	over := make(chan struct{})
@@ -161,8 +161,8 @@ func (r *targetFlags) restoreCommand(node string) string {
 	return fmt.Sprintf("\"ramaworkshop cluster %s %s%s\"", do, node, f.dirFlag())
 }
 
-// downWorkerReporter returns a function that reports each unavailable worker of a module once on standard
-// error. Operations such as updates wait for these workers.
+// downWorkerReporter returns a function that prints a module's lost or down workers on standard error. It does not
+// repeat a message. The output explains why an operation, such as an update, is waiting.
 func (r *targetFlags) downWorkerReporter(cmd *cobra.Command) func(m *meta.Module) {
 	said := map[string]bool{}
 	return func(m *meta.Module) {

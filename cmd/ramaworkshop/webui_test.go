@@ -53,12 +53,13 @@ var Visits = Module("Visits <b>", func(setup *Setup, topologies *Topologies) {
 
 const textOfUsers = `<script>document.title="no text"</script> שלום`
 
-// withPages starts a cluster with a module whose names and records look like HTML.
+// withPages starts a one-node cluster for web UI tests. It launches a module and appends a record. To test escaping,
+// the module's name and the record both contain HTML.
 func withPages(t *testing.T) (l *learner, site string) {
 	return withPagesOn(t, "1")
 }
 
-// withPagesOn is like withPages for a given number of nodes, with one worker each.
+// withPagesOn is like withPages, but starts the given number of nodes. Each node runs one worker.
 func withPagesOn(t *testing.T, nodes string) (l *learner, site string) {
 	l = newLearner(t)
 	count, err := strconv.Atoi(nodes)
@@ -86,7 +87,7 @@ func TestPages(t *testing.T) {
 		if err != nil {
 			t.Fatal(path, err)
 		}
-		// Mark the request as an automatic page refresh, for which the server waits longer for the workers.
+		// X-Again marks the request as an automatic refresh. The server then gives the workers more time to reply.
 		r.Header.Set("X-Again", "1")
 		answer, err := http.DefaultClient.Do(r)
 		if err != nil {
@@ -193,8 +194,8 @@ var Early = Module("Early", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// TestLogOfFailedLaunch checks that the web UI's entry for a failed launch links to the failed worker's log, even after
-// the module has been destroyed.
+// TestLogOfFailedLaunch checks the "View log" link of a failed launch in the web UI. The link must lead to the failed
+// worker's log, even after the module has been destroyed.
 func TestLogOfFailedLaunch(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
@@ -231,8 +232,7 @@ func TestLogOfFailedLaunch(t *testing.T) {
 	}
 }
 
-// newBrowser starts a headless Chromium with the given window width. Any console message fails the
-// test.
+// newBrowser starts a headless Chromium with the given window width. An uncaught JavaScript exception fails the test.
 func newBrowser(t *testing.T, width int) *tab {
 	suite.OnlyLong(t)
 	path, err := exec.LookPath("chromium")
@@ -286,7 +286,7 @@ func (b *tab) do(step chromedp.Action[chromedp.Void]) {
 const tooWide = `document.documentElement.scrollWidth > innerWidth ||
 	innerWidth < 640 && [...document.querySelectorAll(".wide")].some(t => t.scrollWidth > t.clientWidth)`
 
-// sees waits until the page contains text, and checks that the page fits the window's width.
+// sees waits until the page contains the given text. It then checks that the page fits the window's width.
 func (b *tab) sees(text string) {
 	b.Helper()
 	there, err := false, error(nil)
@@ -304,7 +304,7 @@ func (b *tab) sees(text string) {
 	}
 }
 
-// awaitGone waits until the page no longer contains text.
+// awaitGone waits until the page no longer contains the given text.
 func (b *tab) awaitGone(text string) {
 	b.Helper()
 	there, err := true, error(nil)
@@ -317,8 +317,8 @@ func (b *tab) awaitGone(text string) {
 	}
 }
 
-// click clicks the link or button with the given text. A refresh can move the element after its position has been read,
-// so a click that misses is cancelled and repeated.
+// click clicks the link or button with the given text. A page refresh can move the element, so that the click misses. A
+// guard script cancels any missed click, and the loop tries again.
 func (b *tab) click(text string) {
 	b.Helper()
 	for range 10 {
@@ -327,7 +327,8 @@ func (b *tab) click(text string) {
 			else window.wanted = ""
 		}; addEventListener("click", guard, true); 0`, text))
 		b.do(chromedp.Click(chromedp.Search(fmt.Sprintf("//*[self::a or self::button][contains(., '%s')]", text))))
-		// Treat an error as a successful click, because the script fails while the browser is navigating.
+		// The guard clears window.wanted when the click hits. An error also counts as a hit, because scripts fail while
+		// the browser is loading the next page.
 		if missed, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool]("!!window.wanted")); err != nil || !missed {
 			return
 		}

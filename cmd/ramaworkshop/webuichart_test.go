@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// tip waits until the tooltip of the charts matches a JavaScript regular expression.
+// tip waits until the chart tooltip matches a JavaScript regular expression.
 func (b *tab) tip(pattern string) {
 	b.Helper()
 	script := fmt.Sprintf(`+(tip => /%s/.test(tip.hidden ? "hidden" : tip.textContent))(document.getElementById("tip"))`, pattern)
@@ -31,8 +31,7 @@ func TestBrowserCharts(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Setenv("TZ", "UTC")
 	l, site := withPages(t)
-	// Wait until the record that withPages appended has been processed, so that it does not add to the lag after the
-	// topology is paused.
+	// withPages has appended one record. Wait until that record is processed, so that the lag starts at 0.
 	l.awaitPage("/", `"Lag"><span>0<`)
 	l.sees("Monitoring is running", "deploy", "--action", "launch", "--system-module", "monitoring", "--tasks", "1")
 	l.sees("", "pause-topology", "Visits <b>", "total")
@@ -79,8 +78,8 @@ func TestBrowserCharts(t *testing.T) {
 	}
 }
 
-// TestFirstPageCountsReplicas checks that the metrics on the overview page are totals over all replicas, and do not
-// need the monitoring module. When a node is down, the totals must be marked as lower bounds.
+// TestFirstPageCountsReplicas checks that the overview page sums its metrics over all replicas. When a node is down,
+// the sums must be marked as lower bounds (≥). The monitoring module is not running in this test.
 func TestFirstPageCountsReplicas(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()

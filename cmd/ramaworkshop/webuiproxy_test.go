@@ -45,7 +45,7 @@ func withPrefix(t *testing.T) (node *url.URL, token string) {
 	return node, strings.TrimSpace(token)
 }
 
-// proxyTo starts a reverse proxy that terminates TLS. A request outside the prefix fails the test.
+// proxyTo starts a reverse proxy that terminates TLS. A request for a path outside proxyPrefix fails the test.
 func proxyTo(t *testing.T, node *url.URL, strips bool) *httptest.Server {
 	var forward http.Handler = &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 		r.SetURL(node)
@@ -76,7 +76,8 @@ func TestPagesBehindProxy(t *testing.T) {
 		proxy := proxyTo(t, node, strips)
 		c, site := proxy.Client(), proxy.URL+proxyPrefix
 		c.Jar, _ = cookiejar.New(nil) // never fails
-		// send returns the final URL, and the status followed by the body.
+		// send makes a request. It returns the URL after any redirects, and a string with the response's status and
+		// body.
 		send := func(method, to, body, origin string) (*url.URL, string) {
 			r, err := http.NewRequestWithContext(t.Context(), method, to, strings.NewReader(body))
 			if err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker/process"
 )
 
-// workerCommand is the argument with which a node starts a worker. Package supervisor defines the
-// protocol.
+// workerCommand is the name of the hidden subcommand that a node runs to start a worker process. Package supervisor
+// defines the protocol between the two processes.
 const workerCommand = supervisor.WorkerArgument
 
 func newWorker() *cobra.Command {

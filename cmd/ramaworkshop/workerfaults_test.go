@@ -85,7 +85,7 @@ func newTallyCluster(t *testing.T) *tallyCluster {
 	return c
 }
 
-// start starts a node on new ports, with the data that it had before.
+// start starts node i on new ports. A restarted node keeps its data directory.
 func (c *tallyCluster) start(i int, flags ...string) {
 	name := fmt.Sprint("n", i)
 	c.nodes[i] = startNode(c.T, name, append(flags, "--data", filepath.Join(c.data, name), "--bootstrap-expect", "3")...)
@@ -134,7 +134,8 @@ func (c *tallyCluster) worker(i int, what string, ok func(meta.Worker) bool) (w 
 	return w, pid
 }
 
-// successor waits until a newer worker process has replaced the given one on node i.
+// successor waits until node i runs a newer incarnation of the given worker. It returns the new worker and its process
+// ID.
 func (c *tallyCluster) successor(i int, was meta.Worker) (meta.Worker, int) {
 	c.Helper()
 	return c.worker(i, "the worker serves", func(w meta.Worker) bool { return w.Incarnation > was.Incarnation })
@@ -196,8 +197,8 @@ func TestClientFollowsMovedNodes(t *testing.T) {
 	}
 }
 
-// TestQueriesReturnAfterWorkerRestart checks that no query hangs when worker A learns late that worker B has restarted.
-// The test delays the notification by pausing the node of worker A.
+// TestQueriesReturnAfterWorkerRestart restarts one worker while the node of a second worker is paused. The second
+// worker therefore learns of the restart late. No query may hang as a result.
 func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 	c := newTallyCluster(t)
 	for round := range 4 {
@@ -212,8 +213,8 @@ func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 			}
 			return len(nodes) == 3 && len(followers) == 2
 		})
-		// Of the two follower nodes, pause the second and kill the worker on the first. This never pauses node n0, to
-		// which the client is connected.
+		// Pause the second follower node, and kill the worker on the first. The client is connected to node n0, which
+		// is never the second follower and so is never paused.
 		paused, killed := c.nodes[followers[1]].cmd.Process, followers[0]
 		was, pid := c.successor(killed, meta.Worker{})
 
@@ -237,7 +238,7 @@ func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 			paused.Signal(syscall.SIGSTOP)
 			syscall.Kill(pid, syscall.SIGKILL)
 			c.successor(killed, was)
-			// Select from every task to wait until the client has connected to the new worker.
+			// Wait until the client has connected to the new worker. Reading from every task forces that connection.
 			for n := range c.words {
 				if _, err := c.client.PState("Tally", "$$seen").SelectOne(c.Context(), rama.Key(fmt.Sprint(n))); err != nil {
 					t.Errorf("round %d: %v", round, err)

@@ -33,8 +33,8 @@ type Agg struct {
 	// AtEnd is true if the result is available only after the last row. Such an aggregator cannot
 	// update a PState incrementally.
 	AtEnd bool
-	// Origin holds the aggregator's configuration, so that tools can print the program. It is a dataflow.TopOrigin, a
-	// dataflow.LimitOrigin, a dataflow.CustomOrigin or nil.
+	// Origin holds the options that the aggregator was created with. Tools use it to print the aggregator as source
+	// code. It is a dataflow.TopOrigin, a dataflow.LimitOrigin, a dataflow.CustomOrigin or nil.
 	Origin any
 
 	start   func(e *path.Env) (any, error) // if nil, the initial state is nil
@@ -43,14 +43,14 @@ type Agg struct {
 	finish  func(e *path.Env, acc any) (any, error)
 	// toStored converts the state to the value to store. If toStored is nil, the state is stored unchanged.
 	toStored func(acc any) any
-	// rowPath returns the transform path that aggregates one input row into a stored value. If rowPath is nil, Path
-	// replaces the whole stored value with the result of Step.
+	// rowPath is an optional implementation of Agg.Path. Without it, Agg.Path replaces the whole stored value with the
+	// result of Step.
 	rowPath func(args []any) []path.Nav
 	// join merges a partial result into a stored collection in place. It is nil if the state is not
 	// a collection.
 	join func(s path.Struct, part any) error
-	// rowIsPartial is true if the argument of a single row is already a valid partial result, like the Map that
-	// aggs.Merge takes. The join function can then merge that argument directly.
+	// rowIsPartial is true if a row's argument has the same form as a partial result, and so can be passed to join. For
+	// example, both are Maps in aggs.Merge.
 	rowIsPartial bool
 }
 
@@ -108,8 +108,8 @@ func (a *Agg) Path(args []any) []path.Nav {
 	return []path.Nav{{Name: "Term", Fn: a.Func(), Args: args}}
 }
 
-// PartPath returns the transform path that merges a Combiner's partial result into a value in a PState. A Batch applies
-// the path only once to each value, so the merged state is final, and the path also calls Finish on it.
+// PartPath returns the transform path that merges a Combiner's partial result into a value in a PState. The path also
+// calls Finish on the merged state. This is safe because a Batch updates each value only once.
 func (a *Agg) PartPath(part any) []path.Nav {
 	f := a.term(1, func(e *path.Env, acc any, args []any) (any, error) {
 		if acc == nil {
@@ -124,7 +124,8 @@ func (a *Agg) PartPath(part any) []path.Nav {
 	return []path.Nav{{Name: "Term", Fn: f, Args: []any{part}}}
 }
 
-// Func returns the aggregator as a function of the current value and a row's arguments.
+// Func returns the aggregator as a path.Func. The function takes the stored value and a row's arguments, and returns
+// the new value.
 func (a *Agg) Func() *path.Func { return a.term(a.Args, a.Step, a.rowIsPartial) }
 
 func (a *Agg) term(n int, step func(e *path.Env, acc any, args []any) (any, error), joins bool) *path.Func {

@@ -146,8 +146,8 @@ func TestValues(t *testing.T) {
 	}
 }
 
-// TestEveryName checks the names and kinds of the built-in aggregators. When you add an aggregator here, also test its
-// result for empty input in the preceding test.
+// TestEveryName checks the names and kinds of the built-in aggregators. When you add an aggregator, also add a case for
+// empty input to TestValues.
 func TestEveryName(t *testing.T) {
 	kinds := map[agg.Kind][]string{}
 	for _, name := range agg.Names() {
@@ -189,8 +189,8 @@ func rowFor(t *rapid.T, name string) []any {
 // orderDependent lists the aggregators whose result depends on the order of the rows.
 var orderDependent = []string{"And", "Or", "First", "Last", "VecAgg", "MapAgg", "Merge", "limit 2"}
 
-// TestCombinersAreLawful checks that a combiner's result does not depend on how the rows are split. Unless the combiner
-// is listed in orderDependent, the result must not depend on the order of the rows either.
+// TestCombinersAreLawful checks that splitting the rows into parts does not change a combiner's result. It checks the
+// same for reordering the rows, except for the combiners in orderDependent.
 func TestCombinersAreLawful(t *testing.T) {
 	names := []string{"top 2", "top 2 ascending", "limit 2", "limit 2 sorted", "limit 2 reverse", "longest"}
 	for _, name := range agg.Names() {
@@ -330,8 +330,8 @@ func TestAggregateIntoPState(t *testing.T) {
 	}
 }
 
-// contents returns the value of a field of the partition. A subindexed collection is read element by element, and
-// rebuilt as a collection of the same kind as the last argument.
+// contents reads a field from the partition. If the field is a subindexed collection, contents copies the elements into
+// an in-memory collection. The "like" argument determines the type of that collection.
 func contents(t *rapid.T, p *pstate.Partition, field string, like any) any {
 	read := func(more ...path.Nav) (out []any, err error) {
 		c, err := path.Compile(append([]path.Nav{{Name: "Key", Args: []any{field}}}, more...))

@@ -114,9 +114,10 @@ func named(name string, f func(caller string, a, b any) (any, error)) func(a, b 
 	return func(a, b any) (any, error) { return f(name, a, b) }
 }
 
-// minOrMax builds the step function of aggs.Min or aggs.Max from f, which picks one of two values. The first row's
-// value is compared with itself, so that f checks its type. If a Long and a Double are numerically equal, the Long
-// wins.
+// minOrMax returns the step function of aggs.Min or aggs.Max. f picks the smaller or larger of two values.
+//
+// For the first row, the state is nil. The row's value is then compared with itself, so that f still checks the type.
+// In a tie between a Long and a Double, the Long wins.
 func minOrMax(name string, f func(caller string, a, b any) (any, error)) func(a, b any) (any, error) {
 	return func(a, b any) (any, error) {
 		if a == nil {

@@ -8,9 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// This file defines the aggregators that build collections. Their paths add elements individually,
-// so that a stored collection or a large value is never read in full. Partial results are also
-// merged into stored collections element by element.
+// This file defines the aggregators that build collections. They update a stored collection one element at a time, both
+// for single rows and for partial results. They therefore never read the whole collection.
 
 func setStep(f func(s *value.Set, args []any) (any, error)) stepFunc {
 	return collectionStep("aggs.SetAgg", "a Set", value.EmptySet, f)

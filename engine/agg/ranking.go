@@ -34,9 +34,10 @@ func Top(r Ranking) *Agg {
 	return r.agg("aggs.TopMonotonic", func(args []any) any { return args[0] })
 }
 
-// Limit keeps the first n rows, each as a List of its values. If sorted is true, a row's first
-// value is its sort key and is omitted from the result. The order is ascending unless reverse is
-// true.
+// Limit returns an aggregator that keeps the first n rows. Each row becomes a List of values.
+//
+// If sorted is true, the rows are sorted by their first value, which is then dropped from the result. If reverse is
+// also true, the order is descending.
 func Limit(n int, sorted, reverse bool) *Agg {
 	r := Ranking{N: n, Ascending: !reverse}
 	if sorted {

@@ -61,17 +61,20 @@ func (b *body) aggregate(aggs []*Stmt) {
 	}
 }
 
-// dropOverriddenHops is called when the rows of br are about to be repartitioned, which makes the branch's pending
-// partitioners unnecessary. It drops them, except for broadcasts (AllPartition). A broadcast copies each row to every
-// task and so affects the result; it is added to the graph.
+// dropOverriddenHops drops the pending partitioners of br. The caller is about to repartition the rows, so those hops
+// would be wasted.
+//
+// Broadcasts (AllPartition) are kept and added to the graph. They duplicate rows, so dropping them would change the
+// result.
 func (b *body) dropOverriddenHops(br *branch) {
 	br.pendingHops = slices.DeleteFunc(br.pendingHops, func(w pendingHop) bool { return w.hop.Reach != All })
 	b.flushHops(br)
 }
 
-// aggregationKeys decides on which tasks the rows are aggregated. If byGroupKeys is true, the rows are hash-partitioned
-// by the returned GroupBy keys. Otherwise the block's last partitioner chooses the tasks. atOnce is true if that
-// partitioner directly precedes the aggregators.
+// aggregationKeys decides how rows are partitioned for aggregation. If it returns byGroupKeys = true, rows are hashed
+// by the returned GroupBy keys. Otherwise, the block's last partitioner routes the rows.
+//
+// The atOnce argument is true if the last partitioner directly precedes the aggregators.
 func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, byGroupKeys bool) {
 	if b.alone {
 		return nil, false
@@ -113,9 +116,10 @@ func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, byGrou
 	return nil, false
 }
 
-// colocates reports whether the partitioner s sends all rows with equal keys to the same task. A broadcast qualifies
-// only if it directly precedes the aggregators (atOnce), because a statement in between could emit different rows on
-// each task.
+// colocates reports whether the partitioner s sends all rows with equal keys to the same task.
+//
+// atOnce is true if s directly precedes the aggregators. A broadcast (Reach == All) requires this, because a statement
+// after the broadcast could emit different rows on each task.
 func (s *Stmt) colocates(keys, outer []string, atOnce bool) bool {
 	return s.Reach == One || s.Reach == All && atOnce || s.Reach == Some && isSubset(without(s.Needs, outer), keys)
 }
@@ -148,12 +152,12 @@ func (b *body) collect(end *Node, buf *Buffer) {
 	}
 }
 
-// twoPhase plans a two-phase aggregation: each task aggregates its own rows, and then sends the partial results to the
-// given Total buffer. The hop argument is the partitioner that routes the partial results. If it is nil, they are
-// hash-partitioned by the given keys.
+// twoPhase plans a two-phase aggregation. First, each task aggregates its own rows in a Partial buffer. Then the
+// partial results are sent to the total buffer. The partitioner hop routes them; if hop is nil, they are hashed by
+// keys.
 //
-// In the first phase, rows are also grouped by the variables that the partitioner reads, so that each partial result
-// has a single destination.
+// The keys of the Partial buffer include the variables that hop reads. Each partial result therefore has a single
+// destination.
 func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 	for i, t := range total.Tables {
 		if hop != nil {
@@ -171,12 +175,13 @@ func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 	}
 }
 
-// continueFromTotal replaces all branches with a single one that emits the aggregators' results from the given buffer.
+// continueFromTotal replaces all branches with one new branch. The new branch reads the aggregators' results from the
+// total buffer.
 func (b *body) continueFromTotal(br *branch, total *Buffer, aggs []*Stmt) {
 	b.agg = aggs[0]
 	out := &branch{place: place{end: total.rows}}
-	// Remove the old branches before binding the aggregators' outputs. An output may have the same name as a nullable
-	// (**) variable of an old branch, and b.bind would report that name as bound twice.
+	// Clear the old branches first. An aggregator's output may reuse the name of a ** variable from an old branch, and
+	// b.bind must not report that as a duplicate.
 	b.branches, b.inactive = nil, nil
 	var has []string
 	for _, a := range aggs {

@@ -25,10 +25,11 @@ type body struct {
 	inactive []*branch // branches set aside by a Hook or a Unify
 	current  *branch   // the branch of the previous statement
 	places   map[string]place
-	final    *Stmt // the last partitioner before the aggregators or the end
+	final    *Stmt // the partitioner at which all branches are joined (see finalHop)
 	agg      *Stmt // the first aggregator, once it has been planned
 	lost     map[string]string
-	// unground lists the variables with the prefix *___ that an outer join may set to nil (see isDelayed).
+	// unground lists the variables that an outer join may set to nil although they lack the usual ** prefix. Their
+	// names start with *___ (see isDelayed).
 	unground          []string
 	reportedNoJoinKey bool // a missing join key has already been reported
 	hops              int
@@ -40,9 +41,9 @@ type branch struct {
 	pendingHops []pendingHop
 }
 
-// pendingHop is a partitioner whose insertion into the graph is deferred. The next statement may need a join, which
-// would repartition the rows and undo the partitioner's effect. The partitioner is therefore inserted after the join,
-// directly before that statement.
+// pendingHop is a partitioner that has not been added to the graph yet. The planner delays it because the next
+// statement may need a join. A join repartitions the rows, so the partitioner must come after the join to have any
+// effect.
 type pendingHop struct {
 	hop *Stmt
 	n   int // position in program order
@@ -51,9 +52,11 @@ type pendingHop struct {
 // place is a point in the graph from which a branch can continue.
 type place struct {
 	end *Node
-	// optional is true for the optional side of an outer join. A branch becomes optional by binding a ** variable.
+	// optional is true if the branch is the optional side of an outer join. A program marks that side by binding a
+	// variable whose name starts with **.
 	optional bool
-	// partitionedBy lists the variables by which the rows are hash-partitioned, or is nil if they are unknown.
+	// partitionedBy lists the variables by which the rows are hash-partitioned. It is nil if the partitioning is
+	// unknown.
 	partitionedBy []string
 }
 
@@ -88,7 +91,8 @@ func (b *body) planStmts(ss []*Stmt, outs ...string) {
 			i--
 			continue
 		}
-		// All branches are joined at the final partitioner, so reactivate the branches that later statements need.
+		// The final partitioner joins all active branches. First reactivate any inactive branch that a later statement
+		// needs.
 		if ss[i] == b.final {
 			b.reactivate(neededBy(ss[i:], outs))
 		}
@@ -103,15 +107,14 @@ func (s *Stmt) switchesBranch() bool {
 	return s.Kind == Gen || s.Kind == Source || s.Kind == Hook || s.Kind == Unify
 }
 
-// finalHop returns the block's final partitioner, at which all branches are joined. This is the last partitioner before
-// the aggregators. ss[first] is the first aggregator; a negative index means that the block has none.
+// finalHop returns the partitioner at which all branches are joined. Normally this is the last partitioner before the
+// first aggregator, ss[first]. That index is negative if there are no aggregators.
 //
-// The result is nil if a new branch starts after the partitioner. It is also nil if the partitioner directly follows a
-// Gen, because the partitioner then applies only to the branch that the Gen starts.
+// The result is nil if the partitioner directly follows a Gen, because it then applies only to the Gen's branch. The
+// result is also nil if a later statement switches to another branch or task.
 //
-// Finally, the result is nil if a statement after the partitioner suspends (see Stmt.Suspends). That statement may bind
-// a join key, so the join has to come later. This rule does not apply to a block with an Agg, which requires a final
-// partitioner.
+// A later statement that suspends (see Stmt.Suspends) may bind a join key, so it makes the result nil too. Blocks with
+// an Agg are exempt from this last rule, because an Agg requires a final partitioner.
 func finalHop(ss []*Stmt, first int) *Stmt {
 	required := slices.ContainsFunc(ss, func(s *Stmt) bool { return s.Kind == Agg })
 	if first >= 0 {
@@ -208,8 +211,8 @@ func (b *body) source(s *Stmt) {
 	}
 }
 
-// outerNames translates vars, which are variables of a SubBatch, to their names in the enclosing block, where outs[i]
-// is called binds[i]. It returns nil if any of vars is not an output of the SubBatch.
+// outerNames translates variable names from a SubBatch to the enclosing block: outs[i] becomes binds[i]. It returns nil
+// if any of vars is not in outs.
 func outerNames(vars, outs, binds []string) []string {
 	var names []string
 	for _, v := range vars {
@@ -252,8 +255,8 @@ func (b *body) add(br *branch, s *Stmt) {
 	}
 }
 
-// flushHops adds a branch's pending partitioners to the graph. It omits a partitioner if the next one
-// overrides it, or if the rows are already partitioned that way.
+// flushHops adds a branch's pending partitioners to the graph. It skips a partitioner that the next partitioner
+// overrides. It also skips hashing by a variable if the rows are already partitioned by that variable.
 func (b *body) flushHops(br *branch) {
 	for i, w := range br.pendingHops {
 		h := w.hop
@@ -272,8 +275,8 @@ func (b *body) flushHops(br *branch) {
 	br.pendingHops = nil
 }
 
-// bind returns the variables that are in scope after s, given those in scope before s and those that s binds. It
-// records an error if s rebinds a variable that must not be rebound.
+// bind adds the variables in binds to inScope, and returns the new scope. It records an error at statement s for each
+// variable that is illegally rebound.
 func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	for _, v := range binds {
 		switch {
@@ -299,8 +302,8 @@ func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	return inScope
 }
 
-// markDelayedNullable records that an outer join may set the *___ variables of br to nil (see isDelayed). It is called
-// when br becomes the optional side of the join.
+// markDelayedNullable is called when br becomes the optional side of an outer join. The join may set the branch's
+// delayed variables (see isDelayed) to nil, so this method adds them to b.unground.
 func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	for _, v := range without(inScope, b.unground) {
 		if !isDelayed(v) {
@@ -315,8 +318,8 @@ func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	}
 }
 
-// reportSharedDelayed records the error that two inputs both bind v, a *___ variable (see isDelayed). A shared variable
-// is normally a join key, but a join key must not be nullable.
+// reportSharedDelayed records the error that two inputs both bind the delayed variable v (see isDelayed). Sharing v
+// would make it a join key. But v can be nil, and a join key cannot.
 func (b *body) reportSharedDelayed(s *Stmt, v string) {
 	b.errorf(s, "%s is bound by two inputs, but it cannot be a join key because it can be nil in an outer join: give "+
 		"it a different name in one of the inputs, such as %s", v, b.unusedName(v))
@@ -347,7 +350,8 @@ func (b *body) reportUnbound(s *Stmt, v, why string) {
 	b.mistakes = append(b.mistakes, Mistake{At: s.At, Var: v, Nearest: near.Name(v, names), Text: why})
 }
 
-// needs returns the variables in vars that are bound inside the block. It records an error for each unbound variable.
+// needs filters vars, keeping the variables that are bound inside the block. It records an error for each variable that
+// is bound neither inside nor outside the block.
 func (b *body) needs(s *Stmt, vars []string) []string {
 	vars = without(vars, b.outer)
 	known := slices.DeleteFunc(slices.Clone(vars), func(v string) bool { return !b.bound(v) })
@@ -382,9 +386,9 @@ func (b *body) hook(s *Stmt) {
 	b.branches = append(b.branches, b.current)
 }
 
-// leaveStep handles continuing from an anchor p that is nested in a Step, such as an anchor in one arm of an If. It
-// drops the branch that ends at the Step's main output, so the variables that the Step binds after the anchor go out of
-// scope. For other anchors it does nothing.
+// leaveStep is called when planning continues from the anchor p. If p is nested in a Step, for example in one arm of an
+// If, leaveStep drops the branch of the Step's main output. Variables that the Step binds after the anchor thus go out
+// of scope.
 func (b *body) leaveStep(p place) {
 	if n := p.end; n.Kind == Out && n.Stmt.Streams[n.Stream].Nested {
 		b.drop(func(br *branch) bool { return br.end == n.From[0] && len(br.pendingHops) == 0 })

@@ -2,8 +2,8 @@ package batch
 
 import "slices"
 
-// Plan is the execution plan of a block. Pieces of the same round run concurrently. A round ends
-// when all of its rows have been consumed or buffered.
+// Plan is the execution plan of a batch block. It consists of pieces, which run in numbered rounds. The pieces of one
+// round run concurrently. A round ends when all of its rows have been consumed or buffered.
 type Plan struct {
 	Pieces  []*Piece
 	Buffers []*Buffer

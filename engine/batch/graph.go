@@ -39,7 +39,7 @@ type Node struct {
 
 	to      []*Node
 	inScope []string // variables in scope after the node
-	// named is true if an Anchor refers to the node's output.
+	// named is true if an Anchor gives a name to the node's output.
 	named bool
 	// needed caches the variables that later nodes read. It is nil until computed.
 	needed []string
@@ -69,8 +69,8 @@ type Buffer struct {
 
 	// Tables are the aggregation tables of a Partial or Total buffer. A Partial has exactly one.
 	Tables []Table
-	// Final is the partitioner that precedes a Total. It is nil if there is no such partitioner, or if the Total is
-	// partitioned by its own keys.
+	// Final is the partitioner that routes rows to a Total buffer. It is nil if there is no such partitioner, or if the
+	// rows are routed by the buffer's grouping keys.
 	Final *Stmt
 
 	rows *Node
@@ -88,7 +88,7 @@ type Table struct {
 	Aggs []*Stmt
 }
 
-// Parts is the variable that carries the aggregators' states in the rows that a Partial emits.
+// Parts is the name of an internal variable. In each row that a Partial buffer emits, it holds the aggregators' states.
 const Parts = "*parts (of a task)"
 
 // needs returns the variables that a table reads from each row, keys first.

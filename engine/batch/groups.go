@@ -12,8 +12,8 @@ import (
 
 // index assigns consecutive numbers to lists of keys, in order of first appearance.
 type index struct {
-	// These two maps hold the number assigned to each list of keys. A list that consists of one string is stored in the
-	// plain map under that string, which avoids a copy. Any other list is stored in the encoded map under its encoding.
+	// plain and encoded map a list of keys to its number. plain is the fast path for a list of one string: the string
+	// itself is the map key, so nothing is copied. encoded holds all other lists, encoded by keyOf.
 	plain, encoded map[string]int
 	buf            []byte
 }
@@ -41,8 +41,8 @@ func keyOf(b []byte, keys []any) []byte {
 	return b
 }
 
-// lookupOrAdd returns the number of the given list of keys. If the list is new, it assigns the next number and also
-// returns true.
+// lookupOrAdd returns the number assigned to a list of keys. A new list gets the next free number, and fresh is then
+// true.
 func (x *index) lookupOrAdd(keys []any) (n int, fresh bool) {
 	if len(keys) == 1 {
 		if s, isString := keys[0].(string); isString {
@@ -71,8 +71,8 @@ type Aggregator interface {
 	Finish(e *path.Env, acc any) (any, error)
 }
 
-// Call is an aggregator with its number of arguments per row. Grows is true if its state grows with
-// the number of rows.
+// Call describes one use of an aggregator. Args is the number of arguments per row. Grows is true if the aggregator's
+// state grows with the number of rows.
 type Call struct {
 	Agg   Aggregator
 	Args  int
@@ -92,13 +92,13 @@ type Groups struct {
 	nextIndex int
 	// nextKey is the key at which Next resumes if the groups are on disk.
 	nextKey []byte
-	// readBack is true if the group that was last added to memory was loaded from disk.
+	// readBack is true if the newest group in memory was read back from disk, and false if it started empty.
 	readBack bool
 	expected int // see Expect
 }
 
-// Expect sets the probable number of groups to n. When the table reaches n/8 groups, it allocates space for all n at
-// once, which is faster than growing in steps. The results do not depend on n.
+// Expect hints that the table will have about n groups. On reaching n/8 groups, the table allocates space for all n,
+// which is faster than growing in steps. The hint does not affect the results.
 func (g *Groups) Expect(n int) { g.expected = n }
 
 // Len returns the number of groups in memory.
@@ -220,7 +220,8 @@ func (g *Groups) spill() error {
 	return nil
 }
 
-// Some returns the number of groups in memory and a sample of them, with their accumulators.
+// Some returns the number of groups in memory, and a sample of at most limit groups. Each sampled group is a List of
+// its keys and accumulators.
 func (g *Groups) Some(limit int) (n int, groups []any) {
 	for i := range min(g.Len(), limit) {
 		groups = append(groups, value.NewList(slices.Concat(g.groupAt(i))...))
@@ -228,8 +229,8 @@ func (g *Groups) Some(limit int) (n int, groups []any) {
 	return g.Len(), groups
 }
 
-// Next emits the keys and accumulators of the next groups, stopping at the given limit, and reports whether more groups
-// remain. The accumulators can be passed to Combine or Finish.
+// Next emits the keys and accumulators of up to limit groups, continuing where the previous call stopped. It reports
+// whether more groups remain. The accumulators can be passed to Combine or Finish.
 func (g *Groups) Next(limit int, emit func(keys, accs []any) error) (more bool, err error) {
 	if g.disk != nil {
 		return g.nextOnDisk(limit, emit)
@@ -266,8 +267,8 @@ func (g *Groups) nextOnDisk(limit int, emit func(keys, accs []any) error) (more 
 // Rewind makes Next restart from the first group.
 func (g *Groups) Rewind() { g.nextIndex, g.nextKey = 0, nil }
 
-// One returns the results of the single group of a table that has no grouping keys. This group exists even if the table
-// received no rows.
+// One returns the results of a table without grouping keys. Such a table has exactly one group, even if it received no
+// rows.
 func (g *Groups) One(e *path.Env) ([]any, error) {
 	accs, _, err := g.group(e, nil)
 	if err != nil {

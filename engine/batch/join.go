@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// branchFor returns a branch that binds all the variables that s reads, preferring the current branch. It joins
-// branches only if no single branch qualifies. For example, a filter that reads only one side of a join runs before the
+// branchFor returns a branch on which s can run: the branch must bind all of s.Needs. The current branch is preferred.
+// Branches are joined only if no single branch qualifies. As a result, a filter on one side of a join runs before the
 // join.
 func (b *body) branchFor(s *Stmt) *branch {
 	needs := b.needs(s, s.Needs)
@@ -39,8 +39,7 @@ func (b *body) requiredBranches() []*branch {
 	return slices.DeleteFunc(slices.Clone(b.branches), func(br *branch) bool { return br.optional })
 }
 
-// joinFor performs one of the joins that are needed to get all of vars into a single branch. It reports whether a join
-// was possible.
+// joinFor performs one join as a step toward a branch that binds all of vars. It reports whether a join was possible.
 func (b *body) joinFor(s *Stmt, vars []string) bool {
 	required := b.requiredBranches()
 	if len(required) == 0 {
@@ -79,9 +78,10 @@ func (b *body) joinFor(s *Stmt, vars []string) bool {
 	return true
 }
 
-// nextToJoin chooses the next join that brings one of vars closer to the starting branch (the from argument). Two
-// branches can be joined if they share a variable. It finds the shortest chain of such joins to a branch that binds one
-// of vars, and returns the first branch to join, or nil if there is no chain.
+// nextToJoin picks the next branch to join with the branch "from", in order to obtain one of vars.
+//
+// It does a breadth-first search in which two branches are neighbors if they share a variable. The search stops at a
+// branch that binds one of vars. The result is the first step of the path to that branch, or nil if there is no path.
 func (b *body) nextToJoin(required []*branch, from *branch, vars []string) *branch {
 	first := map[*branch]*branch{from: nil}
 	for queue := []*branch{from}; len(queue) > 0; queue = queue[1:] {
@@ -114,14 +114,14 @@ func (b *body) reportNoJoinKey(s *Stmt, some, others []string) {
 		s.Text, strings.Join(some, " "), strings.Join(others, " "))
 }
 
-// keys returns the join keys of the optional side of an outer join: all of its variables that start with neither ** nor
-// *___.
+// keys returns the join keys of br, which is the optional side of an outer join. Every variable in scope is a key,
+// except for nullable (**x) and delayed (*___x) variables.
 func (br *branch) keys() []string {
 	return slices.DeleteFunc(slices.Clone(br.end.inScope), func(v string) bool { return nullable(v) || isDelayed(v) })
 }
 
-// checkOuterKeys reports whether the optional branch br has join keys, all of which are in otherVars. If not, it
-// records an error.
+// checkOuterKeys reports whether the optional branch br can be joined. The branch must have at least one join key, and
+// every key must be in otherVars. A failed check records an error.
 func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 	keys := br.keys()
 	if len(keys) == 0 {
@@ -134,9 +134,8 @@ func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 		v := only[0]
 		name := "*" + v
 		if from := br.end.From; len(from) == 1 && slices.Contains(from[0].inScope, v) {
-			// The error normally suggests renaming *x to **x. That works only in a branch's last statement, because no
-			// statement can follow the one that binds a ** variable. Here an earlier statement binds v, so suggest
-			// *___x.
+			// Suggest the name *___x instead of **x. Only the last statement of a branch may bind a ** variable, and v
+			// is bound by an earlier statement.
 			name = delayedPrefix + v[1:]
 		}
 		b.errorf(s, "%s is bound only by the input that binds %s, so it can be nil when the outer join finds no match: "+
@@ -203,16 +202,16 @@ func (b *body) join(keys []string, sides ...*branch) {
 	b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return slices.Contains(sides, br) })
 }
 
-// canExtendJoin reports whether another side can be added to the join in which br ends. The join must have the given
-// keys, and its output must still be unused.
+// canExtendJoin reports whether br ends in a join that can accept another side. The join must have the given keys, and
+// its output must still be unused.
 func (br *branch) canExtendJoin(keys []string) bool {
 	buf := br.end.Buffer
 	return br.end.Kind == Rows && buf.Kind == Join && !br.end.named && len(br.end.to) == 0 &&
 		slices.Equal(buf.Keys, keys) && slices.ContainsFunc(buf.Sides, func(s Side) bool { return !s.Optional })
 }
 
-// joinAll joins all branches into one, for a statement that consumes all rows. Branches without variables are dropped.
-// If no branch has variables, only the current branch is kept.
+// joinAll joins all branches into one, for a statement that consumes all rows. If some branches have variables, it
+// first drops the others. Otherwise, it keeps only the current branch.
 func (b *body) joinAll(s *Stmt) *branch {
 	if slices.ContainsFunc(b.branches, (*branch).hasVars) {
 		b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return !br.hasVars() })

@@ -62,8 +62,8 @@ func (j *Joined) Some(limit int) (n int, rows []any) {
 	return len(j.groups), rows
 }
 
-// keySuffixLen is the length of the side (1 byte) and the sequence number (8 bytes) that follow the join keys in the
-// key of a spilled row.
+// keySuffixLen is the number of bytes after the join keys in the disk key of a spilled row: 1 for the side, and 8 for a
+// sequence number.
 const keySuffixLen = 1 + 8
 
 // spill writes the rows to the disk.
@@ -90,8 +90,10 @@ func (j *Joined) spill() error {
 	return nil
 }
 
-// Next emits the joined rows for the next join keys, and reports whether more keys remain. The limit counts keys, not
-// rows. A row holds the keys followed by the variables of each side, and is valid only during the callback.
+// Next emits the joined rows of up to limit groups, and reports whether more groups remain. A group consists of all
+// rows with the same join keys.
+//
+// An emitted row holds the keys, followed by the variables of each side. It is valid only during the call to emit.
 func (j *Joined) Next(limit int, emit func(row []any) error) (more bool, err error) {
 	if j.disk != nil {
 		return j.nextOnDisk(limit, emit)

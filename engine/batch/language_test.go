@@ -39,8 +39,8 @@ var ops = map[string]func(args []any, at, n int) [][]any{
 	"odd":   func(a []any, _, _ int) [][]any { return when(a[0].(int64)%2 != 0) },
 	"small": func(a []any, _, _ int) [][]any { return when(a[0].(int64) < 3) },
 	"twice": func(a []any, _, _ int) [][]any { return [][]any{{a[0]}, {a[0].(int64) + 10}} },
-	// stored imitates a read of partitioned data. It returns 10 times the key on the task that owns the key, and -1 on
-	// any other task.
+	// The "stored" operation imitates a read of partitioned data. It returns key*10 on the task that owns the key, and
+	// -1 on any other task.
 	"stored": func(a []any, at, n int) [][]any {
 		if value.TaskOf(a[0], n) != at {
 			return [][]any{{int64(-1)}}
@@ -64,7 +64,7 @@ var hops = map[string]Reach{
 	"HashPartition": Some, "GlobalPartition": One, "AllPartition": All, "ShufflePartition": Any,
 }
 
-// fold is an aggregator of the tests.
+// fold is a simple Aggregator for tests.
 type fold struct {
 	combiner      bool
 	start         any
@@ -129,7 +129,7 @@ type ref struct {
 
 type call struct{ agg, arg, out string }
 
-// program is a block together with the behavior of its statements.
+// program is a parsed test block. body is the planner's input, and refs holds the details needed to run each statement.
 type program struct {
 	body []*Stmt
 	refs map[*Stmt]ref

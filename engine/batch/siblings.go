@@ -3,10 +3,13 @@ package batch
 import "slices"
 
 // Anchors and output streams split one input into several sibling branches. A Hook or a Unify chooses the branch that
-// continues, and moves its siblings to body.inactive. An inactive branch is not joined and does not reach the
-// aggregators. It is reactivated if a later statement needs one of its variables that no active branch binds.
+// continues. The other siblings move to body.inactive.
+//
+// An inactive branch is not joined and does not reach the aggregators. It is reactivated if a later statement needs a
+// variable that only inactive branches bind.
 
-// deactivateSiblings moves to b.inactive every branch whose rows come from the same input as those of the given node.
+// deactivateSiblings moves the siblings of a node to b.inactive. A sibling is a branch that shares an input with the
+// node.
 func (b *body) deactivateSiblings(from *Node) {
 	origins := b.origins(from)
 	b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool {
@@ -20,9 +23,11 @@ func (b *body) deactivateSiblings(from *Node) {
 	})
 }
 
-// origins returns the given node and the nodes upstream of it. Two branches have the same input if their origins
-// overlap. Nodes with neither variables nor output streams, such as the start of the block, do not count as inputs and
-// are omitted.
+// origins returns the given node and all nodes upstream of it. Callers compare these sets to find branches that share
+// an input.
+//
+// Only nodes with variables or output streams are included. This excludes the start of the block, which all branches
+// share.
 func (p *planner) origins(end *Node) map[*Node]bool {
 	origins, seen := map[*Node]bool{}, map[*Node]bool{}
 	for queue := []*Node{end}; len(queue) > 0; queue = queue[1:] {
@@ -46,8 +51,9 @@ func (p *planner) origins(end *Node) map[*Node]bool {
 	return origins
 }
 
-// reactivate makes vars available by moving branches that bind them from b.inactive back to b.branches. It prefers the
-// branch that binds the most missing variables. In a tie, the most recently deactivated branch wins.
+// reactivate moves branches from b.inactive to b.branches until the active branches bind all of vars, if possible. Each
+// step picks the branch that supplies the largest number of missing variables. In a tie, the most recently deactivated
+// branch wins.
 func (b *body) reactivate(vars []string) {
 	for len(b.inactive) > 0 {
 		for _, br := range b.branches {
@@ -75,8 +81,9 @@ func (b *body) drop(match func(*branch) bool) {
 	b.branches, b.inactive = slices.DeleteFunc(b.branches, match), slices.DeleteFunc(b.inactive, match)
 }
 
-// neededBy returns the variables that must already be bound for ss to run and to provide the outputs in outs. It
-// ignores the statements after the aggregators, because they see only the aggregators' results.
+// neededBy returns the variables that must be bound before ss runs. The output variables in outs count as read after
+// the last statement. Everything after the aggregators is ignored, because only the aggregators' results are in scope
+// there.
 func neededBy(ss []*Stmt, outs []string) []string {
 	var needs, binds []string
 	aggregated := false

@@ -6,7 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Room is the approximate memory budget for the buffered rows of all tasks on a thread.
+// Room is the approximate memory budget for buffered rows. All tasks of a thread share it. Most is the limit in bytes.
 type Room struct {
 	Most int
 	// Disk creates storage for rows that exceed the budget. If it is nil, all rows stay in memory.
@@ -32,8 +32,8 @@ type spillState struct {
 	unspillable bool // the buffer cannot be spilled
 }
 
-// charge adds the estimated size of vs to the memory in use, and reports whether the buffer must now spill to disk. The
-// limit argument caps the estimate, in bytes.
+// charge adds the estimated size of vs, capped at limit bytes, to the memory in use. It reports whether the buffer must
+// now spill to disk.
 func (k *spillState) charge(vs []any, limit int) bool {
 	if k.room.Disk == nil || k.unspillable {
 		return false

@@ -32,13 +32,13 @@ type Reach uint8
 
 // The values of Reach.
 const (
-	// Some: the Hop's inputs determine each row's task.
+	// Some means that the Hop's arguments determine each row's task.
 	Some Reach = iota
-	// One: all rows go to the same task.
+	// One means that all rows go to the same task.
 	One
-	// All: each row goes to every task.
+	// All means that each row goes to every task.
 	All
-	// Any: each row goes to an arbitrary task.
+	// Any means that each row goes to an arbitrary task.
 	Any
 )
 
@@ -54,11 +54,12 @@ type Stmt struct {
 	// Local is true if the statement reads task-local state. Moves is true if later statements may
 	// run on another task.
 	Local, Moves bool
-	// Suspends is true if the statement may end the current event, so that later statements run in a new one. This
-	// happens when it moves to another task, yields, or waits for a reply.
+	// Suspends is true if the statement may end the current event by moving to another task, yielding or waiting for a
+	// reply. Later statements then run in a new event.
 	Suspends bool
-	// Pure is true if the statement behaves the same on every task. The planner may then move it ahead of a preceding
-	// partitioner. This helps two-phase aggregation, which needs the partitioner directly before the aggregators.
+	// Pure is true if the statement behaves the same on every task. The planner may then reorder "partitioner,
+	// statement" to "statement, partitioner". This can enable two-phase aggregation, which needs the partitioner
+	// directly before the aggregators.
 	Pure bool
 
 	// Reach and By describe a Hop. If the Hop hashes a single variable, By is that variable.
@@ -70,8 +71,8 @@ type Stmt struct {
 	Places  []string
 	Streams []Stream
 
-	// Body is the body of a Branch or SubBatch. Outs are a SubBatch's output variables, which the
-	// enclosing block sees as Binds.
+	// Body holds the statements of a Branch or SubBatch. Outs lists a SubBatch's output variables. In the enclosing
+	// block, Outs[i] is named Binds[i].
 	Body []*Stmt
 	Outs []string
 
@@ -86,7 +87,7 @@ type Stmt struct {
 type Stream struct {
 	Place string
 	Binds []string
-	// Nested is true if the stream is an anchor inside one of the Step's own branches, such as a branch of an If.
+	// Nested is true if the stream's anchor is nested inside the Step, for example in one arm of an If.
 	Nested bool
 }
 
@@ -100,8 +101,10 @@ type Block struct {
 	Alone bool
 }
 
-// Mistake is an error in a block. If the error is an unbound variable, Var is the variable's name and Text explains why
-// it is out of scope. Nearest is then a bound variable with a similar name.
+// Mistake is an error in a block.
+//
+// Var and Nearest are set only for an unbound variable. Var is the unbound name, Nearest is a similar name that is
+// bound, and Text explains why Var is out of scope.
 type Mistake struct {
 	At, Text     string
 	Var, Nearest string
@@ -110,9 +113,10 @@ type Mistake struct {
 // nullable reports whether an outer join may set a variable to nil.
 func nullable(name string) bool { return strings.HasPrefix(name, "**") }
 
-// isDelayed reports whether a name starts with *___, which marks what Rama calls a delayed unground variable. Like a **
-// variable, it is nil where an outer join finds no match. Unlike a ** variable, it does not request the outer join, and
-// it is an ordinary variable until its branch binds a ** variable.
+// isDelayed reports whether a variable's name starts with *___. Rama calls this a delayed unground variable.
+//
+// A delayed variable starts out as an ordinary one. If its branch later requests an outer join by binding a **
+// variable, both variables are nil where the join finds no match.
 func isDelayed(name string) bool { return strings.HasPrefix(name, delayedPrefix) }
 
 const delayedPrefix = "*___"

@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// tasks executes a plan. Each task has its own buffers, and rows are delivered in random order.
+// tasks simulates a set of tasks that execute a plan. Each task has its own buffers, and rows are delivered in random
+// order.
 type tasks struct {
 	program
 	n        int
@@ -210,7 +211,7 @@ func (ts *tasks) take(n *Node, m message) error {
 	return nil
 }
 
-// reads returns the variables that n itself reads, without those of its successors.
+// reads returns the variables that n reads directly. It ignores the successors of n.
 func (n *Node) reads() []string {
 	switch n.Kind {
 	case Do:

@@ -45,8 +45,8 @@ type Place struct {
 	Entry int64
 }
 
-// Begin starts counting the costs of an event that belongs to op. If op is nil, the event's work is added only to the
-// total that Spent returns.
+// Begin starts counting the costs of an event that belongs to op. If op is nil, the event counts only toward
+// Meter.Spent.
 func (m *Meter) Begin(op *Instance, p Place) *Event {
 	return &Event{
 		origin: origin{p.Module, p.Task, p.At}, meter: m, op: op, tasks: p.Tasks, entry: p.Entry,
@@ -54,8 +54,8 @@ func (m *Meter) Begin(op *Instance, p Place) *Event {
 	}
 }
 
-// SetEntry sets the event's journal entry after Begin. A client's select needs this, because the journal records a
-// select only when the select ends.
+// SetEntry sets the ID of the event's journal entry. Use it if the ID was unknown when Begin was called. For example, a
+// client's select is journaled only when it ends.
 func (e *Event) SetEntry(id int64) { e.entry = id }
 
 // End passes the counts to the meter.
@@ -74,8 +74,8 @@ func (e *Event) Records(n int) {
 // Enter starts charging row accesses to the statement at the given source position. Call leave when the statement ends.
 // Calls can nest, because the statements after a select run inside the select, once for each selected value.
 //
-// Rows can still be read after a statement has ended, through a reference to a subindexed structure that it selected.
-// If no enclosing statement is running, those reads are charged to the statement that ended last.
+// A statement can return a reference to a subindexed structure, whose rows are read after the statement has ended.
+// Those reads are charged to the enclosing statement, if one is running, or else to the statement that ended last.
 func (e *Event) Enter(at string) (leave func()) {
 	outer, s := e.statement, &statement{at: at, open: true}
 	e.statement = s
@@ -139,8 +139,8 @@ func (e *Event) Hop(at string, values ...any) {
 	e.rowsAndHops++
 }
 
-// Send counts a row that a batch block sends to another task. Only the event's first row for each task counts as a hop,
-// because all rows for the same task travel in one message.
+// Send counts a row that a batch block sends to another task. An event's rows for the same task share one message. The
+// first row therefore counts as a hop, and later rows only add bytes.
 func (e *Event) Send(at string, task int, values []any) {
 	if e.packets[task] {
 		e.line(at, "").bytesSent += Size(values...)
@@ -153,15 +153,16 @@ func (e *Event) Send(at string, task int, values []any) {
 	e.Hop(at, values...)
 }
 
-// Invoke records that the event has invoked a nested query with the given ID. When the query starts, it passes that ID
-// to Meter.Claim, so that its cost is charged to the same operation as this event.
+// Invoke records that the event has invoked a nested query with the given ID. The query later calls Meter.Claim with
+// this ID to find the operation that it is charged to.
 func (e *Event) Invoke(id any) {
 	e.meter.mu.Lock()
 	defer e.meter.mu.Unlock()
 	e.meter.queryCallers[id] = append(e.meter.queryCallers[id], e.op)
 }
 
-// YieldAfter is the number of rows and hops after which YieldIfOvertime ends an event when costs are being counted.
+// YieldAfter is an event's budget of rows plus hops. While costs are being counted, YieldIfOvertime uses this budget
+// instead of a time limit.
 const YieldAfter = 100
 
 // Overtime reports whether the event has done enough work to yield. YieldIfOvertime uses it instead of the clock, so

@@ -11,8 +11,8 @@ const (
 	MoreTasks Run = "more-tasks"
 )
 
-// Scale describes the sizes of the three runs. The Base run has Size items on Tasks tasks. The MoreData run has more
-// items, and the MoreTasks run has more tasks.
+// Scale holds the sizes of a workload's three runs. The Base run uses Size and Tasks. The MoreData run replaces Size
+// with LargeSize. The MoreTasks run replaces Tasks with ManyTasks.
 type Scale struct {
 	// Items is a plural noun phrase for the items that Size counts, such as "messages in the room".
 	Items     string `json:"items"`
@@ -38,7 +38,7 @@ type Figures struct {
 	Lines []Line `json:"lines,omitempty"`
 }
 
-// In returns the operation's figures in a run. The Growth field must be set.
+// In returns the operation's costs in the given run. o.Growth must be set.
 func (o *Operation) In(run Run) Figures {
 	switch run {
 	case Base:
@@ -55,8 +55,8 @@ func (o *Operation) ReferenceIn(run Run) Counts {
 	return reference.In(run).Counts
 }
 
-// grows reports whether the counter is significantly higher in the second argument than in the first: at least double,
-// and higher by at least c.noise. The second argument comes from a run with eight times as much data or as many tasks.
+// grows reports whether the counter increases significantly between two runs. The value must at least double, and must
+// rise by at least c.noise. The second run has eight times the data, or eight times the tasks, of the first.
 func (c Counter) grows(from, to Counts) bool {
 	return c.Of(to) >= 2*c.Of(from) && c.Of(to)-c.Of(from) >= c.noise
 }

@@ -9,7 +9,7 @@ import (
 type Meter struct {
 	mu     sync.Mutex
 	groups []*group
-	// operations maps the engine's IDs to the operations that may still receive events.
+	// operations holds the operations that may still receive events. The keys are the IDs passed to Meter.Name.
 	operations map[any]*Instance
 	// queryCallers maps the ID of a nested query to the operations that have invoked it. An operation is removed when
 	// its query starts; see Claim.
@@ -36,16 +36,16 @@ type tally struct {
 	hops, bytesSent           int
 	rowsRead, bytesRead       int
 	rowsWritten, bytesWritten int
-	// longest is the largest number of rows that the statement has accessed in one event. mostWork is the same maximum
-	// for units of work.
+	// longest and mostWork are maxima over single events: longest is the maximum of rows(), and mostWork is based on
+	// work().
 	longest, mostWork int
-	// event is the journal entry of the event with the most work.
+	// event is the journal entry ID of the event that set mostWork.
 	event int64
 }
 
 func (t *tally) rows() int { return t.rowsRead + t.rowsWritten }
 
-// work is the load on the statement's task: one unit for each hop, row and kilobyte.
+// work returns the statement's load in abstract units. Each hop, row and kilobyte counts as one unit.
 func (t *tally) work() int { return t.hops + t.rows() + (t.bytesRead+t.bytesWritten)/1000 }
 
 func (t *tally) add(o *tally) {
@@ -65,8 +65,8 @@ type origin struct {
 	at     string
 }
 
-// originLoad holds the total work of all events with the same origin, and the journal entry ID of the latest such
-// event.
+// originLoad sums the work of all events with the same origin. The event field is the journal entry ID of the latest
+// one.
 type originLoad struct{ work, event int64 }
 
 // Instance is one operation in progress.
@@ -99,7 +99,7 @@ func (m *Meter) Spent() int64 {
 	return m.spent
 }
 
-// Start begins counting the costs of an operation. It counts as n occurrences of the named operation in the report.
+// Start begins counting the costs of an operation. It adds n to the number of operations with this name in the report.
 func (m *Meter) Start(module, name string, n int) *Instance {
 	m.mu.Lock()
 	defer m.mu.Unlock()

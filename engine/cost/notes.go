@@ -29,12 +29,11 @@ const (
 	TooExpensive   = "too-expensive"
 )
 
-// noteThreshold is the cost ratio that triggers a note: a design must cost this many times as much as the reference
-// solution.
+// noteThreshold is the ratio of a design's cost to the reference solution's cost at which a Note is added.
 const noteThreshold = 3
 
-// Event returns the journal entry ID of the expensive event that the note describes, or 0 if there is none. It looks up
-// the ID in its argument, which must be the report of a journaled run of the same workload.
+// Event returns the journal entry ID of the expensive event that the note describes, or 0 if there is none. The
+// argument must be a report of the same workload, run with a journal.
 func (n Note) Event(recorded *Report) int64 {
 	op := recorded.Operation(n.Operation)
 	if op == nil {
@@ -46,8 +45,8 @@ func (n Note) Event(recorded *Report) int64 {
 	return 0
 }
 
-// Compare adds the figures of the reference solution to a report, with notes and savings. Both reports must come from
-// Combine, for the same workload.
+// Compare compares r with the reference solution's report. It adds the reference's counts to r, and fills in r.Notes
+// and r.Savings. Both reports must come from Combine, for the same workload.
 func (r *Report) Compare(reference *Report) {
 	for i := range r.Operations {
 		op := &r.Operations[i]
@@ -79,8 +78,8 @@ func (r *Report) Compare(reference *Report) {
 	}
 }
 
-// add appends notes to the report. It skips a note if an earlier note has the same cause, so that a problem that
-// affects several operations is reported once.
+// add appends notes to the report, skipping any note with the same cause as an earlier one. A problem is thus reported
+// once, even if it affects several operations.
 func (r *Report) add(notes ...Note) {
 	for _, n := range notes {
 		if !slices.ContainsFunc(r.Notes, func(o Note) bool {
@@ -102,8 +101,8 @@ func (c Counter) exceeds(op *Operation, run Run) bool {
 // and one about messages.
 func (r *Report) dataNotes(op *Operation) (notes []Note) {
 	wasteful := func(c Counter) bool { return c.grows(op.In(Base).Counts, op.Counts) && c.exceeds(op, MoreData) }
-	// Report a high row count only if it is not explained by smaller rows. Accessing many small rows is acceptable if
-	// the reference solution accesses the same amount of data in one large row.
+	// rows reports whether the row counter c deserves a note. A high row count alone is not enough, because the
+	// reference solution may access just as many bytes in one large row.
 	rows := func(c, bytes Counter) bool {
 		return wasteful(c) && (wasteful(bytes) || !bytes.grows(op.ReferenceIn(Base), *op.Reference))
 	}
@@ -138,16 +137,17 @@ func (r *Report) taskNotes(op *Operation) []Note {
 	switch {
 	case Hops.grows(op.In(Base).Counts, own) && Hops.exceeds(op, MoreTasks):
 		return []Note{r.Note(op, GrowsWithTasks, Hops, MoreTasks, versus)}
-	// Report an operation that takes at least twice as many hops as in the reference solution. The usual ratio,
-	// noteThreshold, would miss many extra hops in an operation that needs several anyway. Tolerate one or two extra
-	// hops, because with many tasks nearly every partitioner causes one.
+	// Report extra hops if there are at least twice as many as in the reference solution. The usual ratio,
+	// noteThreshold, is too lenient for hops.
+	//
+	// The margin of 2.5 tolerates two extra partitioners. With many tasks, each costs almost one hop.
 	case own.Hops >= 2*ref.Hops && own.Hops >= ref.Hops+2.5 && !Hops.grows(op.In(Base).Counts, op.Counts):
 		return []Note{r.Note(op, ExtraHops, Hops, MoreTasks, versus)}
 	}
 	return nil
 }
 
-// The advice that notes give.
+// These constants are the advice texts for Note.idea.
 const (
 	subindexToWrite = "This line rewrites a whole collection, because it is stored as one value. Subindex the " +
 		"collection, and write only the element that changes."
@@ -224,8 +224,8 @@ func (r *Report) Note(op *Operation, code string, c Counter, run Run, versus str
 	return n
 }
 
-// WithIdea returns a copy of the note in which the default advice, at the end of the text, is replaced by the given
-// string.
+// WithIdea returns a copy of the note with different advice. The idea argument replaces the default advice at the end
+// of n.Text.
 func (n Note) WithIdea(idea string) Note {
 	n.Text, n.idea = strings.TrimSuffix(n.Text, n.idea)+idea, idea
 	return n
@@ -251,8 +251,8 @@ func costliest(c Counter, base, own Figures, growth bool) (line Line) {
 	return line
 }
 
-// HotTaskNote builds a note about uneven load on the tasks. The argument is a sentence to include for comparison, as in
-// Report.Note.
+// HotTaskNote builds a note about uneven load on the tasks. The versus argument is a sentence that gives a comparison,
+// such as the load in the reference solution.
 func (r *Report) HotTaskNote(versus string) Note {
 	return Note{Code: HotTask, At: r.BusiestAt, Run: MoreTasks, Text: r.Balance.String() + " " + versus + " " + spreadOut}
 }

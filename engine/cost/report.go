@@ -20,7 +20,7 @@ type Counts struct {
 	BytesRead    float64 `json:"bytes_read"`
 	RowsWritten  float64 `json:"rows_written"`
 	BytesWritten float64 `json:"bytes_written"`
-	// LongestEvent is the most rows that one event has read and written.
+	// LongestEvent is the maximum number of row reads and writes in a single event.
 	LongestEvent float64 `json:"longest_event"`
 }
 
@@ -43,7 +43,7 @@ type Operation struct {
 	Counts
 	Lines []Line `json:"lines"`
 
-	// Noun is the word for one operation in a sentence, such as "message". This field and the following ones are set
+	// Noun is what messages call one such operation, for example "record". This field and the following ones are set
 	// only for an exercise.
 	Noun   string  `json:"noun,omitempty"`
 	Growth *Growth `json:"growth,omitempty"`
@@ -52,20 +52,20 @@ type Operation struct {
 	ReferenceGrowth *Growth `json:"reference_growth,omitempty"`
 }
 
-// Balance is the distribution of work over the tasks of one module. One unit of work is a record, a message
-// that is sent or received, a row, or a kilobyte that is read or written.
+// Balance is the distribution of work over the tasks of one module. Each of these counts as one unit of work: a record,
+// a sent or received message, a row access, and a kilobyte read or written.
 type Balance struct {
 	TaskLoad         []int64 `json:"task_load"`
 	BusiestTask      int     `json:"busiest_task"`
 	BusiestTaskShare float64 `json:"busiest_task_share"`
-	// BusiestAt is the position of the source or partitioner that sends the most work to the busiest task. BusiestEvent
-	// is the journal entry ID of an event that started there.
+	// BusiestAt is the source position of the statement (a Source or a partitioner) that sends the most work to the
+	// busiest task. BusiestEvent is the journal entry ID of an event that this statement started.
 	BusiestAt    string `json:"busiest_at,omitempty"`
 	BusiestEvent int64  `json:"busiest_event,omitempty"`
 }
 
-// Speedup returns the total work divided by the work of the busiest task. Unless that task's work can be split, this is
-// the upper limit on the speedup from using more tasks.
+// Speedup returns the total work divided by the work of the busiest task. This is how many times faster the tasks can
+// be than a single task.
 func (b Balance) Speedup() float64 {
 	if b.BusiestTaskShare == 0 {
 		return 0

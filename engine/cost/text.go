@@ -42,8 +42,8 @@ func (s Scale) Caption() string {
 // AboutReference is the caveat that is shown with the reference solution's figures.
 const AboutReference = "The reference is one good design, not the optimum."
 
-// Growing returns a phrase for each counter of an operation that grows, such as "bytes read: 2 kB → 16 kB with 8× the
-// data".
+// Growing describes the counters of op that grow with the data or the tasks. It returns phrases such as "bytes read: 2
+// kB → 16 kB with 8× the data".
 func (r *Report) Growing(op *Operation) (phrases []string) {
 	if op.Growth == nil {
 		return nil
@@ -63,9 +63,10 @@ func (r *Report) Growing(op *Operation) (phrases []string) {
 
 const tableRow = "  %-9s %5s %5s %7s %6s %7s %7s %7s %7s"
 
-// Table formats the report as lines of text, which fit in 76 columns unless a name is too long. If the position
-// function is not nil, the table also has a line for each statement, and the function formats that statement's source
-// position.
+// Table formats the report as lines of text. The lines fit in 76 columns unless a name is too long.
+//
+// The position function formats a statement's source position. If the function is nil, the per-statement lines are
+// omitted.
 func (r *Report) Table(position func(at string) string) []string {
 	if len(r.Operations) == 0 {
 		return nil
@@ -108,7 +109,7 @@ func (r *Report) Table(position func(at string) string) []string {
 	return lines
 }
 
-// Summary returns the sentences that follow the table: the balance, and the savings.
+// Summary returns the sentences that are shown below the cost table. They describe r.Balance and r.Savings.
 func (r *Report) Summary() (sentences []string) {
 	if len(r.TaskLoad) > 0 && !slices.ContainsFunc(r.Notes, func(n Note) bool { return n.Code == HotTask }) {
 		text := r.Balance.String()

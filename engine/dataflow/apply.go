@@ -36,9 +36,11 @@ func init() {
 	invokeOp.Here = func(c op.Context, args []any) (any, error) { return c.(*Exec).apply1(args[0], args[1:]) }
 }
 
-// asFunctionCall rewrites a call of a fragment variable, such as "%f", for use as an expression. Other calls are
-// returned unchanged. An expression needs exactly one result, so it fails if the variable holds an operation, which may
-// emit any number of times.
+// asFunctionCall turns a call of a fragment variable, such as "%f", into a call of invokeOp, which is valid in an
+// expression. Other calls are returned unchanged.
+//
+// An expression needs exactly one result. The new call therefore fails at run time if the variable holds an operation
+// rather than a function.
 func asFunctionCall(a *Call) *Call {
 	f, ok := a.Op.(Frag)
 	if !ok {
@@ -111,8 +113,8 @@ func (x *Exec) setHost(h Host) Host {
 	return old
 }
 
-// inPath runs a function on behalf of a path, with read-only access to PStates. Writes are rejected because the path
-// may itself be in the middle of reading or writing a PState.
+// inPath runs a function that a path has called, and makes PStates read-only for the duration. A write would be unsafe,
+// because the path may be in the middle of traversing a PState.
 func (x *Exec) inPath(call func() (any, error)) (any, error) {
 	defer x.setHost(x.setHost(readOnlyHost{x.host}))
 	return call()
@@ -127,9 +129,10 @@ var errWriteInPath = errors.New("a function that is called by a path cannot writ
 func (readOnlyHost) Transform(Pos, Ref, *path.Compiled, *path.Env) error { return errWriteInPath }
 func (readOnlyHost) Clear(Pos, Ref) error                                { return errWriteInPath }
 
-// detach returns a copy of the closure v that cannot use PStates, depots or task globals. If v is not a closure, it is
-// returned unchanged. A select on a mirror detaches the closures in its path, because that path runs outside the
-// current event.
+// detach returns a copy of the closure v. The copy cannot use PStates, depots or task globals. Values other than
+// closures are returned unchanged.
+//
+// Closures in the path of a mirror select must be detached, because that path runs outside the current event.
 func detach(v any) any {
 	if c, ok := v.(*Closure); ok {
 		return &Closure{prog: c.prog, captured: c.captured, detached: true}
@@ -157,9 +160,10 @@ func (detachedHost) Bound(Pos, []string, []any)                                 
 func (detachedHost) TaskGlobal(Object) any { panic(errDetached) }
 func (detachedHost) Temp(uint64) State     { panic(errDetached) }
 
-// stateAccess returns an error if the host forbids a PState read, or a PState write if the second argument is true. A
-// host normally rejects such access itself, but a State value, such as a test PState, is accessed without calling the
-// host.
+// stateAccess returns an error if h forbids access to PStates. The write argument selects write access rather than read
+// access.
+//
+// This check is for State values, such as test PStates. Access to them bypasses the host, so the host cannot reject it.
 func stateAccess(h Host, write bool) error {
 	switch h := h.(type) {
 	case detachedHost:

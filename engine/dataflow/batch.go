@@ -45,8 +45,9 @@ type (
 		Path   []path.Nav
 		Leaves []Leaf
 	}
-	// LimitOp emits only the first n rows of a Batch. The call's arguments are the variables to keep, preceded by the
-	// sort key if Sorted is set. If Index is not empty, it names a variable that receives each row's position.
+	// LimitOp keeps a limited number of the rows of a Batch. The call's arguments are the variables to keep. If Sorted
+	// is set, an extra first argument is the sort key. Index optionally names a variable that receives each row's
+	// number.
 	LimitOp struct {
 		*agg.Agg
 		Sorted bool
@@ -59,8 +60,8 @@ type (
 		Vars []string
 		Body []Stmt
 	}
-	// putOp adds a row to a buffer of a Batch. Each task has its own instance of the buffer. The partitioner selects
-	// the task; if it is nil, the row stays on the current task.
+	// putOp adds a row to a Batch buffer on some task. The partitioner field selects that task. Without a partitioner,
+	// the current task is used.
 	putOp struct {
 		put         *put
 		partitioner *Call
@@ -83,8 +84,8 @@ type Leaf struct {
 	NewVal string
 }
 
-// Block is a compiled Batch. It runs in rounds, and a round starts when no rows of the previous
-// round are in flight.
+// Block is a compiled Batch. It runs in rounds. Each round starts after all rows of the previous round have been
+// processed.
 type Block struct {
 	at      Pos
 	plan    *batch.Plan
@@ -111,8 +112,8 @@ func (b *Block) piece(i int) *piece {
 	return nil
 }
 
-// piece is a section of a Block that runs without waiting for other rows. Its program runs once for each row of the
-// input buffer, piece.from. A piece without an input buffer runs once.
+// piece is a section of a Block through which rows flow without being buffered. prog runs once for each row of the
+// input buffer, piece.from. If there is no input buffer, prog runs once.
 type piece struct {
 	from *buffer
 	prog *prog
@@ -153,7 +154,7 @@ type table struct {
 	writes []*write
 	// emitsKeys is true if the output rows include the group's keys.
 	emitsKeys bool
-	// vals holds the indexes of the aggregator calls whose results are included in the output rows.
+	// vals selects the aggregator results that the output rows include. Its elements are indexes into calls.
 	vals []int
 	// limitCall is the index in calls of the Limit aggregator, which emits multiple rows. It is -1 if the table has no
 	// Limit.
@@ -167,8 +168,8 @@ type table struct {
 
 // write is a compiled program that stores aggregation results in a PState.
 //
-// The program normally runs once per group. Its arguments are the group's keys, followed by the aggregator states whose
-// indexes are listed in the parts field. If the raw field is true, the program runs once per buffered row instead.
+// If raw is true, prog runs once per buffered row. Otherwise, prog runs once per group, and receives the group's keys
+// followed by aggregator states. The parts field holds the indexes of those states.
 type write struct {
 	prog  *prog
 	parts []int

@@ -18,8 +18,8 @@ type batchAnchors struct {
 	outer  *batchAnchors // in a SubBatch, the enclosing block's anchors
 }
 
-// nestedAnchor is an anchor inside a compound statement, such as an If. The binds field lists the variables that the
-// statement has bound when it reaches the anchor.
+// nestedAnchor is an anchor inside a compound statement, such as an If. The step field is that statement. The binds
+// field lists the variables bound between the statement's start and the anchor.
 type nestedAnchor struct {
 	step  *batch.Stmt
 	binds []string
@@ -93,8 +93,8 @@ func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	}
 }
 
-// streamAnchor returns the anchor name for the output stream n, a batch.Out node. If the stream stands for an anchor
-// inside a conditional, this is that anchor's name. If it is the stream of a call, the name is generated.
+// streamAnchor returns the name of the anchor for n, a batch.Out node. A Nested stream keeps the name from the user's
+// program. The output stream of a call has a generated name.
 func (w *pieceWriter) streamAnchor(n *batch.Node) string {
 	if st := n.Stmt.Streams[n.Stream]; st.Nested {
 		return st.Place

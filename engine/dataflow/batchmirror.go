@@ -1,8 +1,8 @@
 package dataflow
 
-// A partitioner to a mirror chooses the partition that later selects and appends use. The planner may repartition rows
-// between any two statements, which would lose that choice. This file prevents that by grouping the partitioner and
-// those later statements into a single statement.
+// This file handles mirror partitioners in a Batch. Such a partitioner chooses the mirror partition for the selects and
+// appends that follow. The choice would be lost if the planner repartitioned the rows in between. These statements are
+// therefore grouped into one, which the planner cannot split.
 
 // groupMirrorHops wraps each partitioner to a mirror in a Do, together with the selects and appends
 // that depend on it.
@@ -26,7 +26,8 @@ func (r *rowsOf) groupMirrorHops(ss []Stmt) []Stmt {
 	return out
 }
 
-// mirrorTarget returns the mirrored module that s partitions to, or "" if s is not such a partitioner.
+// mirrorTarget checks whether s is a partitioner to a mirror. It returns the name of the mirrored module if so, and ""
+// otherwise.
 func (r *rowsOf) mirrorTarget(s Stmt) string {
 	a, _ := s.(*Call)
 	o, ok := opOf(a).(PartitionOp)
@@ -37,8 +38,8 @@ func (r *rowsOf) mirrorTarget(s Stmt) string {
 	return of.Mirror
 }
 
-// usesPartition reports whether s reads from or appends to the current partition of one of module's
-// mirrors.
+// usesPartition reports whether s is a select or an append that depends on the currently chosen partition of the given
+// mirrored module.
 func (r *rowsOf) usesPartition(s Stmt, module string) bool {
 	name := ""
 	switch o := s.(*Call).Op.(type) {

@@ -6,7 +6,7 @@ import "slices"
 // only some of them resume on another task. The planner needs the distinction, because rows must not change tasks after
 // a Batch's final partitioner.
 
-// mayChangeTask reports whether a statement may resume on another task. p is the statement's program, as returned by
+// mayChangeTask reports whether the program p may move a row to another task. p is a single statement, compiled by
 // checkAlone.
 func (r *rowsOf) mayChangeTask(p *prog) bool {
 	seen := map[*prog]bool{}
@@ -45,7 +45,7 @@ func localIn(b *block, slot int) *prog {
 	return nil
 }
 
-// localsInScope returns a map from variable names to the LocalFns and LocalOps that the current block has bound so far.
+// localsInScope returns the LocalFns and LocalOps that the current block has bound so far, keyed by variable name.
 func (c *checker) localsInScope() map[string]*prog {
 	locals := map[string]*prog{}
 	for _, n := range c.out.nodes {

@@ -16,7 +16,7 @@ import (
 
 // Hooks that package rama sets.
 var (
-	// NewFn wraps a Callback in the type that programs use for functions.
+	// NewFn wraps a Callback in a *rama.Fn, the type in which users' Go code receives a dataflow function.
 	NewFn = func(c Callback) any { return c }
 	// Outside returns the host for code that runs outside any event.
 	Outside = func() Host { return nil }
@@ -28,14 +28,14 @@ type Callback struct {
 	from *goFrame // the Go call to which the callback was passed, or nil
 }
 
-// goFrame represents a running call of a Go function whose arguments include callbacks. Until the call returns, the
-// callbacks run as part of the caller's event.
+// goFrame represents a call from dataflow to a Go function that receives callbacks. Until the Go function returns, the
+// callbacks run as part of the calling event.
 type goFrame struct {
 	// mu is needed because the Go function can keep a callback and call it from any goroutine.
 	mu    sync.Mutex
 	host  Host // nil if the call runs outside an event or has already returned
 	stack int
-	// err is the first error from a callback whose Go type cannot return an error.
+	// err records the first failure of a callback that has no error result to report it with.
 	err error
 }
 
@@ -154,9 +154,10 @@ func (o *GoOp) callOn(x *Exec, args []any, emit func(stream string, vals []any) 
 	return withFunctions(x, o.fn, 1, args, func(args []any) error { return o.call(args, emit) })
 }
 
-// withFunctions prepares a call of the Go function g whose arguments include function values. It converts those values
-// to g's parameter types, and passes all arguments to the call function. args[0] belongs to the parameter at index
-// skip. x is nil if g runs outside an event.
+// withFunctions helps to pass function values to the Go function g. It converts each function in args to the type of
+// the matching parameter, and then runs call with the converted arguments.
+//
+// args[i] matches parameter i+skip of g. x is nil if g runs outside an event.
 func withFunctions(x *Exec, g *GoFunc, skip int, args []any, call func(args []any) error) (err error) {
 	from := &goFrame{}
 	if x != nil {

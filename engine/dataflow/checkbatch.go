@@ -23,12 +23,12 @@ type rowsOf struct {
 	parts map[*batch.Stmt]*rowPart
 	block *Block
 	names int // number of generated names
-	// temps describes the temporary PStates in which the Batch saves results for later Batches. It maps each name to
-	// the number of values per row.
+	// temps maps the name of each temporary PState to its number of values per row. The Batch uses these PStates to
+	// save results for later Batches.
 	temps map[string]int
-	// tempWrites holds the statements that write to those temporary PStates after aggregation.
+	// tempWrites holds the statements that write to the PStates in temps. They run after aggregation.
 	tempWrites []Stmt
-	// locals are the fragment variables that are known to hold a LocalFn or LocalOp.
+	// locals maps a variable's name to the LocalFn or LocalOp that the variable holds, where that is known.
 	locals  map[string]*prog
 	anchors batchAnchors
 }
@@ -38,11 +38,11 @@ type rowPart struct {
 	stmt  Stmt // nil for aggregators
 	calls []rowCall
 	to    *pstateAggregation // the target PState, or nil if the results are bound to variables
-	// toMirror is true for a partitioner to a mirror, which may have to ask the other module for the
-	// partition.
+	// toMirror is true if stmt is a partitioner to a mirror. Such a partitioner may have to ask the mirrored module
+	// which partition to use.
 	toMirror bool
-	// early is true if the statement computes an argument of an aggregator. The statement is moved ahead of any
-	// aggregators that directly precede it, so that consecutive aggregators stay together.
+	// early is true if stmt computes an argument of an aggregator. Aggregators must be consecutive, so stmt is moved in
+	// front of the whole run of aggregators.
 	early bool
 }
 
@@ -58,8 +58,8 @@ type rowCall struct {
 
 // pstateAggregation describes an aggregation into a PState.
 //
-// Normally, the leaves field has one Leaf per aggregator call, and all of them have the same keys. If that field is
-// nil, the rows are written one at a time, and the raw field lists the variables to buffer for each row.
+// The leaves field normally has one Leaf per aggregator call, all with the same keys. If leaves is nil, each row is
+// buffered and written individually. The raw field then lists the variables to buffer.
 //
 // newVals lists the leaves that have a NewVal variable. Their values are read back after the writes.
 type pstateAggregation struct {
@@ -85,8 +85,8 @@ func (c *checker) batch(s *Batch) {
 	body := r.stmts(s.Body)
 	body = append(body, r.stmts(r.tempWrites)...)
 	plan, more := batch.New(batch.Block{At: string(s.At), Body: body, Outer: r.outer, Alone: alone})
-	// Report at most one of the planner's errors, and none if the checker has already found an error. After any error
-	// the planner's graph is incomplete, so further errors are usually spurious.
+	// If the checker has found no new errors, report the planner's first error. Further errors are usually spurious,
+	// because the first one leaves the planner's graph incomplete.
 	if len(c.errs) == mistakes && len(more) > 0 {
 		if m := more[0]; m.Var != "" {
 			c.fail(&UnboundVarError{m.Var, m.Nearest, m.At, m.Text})
@@ -301,8 +301,8 @@ func (r *rowsOf) uniqueName(prefix string) string {
 	return fmt.Sprintf("%s__%d", prefix, r.names)
 }
 
-// reach tells the planner which tasks a partitioner can send rows to. If the partitioner hashes a single variable, the
-// second result is the name of that variable.
+// reach classifies a partitioner by the tasks that it can send rows to. If the partitioner hashes a single variable,
+// the second result is the name of that variable.
 func reach(a *Call, o PartitionOp) (to batch.Reach, by string) {
 	switch o.Kind {
 	case PartGlobal, PartOrigin:
@@ -334,8 +334,8 @@ func bindNames(bs []Bind) []string {
 	return out
 }
 
-// locality reports two properties of a program. The program is local if it depends on the current task. It is pure if
-// it has the same effect on any task and at any time.
+// locality reports whether p is local and whether p is pure. A local program depends on the current task. A pure
+// program has the same effect on any task and at any time.
 func (p *prog) locality() (local, pure bool) {
 	pure = true
 	var exprs func(xs []expr)

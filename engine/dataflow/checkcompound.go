@@ -13,15 +13,16 @@ import (
 
 // This file plans Into, Compound and CompoundOf inside a Batch.
 
-// planInto plans an aggregation into a PState. Combiners with the same keys share one planner statement, which writes
-// each location once. If any aggregator is not a combiner, the rows are applied one at a time instead.
+// planInto plans an aggregation into a PState. If any aggregator is not a combiner, the rows are written one at a time.
+// Otherwise, they are combined first, and each location is written once. Combiners with the same keys share one planner
+// statement.
 func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 	name := "Into " + o.PState
 	if len(o.Leaves[0].Way) > 0 {
 		name = "Compound " + o.PState
 	}
-	// If the target is a temporary PState, it is held in a variable from outside the Batch. Capture that variable, so
-	// that the write can use it.
+	// o.PState may name a temporary PState, which is a variable bound outside the Batch. Capture that variable for the
+	// write.
 	r.captureOuter(o.PState)
 	inOrder := slices.ContainsFunc(o.Leaves, func(l Leaf) bool { return l.Agg.Kind != agg.Combiner })
 	if inOrder && !slices.ContainsFunc(o.Leaves, hasNewVal) && !needsFinish(o.Leaves) {
@@ -41,8 +42,8 @@ func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 				continue
 			}
 			if p, _, _, _ := r.checkAlone(&Call{At: s.At, Op: putOp{}, Args: l.Args}); p.async {
-				// Evaluate the arguments in an earlier statement, because they may suspend the event. A suspended write
-				// could still be incomplete when NewVal reads the location.
+				// These arguments may suspend the event, so evaluate them in a separate statement before the write. If
+				// the write itself suspended, NewVal could read the location too early.
 				l.Args = operands.bind(l.Args)
 			}
 			ways = append(ways, slices.Concat(l.Way, l.Agg.Path(l.Args)))
@@ -81,15 +82,15 @@ func hasNewVal(l Leaf) bool { return l.NewVal != "" }
 
 // needsFinish reports whether any aggregator of a Compound template needs a call of Finish after the last row.
 //
-// For a template that contains a Remover, needsFinish always returns false. A removal can affect the data of any other
-// aggregator, so the whole template must process the rows one at a time, in order.
+// The result is always false if the template contains a Remover. A removal can affect any other aggregator's data, so
+// such a template processes its rows one at a time, in order.
 func needsFinish(leaves []Leaf) bool {
 	return slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.NeedsFinish() }) &&
 		!slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.Kind == agg.Remover })
 }
 
-// keysOf returns the variables that the leaf uses as keys, except for variables from outside the Batch. bindKeys must
-// already have replaced the leaf's key expressions with variables.
+// keysOf returns the key variables in the path l.Way, omitting variables from outside the Batch. Call bindKeys first,
+// to turn key expressions into variables.
 func (r *rowsOf) keysOf(l Leaf) []string {
 	var keys []string
 	for _, nav := range l.Way {
@@ -102,9 +103,9 @@ func (r *rowsOf) keysOf(l Leaf) []string {
 	return keys
 }
 
-// deepestKeys returns the key variables to emit together with a leaf's NewVal variable. These are the leaf's own keys,
-// unless another leaf with a NewVal is nested under them. For example, if one such leaf has the key *a and another has
-// *a and *b, the result for both is *a and *b.
+// deepestKeys returns the key variables that are emitted with the NewVal variable of l. It starts with the keys of l.
+// If another NewVal leaf extends those keys, the longer list is used. For example, leaves with the keys [*a] and [*a
+// *b] both get [*a *b].
 func (r *rowsOf) deepestKeys(l Leaf, leaves []Leaf) []string {
 	keys := r.keysOf(l)
 	for _, other := range leaves {
@@ -207,11 +208,11 @@ func transformWith(e *path.Env, p *path.Compiled, args []any, v any) (any, error
 	return p.Transform(&path.Env{Host: e.Host, At: e.At, Args: args}, v)
 }
 
-// finishedCompoundOf is like compoundOf, but for a template with aggregators whose state must be converted to a result
-// after the last row (see agg.Agg.Finish).
+// finishedCompoundOf is the variant of compoundOf for a template whose aggregators need a call of agg.Agg.Finish after
+// the last row.
 //
-// To find the states to convert, it tracks the keys that each such aggregator has updated. The overall state is
-// therefore a List: the value so far, followed by one Set of keys per tracked aggregator.
+// Finish must be called at every key that such an aggregator has updated, so the keys are tracked. The state is a List:
+// the value so far, followed by one Set of keys for each of these aggregators.
 func (r *rowsOf) finishedCompoundOf(s *Call, o CompoundOp) []*batch.Stmt {
 	operands := &operands{r: r, at: s.At}
 	leaves := operands.bindKeys(o.Leaves)

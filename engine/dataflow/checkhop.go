@@ -67,9 +67,10 @@ func (c *checker) addHop(n *nHop) {
 	c.add(n)
 }
 
-// hopSelect checks the implicit partitioner of a Select, which hops to the task of the path's first key. If the key is
-// an expression, hopSelect replaces it in o.Path with a temporary variable, so that it is evaluated only once. The
-// returned function removes that variable from the scope.
+// hopSelect checks the implicit partitioner of a Select. A Select hops to the task of its path's first key.
+//
+// A key expression must be evaluated only once, so hopSelect binds it to a temporary variable and updates o.Path. Call
+// done to remove that variable from the scope.
 func (c *checker) hopSelect(a *Call, o *SelectOp) (done func()) {
 	done = func() {}
 	mirror, mirrored := c.mirror(o.PState)

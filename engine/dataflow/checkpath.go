@@ -22,7 +22,7 @@ func (c *checker) failOrWarn(at Pos, always bool, reason string) {
 	}
 }
 
-// writes validates the path of a transform: every branch must end with a terminal, such as TermVal.
+// writes() checks the path of a transform. Every branch must end with a terminal, such as TermVal.
 func (c *checker) writes(at Pos, p *path.Compiled) {
 	last, ok := missingTerminal(p.Nav())
 	if !ok {
@@ -36,7 +36,7 @@ func (c *checker) writes(at Pos, p *path.Compiled) {
 		"it, or None to remove it")
 }
 
-// reads validates the path of a select: the path must not contain a terminal, such as TermVal.
+// reads() checks the path of a select. The path must not contain a terminal, such as TermVal.
 func (c *checker) reads(at Pos, p *path.Compiled) {
 	for i, n := range p.Nav() {
 		if !slices.Contains(terminals, n.Name) {

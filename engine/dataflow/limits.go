@@ -2,21 +2,21 @@ package dataflow
 
 import "fmt"
 
-// maxNested is how many expressions and statements may stand inside of each other: far more than anybody
-// writes, and few enough for everything that walks through them, level by level on the stack.
+// maxNested is the maximum nesting depth of expressions and statements. It is far above what real programs need, but
+// low enough that recursive traversals do not overflow the stack.
 const maxNested = 10_000
 
-// maxStack bounds the stack of an event, in bytes as stackCost estimates them. Go ends the
-// process when a stack grows beyond 512 MB.
+// maxStack is the maximum stack size of an event in bytes, as estimated by stackCost. It stays below 512 MB, beyond
+// which the Go runtime kills the process.
 const maxStack = 400 << 20
 
-// ErrDepth is the reason of an event that called too deeply.
+// ErrDepth is the error for an event whose calls are nested too deeply.
 var ErrDepth = fmt.Errorf("calls are nested too deeply (the stack exceeds %d MB): check for infinite "+
 	"recursion", maxStack>>20)
 
-// maxTurns bounds the turns that all loops make in one event: one that never ends would hold
-// its task thread for ever.
+// maxTurns is the maximum total number of loop iterations in one event. Without a limit, an infinite loop would block
+// its task thread forever.
 const maxTurns = 200_000_000
 
-// ErrEndless is the reason of an event whose loops made too many turns.
+// ErrEndless is the error for an event that exceeds maxTurns loop iterations.
 var ErrEndless = fmt.Errorf("the loop ran %d iterations in one event: check for an infinite loop", maxTurns)

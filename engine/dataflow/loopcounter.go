@@ -8,8 +8,8 @@ var looping struct {
 	at atomic.Pointer[Pos]
 }
 
-// Looping returns a counter that increases while any loop in this process is running, and the
-// position of a recent iteration.
+// Looping helps to locate an infinite loop. The counter n keeps increasing while any dataflow loop in this process is
+// running. The second result is the source position of a loop that ran recently.
 func Looping() (n int64, at Pos) {
 	if p := looping.at.Load(); p != nil {
 		at = *p

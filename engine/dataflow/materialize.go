@@ -29,8 +29,8 @@ func buildTemp(n *nTemp) step {
 	return func(f *frame) error { return failAt(n.at, f.bind(n.out, Temp{n.name, f.x.host.TempID()})) }
 }
 
-// singleValue marks a temporary PState that holds one value instead of rows. It is stored in checker.temps, which
-// otherwise gives the number of values per row.
+// singleValue is a sentinel in the checker.temps map, used in place of a row width. It marks a temporary PState that
+// holds one value instead of rows.
 const singleValue = -1
 
 // tempName returns the name of the Temp that receives a call's result, or "" if the result is bound
@@ -42,8 +42,8 @@ func tempName(a *Call) string {
 	return ""
 }
 
-// declareTemp arranges for the named temporary PState to be created before the Batch starts, unless this Batch has
-// already declared it. The size argument is the number of values per row.
+// declareTemp declares a temporary PState, to be created before the Batch starts. The size argument is the number of
+// values per row, or singleValue. declareTemp reports whether the declaration is valid.
 func (r *rowsOf) declareTemp(a *Call, name string, size int) bool {
 	c := r.c
 	was, mine := r.temps[name]

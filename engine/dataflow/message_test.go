@@ -8,13 +8,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
 )
 
-// tasks describes a module that has tasks but no objects.
+// tasks implements Names for a module that has tasks, but no depots or PStates.
 type tasks struct{ noNames }
 
 func (tasks) Tasks() bool { return true }
 
-// unitWithHops returns compiled code with two hops, one of them inside a called operation. The stack frames that the
-// hops send include a closure.
+// unitWithHops compiles test code with two hops. The second hop is inside a called operation. The closure %add is live
+// across both hops, so their messages must encode it.
 func unitWithHops(t testing.TB) *Unit {
 	t.Helper()
 	hop := func(v string) Stmt { return &Call{Op: PartitionOp{Kind: PartHash}, Args: []any{Var(v)}} }

@@ -158,9 +158,8 @@ func sameNav(a, b path.Nav) bool {
 		})
 }
 
-// rowOf describes the input rows of the piece that starts at n. It returns the variables that each buffered row binds.
-// It also returns the selects that must run before the piece, to read the values of NewVal variables from their
-// PStates.
+// rowOf describes the input of the piece that starts at n. The result "in" lists the variables of each input row. The
+// result "first" lists the selects that must run before the piece, to bind its NewVal variables.
 func (r *rowsOf) rowOf(n *batch.Node) (in []Bind, first []Stmt) {
 	add := func(vars []string) {
 		for _, v := range vars {
@@ -238,7 +237,8 @@ type pieceWriter struct {
 	nodes  []*batch.Node
 	places map[*batch.Node]string
 	out    []Stmt
-	at     *batch.Node // the node written last; to continue from any other node, the next statement needs a Hook
+	// at is the most recently written node. Continuing from any other node requires a Hook.
+	at *batch.Node
 }
 
 // linearize orders a piece's nodes so that each directly follows its predecessor, where possible.
@@ -304,8 +304,8 @@ func (w *pieceWriter) write() []Stmt {
 	return w.out
 }
 
-// addAnchor adds an anchor after w.nodes[i], so that later statements can attach to that node. It adds none if the node
-// has a single successor and that successor is written next.
+// addAnchor adds an anchor after w.nodes[i] if a later statement needs one to continue from that node. No anchor is
+// needed if the node's only successor is written next.
 func (w *pieceWriter) addAnchor(i int) {
 	n := w.nodes[i]
 	if w.places[n] != "" { // an output stream already has an anchor
@@ -335,8 +335,8 @@ func (w *pieceWriter) node(n *batch.Node) {
 	case batch.Merge:
 		var names []string
 		for _, f := range n.From {
-			// Unify only the branches that belong to this piece. Other pieces get their own copy of the Unify for their
-			// branches.
+			// A Merge can have inputs from several pieces, and each piece gets its own Unify. Use only this piece's
+			// inputs.
 			if slices.Contains(w.nodes, f) {
 				names = append(names, w.places[f])
 			}
@@ -375,8 +375,8 @@ func (w *pieceWriter) hashPartitioner(n *batch.Node) *Call {
 	return &Call{At: w.block.at, Op: PartitionOp{Kind: PartHash}, Args: []any{key}}
 }
 
-// renames returns statements that assign a SubBatch's outputs to the variables of the enclosing Batch. The values pass
-// through temporary variables, in case a variable is the target of one assignment and the source of another.
+// renames returns statements that assign a SubBatch's outputs to the variables of the enclosing Batch. The values are
+// copied through temporary variables, so that a swap such as *a, *b = *b, *a works.
 func (w *pieceWriter) renames(n *batch.Node) []Stmt {
 	at := Pos(n.Stmt.At)
 	let := func(from, to string) Stmt {

@@ -12,8 +12,8 @@ import (
 // started), and emits one value there.
 type Query struct {
 	prog *prog
-	// lead is the compiled partitioner that chooses the query's first task. It is nil unless the query starts with a
-	// partitioner that depends only on the query's inputs.
+	// lead is the compiled partitioner that chooses the query's first task (see leadingPartitioner). It is nil if the
+	// query can start on any task.
 	lead    *prog
 	leadHop *nHop
 	in      int
@@ -42,8 +42,8 @@ type nQuery struct {
 	site   *point
 }
 
-// Temp identifies a temporary PState, which holds one in-memory value per task while a query or microbatch runs. Each
-// query has one Temp, with ID 0. In a microbatch, a Batch uses Temps to pass results to later Batches.
+// Temp identifies a temporary PState. Such a PState holds one in-memory value per task, and lasts for one query or
+// microbatch. A query has a single Temp, with ID 0. A microbatch uses Temps to pass results from one Batch to the next.
 type Temp struct {
 	Name string
 	ID   uint64
@@ -110,8 +110,9 @@ func flattenDo(ss []Stmt) []Stmt {
 	return out
 }
 
-// leadingPartitioner returns the first statement of body if a client can use it to route the query, and otherwise nil.
-// The statement must be a partitioner that selects a single task and depends only on the query's inputs.
+// leadingPartitioner returns the partitioner at the start of a query's body, which clients use to route the query. The
+// partitioner must select a single task and depend only on the query's inputs. If there is no such partitioner, the
+// result is nil.
 func leadingPartitioner(body []Stmt, c *checker) *Call {
 	if len(body) == 0 {
 		return nil
@@ -177,7 +178,7 @@ func CheckInputs(name string, inputs, n int) error {
 // Inputs returns the number of arguments that the query takes.
 func (q *Query) Inputs() int { return q.in }
 
-// Leads reports whether the arguments determine the task on which the query starts.
+// Leads reports whether the query has a leading partitioner, which chooses the first task from the query's arguments.
 func (q *Query) Leads() bool { return q.lead != nil }
 
 // Start returns the task on which a query with these arguments starts. ok is false if it can start

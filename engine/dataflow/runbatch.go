@@ -39,12 +39,12 @@ func buildPut(n *nPut) step {
 		key = n.hop.key()
 	}
 	return func(f *frame) error {
-		// Reuse a spare slice for the row. This is safe because aggregation buffers, unlike joins, do not retain the
-		// slice.
+		// Reuse a spare slice for a row that goes into a local aggregation buffer. A join buffer would retain the
+		// slice, but an aggregation buffer does not.
 		if key == nil && n.put.into.Kind != batch.Join {
 			row := f.x.spare
-			// Clear the field while the slice is in use. Evaluating an argument may run another Batch, which must not
-			// reuse the same slice.
+			// Clear f.x.spare while the slice is in use. An argument may run another Batch, which must not get the same
+			// slice.
 			f.x.spare = nil
 			row, err := evalTo(f, row, args)
 			if err == nil {
@@ -95,9 +95,10 @@ func (b *Block) runStandalone(x *Exec, outer []any) error {
 // Rounds returns the number of rounds in the block.
 func (b *Block) Rounds() int { return len(b.rounds) }
 
-// Places calls f for each piece of a round, with the tasks on which the piece runs. needsRows is true if the piece does
-// nothing on a task that has no buffered rows. It is false, for example, for an aggregator without keys, which emits
-// its initial value even then.
+// Places calls f for each piece of a round, passing the tasks on which the piece runs.
+//
+// needsRows is true if the piece can be skipped on tasks without buffered rows. An aggregator without keys cannot be
+// skipped, because it emits its initial value for empty input.
 func (b *Block) Places(round int, f func(at Place, needsRows bool)) {
 	grouped := func(t *table) bool { return t.emitsKeys && t.keys > 0 }
 	for _, p := range b.rounds[round] {
@@ -115,8 +116,8 @@ type Rows struct {
 	joined []*batch.Joined
 	tables [][]*batch.Groups
 	at     *path.Env
-	// These two fields record where the next call of Run resumes: the index of a piece in the current round, and the
-	// number of passes that this piece has completed over its rows.
+	// piece and pass record where the next call of Run resumes. piece is an index into the current round's pieces. pass
+	// counts that piece's completed passes over its rows.
 	piece, pass int
 	// filled marks the buffers that have received rows since the last call of Tell.
 	filled []bool
@@ -156,8 +157,7 @@ func (r *Rows) Tell(f func(where string, n int, first []any)) {
 // At returns the block's source position.
 func (r *Rows) At() Pos { return r.b.at }
 
-// Waits returns the name of the buffer in which the rows of a put statement wait. The argument is the statement's index
-// in the block.
+// Waits returns the name of the buffer that the statement b.puts[put] writes to.
 func (b *Block) Waits(put int) string { return b.puts[put].into.Name() }
 
 // Over returns the names of the buffers that the given round iterates over.
@@ -218,8 +218,7 @@ func (r *Rows) env(x *Exec) *path.Env {
 	return r.at
 }
 
-// Put adds a row to a buffer. The put argument is the index of the statement that produced the row; that statement
-// determines the buffer.
+// Put adds a row to the target buffer of a put statement. The put argument is an index into Block.puts.
 func (r *Rows) Put(x *Exec, put int, row []any) error {
 	p := r.b.puts[put]
 	buf := p.into
@@ -307,10 +306,11 @@ func (x *Exec) row(p *prog, outer, row []any) error {
 	return nil
 }
 
-// total completes an aggregation: it writes the aggregated values to PStates and emits the result rows.
+// total completes the aggregation in a Total buffer. It writes the aggregated values to PStates, and then emits the
+// result rows.
 //
-// At most one of the buffer's tables, such as a GroupBy, produces multiple rows. Each of its rows is emitted with the
-// results of the other tables prepended.
+// At most one of the buffer's tables produces multiple rows, as a GroupBy does. Each emitted row holds the results of
+// the single-row tables, followed by one row of the multi-row table.
 func (r *Rows) total(x *Exec, buf *buffer, outer []any, emit func(row []any) error) (more bool, err error) {
 	gs := r.groups(buf)
 	pass := 0
@@ -346,7 +346,7 @@ func (r *Rows) total(x *Exec, buf *buffer, outer []any, emit func(row []any) err
 		return false, emit(row)
 	}
 	row = row[:len(row):len(row)]
-	// The table is a Limit without keys. It has exactly one group, even if it received no rows.
+	// A multi-row table that emits no keys is an ungrouped Limit. It always has exactly one group.
 	if !many.emitsKeys {
 		vals, err := of.One(e)
 		if err != nil {

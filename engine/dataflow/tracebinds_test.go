@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestTracedVariables checks that the journal omits generated variables, such as "*sum__7". The variables of outer
-// joins, such as "*___entry", also contain "__", but are written by the programmer and must be shown.
+// TestTracedVariables checks that the journal omits generated variables, which contain "__", as in "*sum__7". It must
+// still show a user's outer-join variables, such as "*___entry".
 func TestTracedVariables(t *testing.T) {
 	c := &checker{prog: &prog{}, vars: scope{}}
 	binds := []Bind{{Var: "*v"}, {Var: "*___entry"}, {Var: "*sum__7"}, {Var: "*___entry__8"}}

@@ -22,8 +22,7 @@ func Warnf(at Pos, format string, args ...any) {
 	}
 }
 
-// slips warns about string literals in arg that look like a variable with a forgotten *. An example is "k1" when "*k1"
-// is in scope.
+// slips() warns about a likely typo in arg: a string literal such as "k1" when the variable "*k1" is in scope.
 //
 // There is no warning for key names or for Lit("k1"). There is also none if the statement uses the variable too, as in
 // M{"name": "*name"}.
@@ -55,8 +54,8 @@ var operators = map[string]string{
 	"+": "Plus", "-": "Minus", "*": "Times", "/": "Div", "%": "Mod",
 }
 
-// inQuotes suggests a fix if name is really an expression in quotes, such as "*index < 3", and starts with a bound
-// variable. Otherwise it returns "".
+// inQuotes detects an expression that was mistakenly written as a variable name, such as "*index < 3". The expression
+// must start with a bound variable. inQuotes returns a suggested fix, or "" for any other name.
 func (c *checker) inQuotes(name string) string {
 	m := quotedExprPattern.FindStringSubmatch(name)
 	if m == nil || strings.HasSuffix(name, "*"+m[3]) {
@@ -173,8 +172,8 @@ func isLabelArg(o Callee, args []any, i int) bool {
 		return len(args) > 1
 	case "Get", "GetIn", "Assoc", "AssocIn", "Dissoc", "SelectKeys", "Contains":
 		return i == 1
-	// Recognize the label of a Case in a Switch. A Case compiles to a comparison with a generated variable, whose name
-	// contains "__".
+	// The literal in a Switch's Case counts as a label. A Case compiles to a comparison with a generated variable, so
+	// look for the "__" that marks generated names.
 	case "Eq", "NotEq":
 		v, ok := args[0].(Var)
 		return ok && strings.Contains(string(v), "__")

@@ -10,9 +10,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A receipt maps the ID of an append to the offset of its record, so that a retry is not stored again. Receipts are
-// written in the same batch as their records, as one row for each client and turn. A row is deleted when the client can
-// no longer retry any of the row's appends (see AppendID.Floor), or when the client has been idle for receiptLife.
+// This file deduplicates retried appends. A receipt maps the ID of an append to the offset of the stored record.
+// Receipts are written in the same batch as their records. One storage row holds one client's receipts from one turn.
+//
+// A row is deleted when the client can no longer retry any of the row's appends (see AppendID.Floor). It is also
+// deleted when the client has been idle for receiptLife.
 
 // AppendID identifies an append across retries. The zero value means that the append has no ID.
 type AppendID struct {
@@ -26,7 +28,7 @@ type AppendID struct {
 // seconds for which a client retries.
 const receiptLife = 10 * 60_000
 
-// ErrExpired is returned by Receipt for an append that its client no longer retries.
+// ErrExpired is returned by Receipt for an append that arrives after its client has stopped retrying.
 var ErrExpired = errors.New("the append arrived after its client had stopped retrying it")
 
 type receipts struct {
@@ -38,7 +40,7 @@ type receipts struct {
 type clientReceipts struct {
 	id, floor uint64
 	offsets   map[uint64]int64 // maps an append's Seq to the offset of its record
-	// rows has one element per storage row of receipts, which lists the sequence numbers in that row.
+	// rows[i] lists the sequence numbers whose receipts are in the client's i-th storage row, oldest row first.
 	rows [][]uint64
 	// unsaved lists the sequence numbers that were added in the current turn.
 	unsaved []uint64
@@ -91,8 +93,8 @@ func (p *Partition) loadReceipts() error {
 	return it.Close()
 }
 
-// Receipt returns the offset of an append's record if it is stored already. If the error is ErrExpired, the record may
-// or may not be stored.
+// Receipt reports whether the append with the given ID has already been stored, and at which offset. If the error is
+// ErrExpired, the answer is unknown.
 func (p *Partition) Receipt(id AppendID) (offset int64, stored bool, err error) {
 	c := p.receipts.clients[id.Client]
 	if c == nil {
@@ -113,8 +115,8 @@ func (p *Partition) AddReceipt(id AppendID, offset int64) {
 	c.floor, c.offsets[id.Seq], c.unsaved = max(c.floor, id.Floor), offset, append(c.unsaved, id.Seq)
 }
 
-// SaveReceipts writes the receipts of the turn to its batch, and deletes those that are no longer needed. now is a
-// monotonic time in milliseconds.
+// SaveReceipts writes the current turn's receipts to b, and deletes obsolete receipts. The now argument is a monotonic
+// time in milliseconds.
 func (p *Partition) SaveReceipts(b *storage.Batch, now int64) {
 	r := &p.receipts
 	if len(r.changed) == 0 {

@@ -9,8 +9,8 @@ type RowsAt struct {
 	Task       int
 }
 
-// goesOver removes from m.Rows the buffers that a round of a Batch consumes. The argument is the entry that starts the
-// round. Its Why field names the buffers, as in "..., over A and B".
+// goesOver is called when a round of a Batch starts. It removes the round's input buffers from m.Rows. hop is the
+// round's journal entry, and hop.Why names the buffers, as in "..., over A and B".
 func (m *Module) goesOver(hop *Entry) {
 	if len(m.Rows) == 0 || hop.Event != 0 {
 		return
@@ -26,7 +26,7 @@ func (m *Module) goesOver(hop *Entry) {
 	}
 }
 
-// forget removes a topology's Batch buffers when its microbatch attempt or query ends.
+// forget removes a topology's Batch buffers from m.Rows. It is called when a microbatch attempt or a query ends.
 func (m *Module) forget(topology string) {
 	for at, e := range m.Rows {
 		if e.Topology == topology {

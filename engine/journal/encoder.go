@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Encoder serializes journal entries. A Decoder must read all of them in the same order. The zero value is ready to
-// use.
+// Encoder serializes journal entries. A Decoder must read every entry, in the order of encoding. The zero value is
+// ready to use.
 //
 // A large value is written only once. Later entries refer to that value or store a diff against it. The journal's size
 // therefore depends on the size of the changes, not on the size of the data. Decoded values share memory in the same
@@ -21,7 +21,7 @@ type Encoder struct {
 	next   int            // the next cache slot to evict
 	weight int            // total size of the cached values
 	known  map[any]int    // maps identity(v) to the cache slot of v
-	latest map[string]int // maps a key from placeOf to the slot of the latest value with that key
+	latest map[string]int // maps a placeOf key to the cache slot of its latest value
 
 	compared int // number of elements compared so far
 	appended appendDetector
@@ -43,8 +43,8 @@ const (
 	cacheBytes = 32 << 20
 	// largeValue is the size in bytes above which a value is cached.
 	largeValue = 1 << 10
-	// maxCompared limits the total number of elements that an Encoder compares to compute diffs. The limit amounts to a
-	// few seconds of work, and suffices for a list that grows to 20,000 elements one at a time.
+	// maxCompared limits the total number of elements that an Encoder compares to compute diffs. That is a few seconds
+	// of work. It is enough to diff a list after each of 20,000 appends.
 	maxCompared = 200_000_000
 	// fewSteps is the size of a small diff. A diff with at most this many steps is always preferred to the full value.
 	fewSteps = 8
@@ -59,7 +59,7 @@ const (
 	formCut                 // a truncated value
 )
 
-// codecVersion is the first byte of an encoded entry.
+// codecVersion is the version of the encoding. It is written as the first byte of each entry.
 const codecVersion = 4
 
 // Encode appends an entry's encoding.
@@ -88,8 +88,8 @@ func (c *Encoder) Encode(b []byte, e *Entry) []byte {
 	))
 }
 
-// steps encodes e.Steps, the trace of a path. It appends the values that the path visited to b. It returns the other
-// fields of the steps as a List, for the caller to encode.
+// steps encodes e.Steps, the trace of a path, in two parts. The sample values (Step.First) are appended to b. The
+// remaining fields are returned as a List, which the caller encodes.
 func (c *Encoder) steps(b []byte, e *Entry) ([]byte, any) {
 	n := 0
 	var rest []any
@@ -109,8 +109,8 @@ func (c *Encoder) steps(b []byte, e *Entry) ([]byte, any) {
 // Note returns a notice if any values were truncated, and otherwise "".
 func (c *Encoder) Note() string { return c.room.Note() }
 
-// value appends the encoding of v to b. The part argument identifies the field of e that holds v. If v replaces an
-// earlier value, pass that value as the last argument, so that v can be encoded as a diff against it.
+// value appends the encoding of v to b. The "part" argument identifies the field of e that holds v. The "before"
+// argument is the value that v replaces, or nil; it may serve as the base of a diff.
 func (c *Encoder) value(b []byte, v any, e *Entry, part int, before any) []byte {
 	if w := estimateSize(v, largeValue); w <= largeValue && c.room.take(w) {
 		return value.AppendBody(append(b, formPlain), v)
@@ -136,8 +136,8 @@ func (c *Encoder) value(b []byte, v any, e *Entry, part int, before any) []byte 
 // diffFromCache tries to express v as a diff against a cached value. It returns the slot of that base value, the diff,
 // and the diff's approximate size in bytes. The size is 0 if a diff is not worthwhile.
 //
-// The preferred base is the last argument, the value that v replaces. If that is not cached, the base is the latest
-// value with the same placeOf key.
+// The base is the "before" argument, if that value is cached. Otherwise, the base is the latest cached value for the
+// given place (see placeOf).
 func (c *Encoder) diffFromCache(v any, place string, before any) (i int, d diff.Diff, w int) {
 	i, ok := c.known[identity(before)]
 	if !ok {
@@ -268,7 +268,8 @@ func (c *Decoder) Decode(b []byte) (e *Entry, rest []byte, err error) {
 	return e, r.b, nil
 }
 
-// steps reassembles the steps of a path.
+// steps decodes the output of Encoder.steps. l holds three fields per step, and places holds the sample values of all
+// steps.
 func (c *Decoder) steps(l *value.List, places []any) []path.Step {
 	if l.Len() == 0 {
 		return nil

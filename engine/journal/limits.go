@@ -59,8 +59,8 @@ func (r *Room) value(e *Entry, v any) any {
 	if r.take(estimateSize(v, left)) {
 		return v
 	}
-	// The value is too large, so truncate it. Also halve the remaining budget, to bound the total time spent on
-	// oversized values: measuring one takes time proportional to that budget.
+	// The value is too large, so truncate it. Also halve the remaining budget. estimateSize walks a value until it
+	// exceeds that budget, so halving makes each later oversized value cheaper to reject.
 	r.used = max(r.used, MaxValues-left/2)
 	e.Cut = true
 	r.cut++
@@ -155,8 +155,8 @@ func parts(v any) iter.Seq2[any, any] {
 	}
 }
 
-// truncateValue truncates v and replaces the omitted parts with a placeholder string. *kept is the number of elements
-// that may still be kept.
+// truncateValue truncates v and replaces the omitted parts with a placeholder string. *kept is the remaining allowance
+// of elements, which the recursive calls share.
 func truncateValue(v any, kept *int) any {
 	*kept--
 	switch v := v.(type) {
@@ -253,5 +253,5 @@ func clip(s string, n int) string {
 	return s[:n]
 }
 
-// DefaultLimit is how many entries a Recorder takes when it was given no limit.
+// DefaultLimit is the default maximum number of entries in a Recorder.
 const DefaultLimit = 100_000

@@ -17,7 +17,7 @@ type ReplicaState struct {
 	Role        string `json:"role"`
 	Partitioned bool   `json:"partitioned"`
 	Term        int64  `json:"term"`
-	// Vote is the ID of the replica that received this replica's vote in Term, or 0 if it has not voted.
+	// Vote is the ID of the candidate that this replica voted for in Term, or 0 if it has not voted.
 	Vote int `json:"vote"`
 	// Last is the last index of the replica's log.
 	Last int64 `json:"last"`
@@ -28,15 +28,15 @@ type ReplicaState struct {
 	LastTerms [3]int64 `json:"last_terms"`
 }
 
-// Some roles of a ReplicaState.
+// These are some of the values of ReplicaState.Role.
 const (
 	RoleLeader       = "leader"
 	RolePreCandidate = "pre-candidate" // the replica is asking whether it could win an election
 	RoleDown         = "down"
 )
 
-// The values of Entry.Why in a Replica entry. The comment on each constant describes what the replica does, and refers
-// to the entry's fields Vals, Thread and Cause.
+// These are the values of Entry.Why in a Replica entry. Each names an action of the replica. In the comments below,
+// Vals, Thread and Cause are fields of the Entry.
 const (
 	ReplicaTimesOut    = "times-out"   // asks for pre-votes, because it has not heard from a leader
 	ReplicaCampaigns   = "campaigns"   // starts an election in a new term
@@ -48,7 +48,7 @@ const (
 	ReplicaStepsDown   = "steps-down"  // stops being the leader of term Vals[0]
 	ReplicaKeeps       = "keeps"       // commits a former leader's pending turn (see Thread and Cause)
 	ReplicaDiscards    = "discards"    // permanently discards a former leader's pending turn
-	ReplicaReceives    = "receives"    // receives the waiting client requests; Vals[0] is their number
+	ReplicaReceives    = "receives"    // receives the waiting client requests; Vals[0] is the count
 	ReplicaFences      = "fences"      // drops messages that worker Vals[0] sent in term Vals[1]
 	ReplicaCrashes     = "crashes"     // crashes
 	ReplicaRestarts    = "restarts"    // restarts from its disk
@@ -107,7 +107,8 @@ func (f *fields) replicas() (out []ReplicaState) {
 	return out
 }
 
-// Subject returns the state of the replica that e describes, as it is just after e. e must be a Replica entry.
+// Subject returns the state of the replica that the entry is about. The state includes the entry's effect. e.Kind must
+// be Replica.
 func (e *Entry) Subject() ReplicaState {
 	for _, s := range e.Replicas {
 		if s.Module == e.Module && s.Worker == e.Partition && s.ID == e.To {
@@ -139,7 +140,7 @@ func (f *Fold) noteReplicas(e *Entry) {
 	}
 }
 
-// failOver applies the effects of a change of leader on the module's data.
+// failOver updates the module's state for a change of leader.
 func (m *Module) failOver(e *Entry) {
 	// A new leader has started the worker's threads. Mark the in-flight hops from and to this worker as lost.
 	if e.Why == ReplicaServes {

@@ -1,7 +1,7 @@
 package journal
 
-// The past type is a Fold's undo log. The time to undo or redo a journal entry is proportional to the number of changes
-// that the entry made.
+// past is the undo log of a Fold. It lists the changes that each journal entry made, so undoing or redoing an entry
+// touches only those changes.
 //
 // Every change to the Fold's state must be recorded by calling put, drop, keep or past.add. A nil log records nothing.
 type past struct {
@@ -9,7 +9,7 @@ type past struct {
 	applied int    // number of applied entries; the rest are undone
 	entries []*Entry
 	changes []change
-	ends    []int // entries[:i+1] made the changes in changes[:ends[i]]
+	ends    []int // ends[i] is len(changes) after entries[i] was first applied
 }
 
 // change is a reversible change. Calls of swap alternately undo and redo it.
@@ -23,8 +23,8 @@ func (f *Fold) Remember() {
 	}
 }
 
-// Back undoes the most recently applied entry. It returns false if no entry since Remember is left to undo. To move
-// forward again, the caller must apply the same entry that was undone.
+// Back undoes the most recently applied entry. It returns false if the fold is already at the point where Remember was
+// called. After Back, the next call of Apply must pass the entry that was undone.
 func (f *Fold) Back() bool {
 	p := f.past
 	if p == nil || p.applied == 0 {
@@ -43,7 +43,7 @@ func (f *Fold) Back() bool {
 	return true
 }
 
-// again redoes the most recently undone entry.
+// again() redoes the most recently undone entry.
 func (p *past) again() {
 	first := 0
 	if p.applied > 0 {

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// randomEntries generates random entries of every kind that changes state. It uses few tasks, records
-// and keys, so that the entries interact.
+// randomEntries generates random journal entries, using the kinds that change a Fold's state. The entries share a small
+// set of tasks, records and keys, so that they interact.
 func randomEntries(rng *rand.Rand, n int) []*journal.Entry {
 	r := journal.NewRecorder(0, nil)
 	launch := journal.Entry{Kind: journal.Launch, Module: "M", To: 3, Partition: 1, Vals: []any{"*d", "*e", "$$p", "$$q"}}

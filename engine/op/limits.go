@@ -1,7 +1,8 @@
 package op
 
-// maxEmits is how many numbers a range emits: an event that did more would hold its task for ever.
+// maxEmits is the maximum number of values that a range may emit. The limit keeps one event from blocking its task
+// indefinitely.
 const maxEmits = 200_000_000
 
-// mostMade is how many elements an operation makes out of a number at once.
+// mostMade is the maximum length of a List that ops.Repeat or ops.RangeList creates.
 const mostMade = 1_000_000

@@ -2,15 +2,15 @@ package path
 
 import "slices"
 
-// This file handles stored structures that do not exist. Such a structure is equivalent to nil, and nil acts as an
-// empty collection of any kind. For example, a list navigator that reaches a missing map continues with nil instead of
-// failing.
+// This file handles absent structures: stored collections that have not been created yet. An absent structure is
+// equivalent to nil, and nil acts as an empty collection of any kind. For example, a list navigator treats an absent
+// map as nil instead of failing.
 
 type build = func(a at, n *Nav, next *chain) (*chain, error)
 
-// nilUnless wraps the builder b so that its navigator sees a stored structure that does not exist yet as nil. The
-// exception is a structure with one of the given shapes: the navigator receives it unchanged, and can create it by
-// writing to it.
+// nilUnless wraps the navigator builder b to handle stored structures that do not exist yet. A structure with one of
+// the given shapes is passed through, so that the navigator can create it by writing. An absent structure of any other
+// shape is replaced with nil.
 func nilUnless(b build, shapes ...Shape) build {
 	return func(a at, n *Nav, next *chain) (*chain, error) {
 		ch, err := b(a, n, next)

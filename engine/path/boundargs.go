@@ -9,8 +9,10 @@ func withArgs(f *Func, args []arg) *Func {
 	}}
 }
 
-// withBoundArgs returns a copy of the navigator in which n.Args are bound to n.Fn by a closure. If the navigator has
-// two functions, as SRangeDynamic does, each function that is marked Indirect binds one argument, in order.
+// withBoundArgs returns a copy of the navigator in which n.Fn is a closure over n.Args.
+//
+// Some navigators, such as SRangeDynamic, have two functions. In that case, each Indirect function takes the next
+// argument from n.Args.
 func (n Nav) withBoundArgs() Nav {
 	if n.Fn2 == nil {
 		n.Fn, n.Args = withArgs(n.Fn, argsOf(n.Args)), nil
@@ -24,9 +26,9 @@ func (n Nav) withBoundArgs() Nav {
 	return n
 }
 
-// BindArgs prepares a path for sending to another process, and returns the modified copy. The given predicate
-// identifies arguments that cannot be encoded. If a navigator's function has such an argument, BindArgs replaces the
-// function and its arguments with one closure.
+// BindArgs returns a copy of a path, prepared for sending to another process. The local function reports whether an
+// argument cannot be encoded. In each navigator with such an argument, the function and its arguments are replaced with
+// one closure.
 func BindArgs(p []Nav, local func(arg any) bool) []Nav {
 	p = slices.Clone(p)
 	for i := range p {

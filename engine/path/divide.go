@@ -8,8 +8,8 @@ import "slices"
 // isLocal reports whether a function must run in the caller's process. The suffix starts at the first navigator that
 // uses such a function. If no navigator does, the prefix is the whole path.
 //
-// A path cannot be split after a navigator that collects values, because collected values are not sent between
-// processes. Both results are nil in that case.
+// Both results are nil if the prefix would contain a navigator that collects values, such as Collect. Collected values
+// cannot be sent between processes.
 func Divide(p []Nav, isLocal func(f *Func) bool) (prefix, suffix []Nav) {
 	at := slices.IndexFunc(p, func(n Nav) bool { return n.usesFunc(isLocal) })
 	if at < 0 {

@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// A draft is a mutable in-memory Struct that is never stored. If its base field is set, it is an overlay that holds
-// tentative changes to that stored structure. Otherwise it is a temporary collection whose elements include stored
-// structures.
+// A draft is a mutable in-memory Struct that is never stored. It has two uses. With a base, it is an overlay of
+// tentative changes to that stored structure. Without a base, it is a temporary collection that can hold stored
+// structures as elements.
 type draft struct {
 	shape    Shape
 	base     Struct     // the existing structure that the draft overlays, or nil
@@ -22,8 +22,9 @@ var _ Struct = (*draft)(nil)
 // tombstone marks an element that was deleted from a draft.
 var tombstone any = &struct{ name string }{"gone"}
 
-// draftOf returns a draft over the stored structure v, or nil if the structure does not exist. Changes to the draft do
-// not affect v. If v is already a draft, draftOf clones it, so a draft's base is never another draft.
+// draftOf returns a version of v that can be changed without affecting v. A draft is cloned, so that drafts never
+// stack. A plain value is returned as is. A stored structure gets a new draft on top, or becomes nil if it does not
+// exist.
 func draftOf(v any) (any, error) {
 	if d, ok := v.(*draft); ok {
 		return d.clone()
@@ -38,7 +39,7 @@ func draftOf(v any) (any, error) {
 	return &draft{shape: s.Shape(), base: s, elems: value.EmptyMap}, nil
 }
 
-// clone returns a copy of d that shares no changeable structure with it.
+// clone returns a copy of d. Changes to the copy, including its nested structures, do not affect d.
 func (d *draft) clone() (any, error) {
 	c := *d
 	for k, v := range d.elems.All() {
@@ -234,9 +235,8 @@ func (d *draft) Scan(b Bounds, backward bool, visit func(k, v any) (bool, error)
 		return err
 	}
 	more := true
-	// step visits the draft's changed elements up to and including the key k, or all remaining ones if its second
-	// argument is true. It reports whether the draft has changed k, in which case the stored element at k must be
-	// skipped.
+	// step visits the draft's own entries up to and including key k. If "all" is true, it visits every remaining entry.
+	// The result is true if the draft overrides k, so that the caller must skip the base's element.
 	step := func(k any, all bool) (at bool, err error) {
 		for len(own) > 0 && more && !at {
 			c := -1
@@ -337,9 +337,10 @@ func keepAt(s Struct, k, v any) error {
 	return s.Put(k, v)
 }
 
-// settle returns the value to store when a transform replaces the old value v with this draft. If the draft overlays v,
-// settle applies the changes to v and returns v. A draft that overlays nothing is converted to a plain value, if
-// possible. Any other draft is returned unchanged, for the parent structure to accept or reject.
+// settle returns the value to store when a transform replaces the old value v with this draft.
+//
+// If v is the draft's base, settle applies the changes to v and returns v. If there is no base, settle tries to convert
+// the draft to a plain value. Otherwise it returns the draft itself, which the parent structure may reject.
 func (d *draft) settle(v any) (any, error) {
 	if s, ok := v.(Struct); ok && d.base != nil && s.Is(d.base) {
 		return v, d.applyToBase()
@@ -352,9 +353,9 @@ func (d *draft) settle(v any) (any, error) {
 	return d, nil
 }
 
-// dealtTo returns the value to store when a Subselect writes this draft back in place of the old value v. If v was a
-// plain value, the draft is converted to a plain value too, because v may be inside a plain collection, which cannot
-// hold a Struct.
+// dealtTo returns the value to store when a Subselect replaces the old value v with this draft. If v is a compatible
+// draft, it calls settle. Otherwise it converts d to a plain value, because the parent of v may be a plain collection,
+// which cannot hold a Struct.
 func (d *draft) dealtTo(v any) (any, error) {
 	if place, ok := v.(*draft); ok && (place.base != nil || d.base == nil) {
 		return d.settle(v)

@@ -11,8 +11,8 @@ import (
 // infinite recursion should reach the limit, because values nest at most value.MaxDepth levels deep.
 const MaxWay = 50_000
 
-// MaxNesting limits how deeply paths can be nested. The limit is far more than programs need. It ensures that an
-// encoded path stays within value.MaxDepth, given that each nested path adds three levels to the encoding.
+// MaxNesting is the maximum nesting depth of paths. It keeps an encoded path within value.MaxDepth: each nested path
+// adds three levels to the encoding. Real programs need far less.
 const MaxNesting = 300
 
 // maxQuoted is the maximum number of characters of a path that an error quotes.
@@ -21,8 +21,8 @@ const maxQuoted = 300
 var errEndless = fmt.Errorf("more than %d navigator steps were taken to reach one value: check for infinite "+
 	"recursion. To stop at a missing key, use the navigator Must instead of Key", MaxWay)
 
-// customLength is the number of steps that a custom navigator counts towards MaxWay. Such a navigator needs extra
-// stack, because it may be interpreted and it calls the rest of the path.
+// customLength is the weight of a custom navigator in the MaxWay limit, in steps. A custom navigator uses more stack
+// than a built-in one: it may be interpreted, and it calls the rest of the path.
 const customLength = 20
 
 // lengthOf returns an upper bound on the number of steps in the longest branch of a path.

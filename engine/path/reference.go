@@ -7,7 +7,7 @@ type Declared interface {
 	// Subindexed reports whether the schema declares the structure as subindexed, in which case it cannot be read as a
 	// single value. A collection that merely contains a subindexed structure is not itself subindexed.
 	Subindexed() bool
-	// Reference returns a read-only Struct for the same location that stays valid after the path has run.
+	// Reference returns a read-only handle to this structure. The handle stays valid after the path has run.
 	Reference() value.Reference
 }
 
@@ -16,8 +16,8 @@ func subindexed(s Struct) bool {
 	return ok && d.Subindexed()
 }
 
-// declaredPlain reports whether s belongs to a PState whose schema does not declare it as subindexed. Such a collection
-// may be stored element by element, but programs must be able to use it as an ordinary value.
+// declaredPlain reports whether s is a PState collection that is not declared as subindexed. Programs can use such a
+// collection as an ordinary value, even if it is stored element by element.
 func declaredPlain(s Struct) bool {
 	d, ok := s.(Declared)
 	return ok && !d.Subindexed()
@@ -26,9 +26,10 @@ func declaredPlain(s Struct) bool {
 // containsStruct reports whether v is a Struct or contains a reference to one.
 func containsStruct(v any) bool { return isStored(v) || value.ReferenceIn(v) != nil }
 
-// AsValue converts a value that a path has visited to the value that a variable receives. A Struct that does not exist
-// becomes nil. A subindexed Struct becomes a value.Reference. Any other Struct becomes a plain collection that holds
-// references to its subindexed parts.
+// AsValue converts a path's result so that it can be bound to a variable. Only Structs need conversion.
+//
+// A Struct that does not exist becomes nil. A subindexed Struct becomes a value.Reference. Any other Struct becomes a
+// plain collection, whose elements are converted recursively.
 func AsValue(v any) (any, error) {
 	s, ok := v.(Struct)
 	if !ok {
@@ -36,8 +37,8 @@ func AsValue(v any) (any, error) {
 	}
 	if d, ok := s.(*draft); ok && subindexed(d.base) {
 		if d.elems.Len() > 0 {
-			// A subindexed structure normally becomes a reference, but a reference would miss the draft's unstored
-			// changes. Call Value instead, which returns the error that the structure cannot be read as a single value.
+			// The draft has changes, which a reference to d.base would not show. Fail instead: d.Value returns the
+			// error that a subindexed structure cannot be read as a single value.
 			return d.Value()
 		}
 		s = d.base
@@ -163,9 +164,9 @@ func Equal(a, b any) (equal bool, err error) {
 	return err == nil && value.Equal(a, b), err
 }
 
-// Refill replaces the elements of s with the elements of v. v is a plain collection that contains references to stored
-// structures. If a referenced structure is already at its destination, its rows are not rewritten. ok is false if v and
-// s are different kinds of collection.
+// Refill replaces the elements of s with those of the plain collection v. v may contain references to stored
+// structures. A structure that keeps its location is not rewritten. The ok result is false if v and s are different
+// kinds of collection, or if s is a set.
 func Refill(s Struct, v any) (ok bool, err error) {
 	if value.KindOf(v) != kinds[s.Shape()] || s.Shape() == ShapeSet {
 		return false, nil
@@ -195,9 +196,10 @@ func Refill(s Struct, v any) (ok bool, err error) {
 	return true, err
 }
 
-// relocated returns the value to write when x is assigned to index i of the stored list s. A stored structure cannot be
-// moved, so if x contains one from another location, the result is an in-memory copy of x. If s is subindexed, no copy
-// is made, and the list rejects such a write.
+// relocated prepares x for assignment to index i of s. Stored structures cannot be moved, so if x contains one from
+// another location, the result is an in-memory copy of x.
+//
+// The copy is made only if s is a list that is not subindexed. A subindexed list rejects such a write.
 func relocated(s Struct, i, x any) (any, error) {
 	if !declaredPlain(s) || s.Shape() != ShapeList {
 		return x, nil
@@ -208,8 +210,8 @@ func relocated(s Struct, i, x any) (any, error) {
 	return Contents(x)
 }
 
-// relocatedAll is like relocated, but for values that will be written to consecutive indexes. It makes all copies at
-// once, so that the caller's writes cannot overwrite an element that has yet to be copied.
+// relocatedAll calls relocated for values that will be written to consecutive indexes of s. All copies must be made
+// before the first write, which could overwrite the source of a later copy.
 func relocatedAll(s Struct, from int, xs []any) ([]any, error) {
 	if !declaredPlain(s) {
 		return xs, nil

@@ -52,8 +52,8 @@ func (s *Steps) visit(i int, v any) {
 // removed is the placeholder that a Step records when a terminal deletes a value.
 const removed = "removed"
 
-// following returns the navigator chain that follows the compiled path. If e.Steps is set, the chain is instrumented to
-// record its steps.
+// following() returns the navigator chain to run for this path. If e.Steps is set, it returns an instrumented chain
+// that records each step.
 func (c *Compiled) following(e *Env) *chain {
 	if e.Steps == nil {
 		return c.chain
@@ -62,8 +62,7 @@ func (c *Compiled) following(e *Env) *chain {
 	if ch == nil {
 		var err error
 		if ch, err = compileTraced(c.nav, ending(c.nav, c.places)); err != nil {
-			// Fall back to the untraced chain. That chain compiled successfully, so the error comes from tracing and
-			// must not fail the user's program.
+			// Fall back to the untraced chain. A failure in tracing must not fail the user's program.
 			ch = c.chain
 		}
 		c.watched.Store(ch)

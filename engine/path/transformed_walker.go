@@ -2,8 +2,8 @@ package path
 
 import "github.com/ramaworkshop/ramaworkshop/engine/value"
 
-// buildTransformed builds a navigator that visits the result of applying a transform path to the
-// value. For a stored structure, the result is a draft.
+// buildTransformed builds the Transformed navigator. The navigator applies a transform path to the current value, and
+// continues with the result. A stored structure is not modified; the changes go into a draft.
 func buildTransformed(a at, n *Nav, next *chain) (*chain, error) {
 	inner, err := compile(n.Paths[0])
 	if err != nil {

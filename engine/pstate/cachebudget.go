@@ -6,19 +6,22 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Budget is what partitions have in their caches together. Only one of them is used at a time.
+// Budget is the memory limit that several partitions share for their row caches. It is not synchronized, so these
+// partitions must not be used concurrently.
 type Budget struct {
 	bytes, shared, own int
 	encoded            *EncodedCache
 }
 
-// NewBudget returns a Budget of shared bytes. A partition may always cache own bytes, even if the Budget is used up.
-// Evicted rows move to encoded, unless it is nil.
+// NewBudget returns a Budget with two limits, in bytes. "shared" limits the total of all partitions. "own" is the
+// amount that each partition may cache even when the shared limit is reached. Evicted rows move to the given
+// EncodedCache, which may be nil.
 func NewBudget(shared, own int, encoded *EncodedCache) Budget {
 	return Budget{shared: shared, own: own, encoded: encoded}
 }
 
-// add counts a row in the cache, or with -1 out of it.
+// add updates the cache's memory accounting for the row w. sign is 1 when the row enters the cache, and -1 when it
+// leaves.
 func (r *rows) add(w *row, sign int) {
 	n := sign * (int(w.size) + len(w.key) + rowBytes)
 	r.bytes += n
@@ -27,7 +30,8 @@ func (r *rows) add(w *row, sign int) {
 
 func (r *rows) full() bool { return r.bytes > r.budget.own && r.budget.bytes > r.budget.shared }
 
-// decodedSize estimates the memory of a value from the length of its encoding. One byte decodes to at most about 32.
+// decodedSize estimates the memory use of v in bytes, given the length of its encoding. The overhead of the decoded
+// form is capped at 32 bytes per encoded byte.
 func decodedSize(v any, encoded int) uint32 {
 	return uint32(min(uint64(encoded)+min(uint64(value.Overhead(v)), 32*uint64(encoded)), math.MaxInt32))
 }

@@ -17,9 +17,8 @@ type edit struct {
 // changed elements.
 var smallElems = 32
 
-// onlyEdited is a fast check that v, a value that is being written, matches the schema s. It examines only the parts
-// that the running transform changed, because earlier writes validated the rest. The last argument lists the keys that
-// lead to v.
+// onlyEdited is a fast check that a new value v matches the schema s. It examines only the parts of v that the running
+// transform changed, because earlier writes validated the rest. The "at" argument lists the keys that lead to v.
 //
 // A true result means that v is valid. A false result is inconclusive.
 func (p *Partition) onlyEdited(s *Schema, v any, at []any) bool {
@@ -29,7 +28,7 @@ func (p *Partition) onlyEdited(s *Schema, v any, at []any) bool {
 // checkEdited implements onlyEdited for the transform path t. The fork argument is true if t is one branch of a
 // MultiPath.
 func (s *Schema) checkEdited(t steps, args []any, v any, at []any, fork bool) bool {
-	// The made flag is set if a NilToVal navigator may have inserted a default value, which has not been validated.
+	// "made" becomes true if a NilToVal navigator may have inserted an unvalidated default value.
 	made := false
 	for {
 		switch k, isKey := t.key(); {
@@ -40,7 +39,8 @@ func (s *Schema) checkEdited(t steps, args []any, v any, at []any, fork bool) bo
 				return false
 			}
 			if !value.Equal(filled(k, args), at[0]) {
-				return fork // only another branch of a MultiPath can have written v
+				// This path does not lead to v. That is acceptable only in a MultiPath, where another branch wrote v.
+				return fork
 			}
 			at = at[1:]
 		case isKey:
@@ -92,8 +92,8 @@ func (s *Schema) elementAt(v, k any) (in *Schema, e any, known bool) {
 	return nil, nil, false
 }
 
-// checkPathEnd reports whether the data written by the last navigators of a path is known to match the schema. Those
-// navigators have either replaced all of v, or added or removed one element.
+// checkPathEnd checks the data written by nav, the last navigators of a transform path. They have replaced all of v, or
+// have added or removed one element. The result is true if the data is known to match the schema.
 func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, fork bool) bool {
 	switch nav[0].Name {
 	case "None":

@@ -17,7 +17,7 @@ func (d *dirtyRows) len() int { return d.tree.Len() + len(d.recent) }
 // add adds a row that was not dirty.
 func (d *dirtyRows) add(w *row) { d.recent = append(d.recent, w) }
 
-// replace replaces the row that has the same key.
+// replace stores w in place of the dirty row with the same key.
 func (d *dirtyRows) replace(w *row) {
 	d.ordered().change()
 	d.tree.Set(w.key, w)

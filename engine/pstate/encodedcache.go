@@ -13,16 +13,15 @@ import (
 // EncodedCache holds committed rows that partitions have evicted from their caches of decoded rows. All threads share
 // the cache. Its memory is allocated as it fills, and contains no pointers for the garbage collector to scan.
 //
-// The entry for a row may be stale while the partition also has the decoded row, because the decoded row takes
-// precedence. When a partition evicts a decoded row that has changed, it must therefore replace or remove the entry in
-// this cache.
+// A partition looks at its decoded rows first, so an entry here may be stale while the decoded row exists. When the
+// partition evicts a changed row, it must replace or remove the stale entry.
 type EncodedCache struct {
 	shards     [cacheShards]cacheShard
 	namespaces atomic.Uint64
 }
 
-// cacheShard is a ring buffer of entries with a set-associative index. An entry consists of the length of its key and
-// of its value (two bytes each), the key and the value. It never spans two chunks.
+// cacheShard is a ring buffer of entries with a set-associative index. An entry's layout is: key length (2 bytes),
+// value length (2 bytes), key, value. An entry never spans two chunks.
 type cacheShard struct {
 	mu        sync.Mutex
 	chunks    [][]byte
@@ -90,8 +89,8 @@ func (s *cacheShard) find(key []byte, h uint64) (slot *uint64, val []byte, ok bo
 	return slot, nil, false
 }
 
-// get appends the value of a key to buf. The last result is false if the entry is in the older half of the ring buffer,
-// and will soon be overwritten. To keep such an entry, the caller must call put again.
+// get appends the value of a key to buf. The "recent" result is true if the entry is in the newer half of the ring
+// buffer. An older entry will soon be overwritten, unless the caller stores it again with put.
 func (c *EncodedCache) get(buf, key []byte) (_ []byte, ok, recent bool) {
 	s, h := c.lock(key)
 	defer s.mu.Unlock()
@@ -151,11 +150,12 @@ func (r *rows) loadEncoded(w *row) (ok bool, err error) {
 	return ok, err
 }
 
-// largestEncoded is the decoded size above which a row is not worth encoding for the cache.
+// largestEncoded is the maximum size of a row that is moved to the EncodedCache. It applies to the decoded size, in
+// bytes.
 const largestEncoded = 128 << 10
 
-// evict moves a clean row from the cache of decoded rows to the EncodedCache. A row that was written but never read, as
-// in a bulk load or a log, is dropped instead, so that it does not displace rows that are in use.
+// evict removes a clean row from the cache of decoded rows. If the row has been read (w.wanted), it moves to the
+// EncodedCache. Rows that were only written, as in a bulk load, are dropped so that they do not displace useful rows.
 func (r *rows) evict(w *row) {
 	c := r.budget.encoded
 	if c != nil && !w.encoded && w.wanted && w.size <= largestEncoded {

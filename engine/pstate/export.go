@@ -16,9 +16,10 @@ type Entry struct {
 	InSet bool
 }
 
-// Entries returns a page of committed entries in the order of their paths, and reports whether more remain. The first
-// argument is the path of the previous page's last entry, or empty for the first page. The other two limit the number
-// of entries and their encoded size.
+// Entries returns a page of committed entries, ordered by path, and reports whether more remain.
+//
+// "after" is the path of the previous page's last entry, or empty for the first page. "most" limits the number of
+// entries, and "bytes" limits their encoded size.
 func (p *Partition) Entries(after []any, most, bytes int) (entries []Entry, more bool, err error) {
 	root, err := p.root(Committed)
 	if err != nil || root == nil {
@@ -51,8 +52,8 @@ func (g *entryPage) add(e Entry) {
 	g.entries, g.bytes = append(g.entries, e), g.bytes-len(g.buf)
 }
 
-// read adds the entries of the structure s to the page. The second argument is the path to s. The third is the path,
-// relative to s, of the last entry of the previous page.
+// read adds the entries of the structure s to the page. "at" is the path to s. "after" is the path at which the
+// previous page ended, relative to s.
 func (g *entryPage) read(s path.Struct, at, after []any) error {
 	var from path.Bounds
 	if len(after) > 0 {

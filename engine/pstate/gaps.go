@@ -41,9 +41,8 @@ func (t *spans) addGap(g span) {
 	t.add(g)
 }
 
-// chargeSeek makes the gap g expire with use. It deducts the cost of one seek from g.worth, and drops the gap when that
-// reaches zero. Gaps must expire because seeking past one can stop paying off, for example after a compaction has
-// removed its dead entries.
+// chargeSeek deducts the cost of one seek from g.worth, and drops the gap g when its worth is used up. Gaps expire in
+// this way because a compaction may have removed their dead entries, which makes the seek pointless.
 func (r *rows) chargeSeek(g *span) {
 	if g.worth -= longGap / 2; g.worth > 0 {
 		return
@@ -56,8 +55,8 @@ func (r *rows) chargeSeek(g *span) {
 	}
 }
 
-// settleGaps ends a batch: it commits the batch's changes to the gaps if the argument is true, and otherwise rolls them
-// back.
+// settleGaps is called at the end of a batch. If keep is true, it commits the batch's changes to the gaps. Otherwise it
+// rolls them back.
 func (r *rows) settleGaps(keep bool) {
 	r.writes++
 	from, to := &r.gaps[0], &r.gaps[1]
@@ -69,11 +68,11 @@ func (r *rows) settleGaps(keep bool) {
 	}
 }
 
-// maxPointDeletes is the size up to which a range is deleted row by row. Range deletions are expensive: after each one,
-// storage sorts all range tombstones in its memtable again.
+// maxPointDeletes is the maximum number of rows in a range that is deleted row by row. Larger ranges use a range
+// deletion. That is expensive, because storage then re-sorts all range tombstones in its memtable.
 const maxPointDeletes = 1000
 
-// erase adds deletions for the cleared ranges to b.
+// erase writes deletions to b for the key ranges in r.gone, which the batch has cleared.
 func (r *rows) erase(b *storage.Batch) {
 	for _, g := range r.gone {
 		keys, all := r.smallRangeKeys(g)
@@ -97,8 +96,8 @@ type erased struct {
 	large bool // the flush also used range deletions
 }
 
-// settleErased resets r.erased at the end of a batch. The argument is true if the batch was committed. In that case,
-// settleErased also evicts the cached rows that the batch cleared and did not rewrite.
+// settleErased resets r.erased at the end of a batch. If the batch was committed (keep is true), it also removes the
+// erased rows from the caches. Rows that the batch wrote again stay cached.
 func (r *rows) settleErased(keep bool) {
 	e := r.erased
 	r.erased = erased{}

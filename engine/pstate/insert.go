@@ -2,28 +2,28 @@ package pstate
 
 import "slices"
 
-// A collection that tracks its size must know whether a write adds an element or replaces one, which normally takes a
-// read. Lists, logs and time series mostly add elements after the last one. Such an element is certainly new, so the
-// code in this file skips the read.
+// This file speeds up inserts into collections that track their size. To update the size, a write must know whether the
+// element already exists, which normally takes a read. But an element after the collection's last key is certainly new,
+// so the read can be skipped. Such inserts are typical of lists, logs and time series.
 
 // tail tracks the last key of a collection, so that inserts after that key can skip the existence check.
 //
-// A tail is correct only if it has seen every insert. Inserts are detected through the row that holds the collection's
-// size: the tail is dropped if that row is evicted, rolled back, or written by any code other than coll.resize.
+// A tail is correct only if it has seen every insert. Every insert also writes the row that holds the collection's
+// size. The tail is therefore dropped if that row is evicted, rolled back, or written outside coll.resize.
 type tail struct {
-	// last is the row key of the latest insert. After tailRun ascending inserts, it is instead an upper bound on all
-	// row keys of the collection.
+	// last is the row key of the latest insert while run < tailRun. Once run reaches tailRun, last is an upper bound on
+	// all row keys of the collection.
 	last []byte
 	// run counts the consecutive inserts with ascending keys.
 	run int
 }
 
-// tailRun is the number of consecutive inserts with ascending keys after which a collection looks up its greatest key.
-// The lookup costs a scan, but lets later ascending inserts skip the existence check.
+// tailRun is a threshold for consecutive inserts with ascending keys. On reaching it, a collection scans for its
+// greatest key. Later inserts above that key can skip the existence check.
 const tailRun = 8
 
-// maxScanned limits how many recently scanned keys are remembered in rows.scanned. A transform over a range writes the
-// rows that it has just scanned. Remembering their keys saves each write a read to check whether the row exists.
+// maxScanned is the maximum length of rows.scanned, the list of recently scanned keys. These keys are known to exist,
+// so a transform that scans and then writes them can skip the existence checks.
 const maxScanned = 32
 
 func (r *rows) dropTail(key string) {
@@ -36,8 +36,8 @@ func (r *rows) dropTail(key string) {
 // is the element's row key.
 func (c *coll) exists(k any, key []byte) (bool, error) {
 	r := rowsOf(c.p)
-	// Try to answer without reading storage. Do not try while costs are counted, because the counts must not depend on
-	// the cache, or during a migration, which writes rows of its own.
+	// Try the shortcuts that avoid a read. They are disabled with a cost meter, because the counts must not depend on
+	// the cache. They are also disabled during a migration, which writes rows of its own.
 	if r.meter == nil && c.p.mig == nil && r.cached(key) == nil {
 		if len(r.gone) == 0 && slices.Contains(r.scanned, string(key)) {
 			return true, nil

@@ -31,9 +31,11 @@ func (f *fields) Is(s path.Struct) bool { return f.spot().holds(s) }
 // Is implements path.Struct.
 func (u *unmoved) Is(s path.Struct) bool { return u.spot().holds(s) }
 
-// putBack avoids rewriting rows when a transform assigns a stored structure to the location that it already occupies.
-// It handles the write, and returns true, if v is the structure at the key k of s or contains references to structures
-// stored there. Otherwise the caller must write v.
+// putBack avoids rewriting rows when a transform assigns a stored structure to its current location. It is called
+// before v is written to key k of s.
+//
+// If v is the structure already at k, there is nothing to write. If v is a collection with references, the structure at
+// k is updated in place. If done is false, the caller must write v itself.
 func putBack(s path.Struct, k, v any) (done bool, err error) {
 	in, isStruct := v.(path.Struct)
 	if !isStruct && value.ReferenceIn(v) == nil {

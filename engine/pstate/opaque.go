@@ -1,5 +1,5 @@
 package pstate
 
-// rowsOf returns p.rows with its real type. The field is an empty interface to reduce compile time: the rows contain
-// generic B-trees, whose methods would otherwise be recompiled for each package that uses Partition.
+// rowsOf returns p.rows as a *rows. The field is declared as an empty interface to reduce compile time. The rows type
+// contains generic B-trees, and every package that uses Partition would otherwise recompile their methods.
 func rowsOf(p *Partition) *rows { return p.rows.(*rows) }

@@ -19,15 +19,14 @@ type PreviewElem struct {
 	Cut bool
 }
 
-// Unmarked reports whether the element is truncated but does not show where. This happens if it comes from a worker of
-// an earlier release, which does not insert value.Shortened markers.
+// Unmarked reports whether the element is truncated but has no value.Shortened markers. Workers of earlier releases
+// return such elements.
 func (e PreviewElem) Unmarked() bool {
 	return e.Cut && value.Equal(e.Key, value.Unmarked(e.Key)) && value.Equal(e.Value, value.Unmarked(e.Value))
 }
 
-// Preview returns the first committed elements of the partition. The first argument limits the number of elements. The
-// second limits the printed size of each element, approximately, in bytes. The cost does not depend on the partition's
-// size.
+// Preview returns the first committed elements of the partition. "most" is the maximum number of elements. "room" is
+// the approximate maximum printed size of each element, in bytes. The cost does not depend on the partition's size.
 func (p *Partition) Preview(most, room int) (g Preview, err error) {
 	root, err := p.root(Committed)
 	if err != nil {

@@ -23,10 +23,11 @@ var (
 	_ value.Reference = (*reference)(nil)
 )
 
-// refer returns a reference to a structure that was found through p with the view v.
+// refer returns a reference to the structure at loc, for reading in the view v. "at" lists the keys that lead to the
+// structure.
 func (p *Partition) refer(v View, at []any, loc spot) *reference {
-	// If Show has made the pending writes visible to all readers, use the Committed view. The reference may outlive the
-	// current batch, and must not expose the pending writes of a later batch.
+	// After Show, the Committed view includes this batch's writes, so use that view. The reference may outlive the
+	// batch, and the Pending view would then expose a later batch's uncommitted writes.
 	if p.shown {
 		v = Committed
 	}
@@ -78,7 +79,7 @@ func (r *reference) Location() *value.List { return value.NewList(r.p.name).Appe
 // Unreadable implements value.Reference.
 func (r *reference) Unreadable() error { return r.p.unreadable(r.loc.pl, r.at) }
 
-// resolve returns the structure as it is now.
+// resolve looks up the referenced structure by following the keys in r.at.
 func (r *reference) resolve() (path.Struct, error) {
 	s := path.Struct(r.p.tops[r.p.as(r.view).index()])
 	for _, k := range r.at {

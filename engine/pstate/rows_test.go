@@ -12,8 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Check the committed view, the pending view and their snapshots against an ordered map, after random writes, deletes,
-// clears and commits. The sequences are long enough for gaps to be recorded, split and merged.
+// TestRowsAreAMap applies random writes, deletes, clears and commits to both the rows and a plain map. The committed
+// view, the pending view and their snapshots must match that model. The runs are long enough to exercise gaps (see
+// gaps.go).
 func TestRowsAreAMap(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		db, err := storage.Open(storage.Options{MemTable: 1 << 20})

@@ -18,7 +18,7 @@ type scan struct {
 	backward bool
 	lastKey  string // the last key returned, or ""
 	writes   int    // r.writes when the scan started
-	counted  int    // the result of it.Passed() when the last row was returned
+	counted  int    // the iterator's Passed count at the last call of entriesExamined
 
 	it    *storage.Iter // nil if the range is known to be empty
 	key   string        // the iterator's current key
@@ -95,7 +95,7 @@ func (r *rows) newScan(lo, hi string, backward bool, v View) (*scan, error) {
 
 func (s *scan) close() {
 	s.r.release()
-	// Ignore the error. A failure ends the iteration, so a scan that is closed before its end has not failed.
+	// Ignore the error. An iterator failure ends the iteration, and s.next checks for errors at the end.
 	s.closeIter()
 }
 
@@ -280,8 +280,8 @@ func (s *scan) seek(to string) {
 	s.afterMove(g, limited)
 }
 
-// afterMove updates the scan after the storage iterator has moved. The second argument is true if the iterator stopped
-// because it reached the gap g. In that case, afterMove seeks past the gap. Otherwise it loads the current key.
+// afterMove updates the scan after the storage iterator has moved. If limited is true, the iterator has stopped at the
+// gap g, and afterMove seeks past the gap. Otherwise it loads the current key.
 func (s *scan) afterMove(g *span, limited bool) {
 	if limited {
 		s.valid = false
@@ -300,9 +300,10 @@ func (s *scan) afterMove(g *span, limited bool) {
 	}
 }
 
-// seekBefore tries to move to the last row before a gap without a backward seek, which would step over all older
-// versions of that row. The argument is the gap's lower bound. The shortcut works only if that bound is keyAfter(k) for
-// the row's key k.
+// seekBefore tries to move to the last row before a gap, given the gap's lower bound. It reports whether it succeeded.
+//
+// If the bound is keyAfter(k), the row is k, and a forward seek finds it. A backward seek would be slower, because it
+// steps over all older versions of the row.
 func (s *scan) seekBefore(gap string) bool {
 	k := gap[:len(gap)-1]
 	if keyAfter(k) != gap || k < s.lo {
@@ -336,8 +337,8 @@ func (s *scan) seekPending(to string) {
 	s.afterPendingMove()
 }
 
-// afterPendingMove must be called after the iterator over pending rows has moved. It invalidates the iterator at the
-// end of the range, and moves it past a gap.
+// afterPendingMove must be called after s.pending has moved. If the new key is outside the scan's range, it clears
+// s.pendingValid. If the key is in a gap, it seeks past the gap.
 func (s *scan) afterPendingMove() {
 	if !s.pendingValid {
 		return

@@ -14,7 +14,7 @@ func (t *tree[V]) view() btree.Map[string, V] {
 	return t.Map
 }
 
-// Call change before every modification of the tree, so that existing snapshots are not affected.
+// change must be called before every modification of the tree. It protects existing snapshots from the modification.
 func (t *tree[V]) change() {
 	if t.viewed {
 		t.Copy() // makes the tree copy nodes before modifying them

@@ -32,8 +32,8 @@ func (e *UpdateError) Error() string {
 	return s + ": " + e.Do
 }
 
-// The maximum number of characters that an error message shows of a schema (mostSchema) and of a location in it
-// (mostPlace).
+// These constants limit the parts of an error message, in characters. mostSchema applies to a printed schema, and
+// mostPlace to a location within a schema.
 const (
 	mostSchema = 120
 	mostPlace  = 300

@@ -18,8 +18,8 @@ func wideSchema(n int, class value.Kind) *Schema {
 	return s
 }
 
-// Check that an update's error message fits on a screen for any number of problems, and that errors.As still finds all
-// of them.
+// Check that an update's error message fits on one screen, even with hundreds of problems. The error must still wrap
+// every problem.
 func TestUpdateErrorsAreShort(t *testing.T) {
 	const screen = 24 * 80
 	define := func(s *Schema) *Definition {

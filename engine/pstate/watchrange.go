@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// A partOf is the last navigator of a watched path, if that navigator selects a range of keys. Such a watch can be
-// updated from the written rows alone, because an element's key determines whether it is in the range.
+// partOf holds the range navigator, such as SortedMapRange, at the end of a watched path. A watch on a range can be
+// updated from the written rows alone, because a row's key shows whether the row is in the range.
 type partOf struct{ take *path.Compiled }
 
 // apply returns the part of the collection elems that the navigator selects.
@@ -20,8 +20,8 @@ func (t *partOf) apply(elems any) (part any) {
 	return part
 }
 
-// partFor converts the end of a watched path to a partOf. It returns nil unless nav is one navigator that selects a key
-// range, with no limit on the number of elements.
+// partFor returns a partOf for nav, the end of a watched path. nav must be a single key-range navigator without a Max
+// option. For any other path, the result is nil.
 func partFor(nav []path.Nav) *partOf {
 	if len(nav) != 1 || nav[0].Range.Max != nil {
 		return nil
@@ -39,15 +39,15 @@ func partFor(nav []path.Nav) *partOf {
 	return &partOf{c}
 }
 
-// noted lists the rows written since the watches were last notified. If there were too many rows to list, all rows
-// count as changed.
+// noted lists the keys of the rows written since the watches were last notified. Beyond maxNotedRows keys, the "many"
+// flag is set, and all rows count as changed.
 type noted struct {
 	keys []string
 	many bool
 }
 
-// maxNotedRows is the number of written rows that are remembered individually for updating watches. It matches package
-// diff, which always lists up to this many changes one by one.
+// maxNotedRows is the maximum length of noted.keys. It matches a threshold in package diff: up to this many changes are
+// always listed individually in a diff.
 const maxNotedRows = 8
 
 func (n *noted) note(k string) {

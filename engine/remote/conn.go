@@ -42,7 +42,8 @@ type Conn struct {
 // call is a request that is awaiting a reply.
 type call struct {
 	to task.Reply
-	// watch is the ID of the watch that receives the replies, or 0 if only one reply is expected.
+	// watch is the watch ID if the request is a task.Watch, which gets many replies. It is 0 for a request with a
+	// single reply.
 	watch uint64
 }
 
@@ -70,8 +71,8 @@ func NewConn(p *task.Program, send func(b []byte) error, deliver func(m task.Mes
 	return c
 }
 
-// NumberCallsFrom makes the call IDs start after n. A restarted worker must not reuse the IDs of its previous process,
-// because a late answer to an old call would then match a new call.
+// NumberCallsFrom makes the call IDs start after n. A restarted worker uses it to avoid the IDs of its previous
+// process. Otherwise, a late answer to an old call could match a new call.
 func (c *Conn) NumberCallsFrom(n uint64) { c.last = n }
 
 // nameOf returns the wire name of a function in a path. Only built-in functions can be sent.
@@ -90,9 +91,10 @@ func named(name string) (*path.Func, error) {
 	return nil, fmt.Errorf("%w: unknown function %q", ErrMalformed, name)
 }
 
-// Send sends a message, whose Reply receives the peer's answer. If the Conn is closed before the answer arrives, the
-// Reply receives the error passed to Gone. If the peer no longer accepts messages, nothing is sent and the Reply
-// receives task.ErrMoved.
+// Send sends a message to the peer. The peer's answer is passed to the message's Reply.
+//
+// If the peer no longer accepts messages, nothing is sent and the Reply receives task.ErrMoved. If Conn.Gone is called
+// before the answer arrives, the Reply receives the error passed to that call.
 func (c *Conn) Send(m task.Message) {
 	reply := task.ReplyOf(m)
 	err := c.trySend(m, reply)
@@ -260,8 +262,8 @@ func (c *Conn) Receive(b []byte) error {
 	return ErrMalformed
 }
 
-// trackWatch tracks the peer's watches, so that they can be canceled when it disconnects. It returns
-// false if the Conn is closed.
+// trackWatch updates c.peerWatches for an incoming message. The map is used to cancel the watches when the peer
+// disconnects. trackWatch returns false if the Conn is closed.
 func (c *Conn) trackWatch(m task.Message) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -291,8 +293,8 @@ func (c *Conn) Gone(why error) {
 	c.Lost(why)
 }
 
-// Lost handles the exit of a peer that may be replaced by a new process. Pending calls fail with the given error, and
-// the peer's watches are canceled.
+// Lost handles the exit of the peer, but leaves the Conn open for a replacement process. Pending calls fail with the
+// given error, and the peer's watches are canceled.
 func (c *Conn) Lost(why error) {
 	c.sendMu.Lock()
 	c.mu.Lock()

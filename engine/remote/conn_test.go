@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// pair returns a client and a worker that are connected to each other, and a slice that collects the messages that the
-// worker receives.
+// pair returns the two ends of a connection between a client and a worker. The worker's incoming messages are appended
+// to *got.
 func pair(t *testing.T) (client, worker *Conn, got *[]task.Message) {
 	t.Helper()
 	p := &task.Program{

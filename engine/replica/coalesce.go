@@ -12,13 +12,13 @@ import (
 const answerEvery = 250
 
 type coalescing struct {
-	// The probing flag is set while the leader handles a heartbeat response or a rejection. Raft may then send an
-	// append without entries, to find out whether the follower is missing any. Coalescing normally drops empty appends,
-	// but must keep this one.
+	// probing is set while the leader handles a heartbeat response or a rejection. Raft may then send an empty append
+	// as a probe, to find out whether the follower lacks entries. Unlike other empty appends, a probe must not be
+	// dropped.
 	probing bool
 	// redundantHeartbeat is set while a follower handles a heartbeat that it need not answer.
 	redundantHeartbeat bool
-	// answerAt is the time from which the follower must answer a heartbeat again.
+	// answerAt is the time at which the follower's next heartbeat response is due.
 	answerAt int64
 }
 

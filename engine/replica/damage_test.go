@@ -20,8 +20,8 @@ func (g *group) startInDoubt(id uint64) {
 	g.nodes[id].doubt = doubt{true, map[uint64]voteRequest{}}
 }
 
-// loseAckedWrites leaves the leader with the only copy of some acknowledged writes. It commits them while the second
-// follower is down, stops all replicas, and rolls back the first follower's disk. It returns the three IDs.
+// loseAckedWrites leaves the leader with the only copy of some acknowledged writes. It stops follower b, commits the
+// writes, and stops the other two replicas. It then rolls back the disk of follower a.
 func (g *group) loseAckedWrites() (leader, a, b uint64) {
 	leader, a, b = g.roles()
 	g.commit(10)

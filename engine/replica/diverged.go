@@ -10,9 +10,9 @@ import (
 // must not be deleted, because it may hold the only copy of acknowledged writes.
 var ErrDiverged = fmt.Errorf("%w: it has diverged from its group", ErrDamaged)
 
-// checkAgreement stops the replica if a leader's log contradicts an entry that the replica has applied. That is
-// possible only if other replicas have forgotten entries, for example because a disk was rolled back. Raft does not
-// compare committed entries, and would continue with different data.
+// checkAgreement stops this replica if the leader's log contradicts an entry that was already applied here. This can
+// happen only if other replicas have lost entries, for example through a disk rollback. Raft itself would not notice,
+// because it never compares committed entries.
 func (n *Node) checkAgreement(m *pb.Message) {
 	if m.GetTerm() < n.hard.term {
 		return

@@ -7,16 +7,16 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// A store is torn if its last write is incomplete (storage.DB.Torn). Either a crash interrupted the write, or the write
-// was acknowledged and damaged later. The replica cannot distinguish these cases, so it is "in doubt" until a leader
-// confirms that its log is complete. Until then, the replica cannot rely on its own log to reject a candidate that
-// lacks a committed entry.
+// doubt holds the state of a replica that may have lost log entries. A replica is "in doubt" if the last write in its
+// store is incomplete (storage.DB.Torn). A crash may simply have interrupted that write. But the write may also have
+// been acknowledged and then damaged. The doubt lasts until a leader confirms that the log is complete.
 //
-// A replica in doubt must still be able to vote, because a power loss can put all replicas in doubt at once. It
-// therefore checks a candidate against the logs of the other voters, at least one of which contains each committed
-// entry. It learns where their logs end from their vote requests. Once it has a request from each of them, it votes
-// only for a candidate whose log is at least as up to date as all of theirs.
-
+// A voter normally uses its own log to reject a candidate that lacks a committed entry. A replica in doubt cannot trust
+// its log. It must still vote, because a power loss can put all replicas in doubt at once.
+//
+// The replica therefore relies on the other voters, since each committed entry is on at least one of them. It waits for
+// a vote request from every other voter; a request shows where the sender's log ends. A candidate must be at least as
+// up to date as all of these logs.
 type doubt struct {
 	inDoubt bool
 	// voteRequests holds the latest vote request from each replica.
@@ -33,8 +33,8 @@ func (p position) compare(q position) int {
 	return cmp.Or(cmp.Compare(p.term, q.term), cmp.Compare(p.index, q.index))
 }
 
-// withholdsVote reports whether an election message must be ignored because this replica may have lost log entries, and
-// so cannot yet tell whether the vote would be safe.
+// withholdsVote reports whether the election message m must be ignored. A replica in doubt (see the doubt type) ignores
+// these messages until it knows that its vote would be safe.
 func (n *Node) withholdsVote(m *pb.Message) bool {
 	if !n.inDoubt {
 		return false
@@ -43,8 +43,8 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 	case pb.MsgPreVote, pb.MsgVote:
 		c := voteRequest{position{m.GetIndex(), m.GetLogTerm()}, m.GetTerm()}
 		n.voteRequests[m.GetFrom()] = c
-		// Let a request with an outdated term through. Raft rejects it, and the rejection gives the candidate the
-		// current term.
+		// Withhold the vote only if the candidate's term is current. A request with an older term must reach Raft,
+		// whose rejection tells the candidate the current term.
 		return c.term >= n.hard.term && !n.isMostUpToDate(c)
 	// After a successful pre-vote, this replica would vote for itself. Check its own log like that of any other
 	// candidate.
@@ -56,9 +56,10 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 	return m.GetType() == pb.MsgTimeoutNow
 }
 
-// isMostUpToDate reports whether candidate c is known to be at least as up to date as every other voter. This requires
-// a vote request from each voter, none of which has a later log position or term than c. Terms matter because this
-// replica may have lost the record of a vote that it has already cast.
+// isMostUpToDate reports whether candidate c is known to be at least as up to date as every other voter. The result is
+// false if any voter has sent no vote request, has a later log position than c, or has a higher term.
+//
+// The term check is needed because this replica may have forgotten a vote that it has already cast.
 func (n *Node) isMostUpToDate(c voteRequest) bool {
 	conf := n.members.conf
 	for _, id := range slices.Concat(conf.GetVoters(), conf.GetVotersOutgoing()) {
@@ -73,10 +74,12 @@ func (n *Node) isMostUpToDate(c voteRequest) bool {
 // resolveDoubt clears n.inDoubt once it is certain that the replica has not lost any committed entries. It is called
 // after Raft has handled a message.
 //
-// Two conditions must hold. First, the replica has applied an entry of the current term, so it has all committed
-// entries of earlier terms. Second, it leads, or has accepted a heartbeat of the current term. A heartbeat carries the
-// highest committed index that this replica has acknowledged, and Raft would have stopped the replica if that entry
-// were missing.
+// First, the log must be confirmed: the replica has accepted a heartbeat of the current term, or is the leader. A
+// heartbeat carries the highest committed index that this replica has acknowledged. Raft would have stopped the replica
+// if that entry were missing.
+//
+// Second, the replica must have applied an entry of the current term. It then has all committed entries of earlier
+// terms.
 func (n *Node) resolveDoubt(m *pb.Message) {
 	confirmed := m.GetType() == pb.MsgHeartbeat && m.GetTerm() == n.hard.term || n.leadingTerm != 0
 	if n.inDoubt && confirmed && n.applied.term == n.hard.term {

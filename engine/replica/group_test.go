@@ -56,8 +56,8 @@ type packet struct {
 	at   int64
 }
 
-// newGroup starts the given number of replicas. At first only replica 1 is a member of the Raft group. It adds the
-// others when the simulation runs.
+// newGroup starts the given number of replicas. At first, only replica 1 is a member of the Raft group. Replica 1 adds
+// the others when the simulation runs.
 func newGroup(t *testing.T, seed uint64, size int) *group {
 	g := &group{
 		t: t, rng: rand.New(rand.NewPCG(seed, 1)), cfg: Config{KeepLog: 4 << 10, PartSize: 512, Coalesce: true},
@@ -280,8 +280,8 @@ func (g *group) commit(size int) {
 	})
 }
 
-// read reads the last acknowledged write from m, and calls Confirm. The test fails if the write was missing although a
-// quorum confirms that m is still the leader.
+// read checks for stale reads. It looks for the last acknowledged write on replica m, and then asks a quorum to confirm
+// that m is the leader. If the quorum confirms, the write must have been found.
 func (g *group) read(m *member) {
 	if len(g.acked) == 0 {
 		return
@@ -314,7 +314,8 @@ func (g *group) contents(m *member) string {
 	return b.String()
 }
 
-// verify repairs all faults, and checks that all members have the same data, with every acknowledged write in it.
+// verify repairs all faults. It then checks that all members have the same data, and that no acknowledged write is
+// missing.
 func (g *group) verify() {
 	g.t.Helper()
 	g.loss = 0

@@ -20,7 +20,7 @@ const (
 	ApplyLane             // applies committed entries to the data
 )
 
-// Job is disk work. The driver takes it from the Node, runs it, and passes it to Finish.
+// Job is a unit of disk work. The code that drives a Node calls Node.Take, Job.Run and Node.Finish, in that order.
 type Job struct {
 	lane Lane
 	run  func() error
@@ -35,8 +35,7 @@ func (j *Job) Run() { j.err = j.run() }
 type lanes struct {
 	appends []logWrite
 	commits []committedEntry
-	// applyResponses holds the messages to pass to Raft once the committed entries that are queued above have been
-	// applied.
+	// applyResponses holds the messages to pass to Raft after the entries in the commits field have been applied.
 	applyResponses []*pb.Message
 	running        [2]bool
 	// unappliedChanges counts the membership changes that have been passed to Raft but not yet written to the store.
@@ -47,8 +46,8 @@ type lanes struct {
 	// clearTorn is set if the store's torn-write marker should be removed, because the replica's log has turned out to
 	// be complete (see doubt.go).
 	clearTorn bool
-	// These fields reassemble a batch that spans several log entries. They hold the data of the entries seen so far,
-	// and the term of those entries.
+	// parts reassembles a batch that spans several log entries. It holds the data of the entries seen so far. partsTerm
+	// is the term of those entries.
 	parts     []byte
 	partsTerm uint64
 }
@@ -79,8 +78,9 @@ func (n *Node) queueAppend(m *pb.Message) {
 	n.appends = append(n.appends, logWrite{m, n.hard})
 }
 
-// queueApply queues committed entries for the apply job, but passes membership changes to Raft immediately. If the job
-// passed them later, a change could overwrite the membership of a snapshot that has arrived in the meantime.
+// queueApply queues committed entries for the apply job. Membership changes are also passed to Raft immediately. They
+// cannot wait for the job: a snapshot might arrive first, and the late change would overwrite the snapshot's newer
+// membership.
 func (n *Node) queueApply(m *pb.Message) {
 	for _, e := range m.GetEntries() {
 		c := committedEntry{Entry: e}
@@ -88,8 +88,8 @@ func (n *Node) queueApply(m *pb.Message) {
 			change := &pb.ConfChangeV2{}
 			check(wrapDamaged(proto.Unmarshal(e.GetData(), change)))
 			n.members.conf = n.raw.ApplyConfChange(change)
-			// Read the membership's generation number from the change. The change with which Raft leaves a joint
-			// configuration carries no number, so the generation then stays the same.
+			// The change's context holds the new generation number. The context is empty when Raft leaves a joint
+			// configuration, and the generation then stays the same.
 			readNumbers(change.GetContext(), &n.members.generation)
 			c.members = new(n.members)
 			n.unappliedChanges++
@@ -109,8 +109,8 @@ func (n *Node) HasJob(lane Lane) bool {
 	case len(n.appends) == 0:
 		return false
 	}
-	// A snapshot is installed only after the entries that precede it have been applied. Raft commits no further entries
-	// until the snapshot is installed.
+	// An ordinary log write can run now. A snapshot must wait until the apply lane has finished all earlier entries.
+	// That wait ends, because Raft commits nothing more until the snapshot is installed.
 	return raft.IsEmptySnap(n.appends[0].GetSnapshot()) || len(n.commits) == 0 && !n.running[ApplyLane]
 }
 
@@ -156,7 +156,8 @@ func (n *Node) logJob() *Job {
 			size += entrySize(e)
 		}
 	}
-	// Skip the write if only the commit index has changed. If a crash loses that index, the leader sends it again.
+	// A write is needed for new entries, a new term or a new vote. A new commit index alone need not be written,
+	// because the leader sends it again after a crash.
 	needed := size > 0 || hard.term != stored.term || hard.vote != stored.vote
 	if needed || snapshot != nil {
 		n.storedHard, n.truncatePending = hard, false
@@ -214,8 +215,9 @@ func (n *Node) logJob() *Job {
 	}}
 }
 
-// applyJob applies the committed entries in one unsynced batch. The applied index advances only to the end of a whole
-// proposal, so that a restart or a snapshot never begins in the middle of one.
+// applyJob returns a job that applies the committed entries in one unsynced batch. A proposal may span several entries,
+// and the applied index advances only at the last one. A restart or a snapshot therefore never begins in the middle of
+// a proposal.
 func (n *Node) applyJob() *Job {
 	db, entries, responses := n.cfg.DB, n.commits, n.applyResponses
 	state, parts, partsTerm := n.applied, n.parts, n.partsTerm

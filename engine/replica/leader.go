@@ -10,19 +10,19 @@ import (
 
 // leadership is the state of a replica that leads.
 type leadership struct {
-	// leadingTerm is the term in which this replica may serve as the leader, or 0 if it may not serve. lastLedTerm is
-	// the latest such term, and is kept after the leadership ends.
+	// leadingTerm is the term in which this replica serves as the leader, or 0 if it is not serving. lastLedTerm is the
+	// latest term in which it has been the leader.
 	leadingTerm, lastLedTerm uint64
 	// proposals are the callbacks of the proposals that have not been applied, in log order.
 	proposals []func()
-	// These fields hold the pending callbacks of Node.Confirm. The first list waits for the ReadIndex request that is
-	// in flight, whose ID is n.round. The second list waits for the next request.
+	// These fields hold the pending callbacks of Node.Confirm. Those in "confirming" wait for the current ReadIndex
+	// request, whose ID is n.round. Those in "unconfirmed" wait for the next request.
 	confirming, unconfirmed []func()
 	round                   uint64
 	roundBegan              int64
 
 	wanted Members
-	// changedAt is the index of the last membership change that this replica proposed.
+	// changedAt is the log index of the last membership change that this replica proposed.
 	changedAt uint64
 }
 
@@ -62,8 +62,8 @@ const (
 // Proposal is a batch, divided into log entries.
 type Proposal struct{ entries []*pb.Entry }
 
-// Split copies an encoded batch into a Proposal, whose entries have a limited size. Larger entries could delay
-// heartbeats for so long that the followers elect another leader. Unlike the other methods, Split may be called
+// Split copies an encoded batch into a Proposal, in parts of at most Config.PartSize bytes. A huge log entry could
+// delay heartbeats until the followers elect another leader. Unlike the other methods of Node, Split may be called
 // concurrently.
 func (n *Node) Split(batch []byte) Proposal {
 	var p Proposal
@@ -80,17 +80,16 @@ func (p Proposal) Observed() Proposal {
 	return p
 }
 
-// Propose appends a batch to the log. The callback runs when the batch is committed and applied to the local store. If
-// the replica stops leading in the given term before then, the callback never runs, and the batch may or may not be
-// committed.
+// Propose appends a batch to the log. It calls done once the batch is committed and applied to the local store. If the
+// replica's leadership in the given term ends first, done is never called, and the batch may or may not be committed.
 func (n *Node) Propose(now int64, term uint64, p Proposal, done func()) {
 	n.runAndDrain(now, func() {
 		if term != n.leadingTerm || term == 0 {
 			return
 		}
 		if n.raw.Step(&pb.Message{Type: pb.MsgProp.Enum(), From: new(n.id), Entries: p.entries}) != nil {
-			// Raft has dropped the proposal, so step down. The caller has already done the work that produced the
-			// batch. It can neither repeat that work nor continue without the batch.
+			// Raft has dropped the proposal. Step down, because the caller cannot continue without this batch and
+			// cannot produce it again.
 			n.resign()
 			return
 		}
@@ -98,8 +97,8 @@ func (n *Node) Propose(now int64, term uint64, p Proposal, done func()) {
 	})
 }
 
-// proposalApplied is called after each batch has been applied, with the batch's term. If this replica leads in that
-// term, it proposed the batch itself, so it runs the callback of its oldest pending proposal.
+// proposalApplied is called after each batch is applied, with the batch's term. A batch from n.leadingTerm was proposed
+// by this replica. Batches are applied in order, so its callback is n.proposals[0].
 func (n *Node) proposalApplied(term uint64) {
 	if term == n.leadingTerm {
 		done := n.proposals[0]
@@ -132,9 +131,10 @@ func (n *Node) beginRound() {
 	n.raw.ReadIndex(numbers(nil, n.round))
 }
 
-// retryRound repeats an unanswered ReadIndex request (a round of leadership confirmation). Raft can drop such a
-// request, for example when the group shrinks to one voter. The timeout is long enough for slow followers, because a
-// leader that hears from no quorum for that long steps down anyway.
+// retryRound resends a ReadIndex request that has timed out. Raft can drop such a request, for example when the group
+// shrinks to one voter.
+//
+// Slow followers do not trigger the timeout. A leader that hears from no quorum for this long has already stepped down.
 func (n *Node) retryRound() {
 	if len(n.confirming) > 0 && n.now-n.roundBegan > 2*quorumCheck {
 		n.beginRound()

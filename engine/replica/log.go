@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// logStore is an in-memory index of the stored log, through which Raft reads the log. It never writes to the store.
-// Jobs do the writing and then update the index.
+// logStore implements Raft's reads of the stored log. It keeps an in-memory index of the entries, and never writes to
+// the store. Jobs do the writing and then update the index.
 type logStore struct {
 	db *storage.DB
 	// base is the position just before the first stored entry.
@@ -88,8 +88,8 @@ func (l *logStore) add(e *pb.Entry) {
 	l.size += int64(entrySize(e))
 }
 
-// recordAppend adds newly written entries to the index. They replace any existing entries at or after the index of
-// es[0].
+// recordAppend adds newly written entries to l. It first drops any existing entries from the log position of es[0]
+// onward.
 func (l *logStore) recordAppend(es []*pb.Entry) {
 	if keep := es[0].GetIndex() - l.base.index - 1; keep < uint64(len(l.entries)) {
 		for _, e := range l.entries[keep:] {
@@ -113,8 +113,8 @@ func (l *logStore) trimCache(applied uint64) {
 	}
 }
 
-// truncate removes the oldest entries from l until the log has shrunk to the given size in bytes. It never removes an
-// entry whose log index exceeds the limit argument. It does not change the store.
+// truncate removes the oldest entries from l until the log is at most size bytes long. Entries with a log index above
+// limit are always kept. The store is not changed.
 func (l *logStore) truncate(size int64, limit uint64) {
 	for l.size > size && l.base.index < limit {
 		l.base = position{l.base.index + 1, l.entries[0].term}
@@ -149,8 +149,8 @@ func (l *logStore) Entries(lo, hi, maxSize uint64) ([]*pb.Entry, error) {
 			err = errMissing(lo)
 		}
 		if errors.Is(err, storage.ErrCorrupt) {
-			// Report the unreadable entries as compacted. If they were meant for a follower, Raft then sends a snapshot
-			// instead. If this replica needs them itself, Raft stops the replica.
+			// Report the corrupt entries as compacted. If a follower needs them, Raft sends a snapshot instead. If this
+			// replica needs them, Raft stops the replica.
 			return nil, raft.ErrCompacted
 		}
 		check(err)
@@ -210,8 +210,8 @@ func (a appliedState) snapshot() *pb.Snapshot {
 // truncateLog drops the oldest entries once the log exceeds Config.KeepLog by 25%. The next log write deletes them from
 // the store.
 //
-// The data that those entries wrote may not have been synced yet. A crash still cannot lose both the entries and their
-// data, because the data precedes the deletion in the store's write-ahead log.
+// The deletion is safe even though entries are applied without a sync. The applied data precedes the deletion in the
+// store's write-ahead log, so if the deletion survives a crash, the data does too.
 func (n *Node) truncateLog() {
 	n.log.trimCache(n.applied.index)
 	keep := n.cfg.KeepLog
@@ -219,8 +219,8 @@ func (n *Node) truncateLog() {
 		return
 	}
 	limit := n.applied.index
-	// Unless the log has become very large, keep the entries that the slowest follower needs. Without them, that
-	// follower would have to start again from a snapshot.
+	// While the log is below 8 times KeepLog, keep the entries that the slowest follower needs. That follower would
+	// otherwise need a snapshot.
 	if n.log.size < 8*keep {
 		limit = min(limit, n.slowestFollower())
 	}

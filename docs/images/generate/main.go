@@ -44,7 +44,7 @@ type recorder struct {
 	pictures map[string][]byte
 }
 
-// The ok method cancels the recording if err is not nil. It reports whether the recording can continue.
+// ok reports whether the recording can continue. A non-nil err cancels the recording.
 func (r *recorder) ok(err error) bool {
 	if err != nil {
 		r.cancel(err)

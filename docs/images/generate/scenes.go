@@ -25,8 +25,8 @@ func (r *recorder) save(id string, text []byte) string {
 	return files[0]
 }
 
-// demo records a scene that saves a wrong answer, saves the solution, and steps backward through the processing of the
-// last record.
+// demo records the animation demo.svg. In it, the user saves a wrong answer, saves the solution, and then steps
+// backward in the stepper.
 func (r *recorder) demo() {
 	e := exercises.All().Find("first-module")
 	t := r.open(e.ID, 116, 32)
@@ -54,7 +54,7 @@ func (r *recorder) cost() {
 	r.pictures["cost.svg"] = t.svg("The cost report of a wasteful answer")
 }
 
-// load is a client that appends to the guestbook until it is killed.
+// load is the source code of a load generator. The program appends to the Guestbook module until it is killed.
 const load = `package main
 
 import (
@@ -116,7 +116,8 @@ func (r *recorder) webUI(url string) {
 	defer cancel()
 	r.ok(chromedp.Do(ctx, chromedp.Navigate(url)))
 	var err error
-	// Wait for the rates. The page refreshes itself, and shows them once it has sampled every worker twice.
+	// Wait until the page shows complete rates, with no "unknown" or "≥". The rates require two samples from every
+	// worker. The page refreshes itself.
 	text := "unknown"
 	for r.ok(err) && (strings.Contains(text, "unknown") || strings.Contains(text, "≥")) {
 		time.Sleep(time.Second)

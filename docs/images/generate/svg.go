@@ -43,7 +43,8 @@ func hex(c vt10x.Color) string {
 	return fmt.Sprintf("#%06x", c)
 }
 
-// svg draws the frames. Several frames become a CSS animation; a viewer that does not animate shows the first.
+// svg renders the captured frames as an SVG image. Multiple frames become a CSS animation. Viewers without animation
+// show the first frame.
 func (t *terminal) svg(title string) []byte {
 	columns, rows := t.screen.Size()
 	w, h := columns*cellWidth+2*margin, rows*cellHeight+2*margin
@@ -76,8 +77,8 @@ func (t *terminal) svg(title string) []byte {
 	return append(b.Bytes(), "</svg>\n"...)
 }
 
-// drawRow writes one terminal row as SVG. It gives each run of cells with the same style an explicit position, so that
-// columns line up in any font.
+// drawRow writes one terminal row as SVG. It splits the row into runs of cells with the same style. Each run gets an
+// explicit position, so that columns line up in any font.
 func drawRow(b *bytes.Buffer, row []vt10x.Glyph, y int) {
 	for from, to := 0, 0; from < len(row); from = to {
 		first, text := row[from], ""
@@ -109,8 +110,8 @@ func drawRow(b *bytes.Buffer, row []vt10x.Glyph, y int) {
 	b.WriteByte('\n')
 }
 
-// continuesRun reports whether cell c can be drawn in the same run of text as the given first cell. A run has one
-// style, and consists of ASCII text or of one repeated character.
+// continuesRun reports whether cell c extends a run of text, given the run's first cell. All cells of a run have the
+// same style. A run is either ASCII text or one repeated character.
 func continuesRun(first, c vt10x.Glyph) bool {
 	ascii := first.Char > ' ' && max(first.Char, c.Char) <= unicode.MaxASCII
 	return first.FG == c.FG && first.BG == c.BG && first.Mode == c.Mode && (ascii || first.Char == c.Char)

@@ -40,7 +40,7 @@ func (r *recorder) open(id string, w, h int) *terminal {
 		}
 	}()
 	t.await("q quit")
-	// Answer the program's query for the background colour, because the emulator cannot.
+	// The program asks the terminal for its background colour. The emulator cannot answer, so send the reply here.
 	_, bg := colors()
 	fmt.Fprintf(t.tty, "\x1b]11;rgb:%02x/%02x/%02x\a", bg>>16, bg>>8&0xff, bg&0xff)
 	if !strings.Contains(t.screen.String(), "exercises passed") {
@@ -94,7 +94,7 @@ func (t *terminal) press(keys ...string) *terminal {
 	return t
 }
 
-// capture adds the screen as a frame, which an animation shows for a number of seconds.
+// capture appends the current screen to t.frames. An animation shows this frame for the given number of seconds.
 func (t *terminal) capture(seconds float64, caption string) {
 	t.screen.Lock()
 	defer t.screen.Unlock()
