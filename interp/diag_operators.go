@@ -55,8 +55,8 @@ func (c *checker) explainOperator(n *ast.BinaryExpr) string {
 	return fmt.Sprintf("%s: %s%s(%s, %s)%s", c.text(n), evaluatedOnce, op, c.text(n.X), c.text(n.Y), rest)
 }
 
-// calculated explains an attempt to calculate with dataflow values in plain Go, such as applying a Go operator to a
-// dataflow variable or testing one in an if statement. It returns "" for other errors.
+// calculated() explains a type error caused by calculating with dataflow values in plain Go. Examples are a Go operator
+// or an if statement that is applied to a dataflow variable. The result is "" for other errors.
 func (c *checker) calculated(e types.Error) string {
 	nodes := c.around(e.Pos)
 	slices.Reverse(nodes)

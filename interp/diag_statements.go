@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 )
 
-// This file explains Go statements inside argument lists. Beginners often put them there, because dataflow is written
-// as call arguments. The parser's own error says only that it expected a value.
+// This file explains the syntax errors caused by a Go statement inside an argument list. Beginners often make this
+// mistake, because dataflow is written as call arguments. The parser reports only that it expected a value.
 
 // statements maps Go keywords to their dataflow equivalents.
 var statements = map[string]string{

@@ -42,8 +42,8 @@ var synonyms = map[string]map[string]string{
 	DSL + ".PState": {"Find": "SelectOne", "Get": "SelectOne", "Query": "Select"},
 }
 
-// usualIn translates a name that is usual in other languages, such as Add, to its equivalent in the given DSL package
-// or type, such as Plus. It ignores case, and returns "" if there is no equivalent.
+// usualIn returns the DSL's name for a name that is usual in other languages, such as Plus for Add. The path argument
+// is the package or type to search. The lookup ignores case. The result is "" if there is no equivalent.
 func usualIn(path, name string) string {
 	if like := synonyms[path][name]; like != "" {
 		return like
@@ -62,7 +62,8 @@ func exports(path, name string) bool {
 	return err == nil && token.IsExported(name) && p.Scope().Lookup(name) != nil
 }
 
-// declaredBelow explains the use of a name before its declaration in an enclosing function.
+// declaredBelow returns an error message if a local name is used at pos but declared further down. Otherwise it returns
+// "".
 func (c *checker) declaredBelow(name string, pos token.Pos) string {
 	if c.pkg == nil {
 		return ""
@@ -76,8 +77,8 @@ func (c *checker) declaredBelow(name string, pos token.Pos) string {
 	return ""
 }
 
-// owners suggests receivers for a DSL method, in the form "x.Method". It prefers the variables that are in scope at pos
-// and have the method. If there are none, it uses the names of the DSL types that have the method.
+// owners returns suggestions of the form "x.Method" for calling a DSL method. Each x is a variable that is in scope at
+// pos and has the method. If there is no such variable, each x is a DSL type that has the method.
 func (c *checker) owners(method string, pos token.Pos) (out []string) {
 	dsl, err := symbols.Types.Import(DSL)
 	if err != nil || c.pkg == nil {

@@ -145,7 +145,7 @@ func TestFastLoopIsInterrupted(t *testing.T) {
 	}
 }
 
-// fastCaller matches the rest of a frame in a stack trace, if the calling frame is in package fast.
+// fastCaller matches a stack trace in which the second frame (the caller) is in package fast.
 var fastCaller = regexp.MustCompile(`^.*\n.*\n.*/internal/fast\.`)
 
 // runCases calls the functions in a program's variable Cases, and returns a description of each call. The description
@@ -189,8 +189,8 @@ func compareWithYaegi(t *testing.T, name, text string) []string {
 
 func TestFastPathAgreesWithYaegi(t *testing.T) {
 	for i := range uint64(suite.Size(12, 300)) {
-		// Cut off the generated Main, which contains the only call of recover. The program then resembles a typical
-		// module, which never calls recover.
+		// Cut off the generated Main, because it calls recover. The remaining program never calls recover, like a
+		// typical module.
 		text, _, _ := strings.Cut(progen.Functions("main", *seed+i), "func Main()")
 		compareWithYaegi(t, fmt.Sprint("seed ", *seed+i), text)
 	}
@@ -273,9 +273,8 @@ func TestFastFunctionsKeepTheirTypes(t *testing.T) {
 	}
 }
 
-// TestCorpusWithoutFastPath runs the programs in testdata/corpus on yaegi alone. Most of their code normally takes the
-// fast path, but yaegi must support the same constructs, because they can occur in any function that falls back to
-// yaegi.
+// TestCorpusWithoutFastPath runs the programs in testdata/corpus on the yaegi interpreter alone. Normally, most of this
+// code takes the fast path. But any function may fall back to yaegi, so yaegi must support the same constructs.
 func TestCorpusWithoutFastPath(t *testing.T) {
 	suite.OnlyLong(t)
 	for _, name := range programs(t, corpus) {

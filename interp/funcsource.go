@@ -17,12 +17,13 @@ type FuncSource struct {
 	Name string
 	// At is the position of Text, as file:line:column.
 	At string
-	// Text is the function's source. For a function of another package, it is the expression that names the function.
+	// Text is the function's source code. For an imported function, Text is only the qualified name, such as
+	// strings.ToUpper.
 	Text string
 }
 
-// SourceOf returns the source of a function that the program has converted to any or passed to the DSL. It requires
-// CheckOptions.FuncSources.
+// SourceOf returns the source of fn. It knows only the functions that the program has passed to the DSL or converted to
+// the type "any". CheckOptions.FuncSources must be set.
 func (p *Program) SourceOf(fn any) (FuncSource, bool) {
 	s := p.checked.funcs
 	if s == nil {
@@ -44,9 +45,9 @@ func (p *Program) Declared() []string {
 	return names
 }
 
-// funcSources maps function values to the expressions that produced them. A function's code pointer cannot serve as the
-// key, because all interpreted functions share the same one. The key is instead the function's reflect.Value, which
-// holds the address of its closure.
+// funcSources maps function values to the expressions that produced them. The key is the function's reflect.Value,
+// which holds the address of the closure. Code pointers would not work as keys, because all interpreted functions share
+// one code pointer.
 type funcSources struct {
 	fset   *token.FileSet
 	info   *types.Info
@@ -75,8 +76,8 @@ func (s *funcSources) describe(n ast.Node) FuncSource {
 	}
 	out.At, out.Text = s.fset.Position(shown.Pos()).String(), s.text(shown)
 	if _, isCall := n.(*ast.CallExpr); isCall && shown != n {
-		// The function value is the result of a call. Show that call too, because the same factory function can return
-		// different functions at different calls.
+		// A factory function returned the function value. Show the call above the factory's source, because each call
+		// can return a different function.
 		out.At, out.Text = s.fset.Position(n.Pos()).String(), s.text(n)+"\n\n"+out.Text
 	}
 	return out

@@ -62,9 +62,9 @@ func orderSensitiveMaps(f *ast.File, info *types.Info) (found []ast.Expr) {
 	return found
 }
 
-// orderMatters reports whether the order of a grader's loop iterations can affect the verdict. It assumes so if the
-// loop body can exit early or calls any method, because graders use methods to access the cluster and to report
-// findings.
+// orderMatters reports whether the iteration order of a loop can affect a grader's verdict. It returns true if the body
+// contains a return, a break or a method call. Method calls count because graders use them to access the cluster and to
+// report findings.
 func orderMatters(body *ast.BlockStmt, info *types.Info) bool {
 	for n := range ast.Preorder(body) {
 		switch n := n.(type) {

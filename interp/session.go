@@ -21,9 +21,9 @@ import (
 // Session runs the input of a REPL in this process, one piece (declaration or statement) at a time.
 //
 // Each piece is compiled as a separate program, together with the earlier declarations. The prompt therefore accepts
-// the same code and gives the same diagnostics as a file, and a declaration can replace an older one. The programs
-// share their types and variables (see link.Kept), so values persist. Launched modules and function values keep running
-// the code of the program that created them.
+// the same code as a file, and gives the same diagnostics. A new declaration can replace an older one. Values persist,
+// because the programs share their types and variables (see link.Kept). A launched module or a function value keeps the
+// code with which it was created.
 //
 // Two simpler designs do not work. Rerunning the whole program for each line would repeat its appends. Feeding lines
 // directly to one interpreter would bypass package lower, which corrects the interpreter's deviations from Go.
@@ -48,8 +48,8 @@ type Session struct {
 	funcs   map[*types.Func]*ast.FuncDecl
 }
 
-// markTable maps the marks of one program to source positions. A mark is a number that identifies a statement. Each
-// program of a session continues the numbering of the previous program.
+// markTable maps the marks of one program to source positions. A mark is a number that identifies a statement. Marks
+// are numbered consecutively across all programs of a session.
 type markTable struct {
 	before int64
 	at     []token.Position
@@ -87,8 +87,8 @@ func (s *Session) Continue() { atomic.StoreInt64(&s.stop.N, 0) }
 // Stopped reports whether err was caused by Stop.
 func Stopped(err error) bool { return errors.Is(err, host.ErrStopped) }
 
-// Run splits REPL input into declarations and statements, runs them in order, and passes each result to the callback
-// immediately. The first argument is the file name to show in source positions.
+// Run splits REPL input into declarations and statements, and runs them in order. It passes each result to the callback
+// immediately. The "shown" argument is the file name to use in source positions.
 //
 // Run stops at the first compile problem or run-time error, and does not undo the code that has already run. The
 // returned error is a *Panic or a Problem.
@@ -222,7 +222,7 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 	if !changed {
 		return t, nil, nil
 	}
-	// A variable's type has changed, so remove the dependent declarations that no longer compile.
+	// A variable was redeclared with another type. Remove the declarations that depend on it and no longer compile.
 	for olds := s.defs.dependencies(nil, s.defs.dependents(d.names)); len(olds) > 0; {
 		c, _ := s.check(olds, nil)
 		gone := s.findBroken(c, olds)
@@ -235,9 +235,11 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 	return t, nil, nil
 }
 
-// declare adds declarations to the session, runs their initializers, and removes older declarations of the same names.
-// The new declarations are normally compiled with only their dependencies. If the last argument is true, they are
-// compiled with all of the session's declarations.
+// declare adds new declarations to the session and runs their initializers. It removes older declarations of the same
+// names.
+//
+// If the "all" argument is true, declare compiles the whole session. Otherwise, it leaves out the declarations that are
+// unrelated to the new ones.
 func (s *Session) declare(news []*def, all bool) (t Typed, _ []Problem, _ error) {
 	var names []declaredName
 	for _, d := range news {

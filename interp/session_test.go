@@ -11,9 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
-// TestSession replays transcripts. Input lines start with "> ", and continuation lines with ". ".
-// They are followed by the expected output, values and types, removed declarations, and problems.
-// The -rewrite flag regenerates the transcripts.
+// TestSession replays the REPL transcripts in testdata/session. An input line starts with "> ", and a continuation line
+// starts with ". ". All other lines are the expected response. The -rewrite flag regenerates the transcripts.
 func TestSession(t *testing.T) {
 	files, _ := filepath.Glob("testdata/session/*.txt")
 	for _, path := range files {
@@ -114,8 +113,8 @@ func refusedAlone(t *testing.T, name string) bool {
 	return len(problems) > 0
 }
 
-// TestPieceIsCheckedWithWhatItNeeds checks that an input is type-checked with only its dependencies, so that the cost
-// does not grow with the session.
+// TestPieceIsCheckedWithWhatItNeeds checks that the REPL type-checks only an input and its dependencies. Otherwise,
+// each input would take longer as the session grows.
 func TestPieceIsCheckedWithWhatItNeeds(t *testing.T) {
 	s := interp.NewSession(interp.LoadOptions{})
 	run := func(text string) {

@@ -16,8 +16,8 @@ type Candidate struct {
 	Name string
 	// Shape is the type of a value, the signature of a function, or the word "type" or "package".
 	Shape string
-	// Package is the import path of the declaring package, or "" for names declared at the prompt. For a field or
-	// method, Candidate.Of is the name of the type that it belongs to.
+	// Package is the import path of the declaring package. It is "" for a name that was declared at the prompt. For a
+	// field or method, the Of field is the name of the owning type.
 	Package, Of string
 }
 
@@ -184,7 +184,7 @@ func (s *Session) members(of string) (out []Candidate) {
 	return out
 }
 
-// shape returns the Candidate.Shape of an object.
+// shape describes the type of o, in the format of Candidate.Shape.
 func (s *Session) shape(o types.Object) string {
 	if o == nil {
 		return ""

@@ -14,8 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/symbols"
 )
 
-// def is one declaration or statement of a REPL session, with the information needed to compile it as part of the
-// session's programs.
+// def is one declaration or statement of a REPL session, with the information needed to compile it.
 type def struct {
 	piece
 	shown      string // the file name used in positions
@@ -33,9 +32,9 @@ type def struct {
 	// to rama.Run.
 	dataflow bool
 
-	// types maps each declared variable's name to its type, as source text. Once a variable is initialized, the
-	// session's later programs declare it as "var x T". They omit the initializer, because it may use names that have
-	// since been redeclared or removed.
+	// types maps the name of each initialized variable to its type, as source text. The session's later programs
+	// declare the variable as "var x T". They cannot repeat the initializer, because the names in it may have been
+	// redeclared or removed.
 	types map[string]string
 	paths map[string]string // the packages that def.types refers to: name → path
 }
@@ -53,9 +52,8 @@ const (
 // generatedPrefix is the prefix of the identifiers that the session generates.
 const generatedPrefix = "whatWasTyped"
 
-// source returns the Go source for d, and the imports that it needs (package name → path). The argument is the set of
-// names that the program declares. A package with one of these names is not imported, because the declaration shadows
-// it.
+// source returns the Go source for d, and the imports that it needs (package name → path). The "taken" set holds the
+// names that the program declares. These names shadow packages, so they never cause an import.
 func (d *def) source(taken map[string]bool) (text string, paths map[string]string) {
 	if d.types != nil {
 		return d.typedSource(), d.paths
@@ -184,8 +182,8 @@ func (s *typeFormatter) qualified(p *types.Package) string {
 	return name
 }
 
-// checkNameable sets s.ok to false if t cannot be written in generated source, because it contains a type that is
-// visible only in its declaring scope.
+// checkNameable sets s.ok to false if generated source cannot name t. For example, t may contain a type that is local
+// to a function, or an unexported type of another package.
 func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 	if seen[t] {
 		return
@@ -234,9 +232,9 @@ func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 
 func offered(path string) bool { return slices.Contains(Packages(), path) }
 
-// fixResultCount corrects the initial assumption that an expression typed at the prompt has exactly one value. It
-// records the actual number of results in d, or turns a call without results into a statement. It reports whether it
-// changed d.
+// fixResultCount updates d after type checking, and reports whether d changed. An expression typed at the prompt is
+// first assumed to have one value. If it has several, fixResultCount sets d.results. If it has none, d becomes a
+// statement.
 func (d *def) fixResultCount(c *checker) bool {
 	last := c.parsed[len(c.parsed)-1]
 	spec := last.Decls[len(last.Decls)-1].(*ast.GenDecl).Specs[0].(*ast.ValueSpec)
@@ -322,14 +320,14 @@ func (p piece) syntax(shown string) []Problem {
 		return nil
 	}
 	c.syntax(f, list)
-	// Do not mention the closing brace in messages, because it was added above and the user did not type it.
+	// The closing brace comes from the generated wrapper, not from the user. Remove it from the messages.
 	for i := range c.problems {
 		c.problems[i].Message = strings.Replace(c.problems[i].Message, "before '}'", "at the end", 1)
 	}
 	lines := strings.Split(strings.Repeat(" ", p.col-1)+p.text, "\n")
 	for i := range c.problems {
 		at := &c.problems[i]
-		if at.Line > len(lines)+1 { // report a missing token at the end of the input
+		if at.Line > len(lines)+1 { // the error is in the generated wrapper, so move it to the end of the input
 			at.Line, at.Col = len(lines)+1, len(lines[len(lines)-1])+1
 		}
 		at.Line = max(at.Line, 2) + p.line - 2

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// sessionFile is a generated source file that holds declarations of a REPL session. The session uses as few files as
-// possible, because each file that dot-imports the DSL makes the type checker process hundreds of names.
+// sessionFile is a generated source file that holds declarations of a REPL session. The session generates as few files
+// as possible. Each file dot-imports hundreds of DSL names, which slows down type checking.
 type sessionFile struct {
 	text  strings.Builder
 	paths map[string]string

@@ -8,20 +8,21 @@ import (
 	"strings"
 )
 
-// defs indexes a REPL session's declarations by the names that they declare and use. The index lets each input be
-// compiled with only its dependencies, so that compile time does not grow with the session.
+// defs indexes a REPL session's declarations by the names that they declare and use. The index finds the dependencies
+// of an input. Only those are compiled, so compile time does not grow with the session.
 type defs struct {
 	list  []*def // sorted by sequence number
 	by    map[string]*def
 	uses  map[int][]string // sequence number → the names that the declaration uses
 	users map[string][]int // name → sequence numbers of the declarations that use it; may be stale
 	types map[int]*def     // the type and method declarations
-	// varsByType maps a type's source text to the sequence numbers of the variable declarations with that type. It
-	// covers only the session's own types and types built from them, such as []T. Entries may be stale.
+	// varsByType lists the variable declarations of each type. The key is the type's source text, and the values are
+	// sequence numbers, which may be stale. The map covers only the session's own types, and types built from them,
+	// such as []T.
 	varsByType map[string][]int
 
-	// The changed map holds the declarations that have changed since the last call of Changes. The value is nil for a
-	// removed declaration.
+	// changed holds the declarations that were added, replaced or removed since the last call of Changes. The key is
+	// the sequence number. A nil value marks a removal.
 	changed     map[int]*def
 	replacesAll bool // whether defs.changed is a full snapshot rather than a delta
 }
@@ -37,7 +38,7 @@ func newDefs(list []*def) *defs {
 	return ds
 }
 
-// find returns the index of declaration n in the list, or the index at which to insert it.
+// find searches ds.list for the declaration with sequence number n. If there is none, i is the insertion point.
 func (ds *defs) find(n int) (i int, found bool) {
 	return slices.BinarySearchFunc(ds.list, n, func(d *def, n int) int { return cmp.Compare(d.n, n) })
 }
@@ -71,7 +72,7 @@ func (ds *defs) put(d *def) {
 	}
 }
 
-// drop removes declaration n.
+// drop removes the declaration with sequence number n.
 func (ds *defs) drop(n int) {
 	i, found := ds.find(n)
 	if !found {
@@ -106,8 +107,8 @@ func (d *def) usedNames() (out []string) {
 func (ds *defs) dependents(names []declaredName) (out []*def) {
 	var look []string
 	also := func(names []declaredName) {
-		// A method's name has the form "Type.Method". Treat any declaration that mentions either the type or the method
-		// as a dependent.
+		// Split a method name, "Type.Method", into its two parts. A declaration that mentions either part counts as a
+		// dependent.
 		for _, n := range names {
 			look = append(look, strings.Split(n.name, ".")...)
 		}
@@ -134,9 +135,10 @@ func (ds *defs) dependents(names []declaredName) (out []*def) {
 	return out
 }
 
-// dependencies returns the indexed declarations that are needed, directly or indirectly, to compile the given ones. The
-// first argument lists declarations that are not indexed yet, and the second lists indexed ones. The result always
-// includes every type declaration, because an interface can hold a value of any type.
+// dependencies returns the declarations in ds that are needed to compile news and olds, directly or indirectly. The
+// declarations in olds are already part of ds, and those in news are not.
+//
+// The result includes every type declaration, because an interface can hold a value of any type.
 func (ds *defs) dependencies(news, olds []*def) []*def {
 	in := map[int]*def{}
 	var look []*def

@@ -79,7 +79,8 @@ func depthChange(tok token.Token) int {
 func pieces(text string) (out []piece) {
 	ws, _ := tokenize(text)
 	depth, begin := 0, -1
-	head := false // true in the header of a for, if or switch statement, where a semicolon does not end the piece
+	// head is true inside the header of a for, if or switch statement. A semicolon there does not end the piece.
+	head := false
 	for i, w := range ws {
 		ends := w.tok == token.SEMICOLON && depth <= 0 && (w.lit == "\n" || !head)
 		if begin < 0 && !ends {
@@ -108,8 +109,8 @@ func pieces(text string) (out []piece) {
 	return out
 }
 
-// isDataflow reports whether a piece is a list of calls separated by commas, which is how the body of a topology is
-// written. Such a list is not valid Go.
+// isDataflow reports whether p is a comma-separated list of calls, like the body of a topology. On its own, such a list
+// is not valid Go.
 func (p piece) isDataflow() bool {
 	if !strings.Contains(p.text, ",") {
 		return false

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 )
 
-// marked returns how many marks (numbers that identify statements) the session's programs have used so far.
+// marked() returns the total number of marks in the session's programs. A mark is a number that identifies a statement.
 func (s *Session) marked() int64 {
 	if len(s.marks) == 0 {
 		return 0
@@ -20,7 +20,7 @@ func (s *Session) marked() int64 {
 	return last.before + int64(len(last.at))
 }
 
-// mark records the source position for each of a program's marks (the numbers that identify its statements).
+// mark records the source positions of the marks in program c. A mark is a number that identifies a statement.
 func (s *Session) mark(c *Checked) {
 	p := markTable{before: s.marked()}
 	for _, pos := range c.unit.Marks {
@@ -29,7 +29,8 @@ func (s *Session) mark(c *Checked) {
 	s.marks = append(s.marks, p)
 }
 
-// position returns the source position of the statement with the given number, in any of the session's programs.
+// position returns the source position of the statement that mark identifies. It searches all of the session's
+// programs.
 func (s *Session) position(mark int64) token.Position {
 	for _, p := range slices.Backward(s.marks) {
 		if n := mark - p.before; n > 0 && n <= int64(len(p.at)) {
@@ -73,7 +74,8 @@ func (s *Session) id(o types.Object) string {
 	return name
 }
 
-// needs implements link.Kept.Needs: it identifies the transitive dependencies of a method.
+// needs returns a fingerprint of the declarations that method m uses, directly or indirectly. It implements
+// link.Kept.Needs.
 func (s *Session) needs(m *types.Func) string {
 	found := map[types.Object]bool{}
 	var visit func(f *types.Func)

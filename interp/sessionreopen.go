@@ -8,10 +8,10 @@ import (
 
 // Reopened describes the changes after a session's files were reloaded.
 type Reopened struct {
-	// Changed lists the new and redefined names, and Removed the deleted ones.
+	// Changed lists the new and redefined names. Removed lists the deleted names.
 	Changed, Removed []string
-	// Gone has a message for each prompt declaration that was removed because it no longer
-	// compiles.
+	// Gone has a message for each declaration that was typed at the prompt and no longer compiles. These declarations
+	// have been removed.
 	Gone []string
 }
 
@@ -72,9 +72,9 @@ func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed 
 		}
 	}
 	slices.Sort(r.Removed)
-	// Propagate the changes to dependent declarations. Suppose that "var v = f()", and f uses a changed name. Then v
-	// must be initialized again. The function f does not count as changed, because it picks up the new declaration
-	// whenever it is compiled.
+	// Mark a variable as changed if it depends on a changed name. The dependency may go through a function: in "var v =
+	// f()", v must be initialized again if f uses a changed name. The function itself is added only to the "through"
+	// set, because compiling it picks up the new declaration anyway.
 	through := maps.Clone(changed)
 	for again := true; again; {
 		again = false
@@ -104,8 +104,8 @@ func (d *def) mentions(names map[string]bool) bool {
 	return slices.ContainsFunc(ws, func(w lexeme) bool { return w.tok == token.IDENT && names[w.lit] })
 }
 
-// hasMoved reports whether a module or other dataflow definition has moved within its file. It must
-// then be rebuilt, because its statements record their positions.
+// hasMoved reports whether d is a dataflow definition, such as a module, that now starts on another line. Dataflow
+// statements record their source positions, so a moved definition must be rebuilt.
 func (s *Session) hasMoved(d *def) bool {
 	for _, was := range s.defs.list {
 		if was.opened && was.types != nil && was.shown == d.shown && was.text == d.text && was.restorable() {

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
-// Definition is a declaration made in a REPL session, in a form that [Session.Restore] can load into another session.
-// Ordinary variables (see the Value field) cannot be restored.
+// Definition is a saved declaration of a REPL session. [Session.Restore] can load it into another session, unless the
+// Value field is true.
 type Definition struct {
 	N           int // sequence number
 	Shown, Text string
@@ -17,7 +17,7 @@ type Definition struct {
 	Names       []string
 	Imports     map[string]string
 	Made        bool // whether it was declared with :=
-	Value       bool // whether it is a variable whose value is lost when the session ends
+	Value       bool // true for an ordinary variable, which cannot be restored
 	Opened      bool // whether it comes from the files passed to Session.Open
 }
 
@@ -66,8 +66,9 @@ func shadowsDSL(defs []*def) bool {
 	})
 }
 
-// Changes returns the definitions that were added or changed since the last call, and the sequence numbers of the
-// removed ones. If the last result is true, the returned definitions replace all earlier ones.
+// Changes returns the changes since its last call. The news result lists the added and changed definitions. The gone
+// result lists the sequence numbers of the removed definitions. If "all" is true, news replaces all earlier
+// definitions.
 func (s *Session) Changes() (news []Definition, gone []int, all bool) {
 	for _, n := range slices.Sorted(maps.Keys(s.defs.changed)) {
 		d := s.defs.changed[n]
@@ -92,8 +93,8 @@ func (s *Session) Changes() (news []Definition, gone []int, all bool) {
 	return news, gone, all
 }
 
-// restorable reports whether a declaration can be run again in a new session with the same result. This is true of
-// functions, types and constants, and of variables that hold a module or a dataflow function or operation.
+// restorable reports whether running d in a new session gives the same result. Functions, types and constants are
+// restorable. A variable is restorable only if it holds a module, a dataflow function or a dataflow operation.
 func (d *def) restorable() bool {
 	if d.kind == declaring && d.first != token.VAR {
 		return true

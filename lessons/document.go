@@ -46,7 +46,7 @@ func ParseDocument(text string) (Document, error) {
 			}
 		case endsLine:
 			kept = before
-		// Removing the HTML comment must not join two words. There is no space before it, so keep the space after it.
+		// No space precedes the HTML comment. Keep the space that follows, so that two words are not joined.
 		case !startsLine && before == kept:
 			after = text[at[1]:]
 		}
@@ -87,8 +87,8 @@ func Comments(text string) [][]int {
 	return htmlComment.FindAllStringIndex(MaskCode(text), -1)
 }
 
-// MaskCode hides the literal parts of a Markdown text from searches for markup. It overwrites code blocks, code spans
-// and escaped angle brackets with letters. Offsets and line breaks are unchanged.
+// MaskCode overwrites the code blocks, code spans and escaped angle brackets of a Markdown text with "x". A search for
+// markup then cannot match inside them. Offsets and line breaks are unchanged.
 func MaskCode(text string) string {
 	masked := []byte(strings.ReplaceAll(text, `\<`, "xx"))
 	mask := func(s gmtext.Segment) {

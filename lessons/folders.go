@@ -32,14 +32,15 @@ func ordered(fsys fs.FS, dir string) ([]fs.DirEntry, error) {
 // ChapterDirs returns the directories of a course's chapters, in order.
 func ChapterDirs(fsys fs.FS) ([]string, error) { return contentDirs(fsys, ".", "chapter.md") }
 
-// ExerciseDirs returns the paths of the directories of a chapter's exercises, in order.
+// ExerciseDirs returns the paths of a chapter's exercise directories, in order.
 func ExerciseDirs(fsys fs.FS, chapter string) ([]string, error) {
 	return contentDirs(fsys, chapter, "exercise.md")
 }
 
-// contentDirs returns the subdirectories of parent that contain the marker file, such as chapter.md. It also returns
-// numbered subdirectories (such as 01-intro) that lack the marker, so that the caller can report the missing file.
-// Directories that hold only assets, such as images, are left out.
+// contentDirs returns the subdirectories of parent that contain the marker file, such as chapter.md.
+//
+// A numbered subdirectory, such as 01-intro, is returned even without the marker, so that the caller can report the
+// missing file. The exception is a directory that holds only assets, such as images.
 func contentDirs(fsys fs.FS, parent, marker string) ([]string, error) {
 	entries, err := ordered(fsys, parent)
 	var dirs []string

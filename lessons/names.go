@@ -11,11 +11,11 @@ import (
 //go:embed names.md
 var namesPage string
 
-// Names returns the page that maps the course's terms and names to those in Rama's documentation
-// and APIs. Like a lesson, it is Markdown whose first heading is the title.
+// Names returns the Markdown page that translates the course's terms and Go names to Rama's own. As in a lesson, the
+// first heading is the title.
 func Names() string { return namesText() }
 
-// namesText is the file names.md, followed by the tables of the Reference.
+// namesText returns the text of names.md, followed by tables generated from the DSL reference.
 var namesText = sync.OnceValue(func() string {
 	return strings.TrimSpace(namesPage) + "\n\n" + NamesText(withEquivalents(referenceTables()))
 })
@@ -126,8 +126,8 @@ var (
 	noWord     = regexp.MustCompile(`[^a-z0-9]+`)
 )
 
-// splitWords splits text into lower-case words surrounded by spaces. LocalSelect and local-select>
-// give the same result.
+// splitWords normalizes a name for searching. It returns lower-case words with spaces around them. For example, both
+// "LocalSelect" and "local-select>" become " local select ".
 func splitWords(text string) string {
 	text = strings.ToLower(wordBegins.ReplaceAllString(text, "$1 $2"))
 	if text = strings.Trim(noWord.ReplaceAllString(text, " "), " "); text == "" {
@@ -170,7 +170,7 @@ func NamesText(ts []NameTable) string {
 		line(t.Columns)
 		b.WriteString(strings.Repeat("|---", len(t.Columns)) + "|\n")
 		var notes []string
-		of := map[string]string{} // the rows that each note applies to
+		of := map[string]string{} // note → the names of the rows that have this note
 		for _, r := range t.Rows {
 			cells := slices.Clone(r.Cells)
 			if len(r.Differs) > 0 {
@@ -193,7 +193,7 @@ func NamesText(ts []NameTable) string {
 	return strings.TrimSpace(b.String())
 }
 
-// LessonsWith returns the lessons whose code uses a Go name, with the most uses first.
+// LessonsWith returns the lessons whose code uses the given Go name. The lesson with the most uses comes first.
 func LessonsWith(cs []*Chapter, name string) []*Lesson {
 	as := regexp.MustCompile(`\b` + regexp.QuoteMeta(name) + `\b`)
 	var out []*Lesson

@@ -83,7 +83,8 @@ func TestNamesOfLessons(t *testing.T) {
 	}
 }
 
-// TestNamesThatDiffer checks that every row marked with ≠ has a note, and that every note has a marked row.
+// TestNamesThatDiffer checks the notes on the Names page about differences from Rama. Every row marked with ≠ must have
+// a note, and every note must have a marked row.
 func TestNamesThatDiffer(t *testing.T) {
 	marked := strings.Count(lessons.Names(), "≠ |")
 	notes := regexp.MustCompile(`(?m)^- .*?≠ (.{20})`).FindAllStringSubmatch(lessons.Names(), -1)

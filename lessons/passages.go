@@ -39,8 +39,8 @@ func (r *Route) filter(source string) string {
 		if m := conditionalPassage.FindStringSubmatch(text); r.includes(m[1], m[2]) {
 			return text
 		}
-		// Replace the passage with an empty HTML comment. ParseDocument then removes that comment along with the
-		// leftover blank line.
+		// Leave an empty HTML comment in place of the passage. When ParseDocument removes the comment, it also removes
+		// the extra blank line.
 		return "<!-- -->\n"
 	}))
 	return d.Text

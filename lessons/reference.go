@@ -46,8 +46,8 @@ type Entry struct {
 	Example, ExampleOf string
 }
 
-// Reference returns the entries of the DSL reference, section by section. These entries are the only mapping from the
-// DSL's names to Rama's names.
+// Reference returns the entries of the DSL reference, section by section. The entries are the single source for
+// translating the DSL's names to Rama's.
 func Reference() []*Entry {
 	entries, _ := reference()
 	return entries
@@ -123,7 +123,7 @@ func (e *Entry) ClojureCode() string {
 	return code
 }
 
-// Parameters returns the arguments in Usage, if they are a simple list.
+// Parameters returns the argument names in e.Usage. It assumes a simple list, as in "Name(a, b)".
 func (e *Entry) Parameters() []string {
 	return strings.FieldsFunc(e.Usage[len(e.Name):], func(r rune) bool { return strings.ContainsRune("(, )", r) })
 }
@@ -173,7 +173,7 @@ func referenceTables() (tables []NameTable) {
 	return tables
 }
 
-// withEquivalents removes the rows that have no information about Rama from the tables.
+// withEquivalents removes each row that has no Clojure equivalent, no Java equivalent and no note about a difference.
 func withEquivalents(tables []NameTable) []NameTable {
 	for i := range tables {
 		tables[i].Rows = slices.DeleteFunc(tables[i].Rows, func(r NameRow) bool {

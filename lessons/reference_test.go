@@ -18,8 +18,8 @@ type publicName struct {
 	isType, isField bool
 }
 
-// publicNames returns the names of the DSL's packages, keyed as in the reference. The methods of UUIDValue belong to a
-// library, and are left out.
+// publicNames returns the exported names in the DSL's packages, keyed like Entry.Name. It omits the methods of
+// UUIDValue, because they come from a library.
 func publicNames(t *testing.T) map[string]publicName {
 	t.Helper()
 	out := map[string]publicName{}
@@ -108,7 +108,8 @@ func TestEntriesAreComplete(t *testing.T) {
 		if !strings.Contains(e.Example, "// ") {
 			t.Errorf("%s needs an example that has output", e.Name)
 		}
-		// Check that the example uses the entry's name. Types are exempt, and so is Format, which fmt calls implicitly.
+		// Check that the example uses the documented name. Skip types. Also skip Format, because fmt calls that method
+		// implicitly.
 		if !n.isType && short != "Format" && !regexp.MustCompile(`\b`+short+`\b`).MatchString(e.Example) {
 			t.Errorf("the example of %s does not use it", e.Name)
 		}

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Route is a selection of the built-in lessons and exercises, in the order of the course, for a class with limited
-// time. A nil *Route includes everything.
+// Route is a subset of the built-in lessons and exercises, for a class with limited time. It keeps the order of the
+// course. A nil *Route includes everything.
 type Route struct {
 	ID, Title string
 	Blocks    []Block

@@ -38,7 +38,7 @@ var Terms = sync.OnceValue(func() []Term {
 	return out
 })
 
-// glossaryEntry matches the term, its lesson, its aliases and its definition.
+// glossaryEntry matches an entry of glossary.md. It captures the term, the lesson ID, the aliases and the definition.
 var glossaryEntry = regexp.MustCompile(`^(.+)\n+<!-- lesson: ([\w-]+)(?:; also: (.+))? -->\n((?s).+)`)
 
 // termIndex maps the normalized form of every term and alias to its entry.
@@ -60,8 +60,8 @@ var emphasisWords = []string{
 	"row", "stops", "the last", "waits in the client", "what", "where",
 }
 
-// TermsOf returns the terms that a lesson introduces. For a built-in lesson, they come from the glossary. For a lesson
-// of another course, each bold phrase is a term, and the enclosing paragraph or list item is its definition.
+// TermsOf returns the terms that a lesson introduces. A built-in lesson gets its terms from the glossary. In a custom
+// course, each bold phrase is a term, and the surrounding paragraph or list item is the definition.
 func TermsOf(l *Lesson) []Term {
 	if Find(All(), l.ID) == l {
 		return slices.DeleteFunc(slices.Clone(Terms()), func(t Term) bool { return t.Lesson != l })
@@ -82,7 +82,7 @@ func TermsOf(l *Lesson) []Term {
 	return out
 }
 
-// FindTerm looks up a term or an alias in the glossary, in singular or plural and ignoring case.
+// FindTerm looks up a term or an alias in the glossary. It ignores case and accepts plurals.
 func FindTerm(word string) (Term, bool) {
 	t, ok := termIndex()[singular(strings.Join(strings.Fields(word), " "))]
 	return t, ok
@@ -129,7 +129,8 @@ func singular(word string) string {
 	return strings.TrimSuffix(word, "s")
 }
 
-// listItem returns the list item that contains text, or the whole paragraph if there is none.
+// listItem returns the item of a Markdown list that contains text. If the paragraph has no such item, it returns the
+// whole paragraph.
 func listItem(paragraph, text string) string {
 	if !strings.HasPrefix(paragraph, "- ") {
 		return paragraph

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// TestTerms checks that every glossary entry starts with its definition and can be found by its term and aliases. The
-// entries must be in the order of the course.
+// TestTerms checks the glossary. The entries must be in the order of the course. Each entry must have its term in bold
+// in the first sentence. FindTerm must find each term and each alias.
 func TestTerms(t *testing.T) {
 	var ordered []string
 	for _, c := range lessons.All() {
@@ -102,7 +102,8 @@ func TestTermsIn(t *testing.T) {
 	if want := "PState, stream topology, depot, topology"; strings.Join(got, ", ") != want {
 		t.Errorf("got %v, want %s", got, want)
 	}
-	// Check that an alias resolves to its term, and that a repeated phrase is not split into shorter terms.
+	// Check that an alias ("Replicas") resolves to its term. Also check that the second "hot partition" is not reported
+	// as "partition".
 	got = words(lessons.TermsIn("Replicas, replication, a hot partition and another hot partition"))
 	if want := []string{"replication", "hot partition"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

@@ -32,7 +32,7 @@ func bulkJob(ctx context.Context, _ []byte, l *sandbox.Link) error {
 	return nil
 }
 
-// gradeQuickly grades a file without sending its output or its journal.
+// gradeQuickly grades a file. It discards the program's output and sends no journal to the parent process.
 func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Result {
 	runenv.ForgetWarnings()
 	grade.Hooks{}.Reset()
@@ -73,8 +73,8 @@ func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Re
 	return result
 }
 
-// launchError determines whether a grader's check failed because a module could not be launched. It launches each
-// module in the file, and returns the launch error if the text of a finding contains that error.
+// launchError returns the launch error that caused a failed result, or nil. It tries to launch each module in the file.
+// An error counts as the cause if its text appears in one of the result's findings.
 func launchError(ctx context.Context, p *interp.Program, file exercises.File, result grade.Result) error {
 	parsed, err := parser.ParseFile(token.NewFileSet(), file.Name, file.Text, parser.SkipObjectResolution)
 	if err != nil {

@@ -10,12 +10,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// A variant is a modified solution of an exercise, with the finding that it should get. If it specifies no finding code
-// and no message, it must pass.
+// A variant is a modified solution of an exercise. The fields "code" and "says" are the code and the message of the
+// expected finding. If both are empty, the variant must pass.
 type variant struct {
 	exercise, name string
 	imports        string   // import paths, separated by spaces
-	setup, decls   string   // setup is added to the module's function, and decls to the file
+	setup, decls   string   // source code to add to the module's function and to the file
 	replace        []string // pairs of old and new text
 	code, says     string
 	line           string // text on the line that the finding points to
@@ -162,8 +162,8 @@ func (v variant) text(t *testing.T) string {
 
 const ramaPath = "github.com/ramaworkshop/ramaworkshop/rama/"
 
-// TestGeneralCauses checks that the verdict identifies general mistakes, which can occur in any exercise. Correct
-// answers that resemble those mistakes must pass.
+// TestGeneralCauses checks that verdicts identify the mistakes that can occur in any exercise. It also checks that
+// similar but correct answers pass.
 func TestGeneralCauses(t *testing.T) {
 	for _, v := range variants {
 		if !v.quick && !suite.Long() {

@@ -22,8 +22,8 @@ type ClojureLine = clojure.Line
 
 // Translation is a program in the syntax of Rama's Clojure API.
 type Translation struct {
-	// Lines holds the Clojure code. It is empty if the program has errors, which the Mistakes field lists. It is also
-	// empty if there is nothing to translate, which the Note field explains.
+	// Lines holds the Clojure code. If Lines is empty, either Mistakes lists the program's errors, or Note explains
+	// that there is nothing to translate.
 	Lines    []ClojureLine
 	Mistakes []dataflow.Mistake
 	Note     string

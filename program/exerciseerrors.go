@@ -18,8 +18,8 @@ func CodeMistakes(e *exercises.Exercise) (solution, grader []dataflow.Mistake) {
 		Own: []exercises.File{{Name: ownFile, Text: e.Solution}}, Grader: e.GraderFor(e.Solution),
 	}
 	files, o := r.files()
-	// Report the grader's errors at their own positions. With the Required option set, a name that the grader cannot
-	// find would be reported as missing from the solution.
+	// Clear o.Required, so that an undefined name in the grader is reported as the grader's error. Otherwise, the name
+	// would be reported as missing from the solution.
 	o.Required = nil
 	_, problems := interp.Check(files, o)
 	own, syntax := ownFiles(r.Own), isSyntax(problems)

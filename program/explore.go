@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// Search is the result of a search for injected faults that make a program fail. Its description for the user is in
-// Outcome.Note.
+// Search is the result of a fault search, which looks for injected faults that make a program fail. Outcome.Note
+// describes the result to the user.
 type Search struct {
 	Verdict sched.Verdict
 	Covered sched.Coverage
@@ -33,8 +33,8 @@ func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *S
 	seed, failsAnyway := max(s.Seed, 1), false
 	search := sched.Search{Seed: seed, Faults: faults, Depth: s.Explore, MaxRuns: s.MaxRuns}
 	r := search.Run(ctx, func(t *sched.Trial) error {
-		// Send the planned faults to the parent process first, so that it can report them even if the simulated run
-		// crashes this process.
+		// The simulated run may crash this process. Send the planned faults to the parent first, so that the parent can
+		// still report them.
 		_ = sendAs(s.link, frameSearch, Search{Covered: t.Covered, Faults: sched.FaultWords(t.Faults), HasRun: true})
 		if err := s.simulate(ctx, seed, t.NewPlan(), t.Repeat); err != nil {
 			return err
@@ -101,7 +101,8 @@ func (s *Search) timedOut() string {
 	return s.incomplete("it reached the time limit (--timeout) during the run " + run)
 }
 
-// endedBy completes the given Outcome for a fault search that was cut short because the child process exited.
+// endedBy records in out that the child process exited during the fault search. A timeout leaves the search incomplete.
+// Any other exit counts as a counterexample.
 func (s *Search) endedBy(end sandbox.Outcome, out *Outcome) {
 	if out.Search = s; end.Kind == sandbox.Deadline {
 		out.Note = s.timedOut()

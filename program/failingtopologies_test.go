@@ -63,7 +63,7 @@ func Main(ctx context.Context) error {
 }
 `
 
-// runModes lists the execution modes. In compiled mode, positions have no column.
+// runModes lists the ways to run a program. In the "compiled" mode, reported source positions have no column.
 var runModes = []struct {
 	name    string
 	options RunOptions
@@ -76,8 +76,8 @@ var runModes = []struct {
 	{"compiled", RunOptions{}, RunNative},
 }
 
-// TestHindered checks that every execution mode reports a failing ("hindered") topology. This must work even if the
-// program never receives the error or never exits.
+// TestHindered checks that every run mode reports a failing topology in Outcome.Hindered. The report must appear even
+// if the program never receives the error or never exits.
 func TestHindered(t *testing.T) {
 	for _, c := range []struct {
 		name, key, depot, end string

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// TestFaultListsAreCapped checks that reports truncate long lists of faults. This applies to injected faults, faults
-// that reproduce a failure, and faults that never occurred.
+// TestFaultListsAreCapped checks that reports truncate long lists of faults. There are three such lists: the injected
+// faults, the faults that reproduce a failure, and the faults that never occurred.
 func TestFaultListsAreCapped(t *testing.T) {
 	t.Parallel()
 	const text = `package main

@@ -11,15 +11,15 @@ import (
 )
 
 const (
-	// fullFrame is the number of buffered bytes at which journal entries are sent to the parent process. Entries are
-	// batched because sending even a small frame takes a few microseconds.
+	// fullFrame is the buffer size, in bytes, that triggers sending journal entries to the parent process. Entries are
+	// buffered because even a small frame takes a few microseconds to send.
 	fullFrame = 64 << 10
 	// sendEvery is the longest time that an entry stays buffered. It limits how much of the journal
 	// is lost when the program is killed.
 	sendEvery = 20 * time.Millisecond
 )
 
-// sender streams journal entries from the child process that runs a program to its parent. The journal therefore takes
+// sender streams a program's journal entries from the child process to the parent process. The journal therefore takes
 // no memory in the child, and survives if the child is killed.
 type sender struct {
 	l *sandbox.Link

@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// runMain runs a program whose Main has the given body and whose topology has the given statement.
+// runMain generates and runs a program. It puts statement into the program's topology, and body into Main.
 func runMain(t *testing.T, statement, body string, timeout time.Duration) (*program.Outcome, string) {
 	t.Helper()
 	text := fmt.Sprintf(`package main
@@ -118,8 +118,8 @@ func TestJournalOfLargeRecords(t *testing.T) {
 	}
 }
 
-// TestJournalOfWhatDoesNotEnd checks that a program that is killed at its time limit still has a journal up to that
-// point.
+// TestJournalOfWhatDoesNotEnd runs a program that is killed at its time limit. The journal must still contain the
+// program's writes.
 func TestJournalOfWhatDoesNotEnd(t *testing.T) {
 	suite.WithLimit(t, 500*time.Millisecond, func(limit time.Duration) error {
 		out, printed := runMain(t, `LocalTransform("$$p", Key("a"), TermVal("*i"))`,

@@ -14,8 +14,8 @@ import (
 // minimizeTimeout is the time limit for minimizing the faults of a failing run.
 const minimizeTimeout = 5 * time.Second
 
-// histories simulates the program repeatedly, with a new seed for each run (or "history"), until a run fails or all
-// requested runs are done. It returns a note about the runs, and the error of any failed run.
+// histories runs up to s.Histories simulations of the program, each with a new seed. It stops at the first run that
+// fails, and returns that run's error. The note describes the runs to the user.
 func (s *simulator) histories(ctx context.Context, faults []sched.Fault) (note string, err error) {
 	var plan *sched.Plan
 	for s.Past.Done < s.Histories {
@@ -27,7 +27,7 @@ func (s *simulator) histories(ctx context.Context, faults []sched.Fault) (note s
 			if f, ok := plan.RandomSite(); ok { // the seed injected no fault, so repeat the run with a forced fault
 				requested = append(slices.Clip(faults), f)
 				s.Past.Forced = f.String()
-				// If the connection to the parent is broken, a later send reports the error.
+				// Ignore the error. If the connection to the parent is broken, a later send fails too.
 				_ = sendAs(s.link, framePast, s.Past)
 				plan = sched.NewPlan(seed, requested)
 				err = s.simulate(ctx, seed, plan, false)
@@ -58,8 +58,8 @@ func (s *simulator) reproduce(
 ) (note string, _ error) {
 	needed := sched.ReproducingFaults(s.minimizeFaults(ctx, seed, happened), requested)
 	if len(needed) == len(happened) && s.simulate(ctx, seed, sched.NewPlan(seed, needed), false) == nil {
-		// Replaying the recorded faults did not reproduce the failure, so use the faults as the user requested them. A
-		// replay can differ because the length of a delay depends on earlier random choices.
+		// The run passed when its faults were replayed, so fall back to the faults that the user requested. A replay
+		// can differ from the original run, because the length of a delay depends on earlier random choices.
 		needed = requested
 	}
 	nth := fmt.Sprintf("Simulated run %d of %d", s.Past.Done+1, s.Histories)
@@ -70,8 +70,7 @@ func (s *simulator) reproduce(
 		"run only if a single goroutine uses the cluster.", err
 }
 
-// The again function returns the command-line flags that reproduce a simulated run. The flag --faults is included only
-// if the last argument is true.
+// again() returns the command-line flags that reproduce a simulated run. It includes --faults only if "some" is true.
 func again(seed uint64, faults string, some bool) string {
 	if !some {
 		return fmt.Sprintf("--seed %d", seed)
@@ -93,8 +92,8 @@ func (p *past) add(faults, happened []sched.Fault, plan *sched.Plan) {
 	}
 }
 
-// summary summarizes runs that all passed, and lists the requested faults that never occurred. plan
-// is the plan of the last run.
+// summary returns the note for a series of runs that all passed. The note lists the requested faults that never
+// occurred. The plan argument belongs to the last run.
 func (p *past) summary(faults []sched.Fault, plan *sched.Plan) string {
 	s := fmt.Sprintf("All %d simulated runs passed, with %s injected.", p.Done, plural.Count(p.Faults, "fault"))
 	if p.Again != "" {

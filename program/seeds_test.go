@@ -38,8 +38,8 @@ func TestLimitOfHistories(t *testing.T) {
 	}
 }
 
-// TestPausesOfHistories checks that a simulated run finishes quickly even if the program sleeps between polls. This
-// relies on simulated time advancing with each response to a poll.
+// TestPausesOfHistories checks that a simulated run finishes quickly even if the program polls the cluster and sleeps
+// in between. Each response from the cluster must advance simulated time.
 func TestPausesOfHistories(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
 	const text = `package main
@@ -86,8 +86,8 @@ func Main(context.Context) error {
 	}
 }
 
-// TestHistoryThatDoesNotRepeat checks that a simulated run's error is reported even if repeating the run does not
-// reproduce it. To cause that, the test program stops failing after a certain time.
+// TestHistoryThatDoesNotRepeat checks that an error is reported even if a second run with the same seed passes. The
+// test program fails only until a fixed time, so its second run passes.
 func TestHistoryThatDoesNotRepeat(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")

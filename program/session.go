@@ -25,8 +25,8 @@ type SessionOptions struct {
 	Stdout, Stderr io.Writer
 	// Files are the source files whose declarations are in scope.
 	Files []exercises.File
-	// Cluster is the address of the cluster that the REPL's predefined variable c connects to. If it is empty, c is an
-	// in-process cluster.
+	// Cluster is the address of a running cluster. The REPL's predefined variable c connects to this address. If
+	// Cluster is empty, c is an in-process cluster.
 	Cluster string
 	// Show is called with the value of each expression.
 	Show func(Shown)
@@ -45,7 +45,8 @@ type Session struct {
 	pendingOutput []sandbox.Frame           // output received during a completion request
 	n             int
 	inputName     string // the name of the running input
-	// inputs holds the text of each REPL input, keyed by the pseudo file name that source positions use for it.
+	// inputs maps the name of each REPL input, such as "typed-3", to its text. Source positions use that name as the
+	// file name.
 	inputs map[string]string
 }
 
@@ -56,7 +57,8 @@ type Answer struct {
 	Warnings []dataflow.Mistake
 	// Notes are other messages, mainly about declarations that were removed.
 	Notes []string
-	// These fields list the names that were redefined or deleted when the session's files were reloaded.
+	// After the session's files are reloaded, Changed lists the new and redefined names, and Removed lists the deleted
+	// names.
 	Changed, Removed []string
 }
 
@@ -111,8 +113,8 @@ func (s *Session) Run(ctx context.Context, text string) (*Answer, error) {
 	return s.request(ctx, name, frameTyped, sessionInput{name, text})
 }
 
-// Typed returns the text that the user typed for an earlier input. The argument is the pseudo file name that source
-// positions use for that input.
+// Typed returns the text of an earlier REPL input. The name is the one that appears in source positions, such as
+// "typed-3".
 func (s *Session) Typed(name string) (text string, ok bool) {
 	text, ok = s.inputs[name]
 	return text, ok
@@ -130,8 +132,8 @@ func (s *Session) Reopen(ctx context.Context, files []exercises.File) (*Answer, 
 // filesRun is the name of a request that reloads the files.
 const filesRun = "files"
 
-// request sends a request to the child and waits for the answer. name identifies the request if it
-// must be interrupted.
+// request sends a request to the child process and waits for the answer. An interrupt refers to the request by the
+// given name.
 func (s *Session) request(ctx context.Context, name string, kind byte, what any) (*Answer, error) {
 	b, err := json.Marshal(what)
 	if err != nil {
@@ -151,7 +153,7 @@ func (s *Session) request(ctx context.Context, name string, kind byte, what any)
 func (s *Session) Complete(text string, at int) (from int, list []interp.Candidate) {
 	b, err := json.Marshal(completionRequest{text, at})
 	if err != nil || s.run.Send(frameComplete, b) != nil {
-		return at, nil // the next Run reports that the child has exited
+		return at, nil // the child has exited; the next call of Run reports that
 	}
 	for f := range s.run.Frames() {
 		if f.Kind == frameCompleted {
@@ -176,7 +178,7 @@ func (s *Session) print(f sandbox.Frame) {
 	}
 }
 
-// answer forwards the child's output and values until its answer arrives.
+// answer waits for the child's Answer. Meanwhile, it forwards the output and the values that the child sends.
 func (s *Session) answer(ctx context.Context) (*Answer, error) {
 	for _, f := range s.pendingOutput {
 		s.print(f)
@@ -233,9 +235,9 @@ func (s *Session) applyChanges(c *sessionChanges) {
 	}
 }
 
-// restorable determines which parts of the session survive a restart of the child process. It returns the definitions
-// that can be restored, in order, and the names of the prompt's variables, which would be lost. The boolean is true if
-// variables in the session's files would also lose their values.
+// restorable determines what would survive a restart of the child process. The ds result lists the definitions that can
+// be restored, in order. The variables result names the variables declared at the prompt, which are lost. The
+// changeable result is true if the session's files also have variables that lose their values.
 func (s *Session) restorable() (ds []interp.Definition, variables []string, changeable bool) {
 	for _, n := range slices.Sorted(maps.Keys(s.definitions)) {
 		switch d := s.definitions[n]; {

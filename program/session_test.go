@@ -113,8 +113,8 @@ func TestSessionGoesOnAfterAnEndlessLoop(t *testing.T) {
 	}
 }
 
-// TestSessionBeginsAgain checks that code that cannot be interrupted forces a restart, which loses variables but
-// restores the other declarations.
+// TestSessionBeginsAgain checks that the session restarts if code does not respond to an interrupt. The restart loses
+// the variables, but restores all other declarations.
 func TestSessionBeginsAgain(t *testing.T) {
 	p := newPrompt(t, 50*time.Millisecond, exercises.File{Name: "own.go", Text: []byte(
 		"package main\n\nvar start = 5\n\nfunc Twice(n int) int { return 2 * n }\n")})
@@ -142,8 +142,8 @@ func TestSessionBeginsAgain(t *testing.T) {
 	p.wants("T{1}.Next()", "T{n: 2}")
 }
 
-// TestSessionSteps checks that the stepper can show the last input that ran events on tasks, starting from the state
-// before that input.
+// TestSessionSteps checks the journal that a REPL session provides to the stepper. The journal must cover the last
+// input that ran events on tasks, and include the state before that input.
 func TestSessionSteps(t *testing.T) {
 	file := exercises.File{Name: "own.go", Text: []byte(`package main
 

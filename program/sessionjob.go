@@ -17,7 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// sessionRequest is the initial state of a session's child.
+// sessionRequest is the initial state that a Session sends to its child process.
 type sessionRequest struct {
 	Files       []exercises.File
 	Cluster     string
@@ -27,7 +27,7 @@ type sessionRequest struct {
 // sessionInput is one REPL input to run. Name is the pseudo file name that its source positions use.
 type sessionInput struct{ Name, Text string }
 
-// completionRequest holds an input, and the offset at which the name to be completed ends.
+// completionRequest asks for completions of the name that ends at offset At in Text.
 type completionRequest struct {
 	Text string
 	At   int
@@ -42,15 +42,14 @@ type completed struct {
 type Shown struct {
 	// Value is the encoded value, if it is a Rama value.
 	Value []byte
-	// Text is the printed form of any other value.
+	// Text is the printed form of a value that is not a Rama value.
 	Text string
 	// Errors holds the messages and positions, if the value is an error.
 	Errors []dataflow.Mistake
 }
 
-// sessionChanges lists the REPL definitions that were added and removed since the child process last reported. The
-// parent tracks the definitions so that it can restore them after a restart of the child. If the All field is true, the
-// New field replaces all earlier definitions.
+// sessionChanges is the child process's report of new and removed REPL definitions. The parent tracks the definitions,
+// so that it can restore them if the child restarts. If the All field is true, New replaces all earlier definitions.
 type sessionChanges struct {
 	New  []interp.Definition
 	Gone []int
@@ -63,7 +62,8 @@ type sessionResult struct {
 	Warnings []dataflow.Mistake
 	Notes    []string
 	Changes  *sessionChanges // nil if no definition changed
-	// These fields list the names that were redefined or deleted when the session's files were reloaded.
+	// After the session's files are reloaded, Changed lists the new and redefined names, and Removed lists the deleted
+	// names.
 	Changed, Removed []string
 }
 
@@ -76,7 +76,7 @@ type sessionChild struct {
 
 	mu        sync.Mutex
 	inputName string          // the name of the running input, or ""
-	ctx       context.Context // the value of ctx at the prompt
+	ctx       context.Context // the value of the REPL's predefined variable ctx
 	cancel    context.CancelFunc
 }
 

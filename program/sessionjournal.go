@@ -8,9 +8,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// sessionJournal holds the recording of the last REPL input for the stepper, and the state before that input. Each
-// input starts a new recording, unless it only reads data. A user can therefore check the result of an append and still
-// step through the append.
+// sessionJournal records the last REPL input for the stepper. It also holds the state before that input.
+//
+// An input that only reads data does not replace the recording. A user can therefore append a record, look at the
+// result, and then step through the append.
 type sessionJournal struct {
 	rec *journal.Recorder
 
@@ -21,8 +22,8 @@ type sessionJournal struct {
 	last        int64         // the ID of the last entry before the input
 	entries     []*journal.Entry
 	room        journal.Room
-	// If the journal has exceeded its size limit, finalState holds the state after all entries, and omitted counts the
-	// entries that were dropped.
+	// These fields are set once the journal exceeds its size limit. Further entries are not stored. They are only
+	// applied to finalState, and counted in omitted.
 	finalState *journal.Fold
 	omitted    int
 }
@@ -74,7 +75,7 @@ func (s *sessionJournal) state() *journal.Fold {
 	return f
 }
 
-// settle prepares for a new recording. The state after the current entries becomes the initial state.
+// settle prepares for a new recording. It applies the recorded entries to s.before, and then discards them.
 func (s *sessionJournal) settle() {
 	for _, e := range s.entries {
 		s.before.Apply(e)
@@ -123,8 +124,8 @@ func (s *sessionJournal) send(l *sandbox.Link) error {
 		return err
 	}
 	shifted := make([]*journal.Entry, 0, len(es)+len(before))
-	// Send the entries of the REPL input before those that describe the initial state, so that the input has priority
-	// if the size limit is reached.
+	// Put the input's own entries (es) first. If the size limit is reached, they then have priority over the entries
+	// that describe the earlier state.
 	for _, e := range append(es, before...) {
 		other := *e
 		for _, id := range []*int64{&other.ID, &other.Event, &other.Cause} {

@@ -14,8 +14,7 @@ import (
 type Steps struct {
 	// Text is the source text of the input.
 	Text string
-	// The Before field holds the journal entries that rebuild the state preceding the input. The Entries field holds
-	// the journal from the input onward.
+	// The entries in Before rebuild the state as it was before the input. Entries is the journal from the input onward.
 	Before, Entries []*journal.Entry
 	// Source is the file or input that most entries refer to.
 	Source exercises.File
@@ -23,12 +22,12 @@ type Steps struct {
 	Note string
 }
 
-// Steps fetches the journal from the child. It has no entries if no input has done work on tasks.
-// Steps must not be called while an input is running.
+// Steps fetches the journal from the child process. The journal is empty if no input has run anything on a task. Steps
+// must not be called while an input is running.
 func (s *Session) Steps() (*Steps, error) {
 	out := &Steps{}
 	if err := s.run.Send(frameTell, nil); err != nil {
-		return out, nil // the next Run reports that the child has exited
+		return out, nil // the child has exited; the next call of Run reports that
 	}
 	var got received
 	all := -1

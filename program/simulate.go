@@ -18,19 +18,19 @@ type simulator struct {
 	env     runenv.Settings
 	stdout  io.Writer
 	fails   *runenv.Hindered // the failing topologies of the last run
-	// The told callback is called at each point at which a fault could be injected. It is used only for the run that is
-	// shown to the user, and is nil if no journal is recorded.
+	// The told callback is notified of each opportunity to inject a fault. Only the run that the user sees calls it. It
+	// is nil if no journal is recorded.
 	told func(sched.Chance)
-	// The silent field caches the loaded program for runs whose output is discarded. Restarting a program is faster
-	// than loading it again.
+	// silent is the loaded program for the runs whose output is discarded. It is cached, because restarting a program
+	// is faster than loading it again.
 	silent *interp.Program
 	// started is set once the program is known to have a Main function.
 	started bool
 }
 
-// simulate runs the program once, and discards its output unless the visible argument is true. If the request asks for
-// randomized runs (its Histories field), the seed determines the order of events. Otherwise, events run in the order in
-// which they were created.
+// simulate runs the program once. The output is shown only if visible is true.
+//
+// If s.Histories is 0, events run in the order in which they were created. Otherwise, the seed determines their order.
 func (s *simulator) simulate(ctx context.Context, seed uint64, plan *sched.Plan, visible bool) error {
 	env, stdout := s.env, s.stdout
 	if env.Seed = seed; visible {

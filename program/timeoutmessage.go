@@ -15,8 +15,8 @@ var blockingCalls = map[string]string{
 		`step" to see how far the record got`,
 }
 
-// whatItWaitsFor returns the timeout message, with an explanation of the blocked call if there is
-// one.
+// whatItWaitsFor returns the message for a program that timed out. If the program was blocked in a DSL call, the
+// message explains what the call waits for.
 func whatItWaitsFor(end sandbox.Outcome) string {
 	if s := blockingCalls[end.Waits[strings.LastIndexByte(end.Waits, '/')+1:]]; s != "" {
 		return end.Message + "; " + s
@@ -27,8 +27,8 @@ func whatItWaitsFor(end sandbox.Outcome) string {
 // topologyFails is appended to the timeout message if a topology was failing.
 const topologyFails = "; a topology is failing, so the program may be waiting for a result that will never arrive"
 
-// whereTopologiesFail returns the timeout message for a program with failing topologies. It drops the default advice to
-// look for an infinite loop, because the program is probably waiting for data that those topologies should write.
+// whereTopologiesFail returns the message for a program that timed out while a topology was failing. The program was
+// probably waiting for that topology. The message therefore omits the usual advice to look for an infinite loop.
 func whereTopologiesFail(end sandbox.Outcome) string {
 	said, _, _ := strings.Cut(end.Message, "; look for ")
 	return said + topologyFails

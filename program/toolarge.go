@@ -8,13 +8,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// largeFile is the size in bytes at which a source file counts as large. The literals of such a file, for example a
-// million numbers, can exhaust the memory limit by themselves.
+// largeFile is the size in bytes at which a source file counts as large. Merely loading such a file can exceed the
+// memory limit, for example if it lists a million numbers.
 const largeFile = 1 << 20
 
-// whileLoading corrects the message for a program that ran out of time or memory while it was being loaded. The default
-// message suggests looking for a loop. If no statement has run yet or the source file is large, the new message blames
-// the file's size.
+// whileLoading corrects the message for a program that ran out of time or memory while loading. The usual message
+// suggests looking for a loop, but the new one blames the file's size. The outcome is unchanged if a statement has run
+// and the file is small.
 func whileLoading(o sandbox.Outcome, name string, size int, limit time.Duration) sandbox.Outcome {
 	if o.Pos != "" && size < largeFile {
 		return o

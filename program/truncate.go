@@ -12,8 +12,8 @@ const (
 	// maxText is the maximum size in bytes of a message about a program. A panic value, for
 	// example, can be arbitrarily large.
 	maxText = 8 << 10
-	// maxCompared is the maximum size in bytes of a reported expected or actual value. It is larger than maxText
-	// because other programs read these values, and the UI shows their differences.
+	// maxCompared limits the expected and actual values in a report, in bytes. It is larger than maxText, because other
+	// programs read these values and the UI compares them.
 	maxCompared = 1 << 20
 )
 

@@ -55,8 +55,8 @@ func TestNoSlipsInSolutions(t *testing.T) {
 	}
 }
 
-// TestSlipIsTheFinding makes a small slip in a solution: it omits the * from a variable's name, which causes a warning.
-// The grader's finding must start with that warning and its position.
+// TestSlipIsTheFinding omits the * from a variable name in a solution, which causes a warning. The grader's finding
+// must start with that warning and point to main.go.
 func TestSlipIsTheFinding(t *testing.T) {
 	e := exercises.All().Find("mend-the-counts")
 	for _, with := range []string{`HashPartition("k1")`, `HashPartition("k2")`} {

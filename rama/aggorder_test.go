@@ -26,19 +26,21 @@ var orderDependent = []string{"First", "Last", "VecAgg", "MapAgg", "Merge", "Com
 // that hold them.
 type orderFreeCase struct {
 	values L // the possible values of *v
-	// Each function in forms builds a query body that binds *result. Its argument is the name of the query's temporary
-	// PState.
+	// forms holds the ways to use the aggregator. Each function takes the name of a temporary PState, and returns a
+	// query body that binds *result.
 	forms map[string]func(string) Stmt
 }
 
-// scatter sends each [task k v] row of the query's input to its task, and binds *k and *v there.
+// scatter distributes the query's input across the tasks. Each row is a list [task k v]. scatter hops to the row's
+// task, with *k and *v bound.
 func scatter() Stmt {
 	return Do(ops.Explode("*rows").Out(Elems("*task", "*k", "*v")),
 		// Read the task ID, so that the planner cannot optimize the hop away.
 		DirectPartition("*task"), ops.CurrentTaskID().Out("*here"))
 }
 
-// boundForms returns query bodies that bind the result of the aggregator a to a variable, each in a different way.
+// boundForms returns query bodies that bind the given aggregator's result with Out. One body uses GroupBy, and the
+// other does not.
 func boundForms(a func() *Expr) map[string]func(string) Stmt {
 	return map[string]func(string) Stmt{
 		"Out": func(string) Stmt { return Do(scatter(), OriginPartition(), a().Out("*result")) },
@@ -197,8 +199,8 @@ func TestAggregatorsIgnorePartitioning(t *testing.T) {
 	}
 }
 
-// feedOneMicrobatch appends records to the module M so that a single microbatch processes all of them. It then waits
-// until the topology has processed the given total number of records, including earlier ones.
+// feedOneMicrobatch appends records to the module M while the topology is paused, so that one microbatch processes them
+// all. It then waits until the topology's count of processed records reaches total.
 func feedOneMicrobatch(t *testing.T, c *Cluster, total int, records ...any) {
 	t.Helper()
 	ctx := t.Context()

@@ -13,7 +13,7 @@ import (
 )
 
 // newAgg returns the expression for an aggregator. The expression cannot be evaluated on its own. Into and Compound
-// convert it to a PState transform, using a path that the aggregator provides.
+// turn it into a PState transform.
 
 func newAgg(a *agg.Agg, vs []any) *Expr {
 	reason := fmt.Sprintf("%s is an aggregator and has no value for a single record. To aggregate into a PState, use "+
@@ -83,7 +83,7 @@ func keepCount(n any) int {
 	return 0
 }
 
-// limit makes the statement that keeps the first n rows of a Batch.
+// limit returns a statement that keeps the first n rows of a Batch.
 func limit(n any, vars []any, by any, reverse bool, index string) *Expr {
 	bad := func(reason string) *Expr { return newExpr(dataflow.InvalidOp{Reason: reason}) }
 	count := keepCount(n)
@@ -118,9 +118,11 @@ func pathFunc(fn any) (*path.Func, error) {
 	return dataflow.PathFunc(c)
 }
 
-// NewAggregator returns a custom aggregator. It implements aggs.Combiner and aggs.Accumulator. The start argument is
-// the initial state, or a function that returns it. For a combiner, fn takes two partial results, or a partial result
-// and a record's value. For an accumulator, fn takes the current state and a record's values.
+// NewAggregator returns a custom aggregator. It implements aggs.Combiner and aggs.Accumulator.
+//
+// The start argument is the initial state, or a function that returns the initial state. If combiner is true, fn merges
+// a partial result with another partial result or with a record's value. Otherwise, fn takes the current state and a
+// record's values.
 func NewAggregator(start, fn any, combiner, grows bool) func(vs ...any) *Expr {
 	bad := func(reason string) func(vs ...any) *Expr {
 		return func(...any) *Expr { return newExpr(dataflow.InvalidOp{Reason: reason}) }
@@ -193,10 +195,11 @@ func (e *Expr) isInvalidExpr() bool {
 	return bad && e.agg == nil
 }
 
-// NewVal binds the variable v to an aggregator's updated value. Use it in a Compound template inside a Batch. The
-// statements that follow run once for each updated location, with the location's keys bound. NewVal works with every
-// aggregator that Compound accepts. If several aggregators have a NewVal, the keys of the most deeply nested one must
-// include the keys of all the others.
+// NewVal binds the variable v to an aggregator's updated value. Use it on any aggregator in a Compound template inside
+// a Batch. The statements that follow run once for each updated location, with the location's keys bound.
+//
+// Several aggregators in a template may have a NewVal. The keys that lead to the most deeply nested one must then
+// include the keys that lead to the others.
 //
 //	Compound("$$counts", M{"*word": aggs.Count().NewVal("*count")})
 func (e *Expr) NewVal(v string) *Expr {
@@ -208,8 +211,8 @@ func (e *Expr) NewVal(v string) *Expr {
 	return e
 }
 
-// leaf compiles the aggregator at the given location in a template. It returns the path that applies one record, and
-// the Leaf that describes the aggregator to a Batch.
+// leaf compiles one aggregator of a template. The "way" argument is the path to the aggregator's location. leaf returns
+// a path that aggregates one record, and a Leaf that describes the aggregator for use in a Batch.
 func (e *Expr) leaf(way []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 	args := e.call.Args
 	if err := e.agg.CheckArity(len(args)); err != nil {
@@ -239,7 +242,8 @@ func Compound(pstate string, template any) *Expr {
 	return newExpr(dataflow.TransformOp{PState: pstate, Path: way, Leaves: leaves})
 }
 
-// CompoundOf aggregates the rows of a Batch into a value of the template's shape, as Compound does into a PState.
+// CompoundOf is like Compound, but computes a value instead of updating a PState. It aggregates the rows of a Batch,
+// and the result has the template's shape.
 //
 //	CompoundOf(M{"*country": aggs.Sum("*cents")}).Out("*sales")
 func CompoundOf(template any) *Expr {
@@ -313,8 +317,7 @@ func compound(t any, at []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 	return append(first, path.Nav{Name: "MultiPath", Paths: ways}), leaves, nil
 }
 
-// describeTemplateElement describes, for an error message, a template element that should have been an
-// aggregator.
+// describeTemplateElement describes an invalid element of a template for an error message.
 func describeTemplateElement(t any) string {
 	switch t := t.(type) {
 	case *Expr, Stmt:

@@ -94,8 +94,8 @@ func TestAnchorsInBranchesMistakes(t *testing.T) {
 	wantFailure(t, "<a> is not defined", LocalOp("%f", In(), Anchor("<a>")), Hook("<a>"))
 }
 
-// TestAnchorsInBranchesCrossTasks tests an If branch that hops to another task and then defines an anchor. The hop must
-// carry the variables that the code hooked to that anchor uses, even if the branch itself does not use them.
+// TestAnchorsInBranchesCrossTasks tests an If branch that hops to another task and then defines an anchor. The code at
+// the anchor's Hook uses *tag. The hop must therefore carry *tag, although the branch itself does not use it.
 func TestAnchorsInBranchesCrossTasks(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 4, Random, counts, Keys("*k", "*tag"),

@@ -23,10 +23,11 @@ func Batch(body ...Stmt) Stmt {
 
 // Gen starts a new source of rows in a Batch, independent of the statements before it.
 //
-// A variable whose name starts with ** requests an outer join. The variable is nil in rows for which its source has no
-// match. Once a source binds such a variable, no further statement runs on that source before the join. If the source
-// needs intermediate variables, start their names with *___, as in "*___entry". These variables are not join keys, and
-// are also nil in rows without a match.
+// To request an outer join, bind a variable whose name starts with **. In rows without a match, that variable is nil.
+// The statement that binds it is the last one to run on the source before the join.
+//
+// If such a source needs intermediate variables, start their names with *___, as in "*___entry". These variables are
+// not join keys, and are also nil in rows without a match.
 //
 //	Batch(
 //		Invoke("%orders").Out("*user", "*cents"),
@@ -54,9 +55,10 @@ func GroupBy(keys any, body ...Stmt) Stmt {
 	return &stmt{s, &s.At}
 }
 
-// Materialize saves the rows of a Batch for later Batches of the same microbatch. Out gives the
-// rows a name, and Invoke with that name emits them from all tasks. An aggregator can save its
-// result under such a name too; LocalSelect reads the result on the task that computed it.
+// Materialize saves the rows of a Batch for later Batches of the same microbatch. Name the rows with Out. A later
+// Invoke of that name emits the rows from all tasks.
+//
+// An aggregator can also save its result under a name. Read that result with LocalSelect, on the task that computed it.
 //
 //	mb.Source("*words", "%mb",
 //		Batch(Invoke("%mb").Out("*word"), ops.Count("*word").Out("*n"), Materialize("*word", "*n").Out("$$sizes")),
@@ -64,9 +66,9 @@ func GroupBy(keys any, body ...Stmt) Stmt {
 //	)
 func Materialize(vars ...any) *Expr { return newExpr(dataflow.MaterializeOp{}, vars...) }
 
-// SubBatch is a nested Batch that emits its result rows to the enclosing Batch. It has its own scope: the first
-// argument lists the inner variables to emit, and the Out method binds their values in the enclosing Batch. To reuse a
-// SubBatch, return it from a Go function.
+// SubBatch is a nested Batch that emits its result rows to the enclosing Batch. It has its own variable scope. The
+// first argument lists the inner variables to emit. The Out method binds their values in the enclosing Batch. To reuse
+// a SubBatch, return it from a Go function.
 //
 //	SubBatch(Vars("*word", "*n"),
 //		Invoke("%mb").Out("*word"),

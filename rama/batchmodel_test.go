@@ -148,8 +148,8 @@ func (q *batchCase) step() {
 	})
 }
 
-// addAggregators adds aggregators to the Batch, and returns the expected result. The hop argument is the partitioner to
-// put before aggregators that are not in a GroupBy.
+// addAggregators adds aggregators to the Batch, and returns the expected result. If the aggregators are not in a
+// GroupBy, the partitioner hop is put before them.
 func (q *batchCase) addAggregators(result func(v any) Stmt, hop Stmt) any {
 	var cols []any
 	for _, c := range append(slices.Clone(q.all.cols), q.cols...) {
@@ -214,8 +214,8 @@ func (q *batchCase) addAggregators(result func(v any) Stmt, hop Stmt) any {
 	return Value(want)
 }
 
-// TestRelations checks that a Batch gives the same result as naive joins, filters and sums, both outside a module and
-// on any number of tasks.
+// TestRelations compares random Batches with a naive model of joins, filters and sums. Each Batch runs outside a
+// module, and every tenth one also runs on four tasks.
 func TestRelations(t *testing.T) {
 	for seed := range uint64(*relations) {
 		q := newBatchCase(rand.New(rand.NewPCG(seed, 1)))

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestWallClockJumps makes the wall clock jump. It checks that ticks, retries and timeouts follow the monotonic clock,
-// and that stored and displayed times follow the wall clock.
+// TestWallClockJumps checks the effect of jumps in the wall clock. Ticks, retries and timeouts must follow the
+// monotonic clock. Stored and displayed times must follow the wall clock.
 func TestWallClockJumps(t *testing.T) {
 	const hour = 3600_000
 	var day, nanos atomic.Int64
@@ -41,8 +41,8 @@ func TestWallClockJumps(t *testing.T) {
 			inc("*n"),
 			AckReturn(ops.NowMillis()))
 	}), 1)
-	// pass advances the clock by d, and returns the number of ticks processed. It reads that number twice, because the
-	// thread processes due ticks only after the first read has woken it.
+	// pass advances the monotonic clock by d, and returns the number of ticks processed. The first read only wakes the
+	// thread, which then processes the due ticks. The second read sees the result.
 	pass := func(d time.Duration) int64 {
 		nanos.Add(int64(d))
 		total(t, c, 1, "ticks")

@@ -12,7 +12,7 @@ import (
 
 type countCost struct{}
 
-// String names the option in errors.
+// String returns the option's name for use in error messages.
 func (countCost) String() string { return "CountCost" }
 
 // CountCost makes the cluster a simulation that counts what its operations cost. Events run in the order in which they
@@ -33,7 +33,7 @@ func orderedSim(seed uint64) sched.Scheduler {
 type OperationCost struct {
 	// Count is the number of operations.
 	Count int
-	// Hops are messages between different tasks, and BytesSent is the size of the values in them.
+	// Hops is the number of messages between different tasks. BytesSent is the size of the values in those messages.
 	Hops, BytesSent float64
 	// Tasks is the number of distinct tasks that do some of the work.
 	Tasks float64
@@ -41,7 +41,8 @@ type OperationCost struct {
 	// element of a subindexed collection, or the stored size of such a collection. A lookup that finds nothing counts
 	// as a row of 0 bytes.
 	RowsRead, BytesRead, RowsWritten, BytesWritten float64
-	// LongestEvent is the most rows that one event has read and written. It is a maximum, not a mean.
+	// LongestEvent is the largest number of row reads plus row writes in a single event. Unlike the other costs, it is
+	// not a mean.
 	LongestEvent int
 }
 
@@ -54,7 +55,7 @@ type OperationCost struct {
 //	"query total"        a call of a query topology, including the queries that it invokes
 //	"select $$counts"    a client's select
 //
-// It is an error if no such operation has run.
+// Cost returns an error if no operation with the given name has run.
 func (c *Cluster) Cost(module, operation string) (OperationCost, error) {
 	if err := c.settleCost(); err != nil {
 		return OperationCost{}, fmt.Errorf("cost of %s: %w", operation, err)
@@ -80,9 +81,10 @@ func (c *Cluster) Cost(module, operation string) (OperationCost, error) {
 		strings.Join(known, ", "))
 }
 
-// TaskLoad returns the work that each task of a module has done. Like Cost, it requires CountCost and first waits until
-// all records have been processed. One unit of work is a record, a message that is sent or received, a row, or a
-// kilobyte that is read or written.
+// TaskLoad returns the units of work that each task of a module has done. Each record, each message sent or received,
+// each row, and each kilobyte read or written counts as one unit.
+//
+// Like Cost, TaskLoad requires the CountCost option, and first waits until all records have been processed.
 func (c *Cluster) TaskLoad(module string) ([]int64, error) {
 	if err := c.settleCost(); err != nil {
 		return nil, fmt.Errorf("task load: %w", err)

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// declareGuestbook declares a module that stores each guest's name in lowercase, with the spelling that was used last.
+// declareGuestbook declares a module that maps each guest's lowercase name to its most recent spelling.
 func declareGuestbook(setup *rama.Setup, topologies *rama.Topologies) {
 	setup.DeclareDepot("*guests", rama.Random)
 	s := topologies.Stream("sign")
@@ -24,7 +24,7 @@ func declareGuestbook(setup *rama.Setup, topologies *rama.Topologies) {
 	)
 }
 
-// launchGuestbook returns a cluster that runs the module, in which Ada has signed.
+// launchGuestbook returns a cluster that runs the Guestbook module. The guestbook already contains "Ada".
 func launchGuestbook(ctx context.Context) *rama.Cluster {
 	c := rama.NewCluster()
 	if err := c.Launch(ctx, rama.Module("Guestbook", declareGuestbook), rama.Launch{Tasks: 4, Threads: 2}); err != nil {
@@ -55,7 +55,8 @@ func ExampleModule() {
 	// Output: 6 <nil>
 }
 
-// Without options, the cluster keeps its data in memory. OnDisk stores the data, and Seed selects a simulation.
+// Without options, the cluster keeps its data in memory. Pass OnDisk to store the data in a directory, or Seed to run a
+// simulation.
 func ExampleNewCluster() {
 	ctx := context.Background()
 	c := rama.NewCluster()
@@ -111,7 +112,7 @@ func ExamplePState_Proxy() {
 	// ADA
 }
 
-// An update replaces the code and keeps the data. This one adds a query.
+// An update replaces a module's code and keeps its data. This example adds a query.
 func ExampleCluster_Update() {
 	ctx := context.Background()
 	c := launchGuestbook(ctx)

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// ExploreFaults tests a scenario under every combination of up to k faults. It runs the scenario without faults first,
-// then once for each placement of one fault, and so on.
+// ExploreFaults tests a scenario under every combination of up to k faults. The first run has no faults. The next runs
+// inject one fault, each at a different point. Runs with two faults follow, and so on.
 //
 // The faults argument lists the kinds of fault to try, in the syntax of Faults, for example "stop; lose". A fault with
 // a position, such as "lose hop 2", is injected into every run. To reproduce a failure, pass FaultError.Faults with k =
@@ -25,10 +25,9 @@ import (
 //		return r.Settle() // and then check the PStates
 //	})
 //
-// runs[i] is the number of runs that passed with i faults. The error is nil only if every placement passed. The first
-// run that returns an error or panics produces a *FaultError. The other errors are ErrNotDeterministic and
-// ErrSearchIncomplete. A search is incomplete if ctx ends, if it reaches a million runs, or if no fault can be
-// injected.
+// runs[i] is the number of runs that passed with i faults. The error is nil only if all combinations passed. If a run
+// returns an error or panics, the search stops with a *FaultError. The search can also fail with ErrNotDeterministic or
+// ErrSearchIncomplete. It is incomplete if ctx ends, if it reaches a million runs, or if no fault can be injected.
 //
 // The scenario must behave the same each time, and use its clusters from one goroutine.
 func ExploreFaults(
@@ -67,14 +66,14 @@ func ExploreFaults(
 
 // Errors of ExploreFaults.
 var (
-	// ErrSearchIncomplete reports that no run failed, but that the search ended before it had tried every combination
-	// of faults.
+	// ErrSearchIncomplete means that the search ended before it had tried every combination of faults. No run failed up
+	// to that point.
 	ErrSearchIncomplete = errors.New("the fault search is incomplete")
 	// ErrNotDeterministic reports that two runs with the same faults differed.
 	ErrNotDeterministic = errors.New("the scenario is not deterministic")
 )
 
-// FaultError is a counterexample that ExploreFaults found. The scenario passes with any smaller number of faults.
+// FaultError describes a failing run that ExploreFaults found. All runs with fewer faults have passed.
 type FaultError struct {
 	// Faults lists the faults that made the scenario fail, for example "lose hop 2; stop task 1 after write 3". It is
 	// "" if the scenario fails without faults.
@@ -102,8 +101,8 @@ type FaultRun struct {
 	uuids    runenv.UUIDs
 }
 
-// NewUUID is like the function NewUUID, but returns the same sequence in every run. Use it for keys, because a random
-// UUID hashes to a different task each time.
+// NewUUID is like the package-level NewUUID, but returns the same sequence in every run. Use it for keys. A random key
+// could hash to a different task in each run.
 func (r *FaultRun) NewUUID() UUIDValue { return r.uuids.Next(1, 0) }
 
 // NewCluster returns a simulated cluster into which the run's faults are injected. It is closed after the run.
@@ -140,7 +139,7 @@ func (r *FaultRun) Settle() error {
 
 func (r *FaultRun) close() {
 	for _, c := range r.clusters {
-		// Ignore the error. A scenario that needs to check it can close the cluster itself.
+		// Ignore the error. To check the result of Close, a scenario can close the cluster itself.
 		_ = c.Close()
 	}
 }

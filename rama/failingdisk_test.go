@@ -25,8 +25,8 @@ func timeoutContext(t testing.TB) context.Context {
 	return ctx
 }
 
-// TestStorageStops checks that a fatal storage error is returned to appends, to reads, and to callers that are waiting
-// on an idle module. Afterwards, it must be possible to close the cluster and reopen its directory.
+// TestStorageStops checks that a fatal storage error reaches appends, reads, and the proxies of an idle module. Closing
+// the cluster and reopening its directory must still work.
 func TestStorageStops(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	c := start(t, dir, counting(), 2)
@@ -72,8 +72,8 @@ func TestStorageStops(t *testing.T) {
 	append1(t, start(t, dir, counting(), 2), M{"k": 1})
 }
 
-// TestStoredBeforeStorageStops makes storage fail after a record has been stored. It checks that the append's error
-// does not claim that the record was not stored.
+// TestStoredBeforeStorageStops makes storage fail after a record has been stored. The append fails, but its error must
+// not describe the record as "not stored".
 func TestStoredBeforeStorageStops(t *testing.T) {
 	var full atomic.Bool
 	old := runenv.Set(runenv.Settings{Fault: func() error {
@@ -200,8 +200,8 @@ func TestUnreadableRecords(t *testing.T) {
 	}
 }
 
-// firstUnreadable waits until a topology is blocked by an unreadable record at or after the given offset, and returns
-// that record. It returns nil if the topology gets past that offset instead.
+// firstUnreadable waits until the topology "late" is blocked by an unreadable record with an offset >= from, and
+// returns that record. If from is positive and the topology has counted more records than that, the result is nil.
 func firstUnreadable(t *testing.T, c *Cluster, module string, from int64) *task.FailingRecord {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
@@ -220,8 +220,8 @@ func firstUnreadable(t *testing.T, c *Cluster, module string, from int64) *task.
 	return nil
 }
 
-// TestFolderWithoutName checks that OnDisk("") is rejected immediately. An empty name can come from an unset variable,
-// and no data would be persisted.
+// TestFolderWithoutName checks that OnDisk("") is rejected. Otherwise, a path taken from an unset variable would
+// silently disable persistence.
 func TestFolderWithoutName(t *testing.T) {
 	c := NewCluster(OnDisk(""))
 	defer c.Close()

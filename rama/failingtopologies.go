@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 )
 
-// hindered returns a diagnostic for each topology that is currently failing. Each diagnostic has the position of the
-// failing statement.
+// hindered() returns a diagnostic for each topology that is currently failing. The diagnostic points to the failing
+// statement.
 func hindered(c *engine.Cluster, within time.Duration) []dataflow.Mistake {
 	var out []dataflow.Mistake
 	for _, h := range c.Hindered(within) {

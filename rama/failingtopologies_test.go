@@ -30,8 +30,8 @@ var failsForSome = Module("Some", func(setup *Setup, topologies *Topologies) {
 		LocalTransform("$$mb", Key("*x"), NilToVal(0), Term(ops.Inc)))
 })
 
-// TestSimFailingTopologies checks that failing topologies can be listed while a simulation is running or idle, without
-// affecting the run.
+// TestSimFailingTopologies checks that listing the failing topologies does not affect a simulated run. The listing must
+// work both while the simulation is running and while it is idle.
 func TestSimFailingTopologies(t *testing.T) {
 	run := func(seed uint64, looks bool) (history string, saw bool) {
 		j := journal.NewRecorder(0, nil)

@@ -36,7 +36,7 @@ func runOrdered(t *testing.T, faults string, f func(c *Cluster, sim *sched.Sim))
 	return j.Entries()
 }
 
-// keyCounter counts each record on the task that stores it.
+// keyCounter returns a module that counts records by value, without moving to another task.
 func keyCounter() *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
@@ -86,8 +86,8 @@ func TestFailoverJournal(t *testing.T) {
 	}
 }
 
-// checkReplay checks that the replica states in a journal survive encoding, and that stepping backward through the
-// journal shows the same states as stepping forward.
+// checkReplay checks that the replica states in a journal survive encoding. It also checks that stepping backward shows
+// the same states as stepping forward.
 func checkReplay(t *testing.T, es []*journal.Entry) {
 	t.Helper()
 	fold := journal.NewFold()
@@ -126,8 +126,8 @@ func TestFailoverAfterEachWrite(t *testing.T) {
 	}
 }
 
-// TestFenceDropsLateHop checks fencing. A worker's leader sends a hop, and is then partitioned and deposed. When the
-// hop arrives late, the receiving worker must drop it.
+// TestFenceDropsLateHop checks that a worker drops a hop from a deposed leader. The leader sends the hop, but a network
+// partition delays the hop until another replica has taken over.
 func TestFenceDropsLateHop(t *testing.T) {
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random, Global)

@@ -22,8 +22,8 @@ var transfers = Module("Transfers", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// runTransfers runs some transfers, and returns the totals recorded for the sender and for the recipient. The totals
-// differ if a fault makes the stream topology repeat one half of a transfer.
+// runTransfers runs ten transfers, and returns the total amounts debited (from) and credited (to). The totals differ if
+// a fault makes the topology repeat only a debit or only a credit.
 func runTransfers(t *testing.T, seed int64, faults string) (from, to int64, err error) {
 	t.Helper()
 	c := NewCluster(Seed(seed), Faults(faults))
@@ -96,8 +96,8 @@ func TestFaultsOfSeeds(t *testing.T) {
 	}
 }
 
-// TestFaultsAnswerAppends checks that an append fails instead of hanging if its thread crashes between storing and
-// acknowledging the record. The module has no stream topology, because such a topology could answer the append instead.
+// TestFaultsAnswerAppends crashes a thread after it has stored a record, but before it has sent the ack. The append
+// must fail instead of hanging. The module deliberately has no stream topology, which could answer the append.
 func TestFaultsAnswerAppends(t *testing.T) {
 	m := Module("Clicks", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*clicks", HashBy(ops.Identity))

@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// inOrder runs a program in the stepper's order. It returns the journal, the possible fault sites
-// and the injected faults.
+// inOrder simulates a program, running events in the order in which they were created. It returns the journal, the
+// points at which a fault could be injected (chances), and the injected faults.
 func inOrder(program func(ctx context.Context, c *Cluster) error, faults ...sched.Fault) (
 	es []*journal.Entry, chances []sched.Chance, happened []sched.Fault,
 ) {
@@ -67,9 +67,9 @@ func chanceProgram(m *ModuleDef, use func(ctx context.Context, c *Cluster) error
 	}
 }
 
-// TestFaultSites checks that a fault can be injected at every site that a fault-free run reports. Each hop is lost,
-// duplicated and delayed, and each task is stopped after each write. Up to the fault, each run must be identical to the
-// fault-free run.
+// TestFaultSites first runs a program without faults, to list the points at which a fault is possible. It then injects
+// a fault at each point: it loses, duplicates and delays each hop, and stops a task after each write. Up to the fault,
+// each run must match the first run.
 func TestFaultSites(t *testing.T) {
 	for name, program := range map[string]func(context.Context, *Cluster) error{
 		"transfers": chanceProgram(transfers, func(ctx context.Context, c *Cluster) error {

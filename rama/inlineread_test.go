@@ -8,8 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestLookupsBetweenTurns checks that a lookup sees every acknowledged write, even when it runs on the caller's
-// goroutine because the task thread is asleep. Meanwhile, other clients wake the thread and the module is updated.
+// TestLookupsBetweenTurns checks that a lookup sees every acknowledged write. The interesting case is a lookup that
+// runs on the caller's goroutine while the task thread is asleep. To provoke races, the test runs several clients and
+// updates the module.
 func TestLookupsBetweenTurns(t *testing.T) {
 	counts := Module("Counts", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*keys", Random)

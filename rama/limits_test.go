@@ -116,8 +116,7 @@ func TestTooLargeToSend(t *testing.T) {
 	if _, err = c.Depot("Large", "*in").Append(ctx, 20); err != nil {
 		t.Error(err)
 	}
-	// This case comes last, because its record is retried forever and fails other records in the
-	// same batch.
+	// Keep this case last. Its record is retried forever, and would make other records in the same batch fail.
 	_, err = c.Depot("Large", "*in").Append(ctx, 200_000)
 	wantShortError(t, "an append in a topology", err, "limits_test.go", "append to *out", limit)
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// someFns binds a list, and functions that capture a variable.
+// someFns binds the list *l and several local functions. Some of the functions capture the variable *n.
 func someFns() Stmt {
 	return Do(Let(3).Out("*n"), Let(L{1, 4, 5, 2}).Out("*l"),
 		LocalFn("%scale", In("*v"), Emit(ops.Times("*v", "*n"))),

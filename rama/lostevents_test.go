@@ -9,11 +9,11 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// checkNoLostEvents runs many simulations that delay and reorder messages, but lose none. Each simulation appends
-// records to the depot *in of the module M.
+// checkNoLostEvents checks that the engine loses no event when messages are only delayed and reordered. It runs many
+// simulations, each of which appends records to the depot *in of the module M.
 //
-// A lost event is detected by the amount of simulated time that passes. The results would not reveal it, because a
-// retry repairs them after a minute.
+// A lost event is retried after a minute, so the results would still be correct. The check therefore looks at how much
+// simulated time has passed.
 func checkNoLostEvents(
 	t *testing.T, record func(rng *rand.Rand) any, modules []*ModuleDef, wait func(c *Cluster, sent int) error,
 ) {

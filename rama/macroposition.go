@@ -5,9 +5,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// An inherited position is the source position of a call of a macro (a Go function that returns statements). When an
-// interpreted program calls a compiled macro, the returned statements have no positions, so they inherit that of the
-// call. The methods handle only the kinds of statement that compiled macros use.
+// The inherited type is the source position of a macro call. A macro is a Go function that returns statements.
+//
+// If an interpreted program calls a compiled macro, the returned statements have no positions. The methods of this type
+// give them the call's position. They handle only the kinds of statement that compiled macros use.
 type inherited dataflow.Pos
 
 // parts assigns the macro call's position to every part of s that has no position.
@@ -42,9 +43,8 @@ func (at inherited) body(body []dataflow.Stmt) {
 	}
 }
 
-// isInvalid reports whether c is a placeholder for an error, such as a nil statement. A placeholder does not inherit
-// the macro's position. The checker then reports the error at the preceding statement, which is a more precise
-// position.
+// isInvalid reports whether c stands for an error, such as a nil statement. Such a call does not inherit the macro's
+// position. Without a position, the error is reported at the preceding statement, which is more precise.
 func isInvalid(c *dataflow.Call) bool {
 	_, ok := c.Op.(dataflow.InvalidOp)
 	return ok

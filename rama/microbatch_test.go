@@ -17,7 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// batches is a module whose depot *in feeds a microbatch topology "mb".
+// batches returns a module in which the depot *in feeds the microbatch topology "mb".
 func batches(declare func(mb *MicrobatchTopology), body ...Stmt) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
@@ -113,8 +113,8 @@ func TestMicrobatchPause(t *testing.T) {
 	})
 }
 
-// TestMicrobatchFails checks that a failed microbatch is retried with the same records and the previous state, so no
-// task counts a record twice.
+// TestMicrobatchFails checks that a failed microbatch is rolled back and then retried with the same records. No task
+// may count a record twice.
 func TestMicrobatchFails(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
@@ -158,8 +158,8 @@ func TestMicrobatchFails(t *testing.T) {
 	})
 }
 
-// TestSimMicrobatch checks that each record is counted exactly once on every task that it reaches, despite crashes and
-// lost, delayed or duplicated messages. Readers never see a partial microbatch on a task.
+// TestSimMicrobatch injects crashes, and loses, delays and duplicates messages. Each record must still be counted
+// exactly once. A reader must never see a partly applied microbatch on a task.
 func TestSimMicrobatch(t *testing.T) {
 	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := context.Background()

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestMicrobatchIsNotEndless checks that a microbatch fails early if a record changes too many rows, before all of
-// those rows are in memory.
+// TestMicrobatchIsNotEndless checks that a microbatch fails if it changes more than task.MostChanged rows. It must fail
+// early, without first holding all the changed rows in memory.
 func TestMicrobatchIsNotEndless(t *testing.T) {
 	old := task.MostChanged
 	task.MostChanged = 100

@@ -33,8 +33,8 @@ func times(t *testing.T, c *Cluster, word string) int64 {
 	return n
 }
 
-// TestMirrorDepotInMicrobatches checks that a microbatch topology receives all records of a mirrored depot for any task
-// counts, and resumes from its position after a restart.
+// TestMirrorDepotInMicrobatches checks that a microbatch topology receives all records of a mirrored depot, even if the
+// two modules have different numbers of tasks. After a restart, the topology must resume where it stopped.
 func TestMirrorDepotInMicrobatches(t *testing.T) {
 	for _, tasks := range [][2]int{{1, 4}, {8, 2}, {4, 1}} {
 		for _, seed := range []int64{0, 1} {

@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// backwardsModule is a module whose PState has a custom key partitioner that differs from hashing.
+// backwardsModule has a PState with a custom key partitioner. The partitioner assigns integer keys to the tasks in
+// reverse order.
 var backwardsModule = Module("Backwards", func(setup *Setup, topologies *Topologies) {
 	last := func(n int, k any) int { return n - 1 - int(k.(int64))%n }
 	setup.DeclareDepot("*in", PartitionBy(func(v any, n int) int { return last(n, v) }))

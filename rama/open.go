@@ -15,9 +15,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// OpenCluster connects to a running cluster through the node at addr. If addr is "", it uses the cluster of the
-// program's workshop folder, or the address in RAMAWORKSHOP_CLUSTER. If the nodes use TLS, set RAMAWORKSHOP_TLS_DIR to
-// the directory that holds the client certificate.
+// OpenCluster connects to a running cluster through the node at addr. If addr is "", it connects to the cluster of the
+// program's workshop folder, or to the address in the environment variable RAMAWORKSHOP_CLUSTER. If the nodes use TLS,
+// set RAMAWORKSHOP_TLS_DIR to the directory that holds the client certificate.
 //
 // Deploy modules with "ramaworkshop deploy", and access them as in an in-process cluster. A function in a path runs on
 // the cluster only if it belongs to package ops.

@@ -7,9 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// NewTestPStateIn returns an empty TestPState in a shared database. Each PState in db needs a distinct id. Sharing
-// speeds up tests, because opening a database takes longer than running most paths. The caller closes the database, not
-// the PState.
+// NewTestPStateIn returns an empty TestPState in the shared database db. Sharing speeds up tests, because opening a
+// database is slow. Each PState in db needs a distinct id. The caller must close db, and must not close the PState.
 func NewTestPStateIn(db *storage.DB, id uint32, s Schema) *TestPState {
 	d := &pstate.Definition{Name: "NewTestPState", Schema: schemaIn(s)}
 	if err := d.Prepare(); err != nil {
@@ -18,19 +17,19 @@ func NewTestPStateIn(db *storage.DB, id uint32, s Schema) *TestPState {
 	return &TestPState{db: db, p: pstate.Open(db, id, 0, 0, d)}
 }
 
-// KnowingLists adapts the path ns for a plain value that serves as a model of the PState p. The adaptation is needed
-// when Key writes into a missing subindexed list: the PState knows from its schema that it must create a list, whereas
-// a plain nil would become a Map.
+// KnowingLists adapts the path ns, so that it has the same effect on a plain value as on the PState p. The two differ
+// when Key writes into a missing subindexed list. The PState creates a list, as its schema requires. In a plain value,
+// the nil would become a Map.
 //
-// KnowingLists runs the transform on p, to find out at which steps Key meets a missing list. The returned path
-// substitutes an empty List for nil at those steps, and can be run only once.
+// KnowingLists runs the transform on p, and records the steps at which Key meets a missing list. At those steps, the
+// returned path replaces nil with an empty List. The returned path can be run only once.
 func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	var seen observations
 	var absentList []bool // for each visit of a Key, whether it found a missing list
 	watch := withFunc("View", func(v any) any { return spyOn(v, &seen) })
-	// These two probes run before each Key, and record whether it will visit a missing list. They cannot tell from
-	// their argument, which is nil for any missing structure. Instead they rely on the spy wrapper, which sets
-	// seen.absentList when the path checks whether the list exists.
+	// reset and record run before each Key, to detect a missing list. Their argument does not help, because it is nil
+	// for any missing structure. So reset clears seen.absentList, the spy sets it if the path meets a missing list, and
+	// record saves it.
 	reset := withFunc("Pred", func(any) any { seen.absentList = false; return true })
 	record := withFunc("Pred", func(any) any { absentList = append(absentList, seen.absentList); return true })
 	// Ignore the error, because the transform runs only to record the visits.
@@ -44,8 +43,9 @@ func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	})))
 }
 
-// ReadsKeysAfterNilField runs the transform ns on p, and reports whether it writes nil to a subindexed field and then
-// reads keys. A plain value is not a model of such a transform: a Map keeps the key, whereas a PState does not.
+// ReadsKeysAfterNilField runs the transform ns on p. It reports whether the transform writes nil to a subindexed field
+// and then reads keys. Such a transform behaves differently on a plain Map: the Map keeps the field's key, but a PState
+// drops it.
 func ReadsKeysAfterNilField(p *TestPState, ns []Nav) bool {
 	var seen observations
 	watch := withFunc("View", func(v any) any { return spyOn(v, &seen) })
@@ -88,12 +88,12 @@ func beforeKeys(p []path.Nav, probes ...path.Nav) (out []path.Nav) {
 
 // observations records what a path did with stored structures.
 type observations struct {
-	absentList    bool // the last structure that was tested for existence is a missing list
-	droppedNil    bool // nil was written to a subindexed field, which leaves its key absent
-	readAfterDrop bool // keys were listed, counted or tested after that write
+	absentList    bool // the last call of Present found a missing list
+	droppedNil    bool // a key was dropped because nil was written to its subindexed field
+	readAfterDrop bool // keys were listed, counted or tested after droppedNil was set
 }
 
-// spy wraps a stored structure, and the structures nested in it, to make observations.
+// spy wraps a stored structure, and records in the seen field how a path uses it. Nested structures are wrapped too.
 type spy struct {
 	path.Struct
 	seen *observations
@@ -141,7 +141,8 @@ func (s spy) Len() (int, error) {
 	return s.Struct.Len()
 }
 
-// droppedNil reports whether v, which was just written to s at k, is or contains a nil whose key was not stored.
+// droppedNil reports whether writing v to s at key k dropped a key whose value was nil. It also checks the keys nested
+// inside v. Call it after the write.
 func droppedNil(s path.Struct, k, v any) bool {
 	if v == nil {
 		has, _ := s.Has(k)

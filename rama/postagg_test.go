@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// detour returns statements that copy *n to *m. They include every kind of statement that suspends the event and
-// resumes on the same task.
+// detour returns statements that copy *n to *m in a roundabout way. They use every kind of statement that suspends the
+// event and resumes on the same task.
 func detour() Stmt {
 	pause := RamaOp("pause", In("*v"), YieldIfOvertime(), Emit("*v"))
 	return Do(
@@ -60,7 +60,7 @@ func TestSuspendAroundAggregators(t *testing.T) {
 		launched(t, c, detourModule(Do(
 			Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), detour(),
 				LocalTransform("$$counts", Key("*k"), NilToVal(0), Term(ops.Plus, "*m"))),
-			// The second Batch must see all writes of the first Batch. It also covers suspending between the
+			// The second Batch must see all writes of the first one. Its detour suspends the event between the
 			// partitioner and the aggregator.
 			Batch(AllPartition(), LocalSelect("$$counts", All).Out(Elems("*k", "*n")), HashPartition("*k"), detour(),
 				Compound("$$again", M{"*k": aggs.Last("*m")})),
@@ -140,7 +140,7 @@ func TestNewVal(t *testing.T) {
 	for name, tc := range map[string]struct {
 		aggregate Stmt
 		row       L
-		// want is the output for the records ["a" 1] ["a" 2] ["b" 5], followed by the record ["a" 4].
+		// want is the expected output of two rounds of records: first ["a" 1], ["a" 2] and ["b" 5], and then ["a" 4].
 		want []string
 	}{
 		"accumulator": {Compound("$$p", M{"*k": sum("*v").NewVal("*x")}), L{"*k", "*x"},
@@ -186,9 +186,9 @@ func TestNewVal(t *testing.T) {
 	}
 }
 
-// TestUngroundVariables checks unground variables: those of an outer join's optional source, which are nil in rows
-// without a match. They must survive an aggregator, and a variable that starts with *___ must let the source continue
-// before it is joined.
+// TestUngroundVariables tests the variables on the optional side of an outer join, which are called unground. They are
+// nil in rows without a match, and must stay available after an aggregator. A variable that starts with *___ must delay
+// the join, so that its source can run more statements.
 func TestUngroundVariables(t *testing.T) {
 	stock := func(entry, out string) Stmt {
 		return Do(Gen(), ops.Explode(L{L{"pen", 2}, L{"ink", 7}}).Out(entry), Let(entry).Out(Elems("*item", out)))

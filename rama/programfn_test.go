@@ -6,12 +6,12 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// These types are used in randomly generated programs. Each calls the function in a fragment variable, such as "%f", by
-// some means other than Invoke.
+// These types are operations in randomly generated programs. Each one calls a local function, such as "%f", without
+// using Invoke.
 type (
-	// callback passes the function to a Go function, which calls it with the argument.
+	// callback passes the named local function to Go code, which calls it.
 	callback string
-	// viewed calls the function from a path, on the value at key "a" of a map.
+	// The viewed type calls the local function fn from the path Key("a"), View(fn).
 	viewed struct{ name, fn string }
 )
 

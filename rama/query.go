@@ -10,9 +10,11 @@ import (
 )
 
 // Query declares a query topology, which computes a result on the tasks that hold the data. "in" lists the query's
-// parameters, and "out" is its result variable. The body is a Batch whose last partitioner is OriginPartition. It reads
-// the committed state of PStates. If the body starts with a partitioner that depends only on the parameters, the query
-// starts directly on the target task.
+// parameters, and "out" is its result variable. The body runs as a Batch, and its last partitioner is OriginPartition.
+// A query reads the committed state of PStates.
+//
+// If the first statement is a partitioner that depends only on the parameters, the query starts directly on that
+// partitioner's target task.
 //
 //	topologies.Query("total", In("*words"), "*sum",
 //		ops.Explode("*words").Out("*word"),
@@ -55,9 +57,9 @@ type QueryClient struct {
 // return an error.
 func (c *Cluster) Query(module, query string) *QueryClient { return &QueryClient{c, module, query} }
 
-// Invoke runs the query and returns its result. If a statement fails, the error is a *TopologyError
-// that identifies it. The query fails with ErrTimeout after topology.query.timeout.millis, which
-// defaults to 30 seconds.
+// Invoke runs the query and returns its result. If a statement fails, the error is a *TopologyError with the
+// statement's position. A query that runs too long fails with ErrTimeout. The option topology.query.timeout.millis sets
+// the limit, which defaults to 30 seconds.
 //
 //	sum, err := cluster.Query("Words", "total").Invoke(ctx, L{"a", "b"})
 func (q *QueryClient) Invoke(ctx context.Context, args ...any) (any, error) {

@@ -197,8 +197,8 @@ func TestSimQueries(t *testing.T) {
 				}
 			}
 		}
-		// unsure reports whether err is one of the errors that an injected fault may cause, which leave the call's
-		// outcome unknown.
+		// unsure reports whether an injected fault may have caused err. After such an error, the call's outcome is
+		// unknown.
 		unsure := func(err error) bool {
 			return simtest.Unsure(err) || strings.Contains(err.Error(), "may or may not have taken effect") ||
 				strings.Contains(err.Error(), "crashed")

@@ -7,11 +7,11 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// shape is a randomly generated schema, or a nested part of such a schema. The path generator uses the shape at the end
-// of a path to choose the next navigator.
+// shape describes a randomly generated schema, or a nested part of one. The path generator uses shapes to choose
+// navigators that fit the data.
 type shape struct {
 	kind    form
-	indexed bool // stored element by element
+	indexed bool // whether the collection is subindexed
 	noSize  bool
 	elem    *shape
 	fields  map[string]*shape
@@ -74,7 +74,7 @@ func (d drawer) top() *shape {
 	return s
 }
 
-// shape generates a random schema shape. It may contain subindexed structures only if the second argument is true.
+// shape generates a random schema shape. The shape may contain subindexed structures only if deep is true.
 func (d drawer) shape(depth int, deep bool) *shape {
 	if depth == 0 {
 		return aLeaf
@@ -134,8 +134,9 @@ func (d drawer) fitting(s *shape) any {
 	return d.value(d.n(1))
 }
 
-// atTop returns the expected result of storing v as a PState's top-level value and reading it back. A nil map is read
-// as an empty map. Unlike in nested locations, a fixed key is kept even if its subindexed structure is nil.
+// atTop predicts the value that is read back after v is stored as a PState's top-level value. A nil map comes back as
+// an empty map. A top-level FixedKeys keeps all its keys, even one whose subindexed structure is nil (compare
+// shape.stored).
 func (s *shape) atTop(v any) any {
 	m, _ := v.(*value.Map)
 	if s.kind != fixedKind {
@@ -148,8 +149,8 @@ func (s *shape) atTop(v any) any {
 	return out
 }
 
-// stored returns the expected result of storing v below a PState's top level and reading it back. A fixed key
-// disappears if its subindexed structure is nil.
+// stored() predicts the value that is read back after v is stored at a nested location of a PState. A subindexed field
+// of a FixedKeys disappears if its value is nil.
 func (s *shape) stored(v any) any {
 	switch c := v.(type) {
 	case *value.Map:

@@ -17,7 +17,7 @@ type ReplicaInfo struct {
 	// Role is "leader", "follower", "unavailable" or "unknown". A deposed leader is "unknown" until it reports its
 	// state again.
 	Role string
-	// Term is the number of the election that made the replica a leader, or 0 for a follower.
+	// Term is the Raft term in which the replica was elected leader. It is 0 for a follower.
 	Term uint64
 }
 

@@ -12,9 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestAnswersFindTheirTask checks the routing of replies when an event hops away from its record's task and then makes
-// a request. The response must reach the task that made the request, and the completion report must reach the record's
-// task. This must hold for successful and failed requests, and for any assignment of tasks to threads.
+// TestAnswersFindTheirTask checks the routing of replies. A record starts on task A, hops to task B, and makes a
+// request there. The response must reach B, and the completion report must reach A. The test covers successful and
+// failed requests, and tasks on the same and on different threads.
 func TestAnswersFindTheirTask(t *testing.T) {
 	// Disable retries. The retry of a failed record could share a streaming batch with a later record, and make that
 	// record fail too.

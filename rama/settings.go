@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
-// WithSettings returns a copy of the module that has these settings in addition to its current ones. It does for an
-// in-process cluster what "deploy --set" does for a deployed module.
+// WithSettings returns a copy of the module with the given settings added. It is the in-process equivalent of
+// "deploy --set".
 //
 //	err := cluster.Launch(ctx, Words.WithSettings(map[string]string{"region": "us"}), Launch{Tasks: 4})
 func (m *ModuleDef) WithSettings(settings map[string]string) *ModuleDef {
@@ -46,13 +46,13 @@ func (m *ModuleDef) with(settings, secrets map[string]string) *ModuleDef {
 // inputs holds the settings and secrets that are available while a module is being defined.
 type inputs struct {
 	settings, secrets map[string]string
-	// noSecrets and noSettings mark the inputs as unavailable, because the module is being built but will not run.
-	// Inspecting a module sets noSecrets. Explaining a module sets both.
+	// These flags are set if the module is built only to be examined, so its secrets or settings are unavailable.
+	// Inspecting a module sets noSecrets. Explaining a module sets both flags.
 	noSecrets, noSettings bool
 	node                  string // the worker's node, or "" outside a worker
 }
 
-// deployed builds the module with the configuration of the deployment d.
+// deployed() builds the module with the settings of deployment d.
 func (m *ModuleDef) deployed(d ramabridge.Deployment) (*engine.Module, error) {
 	in := inputs{noSecrets: d.Node == "", node: d.Node}
 	if m = m.WithSettings(d.Settings); m != nil {
@@ -109,8 +109,8 @@ func (s *Setup) setting(key string) (value string, ok bool) {
 // variable RAMAWORKSHOP_SECRET_name on the worker's node. If the variable is missing or empty, the launch or update
 // fails.
 //
-// Call Reveal in the Go function that uses the secret, not in the function that defines the module. The deploy command
-// also runs the definition to check it, and every secret is empty during that check.
+// Call Reveal in the Go function that uses the secret. Do not call it in the module's definition: the deploy command
+// runs the definition as a check, and every secret is empty during that check.
 //
 //	token := setup.Secret("WEBHOOK_TOKEN")
 func (s *Setup) Secret(name string) Secret {
@@ -139,13 +139,13 @@ func (s *Setup) Secret(name string) Secret {
 	return Secret{name, &v}
 }
 
-// Secret is a credential that a module has read with Setup.Secret. It prints as "[secret NAME]", and its value is
-// replaced by the same text in failure messages and worker logs. A value that the module writes to a depot or PState,
-// or returns from a query, is not protected.
+// Secret is a credential that a module has read with Setup.Secret. A Secret prints as "[secret NAME]". That text also
+// replaces the secret's value in failure messages and worker logs. The value is not protected if the module writes it
+// to a depot or PState, or returns it from a query.
 type Secret struct {
 	name string
-	// The value field is a pointer so that package fmt cannot leak the secret. If a Secret is in an unexported struct
-	// field, fmt bypasses Format and prints the fields, which then shows only an address.
+	// value is a pointer, so that fmt prints only an address for it. This matters if a Secret is stored in an
+	// unexported struct field, because fmt then ignores Format and prints the raw fields.
 	value *string
 }
 

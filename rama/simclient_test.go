@@ -51,8 +51,8 @@ func TestQueriesIgnoreDuplicates(t *testing.T) {
 	}
 }
 
-// TestSimInterruptedQueriesAreTyped checks that a query returns a typed error if a fault interrupts any of its tasks or
-// nested queries.
+// TestSimInterruptedQueriesAreTyped checks that a query interrupted by a fault returns ErrUnanswered or ErrTimeout. The
+// fault may hit any of the query's tasks, or a nested query.
 func TestSimInterruptedQueriesAreTyped(t *testing.T) {
 	simulated(t, func(t *testing.T, _ int64, c *Cluster, _ *sched.Sim) {
 		if err := c.Launch(t.Context(), queryModule(), Launch{Tasks: 4, Threads: 4}); err != nil {
@@ -137,7 +137,8 @@ func TestSimProxies(t *testing.T) {
 	})
 }
 
-// TestClientErrorsAreTyped checks that Proxy and SelectOne return the same typed errors on every kind of cluster.
+// TestClientErrorsAreTyped checks that Proxy and SelectOne return the same sentinel errors, such as ErrNotOne, on every
+// kind of cluster.
 func TestClientErrorsAreTyped(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()

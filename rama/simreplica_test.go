@@ -133,8 +133,8 @@ func exactlyOnce(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) error {
 
 func TestSimReplicasExactlyOnce(t *testing.T) { withEachSeed(t, exactlyOnce) }
 
-// registerOp is a read or write of a register, which holds the highest number written to it. The test uses registers
-// instead of counters because their writes are idempotent, and a stream topology may process a record twice.
+// registerOp is a read or write of a register. A register holds the highest number written to it, so writes are
+// idempotent. The test needs that, because a stream topology may process a record twice.
 type registerOp struct {
 	key   int
 	write int64 // 0 for a read
@@ -266,8 +266,8 @@ func TestSimReplicasRepeat(t *testing.T) {
 	}
 }
 
-// findsViolation shows that a replication safeguard is necessary. It searches for a seed for which the given check
-// fails with the safeguard disabled, but passes with it enabled.
+// findsViolation shows that the replication safeguards in "off" are necessary. It disables them, and searches for a
+// seed for which check fails. With the safeguards enabled, the same seed must pass.
 func findsViolation(t *testing.T, off sched.Safeguards, faults sched.Faults, check replicaCheck) (found error) {
 	run := func(seed int64, off sched.Safeguards) (err error) {
 		simtest.One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {
@@ -295,7 +295,8 @@ func TestReplicasNeedReadConfirmation(t *testing.T) {
 }
 
 func TestReplicasNeedFence(t *testing.T) {
-	// This test needs many seeds, because the violation requires two failovers within one microbatch.
+	// Run only in the long suite. Losing a microbatch takes two failovers during that microbatch, so many seeds must be
+	// tried.
 	suite.OnlyLong(t)
 	check := func(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) error {
 		must(t, c.Launch(t.Context(), ledger(false), Launch{Tasks: 2, Threads: 2, Workers: 2, ReplicationFactor: 3}))

@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// underSimTime starts a simulated clock and a cluster, and launches modules on it.
+// underSimTime starts a simulated clock, creates a cluster and launches the modules.
 func underSimTime(t *testing.T, opts []ClusterOption, modules ...*ModuleDef) (*SimTime, *Cluster) {
 	t.Helper()
 	clock := StartSimTime()
@@ -28,7 +28,7 @@ func underSimTime(t *testing.T, opts []ClusterOption, modules ...*ModuleDef) (*S
 	return clock, c
 }
 
-// countAfter is a module that runs some statements for each word and then counts the word.
+// countAfter returns a module that runs the given statements for each word, and then counts the word.
 func countAfter(options map[string]int, before ...Stmt) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
@@ -109,8 +109,8 @@ func TestMicrobatchesRunWhileTimeIsHeld(t *testing.T) {
 	}
 }
 
-// TestMirroredMicrobatchWhileTimeIsHeld checks that a mirror delivers a backlog that needs several microbatches while
-// the simulated clock is stopped. This includes delivery to a task that writes nothing.
+// TestMirroredMicrobatchWhileTimeIsHeld checks that a mirror delivers its whole backlog while the simulated clock is
+// stopped. The backlog needs several microbatches. One of the receiving tasks writes nothing.
 func TestMirroredMicrobatchWhileTimeIsHeld(t *testing.T) {
 	source := Module("M", func(setup *Setup, _ *Topologies) { setup.DeclareDepot("*in", Random) })
 	mirror := Module("Census", func(setup *Setup, topologies *Topologies) {
@@ -157,8 +157,8 @@ func TestMicrobatchRecoversWhileTimeIsHeld(t *testing.T) {
 	}
 }
 
-// TestStalledMicrobatchWhileTimeIsHeld checks that client calls do not hang when a microbatch topology makes no
-// progress. The topology fails permanently, is paused, or has fewer records than the caller waits for.
+// TestStalledMicrobatchWhileTimeIsHeld checks that client calls do not hang if the simulated clock is stopped and a
+// microbatch topology makes no progress. It covers three causes: too few records, a pause, and a permanent failure.
 func TestStalledMicrobatchWhileTimeIsHeld(t *testing.T) {
 	ctx := t.Context()
 	clock, c := underSimTime(t, nil, countAfter(nil, Assert(ops.NotEq("*word", "bad"), "a bad word")))

@@ -18,7 +18,8 @@ func TestStats(t *testing.T) {
 	c := NewCluster()
 	defer c.Close()
 	inside, goOn := make(chan bool), make(chan bool)
-	// Choose a failing record on a different task than the slow record 100, so that the two never share a batch.
+	// The record 100 will block, and the record "bad" will fail. Put them on different tasks, so that they never share
+	// a batch.
 	bad := int64(101)
 	for value.TaskOf(bad, 4) == value.TaskOf(int64(100), 4) {
 		bad++
@@ -90,14 +91,14 @@ func TestStats(t *testing.T) {
 		t.Errorf("%d records, %d events, %d threads late", appended, events, late)
 	}
 
-	// Check that Stats marks a blocked thread as Late (it did not answer in time), and still includes that thread's
-	// last known counters.
+	// Block a thread, so that it cannot answer Stats in time. Stats must mark the thread as Late, and report its last
+	// known counters.
 	slow := in.AppendAsync(t.Context(), 100)
 	<-inside
 	if all, _, appended, late := sum(time.Millisecond); late == 0 || appended != 21 || all[0].Records != 20 {
 		t.Errorf("%d threads late, %d records, %+v", late, appended, all[0])
 	}
-	// Retry the check, because on a loaded machine even a thread that is not blocked can miss the deadline of Stats.
+	// Retry the check. On a busy machine, other threads can be Late too, although they are not blocked.
 	eventually(t, func() error {
 		for _, th := range part.Stats(time.Millisecond) {
 			if d := th.Doing; th.Late && (d == nil || d.Topology != "stream" || d.Depot != "*in" || th.For <= 0 || th.Ran.Sum < th.For) {

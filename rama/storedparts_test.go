@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestPartsOfStoredStructures checks that a path can continue through the submaps and entries of a map whose values are
-// subindexed.
+// TestPartsOfStoredStructures uses a map whose values are subindexed. It checks that a path can select a submap or an
+// entry of this map, and then navigate further.
 func TestPartsOfStoredStructures(t *testing.T) {
 	s := newStates(t, MapSchema(String, MapSchema(Long, String).Subindexed()))
 	s.set(TermVal(M{"a": M{1: "x", 2: "y"}, "b": M{3: "z"}, "c": M{}}))
@@ -50,7 +50,7 @@ func TestTransformsOfStoredParts(t *testing.T) {
 	}
 }
 
-// TestNoIndexRemovesNothing checks that removing an invalid index from a stored list has no effect.
+// TestNoIndexRemovesNothing checks that a removal at an invalid index leaves a subindexed list unchanged.
 func TestNoIndexRemovesNothing(t *testing.T) {
 	s := newStates(t, MapSchema(String, ListSchema(Long).Subindexed()))
 	s.set(Key("a"), TermVal(L{1, 2}))
@@ -60,7 +60,7 @@ func TestNoIndexRemovesNothing(t *testing.T) {
 	s.get(L{1, 2}, Key("a"), All)
 }
 
-// TestNoIndexTakesNothing checks that a write under an invalid or out-of-range index of a stored list is rejected.
+// TestNoIndexTakesNothing checks that a subindexed list rejects a write at an invalid or out-of-range index.
 func TestNoIndexTakesNothing(t *testing.T) {
 	p := NewTestPState(MapSchema(String, ListSchema(MapSchema(String, Long).Subindexed()).Subindexed()))
 	defer p.Close()
@@ -77,9 +77,9 @@ func TestNoIndexTakesNothing(t *testing.T) {
 	}
 }
 
-// TestSubselectVisitsAPlaceTwice checks a Subselect that selects the same location twice, or two nested locations. The
-// selected copies change independently, and the copy that is written back last wins. Plain values and PStates must
-// behave alike.
+// TestSubselectVisitsAPlaceTwice transforms a Subselect whose selections overlap: the same location twice, or one
+// location inside another. Each selection is an independent copy, and the last copy written back wins. Plain values and
+// PStates must behave alike.
 func TestSubselectVisitsAPlaceTwice(t *testing.T) {
 	twice := Subselect(MultiPath(Path(Key("a")), Path(Key("a"))))
 	inner := MapSchema(String, Long).Subindexed()
@@ -116,8 +116,8 @@ func TestSubselectVisitsAPlaceTwice(t *testing.T) {
 	}
 }
 
-// TestSubselectDealsAStructureToAValue checks that a stored structure is copied when a Subselect writes it back to the
-// location of a plain value or a submap.
+// TestSubselectDealsAStructureToAValue transforms a Subselect so that a subindexed structure is written back to another
+// location. If that location held a plain value or a submap, the structure must be copied.
 func TestSubselectDealsAStructureToAValue(t *testing.T) {
 	s := newStates(t, MapSchema(String, MapSchema(String, Long).Subindexed()))
 	s.set(TermVal(M{"a": M{"x": 1}}))
@@ -128,8 +128,8 @@ func TestSubselectDealsAStructureToAValue(t *testing.T) {
 	s.get(L{M{"b": M{"x": 1}}}, Whole(nil))
 }
 
-// TestReplacementEqualsALaterElement checks that a transform of all elements or keys of a stored collection loses
-// nothing if one of them is changed to the old value of a later one.
+// TestReplacementEqualsALaterElement increments all elements of a stored set, and all keys of a stored map. In {1 2 3},
+// the 1 becomes 2 while the old 2 has not been visited yet. No element may be lost.
 func TestReplacementEqualsALaterElement(t *testing.T) {
 	set := newStates(t, MapSchema(String, SetSchema(Long).Subindexed()))
 	set.set(Key("a"), TermVal(Set{1, 2, 3}))
@@ -147,8 +147,8 @@ func TestReplacementEqualsALaterElement(t *testing.T) {
 	m.get(L{L{3, "x"}, L{4, "y"}}, All)
 }
 
-// TestNilSubindexedFieldIsAbsent checks that writing nil to a subindexed field removes its key immediately, so that
-// the next branch of the same path does not see it. An ordinary field keeps its key.
+// TestNilSubindexedFieldIsAbsent checks that writing nil to a subindexed field removes the field's key immediately.
+// Even the next branch of the same MultiPath must not see the key. An ordinary field that is set to nil keeps its key.
 func TestNilSubindexedFieldIsAbsent(t *testing.T) {
 	s := newStates(t, MapSchema(String, FixedKeys{"a": SetSchema(Long).Subindexed(), "b": Long}))
 	s.set(Key("x"), TermVal(M{"a": Set{1}, "b": 1}))

@@ -11,13 +11,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// The tested type records the operations of a TestPState in the journal, where the TestPState appears as a module with
+// The tested type records the operations of a TestPState in the journal. There, the TestPState appears as a module with
 // one task and one PState.
 type tested struct {
 	journal *journal.Recorder
 	module  string
-	// The writes field holds back the journal entries of the current transform until it ends. The first entry must
-	// include the path's steps, which are not known earlier.
+	// writes buffers the journal entries of the current transform. They cannot be recorded immediately, because the
+	// first entry must list all steps of the path.
 	writes *[]journal.Entry
 }
 
@@ -53,8 +53,8 @@ func (t tested) wrote(w pstate.Write) {
 	*t.writes = append(*t.writes, e)
 }
 
-// env returns an environment for running a path. It collects the path's steps if the journal
-// records them.
+// env returns an environment for running a path. If the journal records the steps of paths, the environment collects
+// them in its Steps field.
 func (t tested) env() *path.Env {
 	e := pathEnv()
 	if t.journal.TellsSteps() {
@@ -63,7 +63,7 @@ func (t tested) env() *path.Env {
 	return e
 }
 
-// transformed adds a finished transform to the journal: its buffered writes, and the steps of its path.
+// transformed() is called after a transform. It adds the buffered writes and the path's steps to the journal.
 func (t tested) transformed(steps *path.Steps) {
 	if t.journal == nil {
 		return
@@ -91,7 +91,7 @@ func (t tested) read(c *path.Compiled, got []any, steps *path.Steps, err error) 
 	})
 }
 
-// ended records the outcome of a transform: a commit if err is nil, and otherwise a discard.
+// ended() records the outcome of a transform: Discard if there is an error, and Commit otherwise.
 func (t tested) ended(err error) {
 	if err != nil {
 		t.add(journal.Entry{Kind: journal.Discard, Names: []string{testObject}, Text: err.Error()})

@@ -44,8 +44,8 @@ func TestTestPStateAsArgument(t *testing.T) {
 	}
 }
 
-// TestTestPStateInFunctions checks that a function's access to a TestPState is restricted in the same way as its access
-// to a module's PState.
+// TestTestPStateInFunctions checks that a TestPState has the same restrictions as a module's PState. For example, a
+// function that is called from a path cannot write to it.
 func TestTestPStateInFunctions(t *testing.T) {
 	p := NewTestPState(MapSchema(String, Long))
 	defer p.Close()

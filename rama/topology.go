@@ -18,7 +18,7 @@ type StreamTopology struct{ declared }
 // visible when it has finished on all tasks.
 type MicrobatchTopology struct{ declared }
 
-// declared holds the state that StreamTopology and MicrobatchTopology share while their module is being defined.
+// The declared type holds the fields that are common to StreamTopology and MicrobatchTopology.
 type declared struct {
 	m *engine.Module
 	s *engine.Topology
@@ -93,16 +93,16 @@ func (t declared) pstate(name string, s Schema, opts []Option) {
 	t.s.PStates = append(t.s.PStates, p)
 }
 
-// Source runs its body once per microbatch, on task 0. frag is a fragment variable that represents
-// the depot's new records: Invoke emits each record on the task that stores it.
+// Source runs its body once per microbatch, on task 0. The frag argument names a fragment variable, such as "%mb", that
+// stands for the depot's new records. Invoke(frag) emits each record on the task that stores it.
 //
 //	mb.Source("*words", "%mb", Invoke("%mb").Out("*word"), ops.Println("*word"))
 func (t *MicrobatchTopology) Source(depot string, frag string, body ...Stmt) {
 	t.batch(placeOf(depot), SourceOptions{Depot: depot}, frag, body)
 }
 
-// SourceWith is Source with options. Retry and AckReturnAgg apply only to stream topologies: a
-// failed microbatch is retried as a whole until it succeeds.
+// SourceWith is like Source, but takes options. Retry and AckReturnAgg are not allowed, because they apply only to
+// stream topologies. A failed microbatch is always retried as a whole, until it succeeds.
 func (t *MicrobatchTopology) SourceWith(o SourceOptions, frag string, body ...Stmt) {
 	t.batch(placeOf(o.Depot), o, frag, body)
 }

@@ -7,8 +7,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// TestTrimDelayAndRetry checks that shortening the trim delay affects a timer that is already running. It also checks
-// that records are trimmed after a lagging topology has processed them, even if nothing more is appended.
+// TestTrimDelayAndRetry checks two cases of depot trimming. A shorter trim delay must apply to a timer that is already
+// running. And when a failing topology catches up, its records must be trimmed without another append.
 func TestTrimDelayAndRetry(t *testing.T) {
 	var fixed atomic.Bool
 	isBad := func(n int64) bool { return n == 7 && !fixed.Load() }

@@ -7,8 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Whole is a navigator that reads a stored structure as a single value. It exists only in tests, because the value may
-// be large. If the argument is not nil, *stored is set to true when the navigator visits a structure.
+// Whole returns a navigator that reads a stored structure, such as a subindexed map, as one plain value. It exists only
+// in tests, because the value may be large. When the navigator visits a stored structure, it sets *stored to true. The
+// pointer may be nil.
 func Whole(stored *bool) Nav {
 	see := func(_ *path.Env, v any) (any, error) {
 		if _, ok := v.(path.Struct); ok && stored != nil {

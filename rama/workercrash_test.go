@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestRecordsWhenAWorkerDies checks that a worker's crash does not cause a retry of a record that never ran on that
-// worker. The record starts in the same turn in which its own thread learns of the crash.
+// TestRecordsWhenAWorkerDies checks that a record is not retried when an unrelated worker crashes. The record starts in
+// the same turn in which its thread is notified of the crash.
 func TestRecordsWhenAWorkerDies(t *testing.T) {
 	busy, goOn := make(chan bool), make(chan bool)
 	c := NewCluster()

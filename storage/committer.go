@@ -2,8 +2,8 @@ package storage
 
 // A Committer replicates the writes of a DB returned by DB.Through. Its methods block, and may be called concurrently.
 type Committer interface {
-	// Commit returns when an encoded batch is durable on a quorum and has been applied to the local store. It must not
-	// keep the slice. After an error, the batch may or may not be committed.
+	// Commit blocks until the encoded batch is durable on a quorum and has been applied to the local store. Commit must
+	// not retain the slice. After an error, the batch may or may not be committed.
 	Commit(batch []byte) error
 	// Confirm blocks until a quorum confirms that this replica is still the only writer. It must not rely on
 	// confirmations from before the call.
@@ -33,5 +33,5 @@ func (db *DB) Confirm() error {
 	return nil
 }
 
-// Stop makes all later reads and writes fail, as a failed write does.
+// Stop makes all later reads and writes fail. It has the same effect as a failed write.
 func (db *DB) Stop(cause error) { _ = db.fail.set(cause) } // the caller knows the error

@@ -13,28 +13,29 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// Copy transfers the data of some tasks to another DB while the tasks keep writing. The caller passes each batch from
-// Next to an Intake of the destination DB. Batches of existing data are interleaved with batches of new writes, until
+// Copy transfers the data of some tasks to another DB while the tasks keep writing. The caller gets batches from Next,
+// and passes them to an [Intake] of the destination DB. The batches contain the existing data, and all new writes until
 // End is called.
 //
-// A write may be sent twice: first as existing data, and then as a new write. The repeat is harmless, because all later
-// writes are sent after it.
+// A write may be sent twice: first as existing data, and then as a new write. The repeat cannot leave a stale value,
+// because all newer writes are sent after it.
 type Copy struct {
 	db     *DB
 	module uint32
 	tasks  []int // sorted
 
-	// The remaining field lists the tasks that have not been fully copied. This field and the ones grouped with it need
-	// no lock, because only the goroutine that calls Next uses them.
+	// remaining lists the tasks that have not been fully copied.
+	//
+	// The fields from here to "sent" need no lock, because only the goroutine that calls Next uses them.
 	remaining []int
 	// nextKey is the key at which copying resumes in the task remaining[0].
 	nextKey []byte
-	parts   bool           // the last batch held existing data
+	parts   bool           // alternates, so that existing data and new writes take turns
 	sent    *xxhash.Digest // checksum of the batches returned so far
 
 	mu        sync.Mutex
 	newWrites *Batch        // concurrent writes that Next has not returned yet
-	queue     [][]byte      // messages that precede newWrites, see Verify
+	queue     [][]byte      // messages that Next returns before newWrites; see Verify
 	change    chan struct{} // closed when newWrites grows or is drained, or the copy ends
 	ended     bool
 	abortErr  error // why the copy was aborted or closed
@@ -43,8 +44,8 @@ type Copy struct {
 const (
 	// partLen is the number of bytes of existing data per batch.
 	partLen = 512 << 10
-	// Writers block while more than maxNewWrites bytes are waiting for Next. After maxWriterWait, the
-	// copy is aborted.
+	// Writers block while more than maxNewWrites bytes are queued for Next. If a writer is blocked for maxWriterWait,
+	// the copy is aborted.
 	maxNewWrites  = 16 << 20
 	maxWriterWait = 5 * time.Second
 )
@@ -113,7 +114,7 @@ func (c *Copy) notifyChange() {
 // neither is available.
 func (c *Copy) Next(ctx context.Context) ([]byte, error) {
 	b, err := c.next(ctx)
-	if err == nil && b[0] == 0 { // not one of Verify's messages
+	if err == nil && b[0] == 0 { // a batch starts with 0, unlike Verify's messages
 		c.sent.Write(b)
 	}
 	return b, err
@@ -188,8 +189,8 @@ func (c *Copy) readPart() ([]byte, error) {
 	return bytes.Clone(pebbleBatch(b).Repr()), nil
 }
 
-// The source DB calls the wrote method after applying a batch. The method queues the batch's writes for Next, and
-// blocks while the queue is too large.
+// wrote() queues the writes of a batch for Next. The source DB calls it after applying the batch. It blocks while the
+// queue is too large.
 func (c *Copy) wrote(encoded []byte, writes int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -225,7 +226,8 @@ func (c *Copy) wrote(encoded []byte, writes int) {
 	}
 }
 
-// add queues the part of a write that affects the copied tasks.
+// add queues a write if it affects the copied tasks. If ranged is true, the write deletes the keys from key up to val,
+// and add clips that range to the copied tasks.
 func (c *Copy) add(key, val []byte, ranged bool) {
 	task, here := c.taskOf(key)
 	if !ranged {
@@ -240,7 +242,7 @@ func (c *Copy) add(key, val []byte, ranged bool) {
 		return
 	}
 	tasks := c.tasks
-	if last, in := c.taskOf(val); here && in && task == last { // the common case
+	if last, in := c.taskOf(val); here && in && task == last { // the range lies within one task
 		tasks = tasks[:0]
 		if _, copied := slices.BinarySearch(c.tasks, task); copied {
 			c.newWrites.DeleteRange(key, val)
@@ -261,7 +263,7 @@ func (c *Copy) add(key, val []byte, ranged bool) {
 	}
 }
 
-// taskOf returns the task that a key belongs to. ok is false if the key is not the module's.
+// taskOf returns the task that a key belongs to. ok is false if the key does not belong to the copied module.
 func (c *Copy) taskOf(key []byte) (task int, ok bool) {
 	module, task, _, ok := TaskOf(key)
 	return task, ok && module == c.module

@@ -107,7 +107,7 @@ func take(t *testing.T, c *storage.Copy, to *storage.DB) {
 	}
 }
 
-// Check that, if nothing reads from a copy, writes block until the copy is aborted.
+// TestCopyGivenUp starts a copy that is never read. Writes must block until the copy is aborted.
 func TestCopyGivenUp(t *testing.T) {
 	db := open(t, "")
 	c := db.Copy(testModule, []int{0})

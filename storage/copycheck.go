@@ -12,13 +12,16 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// A Copy is verified in two steps, so that the slow part does not block writes. First, while writes continue, the
-// source and the destination compare digests of snapshots taken at the same point in the stream of batches. Second,
-// after writes have stopped, they compare a running checksum of the stream, which covers the later writes and takes
-// constant time.
+// A Copy is verified in two steps, so that the slow step does not block writes.
 //
-// Each verification message begins with one of the following bytes, which distinguishes it from an encoded batch. A
-// batch begins with a zero.
+// The first step runs while writes continue. The source and the destination each take a snapshot at the same point in
+// the stream of batches. They then compare digests of the snapshots.
+//
+// The second step runs after writes have stopped. The two sides compare a running checksum of the stream. This covers
+// the writes since the snapshots, and takes constant time.
+//
+// The following constants are the first byte of each verification message. An encoded batch always starts with a zero
+// byte instead.
 const (
 	positionMessage = 'P' // marks the snapshot position; carries the module ID
 	digestMessage   = 'D' // carries the digest of the source's snapshot
@@ -28,8 +31,9 @@ const (
 // ErrCopyDiffers means that the verification of a Copy has failed.
 var ErrCopyDiffers = errors.New("the copy differs from the original")
 
-// Verify computes a digest of all data of the tasks, and sends it through Next for Intake.Verified to compare. Call
-// Verify after Caught has returned true, while another goroutine keeps calling Next.
+// Verify computes a digest of the copied tasks' data, and queues it for Next. At the destination, Intake.Verified
+// compares the digest with its own. Call Verify after Caught has returned true, while another goroutine keeps calling
+// Next.
 func (c *Copy) Verify(ctx context.Context) {
 	thaw := c.db.Freeze()
 	snapshot := c.db.Snapshot()
@@ -66,11 +70,12 @@ func (c *Copy) enqueue(message []byte) {
 	c.notifyChange()
 }
 
-// Checksum returns the last message of a verified copy. Call it after Next has returned io.EOF.
+// Checksum returns the final message for Intake.Take, which holds the checksum of all batches. Call it after Next has
+// returned io.EOF.
 func (c *Copy) Checksum() []byte { return c.sent.Sum([]byte{checksumMessage}) }
 
-// digestTasks returns a digest of the data that a Copy of the given tasks transfers. It stops when the callback returns
-// an error.
+// digestTasks returns a digest of the tasks' data. Like a Copy, it leaves out the scratch space. It stops early if the
+// interrupted callback returns an error.
 func digestTasks(r Reader, module uint32, tasks []int, interrupted func() error) (uint64, error) {
 	d := newDigest()
 	for _, task := range tasks {
@@ -96,8 +101,8 @@ type Intake struct {
 	tasks []int
 	taken *xxhash.Digest
 
-	// localDigest is this store's digest. It is valid once the computed channel is closed. sourceDigest receives the
-	// digest of the source store.
+	// localDigest is the digest of the destination's data. It is valid once the channel "computed" is closed. The
+	// source's digest arrives on sourceDigest.
 	localDigest  uint64
 	err          error
 	computed     chan struct{}
@@ -149,7 +154,8 @@ func (in *Intake) Take(message []byte) error {
 	return in.db.Apply(b)
 }
 
-// Verified waits until both digests are known, and compares them. It may be called once, concurrently with Take.
+// Verified waits for the digests of the source and the destination, and returns an error if they differ. Call it at
+// most once. It may run concurrently with Take.
 func (in *Intake) Verified() error {
 	var theirs uint64
 	select {

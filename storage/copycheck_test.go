@@ -10,8 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Check that a Copy does not miss large batches, whose contents Pebble clears while applying them. Pebble considers a
-// batch large if it would fill half of a write buffer, with either big rows or many rows.
+// TestCopySeesLargeBatches checks that a Copy includes the writes of a large batch. They are easy to miss, because
+// Pebble clears a large batch while applying it. A batch is large if it would fill half of a write buffer, with either
+// big rows or many rows.
 func TestCopySeesLargeBatches(t *testing.T) {
 	for _, size := range []struct{ rows, bytes int }{{1, 1 << 20}, {8000, 1}, {10, 1}} {
 		from, err := storage.Open(storage.Options{Dir: t.TempDir(), MemTable: 1 << 20})

@@ -8,7 +8,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// ErrCorrupt matches the error of Open, of a read or of Scrub for files that are corrupt or incomplete.
+// ErrCorrupt means that a file of the store is corrupt or incomplete. Open, Scrub and reads can return errors that
+// match it.
 var ErrCorrupt = errors.New("the data directory is corrupt")
 
 // corrupt makes an error match ErrCorrupt without changing its text.
@@ -16,7 +17,8 @@ type corrupt struct{ error }
 
 func (c corrupt) Unwrap() []error { return []error{c.error, ErrCorrupt} }
 
-// damage makes the errors of reads say which file is damaged.
+// damage prefixes a read error with the name of the operation (doing). If the cause is a damaged file, the result
+// matches ErrCorrupt, and names the file where possible.
 func damage(doing string, err error) error {
 	var u *unreadable
 	if errors.As(err, &u) {
@@ -31,11 +33,12 @@ func damage(doing string, err error) error {
 	return fmt.Errorf("%s: %w", doing, err)
 }
 
-// slowed is how much longer each read of damaged data takes than the one before, up to a hundred times that.
-// People do not notice it; what Pebble does in the background begins again at once, without end.
+// The constant slowed is the backoff step for reads of corrupt data. Each such read sleeps one step longer than the
+// previous one, up to 100 steps. Without the delay, Pebble would retry its background work in a tight loop.
 const slowed = time.Millisecond
 
-// Damage returns the first corruption that Scrub or a read has found, including a read by a compaction, or nil.
+// Damage returns the first corruption found in the store, or nil. Corruption is found by Scrub, by reads and by
+// compactions.
 func (db *DB) Damage() error {
 	if err := db.found.Load(); err != nil {
 		return *err
@@ -43,7 +46,8 @@ func (db *DB) Damage() error {
 	return nil
 }
 
-// ErrSaved matches damage to a log that the store no longer needs. Any other damage takes its place in Damage.
+// ErrSaved matches damage to a write-ahead log that the store no longer needs. [DB.Damage] reports this error only
+// until other damage is found.
 var ErrSaved = errors.New("its writes were still in memory, and have been saved to a table")
 
 func (db *DB) noteDamage(err error) {
@@ -52,7 +56,8 @@ func (db *DB) noteDamage(err error) {
 	}
 }
 
-// damaged is told of each read of damaged data, in the goroutine that reads.
+// damaged() records the corruption and then backs off. Pebble calls it for each read of corrupt data, on the reading
+// goroutine.
 func (db *DB) damaged(info pebble.DataCorruptionInfo) {
 	db.noteDamage(corrupt{fmt.Errorf("%s is corrupt", info.Path)})
 	time.Sleep(slowed * time.Duration(min(db.reads.Add(1), 100)))

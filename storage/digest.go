@@ -7,8 +7,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// digest hashes a sequence of keys and values. Different releases compare their digests, so the way in which keys and
-// values are hashed must not change.
+// digest hashes a sequence of keys and values. The hash must not change, because nodes that run different releases
+// compare their digests.
 type digest struct {
 	*xxhash.Digest
 	lengths []byte

@@ -17,14 +17,14 @@ import (
 // disk wraps the file system to hide write errors from Pebble. On such an error, Pebble would panic while holding
 // locks, retry forever, or exit the process.
 //
-// Instead, the first failed write stops the DB. All later changes are discarded, but reported to Pebble as successful.
-// The directory then looks as if the process had crashed at that moment, and Pebble can be closed normally. As a
-// result, a write that Pebble reports as successful is durable only if the DB has not stopped.
+// Instead, the first failed write stops the DB. The wrapper discards all later changes, but tells Pebble that they
+// succeeded. The directory then looks as if the process had crashed at that moment, and Pebble can be closed normally.
+// Success from Pebble therefore does not prove that a write is durable: also check that the DB has not stopped.
 //
 // Read errors are passed through and do not stop the DB.
 type disk struct {
 	vfs.FS
-	dir  string // the DB's directory; other paths, such as checkpoints, pass through
+	dir  string // the DB's directory; errors for other paths, such as checkpoints, are not hidden
 	fail *failure
 
 	simulated bool // set for a simulated disk, whose syncs take no time
@@ -135,7 +135,7 @@ func (d *disk) MkdirAll(name string, perm os.FileMode) error {
 	return d.modify(name, func() error { return d.FS.MkdirAll(name, perm) })
 }
 
-// Remove can fail without stopping the DB. A leftover file is harmless and is removed at the next
+// Remove deletes a file. A failure does not stop the DB, because a leftover file is harmless and is removed at the next
 // start.
 func (d *disk) Remove(name string) error {
 	if d.fail.stopped() && !d.isOutside(name) {
@@ -151,9 +151,9 @@ func (d *disk) RemoveAll(name string) error {
 	return d.FS.RemoveAll(name)
 }
 
-// List lists a directory. On an error, it stops the DB and pretends that the directory is empty, because pebble.Open
-// leaks goroutines if it fails partway. Pebble cannot overwrite existing files as a result, since a stopped DB discards
-// all writes.
+// List lists a directory. On an error, it stops the DB and returns an empty list. It hides the error because
+// pebble.Open leaks goroutines if it fails partway. The empty list cannot make Pebble overwrite existing files, because
+// a stopped DB discards all writes.
 func (d *disk) List(name string) ([]string, error) {
 	ls, err := d.FS.List(name)
 	if err != nil && !d.isOutside(name) {
@@ -163,9 +163,8 @@ func (d *disk) List(name string) ([]string, error) {
 	return ls, err
 }
 
-// Lock locks the directory, and checks that the write-ahead logs have lost no data. The check belongs here because
-// Pebble calls Lock before it reads any file. Unlike write errors, Lock's errors are not hidden from Pebble, which must
-// not continue without the lock.
+// Lock locks the directory. Pebble calls Lock before it reads any file, so Lock also checks that the write-ahead logs
+// have lost no data. Errors are returned to Pebble, which must not continue without the lock.
 func (d *disk) Lock(name string) (io.Closer, error) {
 	if err := d.fail.get(); err != nil {
 		return nil, err
@@ -196,14 +195,14 @@ type file struct {
 	name     string
 	log      bool
 	table    bool
-	// The tracked field is true for write-ahead logs and manifests, whose synced lengths are recorded in the file
-	// SYNCED. The extent field is this file's entry there.
+	// tracked is true for a write-ahead log or a manifest. The file SYNCED records how many bytes of each such file
+	// have been synced. The extent field is this file's entry in SYNCED.
 	tracked bool
 	extent  extent
 
 	size, synced int64 // bytes written so far, and at the last SyncData
-	// These fields apply only to a write-ahead log: its preallocated disk space, and its length on disk. The length can
-	// exceed the bytes written (f.size), because Pebble reuses old log files.
+	// For a write-ahead log, reserved is the preallocated disk space, and length is the file's length on disk. The
+	// length can exceed the bytes written (size), because Pebble reuses old log files.
 	reserved, length int64
 }
 
@@ -246,10 +245,10 @@ func (f *file) WriteAt(p []byte, off int64) (int, error) {
 
 func (f *file) Sync() error { return f.modify(func() error { return f.recordSync(f.File.Sync()) }) }
 
-// recordSync records the file's length in SYNCED after a successful sync. err is the result of that sync.
+// recordSync is called with the result of a sync. If the sync succeeded, it records the synced length in the file
+// SYNCED.
 func (f *file) recordSync(err error) error {
-	// Do not record an empty log, which holds only an end marker of at most oldLogHeader bytes. Losing such a file
-	// loses no data.
+	// A log of at most oldLogHeader bytes holds only an end marker. It has no data to lose, so it is not recorded.
 	if err != nil || !f.tracked || f.extent.length == f.size || f.size <= oldLogHeader {
 		return err
 	}
@@ -286,8 +285,8 @@ func (f *file) SyncTo(length int64) (full bool, err error) {
 	return full, f.modify(func() (err error) { full, err = f.File.SyncTo(length); return err })
 }
 
-// Preallocate does nothing, because Pebble would reserve the maximum size (70 MB) for every write-ahead log. The
-// reserve method allocates the space incrementally instead.
+// Preallocate ignores Pebble's request, which is for the maximum size of a write-ahead log (70 MB). Instead,
+// file.reserve allocates space as the log grows.
 func (f *file) Preallocate(int64, int64) error { return nil }
 
 func (f *file) Prefetch(int64, int64) error { return nil }
@@ -299,7 +298,8 @@ func (f *file) Fd() uintptr {
 	return f.File.Fd()
 }
 
-// Stat hides errors from Pebble, which calls it to get the length of a recycled log.
+// Stat returns the file's metadata. Pebble calls it to get the length of a recycled log. An error stops the DB and is
+// not returned.
 func (f *file) Stat() (vfs.FileInfo, error) {
 	if f.File != nil {
 		info, err := f.File.Stat()
@@ -333,8 +333,8 @@ type readFile struct {
 	name string
 }
 
-// ReadAt marks every read error as corruption, so that Pebble backs off instead of retrying immediately. That includes
-// short reads, because Pebble only asks for bytes that the table must contain.
+// ReadAt reports every read error as corruption, so that Pebble backs off instead of retrying immediately. A short read
+// is corruption too, because Pebble never reads past the end of an intact table file.
 func (f *readFile) ReadAt(p []byte, off int64) (int, error) {
 	n, err := f.File.ReadAt(p, off)
 	if err == nil {

@@ -18,9 +18,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// script is a workload whose file system may fail at any point. It creates a store, writes until
-// tables are flushed and compacted, reopens the store, reads, and writes again. Batch i produces
-// state i.
+// script is a test workload that runs on a file system with injected failures. It creates a store, and writes until
+// tables are flushed and compacted. It then reopens the store, reads, and writes again. "State i" means the store's
+// contents after batch i.
 type script struct {
 	fs    vfs.FS
 	acked atomic.Int64 // the last acknowledged batch
@@ -80,8 +80,8 @@ func (s *script) open() (*DB, error) {
 	return Open(Options{Dir: dir, MemTable: 32 << 10, fs: s.fs})
 }
 
-// play runs the script until an operation fails. It returns an error if the store gave a wrong
-// result.
+// play runs the script, and stops at the first failed operation. Such failures are expected. An error is returned only
+// if the store gives a wrong result.
 func (s *script) play(states []string) error {
 	for session := range sessions {
 		db, err := s.open()
@@ -120,8 +120,7 @@ func (s *script) play(states []string) error {
 	return nil
 }
 
-// check reopens the store and checks that it has the last acknowledged state, or a later one that
-// was attempted.
+// check reopens the store, and checks that its contents equal states[i] for some i from acked to begun.
 func check(fs vfs.FS, states []string, acked, begun int64) error {
 	s := script{fs: fs}
 	db, err := s.open()
@@ -184,8 +183,8 @@ var (
 	}
 )
 
-// Make each file system operation fail, once or permanently. Check that acknowledged writes survive, even after a power
-// loss, and that no result is wrong, no call hangs and no goroutine leaks.
+// TestEveryFailure makes each file system operation fail, once or permanently. Acknowledged writes must survive, even
+// after a power loss. There must be no wrong results, hanging calls or leaked goroutines.
 func TestEveryFailure(t *testing.T) {
 	states := allStates()
 	for _, kind := range changes {

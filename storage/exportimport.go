@@ -23,8 +23,7 @@ type Export struct {
 
 // Export begins an export. The caller must close it before the store is closed.
 func (db *DB) Export() (*Export, error) {
-	// Use an iterator rather than a Pebble snapshot, because only an iterator keeps its view if an Import replaces the
-	// data.
+	// Use an iterator, because it keeps its view even if an Import replaces the data. A Pebble snapshot would not.
 	it, err := db.Iter([]byte{spaceMeta}, []byte{spaceLog})
 	if err != nil {
 		return nil, err
@@ -32,8 +31,8 @@ func (db *DB) Export() (*Export, error) {
 	return &Export{it: it}, nil
 }
 
-// Next calls visit for the following keys until visit returns false. It reports whether any keys are left. The slices
-// are valid only during the call.
+// Next calls visit for each remaining key, until visit returns false. It reports whether any keys are left. The key and
+// val slices are valid only until visit returns.
 func (e *Export) Next(visit func(key, val []byte) bool) (more bool, err error) {
 	if !e.begun {
 		e.begun, e.valid = true, e.it.First()
@@ -67,7 +66,7 @@ type Import struct {
 
 const (
 	importSuffix = ".import"
-	// importTableSize is the size from which an Import starts another table.
+	// importTableSize is the size in bytes at which an Import finishes a table file and starts the next one.
 	importTableSize = 64 << 20
 )
 
@@ -127,7 +126,7 @@ func (i *Import) Install() error {
 
 // Discard deletes the files of an import that was not installed.
 func (i *Import) Discard() {
-	// Errors do not matter here: the next Import deletes what is left.
+	// Ignore errors, because the next Import deletes any leftover files.
 	_ = i.endTable()
 	for _, name := range i.tables {
 		_ = i.db.files.Remove(name)

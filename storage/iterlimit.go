@@ -10,12 +10,12 @@ func (i *Iter) Passed() int { return int(pebbleIter(i).Stats().InternalStats.Poi
 // limited is true, the iterator reached the limit without finding a key. Keys may exist beyond the limit, and the next
 // call must be a seek.
 
-// SeekGETo moves to the first key at or above key and below limit.
+// SeekGETo moves to the first key in the range [key, limit).
 func (i *Iter) SeekGETo(key, limit []byte) (ok, limited bool) {
 	return stopped(pebbleIter(i).SeekGEWithLimit(key, limit))
 }
 
-// SeekLTTo moves to the last key below key and at or above limit.
+// SeekLTTo moves to the last key in the range [limit, key).
 func (i *Iter) SeekLTTo(key, limit []byte) (ok, limited bool) {
 	return stopped(pebbleIter(i).SeekLTWithLimit(key, limit))
 }

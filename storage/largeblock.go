@@ -10,7 +10,8 @@ import (
 
 const largeBlock = 16 << 10
 
-// checkLargeBlock verifies the checksum of a large read from a table, which is always one block and its trailer.
+// checkLargeBlock verifies the checksum of b, if b is a large read from a table file. Such a read always consists of
+// one block and its trailer.
 //
 // Pebble would detect a bad checksum too, but it would then search for the flipped bit by computing up to 327,680
 // checksums. For a block of several megabytes, that search takes minutes and cannot be cancelled.

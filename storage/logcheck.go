@@ -30,8 +30,8 @@ func (l *lostDataError) Error() string {
 		l.length-l.intact, what)
 }
 
-// Corruption returns the cause of err, without the advice on how to recover. err is an error from Open that matches
-// ErrCorrupt.
+// Corruption returns a short description of the damage behind err, without recovery advice. The error must come from
+// Open and match ErrCorrupt.
 func Corruption(err error) string {
 	if l := (*lostDataError)(nil); errors.As(err, &l) {
 		return l.Error()
@@ -39,9 +39,9 @@ func Corruption(err error) string {
 	return "a file is corrupt or missing"
 }
 
-// checkLogs checks that the current manifest and the write-ahead logs still in use contain all their synced data. If
-// one does not, it returns a *lostDataError. Otherwise, it returns the extents of those files, and the worst kind of
-// damage found at the end of a log.
+// checkLogs checks the files that the store still needs: the current manifest and the live write-ahead logs. If a file
+// has lost synced data, the error is a *lostDataError. Otherwise, "needed" lists the files' extents, and "rest" is the
+// worst damage found at the end of a log.
 func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, rest tailKind, err error) {
 	names, err := files.List(dir)
 	if err != nil {

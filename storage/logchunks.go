@@ -32,11 +32,12 @@ type chunk struct {
 	belongsToFile bool
 	// size is the length of the chunk in bytes, including the header. It is 0 unless the chunk is intact.
 	size int
-	// start is the payload if the chunk begins a record.
+	// start is the chunk's payload. It is set only for the first chunk of a record.
 	start []byte
 }
 
-// parseChunk parses the beginning of b, which is part of the log with the given number or of a manifest.
+// parseChunk parses the chunk at the start of b. The log argument is the number of the write-ahead log, or 0 for a
+// manifest.
 func parseChunk(b []byte, log uint32) (c chunk) {
 	if len(b) < manifestHeader || b[6] == 0 || b[6] > 3*chunkTypes {
 		return c
@@ -72,13 +73,13 @@ type tailKind int
 const (
 	cleanTail  tailKind = iota // nothing that belongs to the log
 	brokenTail                 // one incomplete or damaged chunk
-	holedTail                  // further intact chunks
+	holedTail                  // a damaged part, followed by more intact chunks
 )
 
 // scanChunks returns the length of the intact part of a log or manifest. The log argument is the log's number, or 0 for
 // a manifest. The record callback, if not nil, receives the beginning of each intact record.
 func scanChunks(r io.Reader, log uint32, record func(start []byte)) (intact int64, rest tailKind, err error) {
-	// If a block has less space left than a chunk header needs, that space is padding.
+	// The end of a block is padding if it is too short for a chunk header.
 	padding := manifestHeader
 	if log != 0 {
 		padding = logHeader
@@ -119,9 +120,9 @@ func scanChunks(r io.Reader, log uint32, record func(start []byte)) (intact int6
 	return intact, rest, nil
 }
 
-// firstNeededLog returns the number of the oldest write-ahead log that has not been flushed to tables, according to a
-// manifest record. It returns 0 if the record lacks that field. The field is at the start of the record, preceded at
-// most by the name of the key comparer.
+// firstNeededLog reads a log number from a manifest record, or returns 0 if the record has none. The number identifies
+// the oldest write-ahead log that has not been flushed to tables. It is the record's first field, after the optional
+// name of the key comparer.
 func firstNeededLog(record []byte) uint64 {
 	const comparerTag, logTag = 1, 2
 	if len(record) > 1 && record[0] == comparerTag {

@@ -8,7 +8,8 @@ import (
 
 var firstWords = regexp.MustCompile(`(?m)^(?:fatal error|panic): (.*)$`)
 
-// lastWords makes a sentence of what the runtime wrote when it gave up.
+// lastWords classifies a crash of the child process from the Go runtime's output on stderr. It also returns a message
+// for the user.
 func (r *Run) lastWords(o Outcome) (Kind, string) {
 	text := r.p.stderr.String()
 	said := ""
@@ -38,8 +39,8 @@ func (r *Run) lastWords(o Outcome) (Kind, string) {
 	return Broken, fmt.Sprintf("the child process exited without a result: %v", r.p.cmd.ProcessState)
 }
 
-// maxCrashOutput is the number of bytes of a child's crash output that a report includes. That
-// covers the cause and the top frames, and omits registers and further stacks.
+// maxCrashOutput limits the crash output in a report, in bytes. The limit leaves enough space for the cause of the
+// crash and the top stack frames.
 const maxCrashOutput = 1500
 
 // shortWords truncates a child's crash output to maxCrashOutput bytes.

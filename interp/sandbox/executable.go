@@ -16,8 +16,8 @@ type executable struct {
 	file os.FileInfo // the file's metadata when the process started
 }
 
-// self is the running executable. On Linux, /proc/self/exe refers to it even after it is replaced.
-// Other systems provide only the path that the process was started from.
+// self is the running executable. On Linux, the path is /proc/self/exe, which stays valid even if the file is replaced.
+// On other systems, it is the path from which the process was started.
 var self = func() executable {
 	path := "/proc/self/exe"
 	// Check GOOS too, because Wine exposes /proc/self/exe to Windows programs but cannot execute it.

@@ -4,16 +4,18 @@ import (
 	"runtime/debug"
 )
 
-// kernelLimit is at how many times the limit the kernel refuses memory. It counts what was given back and
-// what is only set aside as well, so it has to leave room for a program that stays below; and the watch,
-// which says more, should be first.
+// kernelLimit is the kernel's memory limit for the process, as a multiple of the program's limit.
+//
+// The kernel needs a higher limit, because it also counts freed and reserved memory. The margin also lets the sandbox's
+// own memory check fire first, which gives a better error message.
 const kernelLimit = 2
 
-// garbage is the percentage of GOGC: somebody waits for a job, and most of what it allocates lives as briefly.
+// garbage is the GOGC percentage of the child process. It is high, because a user is waiting for the job, and most
+// allocations last no longer than the job.
 const garbage = 400
 
-// limitMemory makes the garbage collector work harder near the limit, and ends the process
-// beyond it. The stack of a goroutine may take a part of it.
+// limitMemory limits the process to mb megabytes. The garbage collector runs more often near the limit, and the kernel
+// refuses allocations far beyond it. A goroutine's stack may use at most a quarter of the limit.
 func limitMemory(mb int) {
 	limit := int64(mb) << 20
 	debug.SetGCPercent(garbage)

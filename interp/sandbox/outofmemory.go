@@ -15,9 +15,11 @@ var allocationFailure = regexp.MustCompile(`out of memory|cannot allocate memory
 var memoryFault = regexp.MustCompile(
 	`SIGSEGV|SIGBUS|unexpected signal during runtime execution|unexpected fault address`)
 
-// wantedMemory reports whether the child crashed for lack of memory, given the fatal error's message and the whole
-// crash output. A failed allocation can also show up as a segmentation fault, so such a fault counts if the child had
-// used more than half of its memory limit.
+// wantedMemory reports whether the child ran out of memory. The message argument is the fatal error, and text is the
+// whole crash output.
+//
+// A failed allocation can also cause a segmentation fault. The fault counts as out of memory if the child used more
+// than half of its limit.
 func (r *Run) wantedMemory(message, text string) bool {
 	limit := int64(or(r.box.MemoryMB, 512)) << 20
 	return r.status() == exitMemory || allocationFailure.MatchString(message) ||

@@ -6,7 +6,7 @@ import (
 )
 
 func apart(c *exec.Cmd) {
-	// Pdeathsig makes the kernel kill the child when the parent exits, in case the child does not notice the exit
-	// itself.
+	// Pdeathsig makes the kernel kill the child when the parent exits. This is a fallback for a child that does not
+	// exit on its own.
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }

@@ -68,9 +68,9 @@ func Merge(m any) *rama.Expr { return e("Merge", m) }
 //	Compound("$$sessions", M{"*user": aggs.Remove()})
 func Remove() *rama.Expr { return e("Remove") }
 
-// TopOptions configure TopMonotonic. ID and Sort are functions of the kind that Term accepts: they
-// return an element's identity and its sort key. The default sort key is the element itself.
-// Ascending puts the smallest key first.
+// TopOptions configure TopMonotonic. The ID function returns an element's identity. The Sort function returns an
+// element's sort key, which defaults to the element itself. Both can be any function that Term accepts. Ascending puts
+// the smallest key first.
 type TopOptions struct {
 	ID, Sort  any
 	Ascending bool
@@ -80,9 +80,9 @@ type TopOptions struct {
 // best-ranked one is kept. An element's rank should therefore only improve over time, as with a score that only grows.
 // Elements with equal sort keys are ordered by their own values, smallest first.
 //
-// A Batch produces a sorted List of at most n elements. Outside a Batch, the List is unsorted, holds up to 2n-1
-// elements and may contain duplicate IDs, so the reader must sort it. The same applies in a template that also has
-// Remove or SetRemove.
+// In a Batch, the result is a sorted List of at most n elements. Outside a Batch, the code that reads the List must
+// sort it: the List holds up to 2n-1 unsorted elements, and may contain duplicate IDs. The List is also left in that
+// state if the template uses Remove or SetRemove.
 //
 //	aggs.TopMonotonic(10, L{"*player", "*score"}, aggs.TopOptions{ID: ops.First, Sort: ops.Last}).Into("$$top")
 func TopMonotonic(n, v any, o ...TopOptions) *rama.Expr {
@@ -118,9 +118,9 @@ type flush struct{}
 // FlushRequired declares that a Combiner's state grows with the number of records.
 var FlushRequired rama.Option = flush{}
 
-// Combiner returns a custom aggregator whose combine function merges two values. Either value may be a partial result
-// over many records, so the result must not depend on which values are combined first. The first argument is the
-// initial value, or a function that returns it.
+// Combiner returns a custom aggregator. The zero argument is the initial value, or a function that returns it. The
+// combine function merges two values. Either value may be a partial result over many records, so the result must not
+// depend on which values are combined first.
 //
 //	longest := aggs.Combiner("", func(a, b string) string { ... })
 //	longest("*word").Into("$$longest")

@@ -5,7 +5,7 @@
 //     [Size] are the paths that read such a set.
 //   - [Scheduler] runs work at a later time.
 //
-// A Declare function declares a helper's PState in a topology, and returns a value whose methods are macros: they
+// Each Declare function declares a PState in a topology, and returns a helper. The helper's methods are macros: they
 // return statements for that topology. Like LocalTransform, these statements work on the current task's partition, do
 // not end the event, and emit exactly once.
 //
@@ -25,7 +25,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// declaration records the name and source position of a call to a Declare function, such as DeclareIDs.
+// declaration describes a call to a Declare function, such as DeclareIDs.
 type declaration struct {
 	name string // the PState's name
 	at   string // the position of the call
@@ -49,6 +49,6 @@ func (d declaration) failf(format string, args ...any) {
 	panic(&DefinitionError{At: d.at, Reason: fmt.Sprintf(format, args...)})
 }
 
-// withPosition wraps the name of a depot or PState that the helper is about to declare. It returns the name, and makes
+// withPosition returns object, the name of a depot or PState that the helper is about to declare. As a side effect,
 // errors in that declaration point to the user's call of the helper.
 func (d declaration) withPosition(object string) string { return AtName(d.at, object) }

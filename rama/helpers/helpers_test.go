@@ -37,7 +37,7 @@ func module(kind string, define func(*Setup, Topology) Stmt) *ModuleDef {
 	})
 }
 
-// A harness runs a module, and retries the calls that faults interrupt.
+// A harness runs a module for a test. It retries any call that an injected fault interrupts.
 type harness struct {
 	*testing.T
 	c *Cluster

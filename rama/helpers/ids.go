@@ -9,8 +9,8 @@ import (
 // rounding.
 const idSpace = int64(1) << 53
 
-// IDs generates Longs that are unique across all tasks, without coordination between the tasks. An ID modulo the number
-// of tasks is the task that generated it.
+// IDs generates Longs that are unique across all tasks, without coordination between the tasks. To find the task that
+// generated an ID, take the ID modulo the number of tasks.
 type IDs struct {
 	name       string
 	descending bool

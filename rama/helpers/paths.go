@@ -7,19 +7,19 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Has returns a path for reading the PState of a [Sets] helper. The path selects whether the set at the given key has
-// an element with the given ID.
+// Has returns a path that selects true if the set at key has an element with the given ID, and false otherwise. Use it
+// on the PState of a [Sets] helper.
 func Has(key, id any) []Nav { return Path(Key(key, fieldPositions, id), View(ops.NotNil)) }
 
-// Size returns a path for reading the PState of a [Sets] helper. The path selects the number of elements in the set at
-// the given key.
+// Size returns a path that selects the number of elements in the set at key. Use it on the PState of a [Sets] helper.
 func Size(key any) []Nav { return Path(Key(key, fieldPositions), View(ops.Count)) }
 
-// Newest returns a path for reading the PState of a [Sets] helper. The path selects one page of the set at the given
-// key, newest element first.
+// Newest returns a path that selects one page of the set at key, newest element first. Use it on the PState of a [Sets]
+// helper.
 //
-// A page is a Map: "elements" is a List of at most n elements, and "cursor" is a Long. Pass 0 as the cursor for the
-// first page, and a page's cursor for the page that follows it. A page with fewer than n elements is the last one.
+// A page is a Map: "elements" is a List of at most n elements, and "cursor" is a Long. To get the first page, pass 0 as
+// the cursor. To get the next page, pass the cursor of the current one. A page with fewer than n elements is the last
+// one.
 func Newest(key, cursor, n any) []Nav {
 	before := cursor
 	if isDynamic(cursor) {
@@ -37,9 +37,10 @@ func Oldest(key, cursor, n any) []Nav {
 	return page(key, cursor, entries, ops.Identity, ops.Last)
 }
 
-// page returns the path that selects one page of the set at the given key. The entries navigator selects the page's
-// range. The order function sorts its elements, and the end function picks the next cursor from their positions. The
-// path uses only functions of package ops, so that a remote cluster can evaluate all of it.
+// page returns a path that selects one page of the set at key. The "entries" navigator selects the page's range. The
+// "order" function orders the elements. The "end" function picks one element's position as the next cursor.
+//
+// The path uses only functions of package ops, so that a remote cluster can evaluate all of it.
 func page(key, cursor any, entries Nav, order, end func(any) *Expr) []Nav {
 	return Path(Key(key, fieldElements), entries,
 		Subselect(MultiPath(
@@ -69,8 +70,8 @@ func orZero(cursor any) any {
 	return cursor
 }
 
-// atMost converts a page size to a value for RangeOptions.Max. The size cannot be used directly, because a Max of 0 or
-// nil would select the whole set.
+// atMost converts a page size to a value for RangeOptions.Max. A size of 0 or nil becomes -1, which selects nothing. A
+// Max of 0 or nil would select the whole set.
 func atMost(n any) any {
 	const none = -1
 	switch {
@@ -82,10 +83,10 @@ func atMost(n any) any {
 	return n
 }
 
-// ScheduledAt is a path into the PState of a Scheduler. It selects the time of the pending item with the given ID, or
-// nil. A client chooses the task with PKey.
+// ScheduledAt returns a path that selects the due time of the pending item with the given ID, or nil. Use it on the
+// PState of a [Scheduler]. A client chooses the task with PKey.
 func ScheduledAt(id any) []Nav { return Path(Stay, Key(fieldSlots, id), View(ops.First)) }
 
-// Pending is a path into the PState of a Scheduler. It selects the number of pending items on one task. A client
-// chooses the task with PKey.
+// Pending returns a path that selects the number of pending items on one task. Use it on the PState of a [Scheduler]. A
+// client chooses the task with PKey.
 func Pending() []Nav { return Path(Stay, Key(fieldSlots), View(ops.Count)) }

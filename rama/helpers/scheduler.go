@@ -10,9 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// The field names of a scheduler's PState. (The third field, fieldLast, is shared with Sets.) A slot is an item's key
-// in the queue: the pair of its due time and a sequence number. The sequence number makes the slot unique, and orders
-// items that are due at the same time.
+// These are field names of a scheduler's PState. The PState also has fieldLast, the last sequence number assigned.
+//
+// A slot is an item's key in the queue. It consists of the due time and a sequence number. The sequence number makes
+// the slot unique, and orders items that are due at the same time.
 const (
 	fieldQueue = "queue" // slot → [ID item]
 	fieldSlots = "slots" // ID → slot
@@ -23,17 +24,17 @@ const keptRecords = 1000
 
 // SchedulerOptions configure a Scheduler. A zero field has its default value.
 type SchedulerOptions struct {
-	// Every is the interval between ticks, at which the scheduler looks for due items. The default is one second.
+	// Every is the interval between ticks. At each tick, the scheduler looks for due items. The default is one second.
 	Every time.Duration
 	// MaxPerTick is the maximum number of items that each task starts per tick. The default is 1000.
 	MaxPerTick int
 }
 
-// Scheduler stores items until their time has come, and then passes them to a handler. An item stays on the task that
+// Scheduler stores items until they are due, and then passes them to a handler. An item stays on the task that
 // scheduled it.
 //
 // In a microbatch topology, each item is handled exactly once. In a stream topology, each item is handled at least
-// once: a due item is moved to a depot that the handler consumes, and is retried like any other record.
+// once. There, the handler reads due items from a depot, so a failed item is retried like any other record.
 type Scheduler struct {
 	declaration
 	topology   Topology
@@ -77,8 +78,8 @@ func DeclareScheduler(name string, setup *Setup, t Topology, options ...Schedule
 	return s
 }
 
-// Schedule stores an item on the current task, to be handled at the first tick at or after a time. The time is a Long,
-// in milliseconds since 1970.
+// Schedule stores an item on the current task. The millis argument is the due time: a Long, in milliseconds since 1970.
+// The item is handled at the first tick at or after that time.
 //
 // id is any value except nil. If the task has a pending item with the same ID, the new item replaces it. Take the ID
 // from the depot record, so that a retry of the record does not schedule a second item.
@@ -113,8 +114,8 @@ func (s *Scheduler) checkSchedulable(nilID bool, timeType string) error {
 	return nil
 }
 
-// Cancel removes the pending item with the given ID from the current task, if the task has one. In a stream topology,
-// Cancel does not stop an item that a tick has already found due.
+// Cancel removes the pending item with the given ID from the current task, if there is one. In a stream topology, it is
+// too late to cancel an item once a tick has picked it up.
 func (s *Scheduler) Cancel(id any) Stmt {
 	i, slot := GenVar("*id"), GenVar("*slot")
 	return Do(
@@ -143,14 +144,14 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 	source := func(body ...Stmt) Stmt { return AtStmt(call.at, Do(body...)) }
 	dueItems := Do(
 		AllPartition(),
-		// Select the earliest due items. The queue's keys are [time number] pairs, so the keys below [now+1] are due.
-		// Use a range with both bounds, because SortedMapRangeTo with Max would select the latest items.
+		// Select the earliest due items. The queue's keys are [time, sequence number] pairs, so all keys below [now+1]
+		// are due. SortedMapRangeTo would not work here, because its Max option keeps the last entries of the range.
 		LocalSelect(s.name, Key(fieldQueue),
 			SortedMapRange(L{}, L{ops.Inc(ops.NowMillis())}, RangeOptions{Max: s.maxPerTick}), All,
 		).Out(Elems(slot, Elems(id, item))),
 	)
-	// take removes the item from the queue if its slot still exists. The item may have been taken, canceled or replaced
-	// since the tick found it.
+	// take removes the item from the queue, if it is still there. Since the tick selected the item, another event may
+	// have taken, canceled or replaced it.
 	take := func() Stmt {
 		return Do(LocalSelect(s.name, Key(fieldQueue, slot), View(ops.NotNil)).Out(pending), If(pending, s.delete(id, slot)))
 	}
@@ -161,13 +162,11 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 		tick := GenVar("%tick")
 		t.Source(call.withPosition(s.tick), tick, source(Invoke(tick), dueItems, take(), Filter(pending), handle))
 	case *StreamTopology:
-		// Move due items from the queue to the depot of due items. An item is removed from the queue only after its
-		// append is durable.
+		// The first source appends each due item to the depot s.due. Once the append is durable, take removes the item
+		// from the queue. This removal does not wait for the depot's backlog.
 		//
-		// Both of the sources below try to remove the item from the queue. The first does so right after the append,
-		// without waiting for the depot's backlog. The second hops to its own task, to commit its removal before the
-		// handler runs. Otherwise, a failing handler could roll the removal back, and every tick would append the item
-		// again.
+		// The second source runs the handler. It also calls take, and commits that removal by hopping to the same task.
+		// Without the hop, a failing handler could roll the removal back, and every tick would append the item again.
 		t.Source(call.withPosition(s.tick), GenVar("*tick"),
 			source(dueItems, DepotAppend(s.due, L{slot, id, item}), take()))
 		t.Source(call.withPosition(s.due), Elems(slot, id, item),

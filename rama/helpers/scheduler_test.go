@@ -77,9 +77,9 @@ func TestFailingHandler(t *testing.T) {
 	}
 }
 
-// TestBacklogInHandler makes 1,500 items due at once, while the handler can run only 50 at a time and fails on the
-// first item. Each item must be handled once. The scheduler's depot must keep the failing item until the handler
-// recovers, and be trimmed afterwards.
+// TestBacklogInHandler checks that each item of a large backlog is handled once. 1,500 items are due together, but only
+// 50 can run at a time. The handler fails on the first item. The scheduler's depot must keep that item until the
+// handler recovers. After that, the depot must be trimmed.
 func TestBacklogInHandler(t *testing.T) {
 	const items = 1500
 	broken := true
@@ -115,8 +115,8 @@ type entry struct {
 
 func TestSimScheduler(t *testing.T) {
 	underFaults(t, func(t *testing.T, kind string, l Launch, seed int64, sim *sched.Sim) {
-		// Disable clock faults. They set the clock back by up to two days, and the scheduler would correctly postpone
-		// the items.
+		// Disable clock faults. They set the clock back by up to two days, so the items would not become due during the
+		// test.
 		sim.Faults.Clock = 0
 		h := launch(t, module(kind, func(setup *Setup, t Topology) Stmt {
 			s := helpers.DeclareScheduler("$$jobs", setup, t, helpers.SchedulerOptions{Every: 5 * time.Second, MaxPerTick: 3})

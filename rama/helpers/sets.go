@@ -5,7 +5,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// The fields that are stored for each key. An element's position is its number in insertion order, from 1.
+// These fields are stored for each set. An element's position is its sequence number in insertion order, starting at 1.
 const (
 	fieldElements  = "elements"  // position → element
 	fieldPositions = "positions" // ID → position
@@ -13,8 +13,8 @@ const (
 	fieldEvicted   = "evicted"   // the last position that was evicted
 )
 
-// maxEvictions limits how many elements one Add evicts from a bounded set. Add normally evicts at most one, but a set
-// can be far too large after a module update has lowered its size limit.
+// maxEvictions limits how many elements one Add evicts from a bounded set. Add normally evicts at most one. More are
+// needed only after a module update has lowered the set's size limit.
 const maxEvictions = 100
 
 // Sets stores one insertion-ordered set per key. Read the sets with Newest, Oldest, Has and Size.
@@ -80,8 +80,8 @@ func optionalArg[T any](d declaration, options []T) (o T) {
 	return o
 }
 
-// Add adds an element to the set at the given key, as the newest one. If the set already has an element with the same
-// ID, Add replaces that element and keeps its position, so a repeated Add does not change the order.
+// Add appends an element to the set at key. If the set already has an element with the same ID, Add replaces that
+// element in place. Repeating an Add therefore does not change the order.
 func (s *Sets) Add(key, element any) Stmt {
 	k, e, id := GenVar("*key"), GenVar("*element"), GenVar("*id")
 	known, position := GenVar("*known"), GenVar("*position")

@@ -92,8 +92,8 @@ func TestSimSets(t *testing.T) {
 	})
 }
 
-// checkSet reads a set with each of the package's paths, and compares the results with the expected elements. The last
-// argument is the page size.
+// checkSet reads the set at key with Size, Has, Oldest and Newest, and compares the results with want. It calls Has for
+// the IDs from 0 to ids-1, and reads pages of n elements.
 func (h harness) checkSet(pstate, key string, want []element, ids, n int) {
 	h.Helper()
 	h.expect(len(want), pstate, key, helpers.Size(key)...)

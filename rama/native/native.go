@@ -99,14 +99,14 @@ func (p Package) load(_ []byte, variable string, d ramabridge.Deployment, _ io.W
 // define runs the function that defines a module.
 func define(def *rama.ModuleDef, d ramabridge.Deployment) (*engine.Module, error) {
 	m, err := ramabridge.Deployed(def, d)
-	// Report a clash between the record names of two Go types first, because it may be the cause of any other error.
+	// If two Go types have the same record name, report that clash instead of err. The clash may have caused err.
 	if clash := value.FirstNameClash(); clash != nil {
 		return nil, clash
 	}
 	return m, err
 }
 
-// describe answers the request on standard input.
+// describe reads a node's request from standard input, and fills in the response.
 func (p Package) describe(ctx context.Context, response *inspect.Response) error {
 	var in inspect.Input
 	var q inspect.Request

@@ -5,8 +5,8 @@ import (
 	"reflect"
 )
 
-// call compiles a call or a conversion. Normally, the returned step performs the call, and the returned expressions
-// read its results afterward. For a single result, the step may be nil. Evaluating the result then performs the call.
+// call compiles a call or a conversion. The "do" step performs the call, and the "results" expressions then read the
+// returned values. If there is only one result, "do" may be nil. In that case, evaluating the result performs the call.
 func (c *compiler) call(e *ast.CallExpr) (do step, results []expr) {
 	if sel, ok := e.Fun.(*ast.SelectorExpr); ok {
 		return c.reflectCall(c.method(c.expr(sel.X), sel.Sel.Name), c.exprs(e.Args), e.Ellipsis.IsValid())
@@ -44,8 +44,8 @@ func (c *compiler) exprs(list []ast.Expr) []expr {
 }
 
 // mayModifyEarlierArg reports whether a call among the arguments could change an earlier argument. For example, in f(x,
-// g()), g could assign to the package variable x, which compiled Go reads only after g has returned. Such calls must
-// use reflectCall, which reproduces that order.
+// g()), g could assign to the package variable x. Compiled Go reads x only after g has returned. To get the same order,
+// the call of f must use reflectCall.
 func mayModifyEarlierArg(args []expr, syntax []ast.Expr) bool {
 	shared := false
 	for i, a := range args {

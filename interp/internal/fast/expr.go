@@ -23,8 +23,8 @@ func (c *compiler) expr(e ast.Expr) expr {
 			return nilTest(c.expr(e.X), e.Op == token.EQL)
 		}
 		x, y := c.expr(e.X), c.expr(e.Y)
-		// Give the literal 0 the type of the left operand. The 0 in the interrupt check "Stop.N != 0" is the only
-		// untyped constant in lowered code.
+		// Give the literal 0 the type of the left operand. This is needed for the generated interrupt check "Stop.N !=
+		// 0". Lowered code has no other untyped constants.
 		if isLiteral(e.Y, "0") && integer(x.typ) {
 			y = constant(reflect.Zero(x.typ))
 		}
@@ -73,7 +73,8 @@ func (c *compiler) ident(name string) expr {
 	}
 	v, ok := c.Values[name]
 	require(ok)
-	// Treat addressable values as variables, except for the program's constants, which are named C0, C1, and so on.
+	// An addressable value is a variable, unless its name starts with "C". The names C0, C1, ... belong to the
+	// program's constants.
 	if v.CanAddr() && !strings.HasPrefix(name, "C") {
 		return lvalue(v.Type(), true, func(*frame) reflect.Value { return v })
 	}
@@ -123,8 +124,10 @@ func (c *compiler) field(x expr, name string) expr {
 	return lvalue(sf.Type, x.shared, func(f *frame) reflect.Value { return ref(f).Field(i) })
 }
 
-// index compiles an index expression. It adds no bounds check: either the lowered code has one, or package reflect
-// panics. yaegi relies on the same panic, so both back ends report the same error. The same applies to compiler.slice.
+// index compiles x[index].
+//
+// Neither index nor compiler.slice raises a bounds error of its own. If the lowered code has no bounds check, package
+// reflect panics. yaegi also lets reflect panic, so both back ends report the same error.
 func (c *compiler) index(x expr, index ast.Expr) expr {
 	if x.typ.Kind() == reflect.Map {
 		elem, _ := c.lookup(x, index)

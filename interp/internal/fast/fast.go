@@ -7,9 +7,9 @@
 // A function therefore behaves the same here as in the interpreter. All variables in lowered code have distinct names,
 // and a variable whose address is taken is allocated with new.
 //
-// A function is unsupported if it uses channels, complex arithmetic or defer, or if it refers by name to an unsupported
-// function. Functions that are recursive by name, directly or indirectly, are unsupported too. This keeps the depth at
-// which they overflow the stack the same as in the interpreter.
+// A function is unsupported if it uses channels, complex arithmetic or defer, or if it names an unsupported function. A
+// function that calls itself by name, directly or indirectly, is also left to the interpreter. The fast path therefore
+// does not change the depth at which recursion overflows the stack.
 package fast
 
 import (
@@ -124,9 +124,11 @@ func (c *compiler) declaration(d *ast.FuncDecl) {
 	})
 }
 
-// splitMaker splits the body of a maker into its prologue and its function literal. A maker is a generated function
-// that creates a closure: it takes the captured variables as parameters, and ends with "fn := func..." and "return fn".
-// For other functions, the returned literal is nil.
+// splitMaker splits the body of a maker into a prologue and a function literal. If the body is not a maker's, lit is
+// nil.
+//
+// A maker is a generated function that creates a closure. Its parameters are the captured variables. Its body ends with
+// "fn := func..." and "return fn".
 func splitMaker(body []ast.Stmt) (prologue []ast.Stmt, lit *ast.FuncLit) {
 	n := len(body) - 2
 	if n < 0 {

@@ -13,14 +13,16 @@ type frame struct {
 	refs  []reflect.Value // variables of all other types; addressable, and allocated with the frame
 
 	values []reflect.Value // the arguments or results of the latest call through reflection
-	peer   *frame          // the caller's frame when passing arguments, the callee's when passing results
+	// peer is the other frame in a direct call. It is the caller's frame while arguments are copied, and the callee's
+	// frame while results are copied.
+	peer *frame
 }
 
 // step is a compiled statement without control flow.
 type step = func(*frame)
 
-// instruction either runs a statement or jumps to a label. A conditional jump is taken when its condition is false. A
-// jump without a condition is always taken.
+// instruction is either a statement (the "do" field) or a jump to a label (the "to" field). A jump is skipped if
+// "unless" is set and evaluates to true.
 type instruction struct {
 	do     step
 	unless func(*frame) int64
@@ -30,18 +32,20 @@ type instruction struct {
 // label is the index of an instruction.
 type label struct{ pc int }
 
-// function is a compiled function. For a closure, it describes the function literal, except that the value field holds
-// the generated function that creates the closure (see splitMaker).
+// function is a compiled function.
+//
+// If maker is true, the value field is a generated function that creates a closure (see splitMaker). The type, code,
+// parameters and results are then those of the closure.
 type function struct {
 	name   string
-	value  reflect.Value // the function value that lowered code gets when it refers to the name
+	value  reflect.Value // the function as a callable Go value
 	typ    reflect.Type
 	maker  bool
 	code   []instruction
 	unwind func(name string)
 
 	params, results []expr
-	// These steps load the contents of frame.values: "capture" into the captured variables, and "receive" into the
+	// The capture steps copy frame.values into the captured variables. The receive steps copy frame.values into the
 	// parameters.
 	capture, receive []step
 	send             []func(*frame) reflect.Value // each function copies one result out of the frame
@@ -63,7 +67,7 @@ func (fn *function) acquire() *frame {
 	return f
 }
 
-// release returns a frame to the pool. It first clears the frame's references, which would keep the program's data
+// release returns a frame to the pool. It first clears the frame, so that the pool does not keep the program's data
 // alive.
 func (fn *function) release(f *frame) {
 	clear(f.strs)

@@ -13,8 +13,8 @@ type loop struct{ next, exit *label }
 
 func (c *compiler) emit(do step) { c.fn.code = append(c.fn.code, instruction{do: do}) }
 
-// jump emits a jump to a label, which is taken unless the condition is true. With a nil condition, the jump is always
-// taken.
+// jump emits a jump to a label. At run time, the jump is skipped if the "unless" condition is true. Pass nil for an
+// unconditional jump.
 func (c *compiler) jump(to *label, unless func(*frame) int64) {
 	c.fn.code = append(c.fn.code, instruction{unless: unless, to: to})
 }
@@ -122,7 +122,7 @@ func (c *compiler) assign(lhs ast.Expr, tok token.Token, x expr) {
 	}
 }
 
-// values compiles the right side of an assignment to n variables.
+// values compiles e, the right side of an assignment. The left side has n variables.
 func (c *compiler) values(e ast.Expr, n int) []expr {
 	if call, ok := e.(*ast.CallExpr); ok {
 		do, results := c.call(call)

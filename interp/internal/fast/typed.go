@@ -72,8 +72,8 @@ func fromGetter(get any) expr {
 // entryTable maps a function type to an adapter. The adapter wraps a closure in an ordinary Go function of that type.
 type entryTable map[reflect.Type]func(closure) any
 
-// entries returns the adapters for the function types that dataflow calls without reflection. These functions have one
-// or two scalar parameters.
+// entries returns the adapters that let dataflow call a function without reflection. There are adapters for functions
+// with one or two parameters of common types.
 var entries = sync.OnceValue(func() entryTable {
 	t := entryTable{}
 	for _, add := range []func(entryTable){
@@ -103,8 +103,8 @@ func twos[A, B any](t entryTable) {
 	}
 }
 
-// finisher returns a function that runs fn and then releases the frame. The caller must have set the parameters in the
-// frame. If fn has only one result, the returned error is nil.
+// finisher returns a function that runs fn in a frame, releases the frame and returns fn's results. The frame must
+// already contain the arguments. If fn has no error result, the returned error is nil.
 func finisher[R any](fn *function) func(*frame) (R, error) {
 	result, failure := get[R](fn.results[0]), func(*frame) error { return nil }
 	if len(fn.results) > 1 {
@@ -141,8 +141,8 @@ func two[A, B, R any](t entryTable) {
 	t[reflect.TypeFor[func(A, B) R]()], t[reflect.TypeFor[func(A, B) (R, error)]()] = entry, entry
 }
 
-// typedCall compiles a call without reflection, and reports whether it supports the signature of fn. It supports the
-// signatures that are common in packages such as host, strings, strconv, math and fmt.
+// typedCall compiles a call of fn that uses no reflection. It supports the signatures that are common in packages such
+// as host, strings, strconv, math and fmt. For other signatures, ok is false.
 func (c *compiler) typedCall(fn any, args []expr) (result expr, ok bool) {
 	switch fn := fn.(type) {
 	case func(string) string:

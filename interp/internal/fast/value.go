@@ -5,9 +5,9 @@ import (
 	"reflect"
 )
 
-// expr is a compiled expression. Its type determines which field evaluates it: num for a number or bool, str for a
-// string, box for an interface, and ref for any other type. An expression of the first three kinds also has ref set if
-// its value is read from a reflect.Value.
+// expr is a compiled expression. To evaluate it, call the field that matches typ: num for a number or bool, str for a
+// string, box for an interface, and ref for any other type. If the value comes from a reflect.Value, ref is set
+// regardless of the type.
 type expr struct {
 	typ reflect.Type
 	num func(*frame) int64 // a bool as 0 or 1, an integer extended to 64 bits, or the bits of a float64
@@ -15,8 +15,8 @@ type expr struct {
 	box func(*frame) any // the content of an interface
 	ref func(*frame) reflect.Value
 
-	// set compiles an assignment of x to this expression. Both must have the same type. The field is nil if the
-	// expression is not assignable.
+	// set compiles an assignment of x to this expression. The two expressions must have the same type. If this
+	// expression is not assignable, set is nil.
 	set    func(x expr) step
 	slot   int           // the index of a variable in the frame
 	shared bool          // the value is stored outside the frame, where a call can change it
@@ -58,7 +58,7 @@ func load(t reflect.Type, ref func(*frame) reflect.Value) expr {
 	return e
 }
 
-// storer returns the function that writes the value of x to an addressable value.
+// storer returns a function that evaluates x and stores the result in an addressable reflect.Value.
 func storer(x expr) func(*frame, reflect.Value) {
 	num, str, box, ref := x.num, x.str, x.box, x.ref
 	switch {
@@ -109,8 +109,8 @@ func constant(v reflect.Value) expr {
 	return e
 }
 
-// passedValue returns an expression that reads the i-th argument or result of a call through reflection (see
-// frame.values).
+// passedValue returns an expression that reads frame.values[i]. That slice holds the arguments or the results of a call
+// through reflection.
 func passedValue(t reflect.Type, i int) expr {
 	return load(t, func(f *frame) reflect.Value { return f.values[i] })
 }
@@ -208,7 +208,7 @@ func (c *compiler) coerce(x expr, t reflect.Type) expr {
 	return e
 }
 
-// inFrame returns an expression that evaluates x in another frame, which it obtains by calling the callback.
+// inFrame returns an expression that first calls prepare, and then evaluates x in the frame that prepare returns.
 func inFrame(prepare func(*frame) *frame, x expr) expr {
 	e, num, str, box, ref := expr{typ: x.typ}, x.num, x.str, x.box, x.ref
 	if num != nil {

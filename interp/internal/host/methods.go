@@ -15,8 +15,8 @@ type Table struct {
 	Methods []Method
 }
 
-// Method is an entry of a Table. The program registers the method's implementation at startup. The implementation takes
-// the receiver as a first parameter of type any.
+// Method is an entry of a Table. The program registers the implementation (fn) at startup. The first parameter of fn is
+// the receiver, and has the type "any".
 type Method struct {
 	Name string
 	Type reflect.Type // the signature without the receiver
@@ -26,7 +26,7 @@ type Method struct {
 // Method registers the implementation of a method.
 func (h *Host) Method(table, method int, fn any) { h.program.Tables[table].Methods[method].fn = fn }
 
-// Methods returns the methods of a table in the form that compiled code calls.
+// Methods converts the methods of Tables[table] so that compiled code can call them.
 func (h *Host) Methods(table int) []made.Method {
 	t := h.program.Tables[table]
 	var out []made.Method
@@ -41,8 +41,8 @@ func (h *Host) Methods(table int) []made.Method {
 // reflection.
 func (h *Host) bridge(t reflect.Type, m *Method) any {
 	switch m.Type {
-	// fmt recovers a panic in a method such as String or Format, and prints the panic value. Defer h.rethrow in these
-	// methods, so that the printed text is the same as in compiled Go.
+	// If String or Format panics, fmt recovers and prints the panic value. h.rethrow makes the printed text the same as
+	// in compiled Go.
 	case reflect.TypeFor[func() string]():
 		return func(p unsafe.Pointer) string {
 			defer h.rethrow()
@@ -84,7 +84,8 @@ func (h *Host) bridge(t reflect.Type, m *Method) any {
 	}).Interface()
 }
 
-// rethrow, when deferred, replaces the value of a panic with one that prints the same text as in compiled Go.
+// rethrow recovers a panic, and panics again with a converted value. The new value prints the same text as in compiled
+// Go. rethrow must be deferred.
 func (h *Host) rethrow() {
 	if r := recover(); r != nil {
 		panic(h.catch(r))

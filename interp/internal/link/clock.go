@@ -51,8 +51,8 @@ func needsRealTime(s lower.Sym) bool {
 		s.Path == "time" && slices.Contains([]string{"NewTimer", "NewTicker", "Tick"}, s.Name)
 }
 
-// blocking returns two hooks for blocking channel operations. The first wraps host.Select. The second is called before
-// a receive from a channel that may signal a timeout. Both advance simulated time instead of waiting for the timeout.
+// blocking returns two hooks that advance simulated time, so that the program need not wait for a timeout. The sel hook
+// wraps host.Select. The await hook is called before a receive from a channel that may signal a timeout.
 func (l *linker) blocking() (sel func(bool, string, ...any) (int, any, bool), await func(any)) {
 	alone := l.aloneFunc()
 	sel = func(hasDefault bool, kinds string, args ...any) (i int, v any, ok bool) {

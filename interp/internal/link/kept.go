@@ -10,18 +10,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/made"
 )
 
-// Kept is the state shared by the successive programs of a REPL session. A declaration yields the same type or variable
-// in each program, so that values survive from one input to the next.
+// Kept holds the types and variables that survive from one REPL input to the next. Each input runs as a new program.
+// Kept ensures that a declaration yields the same type or variable in all these programs.
 type Kept struct {
 	// ID identifies a package-level object. The ID is the same in all programs that contain the
 	// object's declaration.
 	ID func(types.Object) string
-	// Needs returns a fingerprint of all declarations that a method depends on, directly or indirectly. If the
-	// fingerprint changes, the method's receiver type is created again, because the methods of an existing run-time
-	// type cannot be replaced.
+	// Needs returns a fingerprint of all declarations that a method depends on, directly or indirectly. The methods of
+	// a run-time type cannot be replaced, so a changed fingerprint causes the receiver type to be created again.
 	Needs func(*types.Func) string
-	// Part is set if the next program contains only part of the session's declarations. Normally, a variable is
-	// released when the next program no longer declares it. With Part set, all variables are retained.
+	// Part is true if the next program contains only some of the session's declarations. All variables are then
+	// retained. Otherwise, a variable is released if the next program does not declare it.
 	Part bool
 
 	types map[string]*made.Type
@@ -34,7 +33,8 @@ type variable struct {
 	layout string
 }
 
-// earlier returns the run-time type that a previous program of the session created for t, or nil.
+// earlier() looks up t among the run-time types that earlier programs of the REPL session created. It returns nil if t
+// is new.
 func (b *builder) earlier(t types.Type) *made.Type {
 	if b.kept == nil {
 		return nil
@@ -48,8 +48,7 @@ func (b *builder) earlier(t types.Type) *made.Type {
 	return m
 }
 
-// first saves m, the run-time type that was created when the REPL session first used t, so that later programs of the
-// session can reuse it.
+// first() saves m, the newly created run-time type for t. Later programs of the REPL session reuse m.
 func (b *builder) first(t types.Type, m *made.Type) {
 	if b.kept == nil {
 		return
@@ -59,8 +58,8 @@ func (b *builder) first(t types.Type, m *made.Type) {
 	}
 }
 
-// variable returns a pointer to package-level variable i. In a REPL session, it reuses the variable's storage from an
-// earlier input, so that the value is preserved. A change to the methods of the variable's type does not prevent this.
+// variable returns a pointer to the storage of l.unit.Variables[i]. A REPL session reuses the storage from an earlier
+// input, so that the variable keeps its value. The type's layout must be unchanged, but its methods may differ.
 func (l *linker) variable(i int, t reflect.Type) reflect.Value {
 	if l.kept == nil {
 		return reflect.New(t)
@@ -105,17 +104,17 @@ func (l *linker) keep(globals []reflect.Value) {
 // Forget releases the variable with the given ID, which is no longer declared.
 func (k *Kept) Forget(id string) { delete(k.vars, id) }
 
-// Fits reports whether the type of v is compatible with the storage that the REPL session has kept for v. This is the
-// case if the type is unchanged, or if v has no storage yet.
+// Fits reports whether v fits the storage that the REPL session has kept for it. It returns true if v has no storage
+// yet, or if the type of v is unchanged.
 func (k *Kept) Fits(v *types.Var) bool {
 	old, known := k.vars[k.ID(v)]
 	layout, ok := k.identity(v.Type(), false)
 	return !known || ok && layout == old.layout
 }
 
-// identity returns a key for type t. Two types have the same key only if they are built from the same declarations. If
-// the methods argument is true, the key also covers their methods. The second result is false if t involves a type that
-// is declared inside a function.
+// identity returns a string that identifies type t. Two types have the same id only if they are built from the same
+// declarations. If the methods argument is true, their methods must match too. ok is false if t involves a type that is
+// declared inside a function.
 func (k *Kept) identity(t types.Type, methods bool) (id string, ok bool) {
 	s := &keyWriter{kept: k, methods: methods, seen: map[*types.TypeName]bool{}, ok: true}
 	s.write(t)

@@ -63,9 +63,9 @@ func (l *linker) methodsOfAll() error {
 	return nil
 }
 
-// needsFormatter reports whether fmt would print an interpreted struct differently from a compiled one. In compiled Go,
-// fmt never calls methods such as String on unexported fields. But to reflection, all fields of an interpreted struct
-// look exported.
+// needsFormatter reports whether t is a struct that needs a Format method to print as in compiled Go. That is the case
+// if an unexported field may have methods, such as String. Normally, fmt ignores the methods of unexported fields. In
+// an interpreted struct, however, all fields look exported.
 func needsFormatter(t types.Type) bool {
 	s, ok := t.(*types.Struct)
 	if !ok {
@@ -96,8 +96,8 @@ func partsOf(t types.Type) (parts []types.Type) {
 	return parts
 }
 
-// interfacesIn finds the fields, keys and elements of t whose type is an interface declared by the program. The result
-// is parallel to partsOf(t), with zero values for all other parts. It is nil if nothing was found.
+// interfacesIn returns an entry for each element of partsOf(t). If the part is an interface that the program declares,
+// the entry describes the interface. Other entries are zero. The result is nil if t contains no such interface.
 func (l *linker) interfacesIn(t types.Type) []host.Interface {
 	parts := partsOf(t)
 	out := make([]host.Interface, len(parts))

@@ -10,9 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/lower"
 )
 
-// declareTypes registers the program's types with the engine. It also tells the engine which fields, elements and
-// parameters have an interface type that the program declares. Reflection sees these interfaces only as any, which is
-// not enough for the engine to convert a record to one of them.
+// declareTypes registers the program's types with the engine.
+//
+// It also tells the engine which fields, elements and parameters use the program's own interfaces. The engine needs
+// this information to convert records, because reflection shows all these interfaces as the type "any".
 func (l *linker) declareTypes() {
 	var concrete []*types.Named
 	for _, n := range l.unit.Named {
@@ -58,8 +59,7 @@ func convertedParts(t types.Type) []types.Type {
 	return partsOf(t)
 }
 
-// describeInterface returns the engine's description of interface t, which lists those of the given concrete types that
-// implement t.
+// describeInterface describes interface t for the engine. The description lists the concrete types that implement t.
 func (l *linker) describeInterface(t types.Type, concrete []*types.Named) *value.Interface {
 	iface := t.Underlying().(*types.Interface)
 	var methods []string

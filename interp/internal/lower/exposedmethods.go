@@ -4,8 +4,8 @@ import (
 	"go/types"
 )
 
-// wellKnown lists methods that library code detects with type assertions, such as String in fmt. They must be callable
-// even if the program does not import the package that declares the interface.
+// wellKnown lists the methods that libraries look for with type assertions. For example, fmt looks for String. These
+// methods must be callable even if the program does not import the library itself.
 var wellKnown = []string{
 	"Error", "Unwrap", "Is", "As", "Timeout", "Temporary",
 	"String", "GoString", "Format", "Scan",
@@ -14,11 +14,11 @@ var wellKnown = []string{
 	"Write", "WriteString", "WriteTo", "ReadFrom", "ReadRune", "UnreadRune",
 }
 
-// wanted returns a predicate that selects, by name, the interpreted methods to expose to compiled code. Normally these
-// are only the methods that appear in a known interface, because compiled code calls them through interfaces.
+// wanted() returns a predicate that reports whether to expose an interpreted method to compiled code. Compiled code
+// calls methods through interfaces, so the predicate normally accepts only the method names of known interfaces.
 func (l *lowerer) wanted() func(string) bool {
-	// Expose all methods in two cases: in a REPL session (cfg.Ran is set), where a later input can call any method, and
-	// if the program uses templates, which call methods by name.
+	// Expose all methods in a REPL session (cfg.Ran is set), because a later input can call any method. Do the same if
+	// the program uses templates, because templates call methods by name.
 	byName := l.cfg.Ran != nil
 	for _, p := range l.main.Types.Imports() {
 		byName = byName || p.Path() == "text/template" || p.Path() == "html/template"

@@ -81,8 +81,8 @@ func (d *descriptor) reflect() reflect.Type {
 	return reflect.TypeOf(*(*any)(unsafe.Pointer(&eface{typ: d.abiType})))
 }
 
-// offset registers a dynamically created object with the runtime, which keeps it alive. It returns
-// the offset by which descriptors refer to the object.
+// offset registers the object at p with the runtime, and returns the offset that type descriptors use to refer to it.
+// The runtime keeps the object alive.
 func offset(p unsafe.Pointer) int32 { return addReflectOff(p) }
 
 //go:linkname addReflectOff reflect.addReflectOff
@@ -117,8 +117,8 @@ var kept struct {
 	all []any
 }
 
-// keepAlive prevents x from ever being garbage collected. It is needed for objects that only a descriptor points to,
-// because the garbage collector does not scan descriptors.
+// keepAlive prevents x from ever being garbage collected. The collector does not scan type descriptors, so a pointer
+// from a descriptor would not keep x alive.
 func keepAlive(x any) {
 	kept.Lock()
 	defer kept.Unlock()

@@ -30,8 +30,8 @@ type Layout struct {
 	Methods, PtrMethods int
 }
 
-// Field describes a field of a created struct type. Every field is marked as exported, even if its name is lowercase,
-// because the interpreter could not access it otherwise.
+// Field describes a field of a created struct type. The interpreter can access only exported fields, so every field is
+// marked as exported, even if its name is lowercase.
 type Field struct {
 	Name     string
 	Embedded bool
@@ -41,8 +41,8 @@ type Field struct {
 type Method struct {
 	Name string
 	Type reflect.Type // the signature without the receiver
-	// Func is the implementation. Its first parameter is the receiver's interface data word, as an
-	// unsafe.Pointer. Receiver converts that word to a value.
+	// Func is the implementation. Its first parameter is an unsafe.Pointer: the data word of the interface that holds
+	// the receiver. Use [Receiver] to convert this pointer to a value.
 	Func any
 }
 
@@ -96,8 +96,8 @@ func (t *Type) SetMethods(value, ptr []Method) error {
 	return t.ptr.setMethods(ptr)
 }
 
-// Receiver converts a method's receiver argument, which is an interface data word, to an interface value with the
-// dynamic type t.
+// Receiver builds an interface value from the type t and a data word. A [Method] implementation calls it to get the
+// receiver from its first argument.
 func Receiver(t reflect.Type, word unsafe.Pointer) any {
 	return *(*any)(unsafe.Pointer(&eface{abiOf(t), word}))
 }
@@ -144,7 +144,7 @@ func (d *descriptor) uncommon() *abiUncommon {
 	return (*abiUncommon)(unsafe.Add(unsafe.Pointer(d.abiType), d.size))
 }
 
-// params are the types of a function's parameters and results.
+// params returns the parameter and result types of a function type.
 func (d *descriptor) params() []*abiType {
 	first := unsafe.Add(unsafe.Pointer(d.uncommon()), unsafe.Sizeof(abiUncommon{}))
 	return unsafe.Slice((**abiType)(first), d.numParams)
@@ -187,8 +187,8 @@ func (d *descriptor) setMethods(ms []Method) error {
 		if err != nil {
 			return err
 		}
-		// A method has two entry points: one for interface calls ("code") and one that takes the receiver by value
-		// ("plain"). Leave the second unset (-1). It is needed only to call a method obtained from a reflect.Type.
+		// Set the "code" entry point, which calls through an interface use. Leave the "plain" entry point unset (-1),
+		// because it is needed only to call a method obtained from a reflect.Type.
 		buf[i] = abiMethod{name: nameOffset(m.Name), typ: offset(unsafe.Pointer(abiOf(m.Type))),
 			code: offset(code), plain: -1}
 	}

@@ -10,7 +10,7 @@ import (
 	"unsafe"
 )
 
-// underlyingTypes has a type of each kind that can underlie a named type.
+// underlyingTypes lists sample underlying types for the named types that the tests create.
 var underlyingTypes = []reflect.Type{
 	reflect.TypeFor[bool](), reflect.TypeFor[int](), reflect.TypeFor[uint8](), reflect.TypeFor[float32](),
 	reflect.TypeFor[complex128](), reflect.TypeFor[string](), reflect.TypeFor[[]string](), reflect.TypeFor[[2]int](),
@@ -21,8 +21,8 @@ var underlyingTypes = []reflect.Type{
 	}](), reflect.TypeFor[struct{ A *int }](),
 }
 
-// newStringer creates a type with the same layout as the given type. Values and pointers of the new type have a String
-// method that identifies the receiver. A second method is used to test calls through reflection.
+// newStringer creates a named type with the layout of the given type. The new type and its pointer type have two
+// methods. String describes the receiver, and Odd is implemented with reflect.MakeFunc.
 func newStringer(t *testing.T, name string, like reflect.Type) reflect.Type {
 	t.Helper()
 	m := New(Layout{Name: name, Named: true, Like: like, Methods: 2, PtrMethods: 2})
@@ -86,8 +86,8 @@ func TestMethodsAreFound(t *testing.T) {
 	}
 }
 
-// TestPartsFollow checks that the parts of a type, such as its field types, can be set after the type is created, so
-// that the type can refer to itself. It also checks the field names.
+// TestPartsFollow checks that field, element and parameter types can be set after a type is created. Recursive types
+// need this. The test also checks the field names.
 func TestPartsFollow(t *testing.T) {
 	like := reflect.StructOf([]reflect.StructField{{Name: "F0", Type: reflect.TypeFor[*byte](), Tag: `json:"next"`},
 		{Name: "F1", Type: reflect.TypeFor[int]()}})

@@ -7,9 +7,9 @@ import (
 	"unsafe"
 )
 
-// In the runtime's descriptor of a type, the method table follows the kind-specific fields, at an offset that depends
-// on the Go version. To measure that offset, this file declares a sample type of each kind with one method, and
-// searches the sample's descriptor for the table.
+// These sample types are used to locate the method table in the runtime's type descriptors. The table's offset depends
+// on the kind of type and on the Go version. Each sample has one method, and kindSizes searches the sample's descriptor
+// for the table.
 
 type (
 	aBool   bool

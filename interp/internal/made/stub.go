@@ -7,9 +7,10 @@ import (
 	"unsafe"
 )
 
-// The methods of a created type are closures. A method table cannot hold a closure: it stores only a code address, and
-// no context pointer. Each table entry therefore points to one of a fixed number of assembly stubs. Stub n loads
-// closure n from the funcs list and jumps to it.
+// maxStubs is the number of assembly stubs. Each method of a created type needs one stub.
+//
+// These methods are closures, but a method table can store only a code address. The table therefore points to a stub.
+// Stub n loads closure n from the funcs list and jumps to it.
 
 const maxStubs = 16384
 

@@ -7,12 +7,12 @@ import (
 	"strings"
 )
 
-// Functions generates a random test program with small functions f0, f1, ..., like those that dataflow calls. The
-// program's Cases variable lists calls of these functions with extreme values. Its last declaration is Main, which
+// Functions generates a random test program with small functions f0, f1, and so on. They resemble the functions that
+// dataflow calls. The program's Cases variable lists calls with extreme arguments. The program ends with Main, which
 // prints the results.
 //
-// Each statement has at most one operation that can panic, because Go does not define which of several would panic
-// first.
+// Each generated statement has at most one operation that can panic. If there were two, Go would not define which one
+// panics first.
 func Functions(name string, seed uint64) string {
 	g := &funcGen{gen: &gen{Rand: rand.New(rand.NewPCG(seed, 4))}}
 	others := []string{"int8", "int16", "int32", "uint", "uint8", "uint16", "uint32", "uint64", "level"}
@@ -112,9 +112,9 @@ type funcGen struct {
 	current fn
 }
 
-// operators generates a test case that applies the given operations, and all comparisons, to all pairs of extreme
-// values of type t. Each result is converted directly to a wider type, to reveal whether the interpreter forgot to
-// truncate it to t.
+// operators generates a test case for the operators of type t. The case applies the given operations and all
+// comparisons to each pair of extreme values. It converts each operation's result to the wide type, which exposes a
+// result that was not truncated to t.
 func (g *funcGen) operators(t, wide string, operations ...string) {
 	g.open("func() (s string) {")
 	g.p("for _, a := range %sValues { for _, b := range %[1]sValues {", t)
@@ -254,8 +254,8 @@ func (g *funcGen) compound(head string, depth int, inLoop bool) {
 
 func (g *funcGen) template(text string) { g.p("%s", g.expand(text, "", 2)) }
 
-// expand replaces the placeholders in a code template. The placeholders INT and FLOAT become random types, except that
-// t is used for whichever of the two it fits.
+// expand replaces the placeholders in a code template. INT becomes t if t is an integer type, and a random integer type
+// otherwise. FLOAT works the same way for floating-point types.
 func (g *funcGen) expand(text, t string, depth int) string {
 	integer, float := pick(g.gen, g.ints), pick(g.gen, []string{"float32", "float64"})
 	if slices.Contains(g.ints, t) {

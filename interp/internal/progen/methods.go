@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// Methods returns the source of a program whose types have methods that library code detects, such as String and
-// MarshalJSON. The program passes values of these types to library code, both directly and inside interfaces, fields,
-// slices, maps and pointers.
+// Methods generates a random test program in which libraries call the program's methods, such as String and
+// MarshalJSON. The program passes values to the libraries directly, and also inside interfaces, fields, slices, maps
+// and pointers.
 func Methods(name string, seed uint64) string {
 	g := &methodGen{gen: &gen{Rand: rand.New(rand.NewPCG(seed, 2))}}
 	g.p("package %s\n", name)
@@ -194,7 +194,7 @@ func (g *methodGen) strct(t *methodType) {
 	g.p("}\n")
 }
 
-// methodTexts lists the source of the methods that a generated type may be given at random.
+// methodTexts lists templates for methods. Each generated type gets a random subset of them.
 var methodTexts = []struct {
 	name, under, text string
 	percent           int
@@ -317,7 +317,7 @@ func (g *methodGen) named(name string) (methodType, bool) {
 	return methodType{}, false
 }
 
-// The "any" method generates an expression of a random type.
+// any() generates an expression of a random type.
 func (g *methodGen) any(depth int) string {
 	if len(g.types) == 0 || g.chance(20) {
 		return pick(g.gen, []string{"1", `"x"`, "nil", "time.Second", "[]int{1}", "sentinel", "box[string]{}",

@@ -97,7 +97,7 @@ var (
 	allForms      = append([]string{arrayForm, structForm}, indirectForms...)
 )
 
-// direct reports whether a value of type t contains its element instead of referring to it.
+// direct reports whether t stores its element inline, as an array or a struct does.
 func (t *shape) direct() bool { return t.form == arrayForm || t.form == structForm }
 
 type named struct {
@@ -150,7 +150,8 @@ func (g *named) declareTypes() {
 	}
 }
 
-// describe generates the body of a function that formats its parameter x, of type t, down to a limited depth.
+// describe generates the body of a function that formats a value x of type t. The function limits the nesting depth of
+// its output.
 func (t *shape) describe() string {
 	if t.form == "" {
 		return "return fmt.Sprint(x)"
@@ -200,9 +201,12 @@ func (g *named) scene(t *shape) {
 	g.lines("if n, ok := v.(Namer); ok {", `fmt.Print(" ", n.Name())`, "}", "fmt.Println()")
 }
 
-// expand fills in a code template for type t. $T is the type, $U its underlying type, $W another named type with that
-// underlying type, and $E its element type. $V is a value of type t, $A a value that is assignable to t, and $X a value
-// of the element type.
+// expand replaces the placeholders in a code template for type t.
+//
+// The type placeholders are $T (t itself), $U (the underlying type), $W (another named type with the same underlying
+// type) and $E (the element type).
+//
+// The value placeholders are $V (a value of type t), $A (a value assignable to t) and $X (an element).
 func (g *named) expand(t *shape, depth int, template string) string {
 	parts := strings.Split(template, "$")
 	for i, part := range parts[1:] {

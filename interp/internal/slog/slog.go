@@ -1,6 +1,8 @@
-// Package slog replaces parts of log/slog in interpreted programs: the functions that use the default logger, package
-// log or the caller's position. An interpreted program gets its own default logger, which writes to the program's log
-// output, so it cannot change the default logger of the host process.
+// Package slog replaces parts of log/slog in interpreted programs. It replaces the functions that depend on the default
+// logger, on package log or on the caller's position.
+//
+// An interpreted program gets its own default logger, which writes to the program's log output. The default logger of
+// the host process is not affected.
 package slog
 
 import (
@@ -60,9 +62,9 @@ func (w handlerWriter) Write(line []byte) (int, error) {
 	return slog.NewLogLogger(w.handler, w.level.Level()).Writer().Write(line)
 }
 
-// defaultHandler writes "LEVEL message key=value" to the program's default log.Logger. It prefixes the message with the
-// level, and lets a slog.TextHandler format the record. defaultWriter then converts that handler's output to the final
-// format.
+// defaultHandler writes "LEVEL message key=value" to the program's default log.Logger. Handle prepends the level to the
+// message, and passes the record to a slog.TextHandler. defaultWriter then converts the TextHandler's output to the
+// final format.
 type defaultHandler struct{ text slog.Handler }
 
 func (defaultHandler) Enabled(_ context.Context, level slog.Level) bool {
@@ -82,8 +84,8 @@ func (h defaultHandler) WithGroup(name string) slog.Handler {
 	return defaultHandler{h.text.WithGroup(name)}
 }
 
-// defaultWriter reformats a slog.TextHandler's line, `level=INFO msg="INFO text" key=value`, and logs it as `INFO text
-// key=value`. It can assume that msg is quoted, because msg always has a space after the level.
+// defaultWriter receives a line from a slog.TextHandler, such as `level=INFO msg="INFO text" key=value`, and logs it as
+// `INFO text key=value`. The value of msg always contains a space, so it is always quoted.
 type defaultWriter struct{}
 
 func (defaultWriter) Write(line []byte) (int, error) {

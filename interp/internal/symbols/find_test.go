@@ -2,8 +2,8 @@ package symbols
 
 import "testing"
 
-// TestFindType checks that FindType does not have to search all packages. It uses types that programs can reach only
-// indirectly: an unexported type, and a type from an engine package.
+// TestFindType checks that FindType finds a type without searching all packages. The test looks up two types that
+// programs cannot name: an unexported type, and a type from an engine package.
 func TestFindType(t *testing.T) {
 	for name, path := range map[string]string{
 		"littleEndian": "encoding/binary",

@@ -22,8 +22,8 @@ func (t *translator) aggregation(leaves []dataflow.Leaf, name string) *form {
 	return f
 }
 
-// template reconstructs the nested template of a Compound statement from its leaves, which are aggregators with their
-// paths. The depth argument is the number of leading path steps that all these leaves share.
+// template rebuilds the nested template of a Compound statement. Each leaf is an aggregator with its path (Way). All
+// the given leaves have the same path up to index depth.
 func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schema) *form {
 	first := leaves[0]
 	if depth == len(first.Way) {
@@ -56,8 +56,8 @@ func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schem
 	return vector(kids...)
 }
 
-// sameStep reports whether two navigators were generated from the same entry of a Compound template. It compares
-// addresses, because navigators from the same entry share one Args slice.
+// sameStep reports whether two navigators come from the same entry of a Compound template. Such navigators share one
+// Args slice, so comparing addresses is enough.
 func sameStep(a, b path.Nav) bool { return &a.Args[0] == &b.Args[0] }
 
 func (t *translator) aggregator(a *agg.Agg, args, newVal []*form) *form {

@@ -36,8 +36,8 @@ type Named struct {
 	Value any
 }
 
-// Translate prints definitions, each of which is an *engine.Module, a *dataflow.Def or a Named. sourceOf finds the
-// source of a Go function.
+// Translate translates definitions to Clojure. Each definition is an *engine.Module, a *dataflow.Def or a Named. The
+// sourceOf callback finds the source of a Go function.
 func Translate(definitions []any, sourceOf func(fn any) (interp.FuncSource, bool)) []Line {
 	t := &translator{sourceOf: sourceOf, defined: map[any]string{}, taken: reservedNames()}
 	for _, d := range definitions {
@@ -53,7 +53,7 @@ func Translate(definitions []any, sourceOf func(fn any) (interp.FuncSource, bool
 	return slices.Concat(t.header(), section(t.records), t.placeholders, t.body)
 }
 
-// translator collects the top-level forms. A definition is emitted when it is first used, so it precedes its uses.
+// translator collects the top-level Clojure forms. It emits each definition just before the first form that uses it.
 type translator struct {
 	sourceOf func(fn any) (interp.FuncSource, bool)
 
@@ -69,8 +69,8 @@ type translator struct {
 // scope is the state of the translation of one top-level form.
 type scope struct {
 	in *engine.Module // the module being translated, or nil outside a module
-	// hoisted collects the definitions of local functions, which must be printed before the dataflow statement that
-	// uses them. It is nil outside dataflow code.
+	// hoisted collects the local functions of the current dataflow statement. Their definitions are printed before the
+	// statement. The field is nil outside dataflow code.
 	hoisted   *[]*form
 	locals    int // the number of hoisted functions so far
 	generator *generator
@@ -93,7 +93,8 @@ func (t *translator) header() []Line {
 		lines = append(lines, comment("  "+name)...)
 	}
 	if len(t.differing) > 0 {
-		// Pad the form to leave room for the comment marker and the indentation.
+		// Start the list of names with spaces, so that wrapped lines leave room for the comment marker and the
+		// indentation.
 		names := &form{open: "     "}
 		for _, name := range slices.Sorted(slices.Values(t.differing)) {
 			names.add(atom(name))
@@ -134,8 +135,8 @@ func printed(f *form) []Line {
 
 func (t *translator) emit(f *form) { t.body = append(t.body, section(printed(f))...) }
 
-// define returns the Clojure symbol of the top-level definition that the key identifies. On the first call for a key,
-// it chooses an unused symbol, and calls the callback in a new scope to emit the definition.
+// define returns the Clojure symbol of the top-level definition identified by key. The first call for a key derives an
+// unused symbol from name. It then calls emit, in a new scope, to print the definition.
 func (t *translator) define(key any, name string, emit func(sym *form)) *form {
 	if sym, ok := t.defined[key]; ok {
 		return atom(sym)

@@ -5,7 +5,7 @@ import (
 	"unicode/utf8"
 )
 
-// width is the maximum line length of the printed Clojure. With the margins of a UI pane, it fits in 80 columns.
+// width is the maximum line length of the printed Clojure. It leaves room for the margins of a UI pane in 80 columns.
 const width = 71
 
 // layout says how a form is broken into lines.
@@ -17,14 +17,14 @@ const (
 	broken                // always one child per line
 )
 
-// form is a node of Clojure syntax: an atom, a bracketed collection, or an unbracketed group of forms that are laid out
-// together.
+// form is a node of Clojure syntax: an atom, a bracketed collection or a group. A group has no brackets, and only keeps
+// its children together in the layout.
 type form struct {
 	text        string // the text, if the form is an atom
 	open, close string
 	kids        []*form
 	layout      layout
-	head        int    // the number of children on the first line, unless the layout is flowing
+	head        int    // the number of children on the first line of a stacked or broken form
 	gap         bool   // true to print a blank line before the form, unless it starts a body
 	at          string // the position of the Go code, or ""
 	line        string // the cached result of form.flat
@@ -36,7 +36,7 @@ func list(kids ...*form) *form   { return &form{open: "(", close: ")", kids: kid
 func vector(kids ...*form) *form { return &form{open: "[", close: "]", kids: kids} }
 func group(kids ...*form) *form  { return &form{kids: kids} }
 
-// hashMap returns a map of entries, each of which is a group of a key and a value.
+// hashMap returns a Clojure map literal. Each entry must be a group(key, value).
 func hashMap(entries ...*form) *form {
 	return &form{open: "{", close: "}", kids: distinct(entries, func(e *form) *form { return e.kids[0] }), layout: stacked,
 		head: 1}
@@ -124,13 +124,12 @@ func (p *printer) newLine(indent int) {
 	p.write(strings.Repeat(" ", indent))
 }
 
-// fits reports whether f fits on one line if it starts at column and is followed by the given number of closing
-// brackets.
+// fits reports whether f fits on one line, starting at column. closers is the number of closing brackets after f.
 func fits(f *form, column, closers int) bool {
 	return f.isAtom() || column+utf8.RuneCountInString(f.flat())+closers <= width && !f.mustBreak()
 }
 
-// print prints f, which is followed by the given number of closing brackets.
+// print prints f. closers is the number of closing brackets that will follow f on its last line.
 func (p *printer) print(f *form, closers int) {
 	if p.at == "" {
 		p.at = f.at
@@ -166,8 +165,8 @@ func (p *printer) sharesLine(before, f *form, closers int) bool {
 		p.column+1+utf8.RuneCountInString(f.flat())+closers <= width && !f.mustBreak()
 }
 
-// longestAlignedName affects calls that span several lines. Their arguments are aligned under the first argument only
-// if the function's name is at most this long.
+// longestAlignedName is a length limit for the function name in a multi-line call. Up to this length, the arguments are
+// aligned under the first argument.
 const longestAlignedName = 10
 
 // shape lays out a form that spans several lines. It returns the number of children on the first line, and the column

@@ -24,7 +24,7 @@ func (t *translator) module(m *engine.Module) *form {
 		body = append(body, located(d.At, t.depot(d)))
 	}
 	for _, g := range m.Globals {
-		// Combine the Go functions into one form, because Rama declares a task global as an object with methods.
+		// In Rama, a task global is one object with methods. Combine g.Make, g.Tick and g.Close into one form to match.
 		object := list(t.placeholder(g.Make, ""))
 		for _, hook := range []struct {
 			name string
@@ -61,7 +61,7 @@ func spaced(f *form) *form {
 	return f
 }
 
-// setup returns a call that corresponds to a method of Setup.
+// setup translates a call of the given method of rama.Setup.
 func (t *translator) setup(method string, args ...*form) *form {
 	return t.call("Setup."+method, t.name("Setup")).add(args...)
 }
@@ -188,7 +188,7 @@ func (t *translator) sourceOptions(s engine.Source) (options []*form) {
 	}
 	if a, ok := s.AckOrigin.(dataflow.AggOp); ok {
 		name, configured := t.aggregatorName(a.Agg), t.aggregator(a.Agg, nil, nil)
-		if len(configured.kids) > 1 { // the aggregator has parameters, which Rama's option cannot express
+		if len(configured.kids) > 1 { // Rama's option cannot express an aggregator with parameters
 			name = list(t.missing("SourceOptions.AckReturnAgg"), configured)
 		}
 		options = append(options, t.option("SourceOptions.AckReturnAgg", name))
@@ -210,8 +210,7 @@ func (t *translator) startFrom(s task.Start) *form {
 		from = t.call("OffsetAgo", integer(s.N), atom(":records"))
 	case s.N%day == 0:
 		from = t.call("OffsetAgo", integer(s.N/day), atom(":days"))
-	// Print the time unit with the no-equivalent marker, because the translator does not know Rama's names for units
-	// shorter than a day.
+	// Mark "millis" as having no equivalent. The translator does not know Rama's names for units shorter than a day.
 	default:
 		from = t.call("OffsetAgo", integer(s.N), t.missing("millis"))
 	}
@@ -287,7 +286,7 @@ func (t *translator) shape(s *pstate.Schema) *form {
 	return t.call(constructor, parts...).add(equivalent("CollSchema.Subindexed", nil))
 }
 
-// class returns the class that has the given name in the DSL, such as Long.
+// class translates the name of a DSL class, such as Long.
 func (t *translator) class(name string) *form {
 	if f := equivalent(name, nil); f != nil && f.isAtom() {
 		return f

@@ -15,8 +15,8 @@ const missingNamespace = "no-equivalent/"
 
 var token = regexp.MustCompile(`[(\[{]|[)\]}]|[^\s()\[\]{}]+`)
 
-// equivalent looks up a Go name in the DSL reference, and returns the equivalent Clojure code, or nil if there is none.
-// Each atom of that code that is a key in params is replaced with the mapped form.
+// equivalent returns the Clojure code that the DSL reference lists for a Go name, or nil. The code may contain
+// parameter names. The params map gives the form to substitute for each name.
 func equivalent(goName string, params map[string]*form) *form {
 	e := lessons.EntryOf(goName)
 	if e == nil || e.ClojureCode() == "" {
@@ -40,7 +40,7 @@ func equivalent(goName string, params map[string]*form) *form {
 	return stack[0].kids[0]
 }
 
-// missing returns the marker for a Go name without an equivalent.
+// missing() records that goName has no equivalent in Rama, and returns the symbol no-equivalent/NAME.
 func (t *translator) missing(goName string) *form {
 	if !slices.Contains(t.unknown, goName) {
 		t.unknown = append(t.unknown, goName)
@@ -48,15 +48,16 @@ func (t *translator) missing(goName string) *form {
 	return atom(missingNamespace + goName)
 }
 
-// recordUse records the use of a Go name, so that the output can list the names that behave differently in Rama.
+// recordUse adds goName to t.differing if its equivalent in Rama behaves differently. The output's header lists these
+// names.
 func (t *translator) recordUse(goName string) {
 	if lessons.EntryOf(goName).Differs != "" && !slices.Contains(t.differing, goName) {
 		t.differing = append(t.differing, goName)
 	}
 }
 
-// The name method returns Rama's name for a Go name. That is the first symbol or keyword of the equivalent Clojure code
-// in the DSL reference.
+// name returns Rama's name for a Go name. It takes the first symbol or keyword of the Clojure code in the DSL
+// reference.
 func (t *translator) name(goName string) *form {
 	f := equivalent(goName, nil)
 	if f == nil {
@@ -73,8 +74,8 @@ func (t *translator) call(goName string, args ...*form) *form {
 	return list(t.name(goName)).add(args...)
 }
 
-// flag returns the map entry that turns on a boolean option. It takes the entry from the DSL reference, which lists a
-// map such as {:global? true}.
+// flag returns the map entry that turns on a boolean option, such as ":global? true". The entry comes from the DSL
+// reference.
 func flag(goName string) *form { return group(equivalent(goName, nil).kids...) }
 
 // option returns the map entry of an option that has a value.

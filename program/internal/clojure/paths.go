@@ -38,8 +38,8 @@ func (t *translator) navigators(navs []path.Nav, s *pstate.Schema) (out []*form)
 	return out
 }
 
-// keyPath translates a Key or Must navigator. In Clojure, a keyword is itself a navigator, so the trailing keywords of
-// Key are moved out: (keypath *k :name) becomes (keypath *k) :name.
+// keyPath translates a Key or Must navigator. In Clojure, a keyword is itself a navigator. Trailing keywords of a Key
+// are therefore printed separately: "(keypath *k) :name" instead of "(keypath *k :name)".
 func (t *translator) keyPath(name string, keys []*form) []*form {
 	end := len(keys)
 	for name == "Key" && end > 0 && strings.HasPrefix(keys[end-1].text, ":") {
@@ -51,8 +51,8 @@ func (t *translator) keyPath(name string, keys []*form) []*form {
 	return append(forms(t.call(name, keys[:end]...)), keys[end:]...)
 }
 
-// schemaAfter returns the schema of the values that a navigator visits, starting from a value of schema s. It returns
-// nil if that schema is unknown.
+// schemaAfter returns the schema of the values that navigator n visits, or nil if it is unknown. s is the schema of n's
+// input.
 func schemaAfter(n path.Nav, s *pstate.Schema) *pstate.Schema {
 	switch n.Name {
 	case "All", "First", "Last":

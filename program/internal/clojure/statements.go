@@ -130,7 +130,7 @@ func asSwitch(do *dataflow.Do) *dataflow.Cond {
 	return cond
 }
 
-// cases adds the branches of s to f. The function argument selects the part of each condition to print.
+// cases adds the branches of s to f. For each condition, the "shown" callback returns the part to print.
 func (t *translator) cases(f *form, s *dataflow.Cond, shown func(cond any) any) *form {
 	for _, c := range s.Cases {
 		f.add(spaced(located(c.At, t.call("Case", t.argument(shown(c.Cond), nil))))).add(t.statements(c.Body)...)
@@ -273,8 +273,8 @@ func (t *translator) apply(callee dataflow.Callee, args []*form) *form {
 	return list(t.missing(typeName(callee))).add(args...)
 }
 
-// plainCalls maps the type of a callee to its name in the DSL. It lists the callees for which only the name needs
-// translation.
+// plainCalls maps the type of a callee to its name in the DSL. The listed callees translate to an ordinary call, with
+// the same arguments.
 var plainCalls = map[string]string{
 	typeName(dataflow.Self{}): "Self", typeName(dataflow.ContinueOp{}): "Continue", typeName(dataflow.AndOp{}): "And",
 	typeName(dataflow.OrOp{}): "Or", typeName(dataflow.IfOp{}): "IfExpr", typeName(dataflow.FilterOp{}): "Filter",
@@ -382,8 +382,8 @@ func (t *translator) function(origin any) *form {
 	return t.missing(typeName(origin))
 }
 
-// lambda translates an anonymous function. Outside dataflow code, the result is a Clojure fn form. Rama does not allow
-// fn inside dataflow code, so there it defines a local function before the current statement.
+// lambda translates an anonymous function. Outside dataflow code, it returns a Clojure fn form. Inside dataflow code,
+// Rama does not allow fn. In that case, lambda adds a local function to t.hoisted, and returns the function's name.
 func (t *translator) lambda(names []string, body func(params []*form) *form) *form {
 	var params []*form
 	for _, n := range names {
@@ -410,11 +410,11 @@ func (t *translator) pathFunction(fn *path.Func, args []any) *form {
 	op, _ := callee.(dataflow.Builtin)
 	switch {
 	case op.Op == nil:
-	// Clojure's partial passes the visited value as the last argument, whereas the DSL passes it first. The order does
-	// not matter for these commutative operations.
+	// Use Clojure's "partial" for Plus and Times. It passes the visited value last instead of first, which is harmless
+	// because these operations are commutative.
 	case op.Name == "Plus" || op.Name == "Times":
 		return list(atom("partial"), t.function(op)).add(t.arguments(args)...)
-	case op.Name == "IsA": // in a path, the class argument of IsA follows the value
+	case op.Name == "IsA": // "partial" puts the class before the visited value, as Clojure expects
 		return list(atom("partial"), t.function(op)).add(t.operands(op.Name, args)...)
 	}
 	return t.lambda([]string{"v"}, func(v []*form) *form {

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// In this file, a *pstate.Schema parameter is the schema of the PState location to which the translated value is
-// written. It is nil if that schema is unknown.
+// Several functions in this file take a *pstate.Schema. It describes the place in a PState where the translated value
+// is stored, and is nil if that place is unknown.
 
 func (t *translator) arguments(args []any) (out []*form) {
 	for _, a := range args {
@@ -129,8 +129,8 @@ func (t *translator) makeRecord(o dataflow.MakeOp, args []any) *form {
 	return f
 }
 
-// key translates a key of a map or record. A constant string is treated as a field name, and becomes a Clojure keyword.
-// The exception is a key of a map with a MapSchema, which remains a string.
+// key translates a key of a map or record. A constant string is assumed to be a field name, and becomes a Clojure
+// keyword. If s is a MapSchema, however, the string stays a string.
 func (t *translator) key(a any, s *pstate.Schema) *form {
 	c, _ := a.(dataflow.Const)
 	if name, ok := c.V.(string); ok && (s == nil || s.Kind != pstate.MapSchema) {
