@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// workloadFile is the file in which an exercise defines func Workload(w *grade.Workload), the scenario that its cost
-// report measures.
+// workloadFile is the file that defines an exercise's Workload function. The cost report measures that function's
+// scenario.
 const workloadFile = "workload.go"
 
 // withWorkload returns the chapter's shared grader files, plus the exercise's workload file if it has one.
@@ -61,8 +61,8 @@ func (e *Exercise) Cost(ctx context.Context, g Grader, file []byte, o Options) (
 // hasBudget reports whether the grader enforces a budget.
 func (e *Exercise) hasBudget() bool { return bytes.Contains(e.Grader, []byte(".Budget(")) }
 
-// measure runs the workload on an answer, and returns a verdict whose Cost is the report. If Cost is nil, the verdict's
-// checks explain why.
+// measure runs the exercise's workload on the given file. The report is in the verdict's Cost field. If Cost is nil,
+// the verdict's checks explain why.
 func (e *Exercise) measure(ctx context.Context, g Grader, file []byte, o Options) (*Verdict, error) {
 	m := e.withGraderBody("t.ReportCost(Workload)")
 	var reference *cost.Report
@@ -79,8 +79,8 @@ func (e *Exercise) measure(ctx context.Context, g Grader, file []byte, o Options
 	case v.Cost == nil:
 		v.Cost = limitExceededReport(v)
 	case v.Cost.Scale != nil && reference != nil && reference.Scale != nil:
-		// If the exercise sets a cost budget, drop the notes that compare the learner's design with the reference
-		// solution. Any design within the budget is acceptable.
+		// Compare adds notes on how the design differs from the reference solution. Drop the notes if the exercise has
+		// a budget, because any design within the budget is acceptable.
 		if v.Cost.Compare(reference); e.hasBudget() {
 			v.Cost.Notes = []cost.Note{}
 		}
@@ -121,8 +121,8 @@ func limitExceededReport(v *Verdict) *cost.Report {
 	return nil
 }
 
-// CostEvent locates the expensive event that cost note n refers to. It repeats the measurement with journaling enabled,
-// and returns the journal and the ID of the event's entry. The ID is 0 if the journal ends before that event.
+// CostEvent finds the expensive event that the note n describes. It repeats the measurement with journaling enabled. It
+// returns the journal entries and the event's ID. The ID is 0 if the journal ends before the event.
 func (e *Exercise) CostEvent(
 	ctx context.Context, g Grader, file []byte, o Options, n cost.Note,
 ) (entries []*journal.Entry, event int64, err error) {

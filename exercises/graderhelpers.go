@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// Helpers returns the chapter's shared grader files that this grader needs. The result is computed
-// lazily, because it requires parsing all of them.
+// Helpers returns the chapter's shared files that e's grader needs. The result is computed lazily, because all shared
+// files must be parsed.
 func (e *Exercise) Helpers() []File {
 	if e.helpers == nil {
 		return nil
@@ -43,8 +43,8 @@ func needed(grader []byte, helpers []File) []File {
 	return out
 }
 
-// namesIn returns all identifiers in a file, and its package-level names. A method counts as a
-// declaration of its receiver type.
+// namesIn returns the identifiers that a file uses, and the package-level names that the file declares. A method counts
+// as a declaration of its receiver type.
 func namesIn(text []byte) (uses map[string]bool, declares []string) {
 	uses = map[string]bool{}
 	// Ignore syntax errors, because they are reported elsewhere.

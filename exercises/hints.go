@@ -33,7 +33,8 @@ func (e *Exercise) readText(text string) error {
 	headings := func(s string) [][]int {
 		return hintHeading.FindAllStringIndex(blankRanges(lessons.MaskCode(s), lessons.Comments(s)), -1)
 	}
-	// section returns s from the given offset up to heading i+1, or up to the end if heading i is the last.
+	// section returns the part of s between the given offset and the next heading, at[i+1]. The last section extends to
+	// the end of s.
 	section := func(s string, at [][]int, i, from int) string {
 		if i+1 < len(at) {
 			return s[from:at[i+1][0]]
@@ -41,8 +42,8 @@ func (e *Exercise) readText(text string) error {
 		return s[from:]
 	}
 	shown := headings(d.Text)
-	// Each hint may have a <!-- for: ... --> comment that ties it to a check. Parsing has removed those comments from
-	// d.Text, so locate the hints in the original text too.
+	// Find the hint headings in the original text too. Only the original has the <!-- for: ... --> comments that tie
+	// hints to checks. Parsing has removed them from d.Text.
 	var written [][]int
 	if strings.Contains(text, "<!--") {
 		written = headings(text)
@@ -102,8 +103,8 @@ func matchesCheck(target string, c grade.Check) bool {
 	return target == c.Code || ok && !unicode.IsLetter(next) && !unicode.IsDigit(next)
 }
 
-// CheckHints returns an error if a hint refers to an unknown check or finding code. The checks argument comes from the
-// solution's verdict. The names and codes in the wrong answers and in the grader's source also count as known.
+// CheckHints returns an error if a hint refers to an unknown check name or finding code. The known ones come from the
+// checks argument (the solution's verdict), the grader's source and the exercise's wrong answers.
 func (e *Exercise) CheckHints(checks []grade.Check) error {
 	if len(slices.Concat(e.hintTargets...)) == 0 {
 		return nil

@@ -100,7 +100,8 @@ func TestHintsMustNameChecksThatExist(t *testing.T) {
 		}
 	}
 	for _, e := range exercises.All().Exercises {
-		// Skip exercises that need no cluster, because Proof already validates their hints.
+		// Test only the exercises that need a cluster, which are those with Commands. Proof validates the hints of the
+		// others.
 		if e.Commands == "" {
 			continue
 		}

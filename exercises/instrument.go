@@ -10,10 +10,11 @@ import (
 	"strings"
 )
 
-// Instrument adds calls of grade.Hooks to a learner's files, so that graders can examine the learner's variables and
-// constants. It returns the edited files, with unchanged line numbers, and the grader's files plus one generated file.
-// ok is false if there is nothing to instrument. If the result does not compile, the caller should report the errors of
-// the original files.
+// Instrument lets graders examine the learner's variables and constants. It inserts calls of grade.Hooks into the
+// learner's files, without changing line numbers. It also adds one generated file to the grader's files. ok is false if
+// there is nothing to instrument.
+//
+// If the result does not compile, the caller should report the errors of the original files.
 func Instrument(own, grader []File) (editedOwn, extendedGrader []File, ok bool) {
 	in := &instrumenter{fset: token.NewFileSet(), grader: grader}
 	for _, f := range own {
@@ -56,8 +57,8 @@ type instrumenter struct {
 	client map[string]bool // caches the results of usedByClient
 }
 
-// hookCallPrefix returns the source text of a call of a Hooks method, up to and including the first argument. That
-// argument is the position of n.
+// hookCallPrefix generates the start of a call of a Hooks method. The text ends after the first argument, which is the
+// source position of n.
 func (in *instrumenter) hookCallPrefix(method string, n ast.Node) string {
 	return fmt.Sprintf("%s.%s(%q, ", hooksVar, method, in.fset.Position(n.Pos()))
 }
@@ -105,9 +106,9 @@ func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 				in.calls = append(in.calls, in.watch(id))
 			}
 		}
-		// Register the integer constants outside Main, so that the grader can test whether one of them limits how many
-		// record IDs the module remembers. If the file has task globals, also skip helper functions, whose constants
-		// are most likely cache sizes.
+		// Register the integer constants, because one of them may limit how many record IDs the module remembers. Skip
+		// Main. In a file with task globals, also skip helper functions, because their constants are probably cache
+		// sizes.
 		if fn, ok := d.(*ast.FuncDecl); !ok || fn.Name.Name != "Main" && (!hasGlobals || definesModule(fn.Type)) {
 			in.registerNumbers(d)
 		}
@@ -171,9 +172,9 @@ func evalInt(e ast.Expr, depth int) constant.Value {
 	return constant.MakeUnknown()
 }
 
-// usedByClient reports whether client-side code uses a package-level name. Client-side code is the grader and the
-// learner's functions that it calls, such as Main. Its variables must not be reset when the grader simulates a worker
-// crash.
+// usedByClient reports whether client-side code uses a package-level name. That code consists of the grader and the
+// learner's functions that the grader calls, such as Main. A simulated worker crash must not reset the client's
+// variables.
 func (in *instrumenter) usedByClient(name string) bool {
 	if in.client != nil {
 		return in.client[name]
@@ -216,7 +217,7 @@ func definesModule(f *ast.FuncType) bool {
 	})
 }
 
-// dataVariables returns the variables that a statement or declaration declares, except those that hold code (see
+// dataVariables returns the variables that n declares. It omits variables that hold functions or DSL definitions (see
 // isCode).
 func dataVariables(n ast.Node) (ids []*ast.Ident) {
 	add := func(name ast.Expr, i int, values []ast.Expr) {

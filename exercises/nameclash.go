@@ -11,9 +11,9 @@ import (
 	"strings"
 )
 
-// GraderFor returns the grader's files, with grader.go first, ready to be compiled in one package with the learner's
-// code. Its arguments are the learner's main.go and other files. Any grader declaration or file whose name the learner
-// also uses is renamed.
+// GraderFor returns the grader's files, with grader.go first. The arguments are the learner's main.go and other files.
+// All files are compiled in one package, so GraderFor renames the grader's declarations and files if their names clash
+// with the learner's.
 func (e *Exercise) GraderFor(file []byte, beside ...File) []File {
 	files := append([]File{{"grader.go", e.Grader}}, e.Helpers()...)
 	for i := range files {
@@ -56,8 +56,7 @@ func (e *Exercise) GraderFor(file []byte, beside ...File) []File {
 	return files
 }
 
-// The unused function returns a file name that none of the files has, by prepending "its_" to the given name as often
-// as needed.
+// unused returns a file name that does not occur in files. It prepends "its_" to name until the result is unique.
 func unused(name string, files []File) string {
 	for slices.ContainsFunc(files, func(f File) bool { return f.Name == name }) {
 		name = "its_" + name
@@ -136,9 +135,9 @@ func renameEdits(fset *token.FileSet, files []*ast.File, taken map[string]bool) 
 			}
 		}
 		ast.Inspect(f, func(n ast.Node) bool {
-			// Resolve identifiers that are map keys, such as x in rama.M{x: 1}. The imports are stubs, so the type
-			// checker cannot tell whether x is a variable or a struct field, and skips it. If x is unexported, it
-			// cannot be a field of an imported type.
+			// Look up map keys manually, such as x in rama.M{x: 1}. The type checker skips x, because with empty
+			// imports it cannot tell a map from a struct. An unexported x cannot be a field of an imported struct, so x
+			// must be a name in scope.
 			if pair, ok := n.(*ast.KeyValueExpr); ok {
 				if key, ok := pair.Key.(*ast.Ident); ok && !key.IsExported() && info.Uses[key] == nil {
 					_, info.Uses[key] = pkg.Scope().Innermost(key.Pos()).LookupParent(key.Name, key.Pos())

@@ -70,8 +70,8 @@ func packageOf(text []byte) string {
 	return f.Name.Name
 }
 
-// Strangers finds files that do not belong in the learner's package. It takes the name and text of the learner's file,
-// and returns an error for each of the other files whose package clause differs.
+// Strangers returns a Mistake for each neighboring file whose package clause differs from that of the learner's file.
+// The first two arguments are the name and text of the learner's file.
 func Strangers(own string, text []byte, beside []File) []dataflow.Mistake {
 	want := packageOf(text)
 	var out []dataflow.Mistake

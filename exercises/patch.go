@@ -8,12 +8,12 @@ import (
 	"unicode"
 )
 
-// The changed function applies a unified diff to the solution, and returns the resulting answer. It ignores line
-// numbers and any text before the first "@@" line. Each hunk is located by its context lines and removed lines, which
-// must occur exactly once in the solution.
+// changed() applies a unified diff to the solution, and returns the patched text. It ignores line numbers and any text
+// before the first "@@" line. Instead, it searches the solution for each hunk's old lines, which must occur exactly
+// once.
 //
-// Neither the solution argument nor the result has the build tag that the file has on disk. The tag is added
-// temporarily, because a hunk near the top of the file may include it as context.
+// The solution argument and the result have no build tag, but solution.go on disk does. A hunk may use that tag as
+// context, so the tag is added while the diff is applied.
 func changed(solution, changes string) (string, error) {
 	solution = buildTag + "\n\n" + solution
 	old := strings.Split(solution, "\n")
@@ -77,8 +77,8 @@ func indexLines(lines, some []string) int {
 	return -1
 }
 
-// splitHunk returns the old and new lines of a hunk of a unified diff. It skips the first line of its input, which is
-// the rest of the hunk's @@ header.
+// splitHunk returns the old and new lines of a hunk of a unified diff. The input starts with the rest of the @@ header
+// line, which is skipped.
 func splitHunk(change string) (from, to []string, err error) {
 	_, change, _ = strings.Cut(change, "\n")
 	for line := range strings.SplitSeq(change, "\n") {

@@ -59,7 +59,8 @@ func TestProofreadWorkshop(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range append(found, tasks...) {
-		// Ignore unresolved references, because the built-in exercises are outside the checked directory.
+		// Ignore unresolved references. Lessons and exercises refer to each other, but their directories are checked
+		// separately here.
 		if !strings.Contains(f, "does not refer to a lesson or exercise") {
 			t.Error(f)
 		}

@@ -11,9 +11,9 @@ import (
 // This file explains calls that confuse two related DSL functions with different parameters, such as Compound and
 // CompoundOf.
 
-// pair detects that a call has confused a pair of related DSL functions, such as Compound and CompoundOf. If the error
-// is a wrong argument count and the arguments fit the other function, it returns a message that suggests that function.
-// Otherwise it returns "".
+// pair explains a call that confuses two related DSL functions, such as Compound and CompoundOf. It applies if e
+// reports a wrong argument count, and the arguments fit the other function. It returns a message that suggests the
+// other function, or "" if it does not apply.
 func (c *checker) pair(e types.Error) string {
 	_, fn, ok := strings.Cut(e.Msg, " arguments in call to ")
 	fn, _, _ = strings.Cut(fn, "\n")

@@ -15,10 +15,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/symbols"
 )
 
-// Rama passes most values to Go functions with the type any, so a calculation needs a type assertion first. This file
-// suggests such assertions. It type-checks each suggestion, so that the suggestion compiles when the learner types it.
+// Rama passes most values to Go functions as type any, so the learner needs a type assertion before calculating with
+// them. This file suggests such assertions. Each suggestion is type-checked before it is offered.
 
-// anyError matches the errors that a value of type any can cause.
+// anyError matches the compile errors that a value of type "any" can cause.
 var anyError = regexp.MustCompile(`\bany\b|not defined on interface\)$|^non-boolean condition`)
 
 var (
@@ -36,11 +36,11 @@ type advice struct {
 	at         ast.Node // the node to replace
 	with       string
 	message    string
-	altMessage string // the message to append if this edit is offered as an alternative to another one
+	altMessage string // appended to another advice's message, to offer this edit as an alternative
 }
 
-// held explains an error that is caused by a value held in an any where Go needs a concrete type. It returns a message
-// that suggests a type assertion, or "" for other errors.
+// held() explains the error e if the program uses a value of type "any" where Go needs a concrete type. It returns a
+// message that suggests a type assertion, or "" for other errors.
 func (c *checker) held(e types.Error) string {
 	if !anyError.MatchString(e.Msg) {
 		return ""
@@ -56,7 +56,7 @@ func (c *checker) held(e types.Error) string {
 	for _, n := range nodes {
 		for _, xs := range c.anyOperands(n) {
 			if left < baseline {
-				break // stop looking for a better suggestion
+				break // a suggestion already reduces the number of errors
 			}
 			if s, l := c.bestAdvice(e, c.suggestAssertions(e, n, xs), baseline); l < left {
 				message, left = s, l
@@ -73,9 +73,8 @@ func (c *checker) held(e types.Error) string {
 	return ""
 }
 
-// anyOperands returns the combinations of expressions in n on which to try type assertions. The candidates are n and
-// its operands, if they have the type any. For example, if a and b both have that type, the result for a+b is {a}, {b}
-// and {a, b}.
+// anyOperands finds the expressions of type "any" among n and its operands. It returns the combinations of them on
+// which to try type assertions. For example, the result for a+b can be {a}, {b} and {a, b}.
 func (c *checker) anyOperands(n ast.Node) (out [][]ast.Expr) {
 	var of []ast.Expr
 	switch n := n.(type) {
@@ -131,11 +130,12 @@ func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (o
 	}
 	held := slices.Clone(engineTypes)
 	switch {
-	// Suggest only assertions to collections. An assertion to int64 would compile too, because Go can range over an
-	// integer, but it is unlikely to be what the learner wants.
+	// For a range loop, suggest only lists and maps. Ranging over an int64 would compile too, but the learner is
+	// unlikely to want that.
 	case strings.HasPrefix(e.Msg, "cannot range over "):
 		held = []string{"[]any", "map[any]any"}
-	// Try float64 first, because a value that is being converted to an integer is probably not an integer yet.
+	// Move float64 ahead of int64. The learner is converting the value to an integer, so it is probably not an integer
+	// yet.
 	case c.inConversion(e.Pos):
 		held[0], held[1] = held[1], held[0]
 	}
@@ -216,8 +216,8 @@ func (c *checker) suggestConversion(x ast.Expr, intro, name, to string) []advice
 	return []advice{as(to)}
 }
 
-// expectedType returns the type expected in place of x, which has type any. It takes the type from
-// the error message or from the other operand of n, and returns "" if neither has one.
+// expectedType returns the name of the type that x should have instead of "any". It takes the type from the error
+// message, or else from the other operand of n. It returns "" if the type is unknown.
 func (c *checker) expectedType(e types.Error, n ast.Node, x ast.Expr) string {
 	want := ""
 	if m := wantedValue.FindStringSubmatch(e.Msg); m != nil {
@@ -239,7 +239,8 @@ func (c *checker) expectedType(e types.Error, n ast.Node, x ast.Expr) string {
 	return want
 }
 
-// otherSide returns the operand of n opposite x, or nil.
+// otherSide returns the other operand of the binary expression or assignment n, given its operand x. It returns nil
+// unless n has exactly two operands.
 func otherSide(n ast.Node, x ast.Expr) ast.Expr {
 	var sides []ast.Expr
 	switch n := n.(type) {
@@ -266,8 +267,8 @@ func (c *checker) typeOf(name string, pos token.Pos) types.Type {
 	return v.Type
 }
 
-// engineType returns the Go type that the engine uses for values of the given type, such as "int64" for "int" or
-// "time.Duration". It returns "" if the two are the same, or if the given type is not a number, string or bool.
+// engineType maps the name of a Go type to the type in which the engine passes such values. For example, "int" maps to
+// "int64". It returns "" if the type maps to itself, or is not a number, string or bool.
 func (c *checker) engineType(name string, pos token.Pos) string {
 	t := c.typeOf(name, pos)
 	if t == nil {
@@ -313,9 +314,9 @@ func (c *checker) inConversion(pos token.Pos) bool {
 	})
 }
 
-// bestAdvice type-checks each suggested fix for e, and picks the first one that fixes e and leaves the fewest other
-// errors. It returns that suggestion's message and the number of remaining errors. If a second suggestion is equally
-// good, the message mentions it too. The baseline is the number of errors in the unmodified program.
+// bestAdvice type-checks each suggestion for the error e. Among those that fix e, it picks the first with the fewest
+// remaining errors. It returns that suggestion's message and error count. If a second suggestion is equally good, the
+// message mentions it too. baseline is the error count of the unmodified program.
 func (c *checker) bestAdvice(e types.Error, as []advice, baseline int) (message string, left int) {
 	left = math.MaxInt
 	more := false

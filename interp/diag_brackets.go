@@ -23,10 +23,12 @@ var closers = map[token.Token]token.Token{
 // maxLayoutTokens limits the search for an unmatched bracket, which takes quadratic time.
 const maxLayoutTokens = 4000
 
-// unbalanced locates the unmatched bracket in source that does not parse, because the parser often reports the error
-// far below its cause. It blames the bracket whose removal balances the others and best matches the indentation. It
-// returns that bracket's position and an error message. The message is "" if the brackets are balanced or the cause is
-// unclear.
+// unbalanced finds the unmatched bracket in source that does not parse. The parser's own error is often far below that
+// bracket. unbalanced tries removing each bracket, and picks the removal that best fits the remaining brackets and the
+// indentation.
+//
+// It returns the bracket's position and an error message. The message is "" if the brackets are balanced or the cause
+// is unclear.
 func unbalanced(name string, text []byte) (at token.Position, sentence string) {
 	tokens := layoutTokens(name, text)
 	least := layoutPenalty(tokens, -1)
@@ -39,7 +41,8 @@ func unbalanced(name string, text []byte) (at token.Position, sentence string) {
 		if !opens && !closes(s.tok) {
 			continue
 		}
-		// If a line ends with several closing brackets, blame the last one.
+		// Keep the bracket whose removal gives the lowest penalty. If identical closing brackets on one line tie, keep
+		// the last.
 		n := layoutPenalty(tokens, i)
 		if n < least || n == least && found != nil && !opens && found.tok == s.tok && found.at.Line == s.at.Line {
 			found, least = &tokens[i], n

@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// once reports Go expressions that the learner expects to run for each record, but that run only once, when the
-// dataflow is defined. They compile, but operate on the names of dataflow variables instead of their values. For
-// example, "*a" < "*b" compares two strings, and strings.ToUpper("*name") is "*NAME".
+// once() reports Go expressions that run only once, when the dataflow is defined, although the learner expects them to
+// run for each record. Such expressions see the names of dataflow variables instead of the values. For example, "*a" <
+// "*b" compares two strings, and strings.ToUpper("*name") is "*NAME".
 func (c *checker) once(files []*ast.File) {
 	for _, f := range files {
 		if !c.importedAt(f.Pos(), DSL) {
@@ -61,8 +61,8 @@ func (c *checker) calledObject(fun ast.Expr) types.Object {
 }
 
 // isCallOnVariableName detects a mistake such as strings.ToUpper("*name"), which operates on a dataflow variable's name
-// instead of its value. It matches only calls of non-DSL library functions whose arguments are all constants. This
-// excludes intentional uses, such as fmt.Sprint("*v", i) and the program's own functions that build statements.
+// instead of its value. The function must come from a library other than the DSL, and all arguments must be constants.
+// These conditions exclude intentional uses, such as fmt.Sprint("*v", i) and calls of the program's own helpers.
 func (c *checker) isCallOnVariableName(call *ast.CallExpr) bool {
 	o, ok := c.calledObject(call.Fun).(*types.Func)
 	if !ok || o.Pkg() == nil || o.Pkg() == c.pkg || strings.HasPrefix(o.Pkg().Path(), DSL) {
@@ -75,8 +75,8 @@ func (c *checker) isCallOnVariableName(call *ast.CallExpr) bool {
 // dataflowTypes lists the DSL types that dataflow is built from.
 var dataflowTypes = []string{"Expr", "Stmt", "IfStmt", "LoopStmt", "Nav"}
 
-// idle returns a warning for each dataflow statement that is built but can never run, because the program discards the
-// result of the DSL call.
+// idle() returns a warning for each DSL call whose result is discarded. Such a call builds a dataflow statement that
+// never runs.
 func (c *checker) idle(files []*ast.File) (out []Problem) {
 	for _, f := range files {
 		ast.Inspect(f, func(n ast.Node) bool {

@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// importAdvice explains, for each package that programs may not import, why it is unavailable and what to use instead.
-// An entry also applies to subpackages that have no entry of their own.
+// importAdvice maps each forbidden package to a message that says why it is unavailable and what to use instead. An
+// entry also covers subpackages, unless they have their own entry.
 var importAdvice = map[string]string{
 	"C": "cgo is not supported; workshop programs are pure Go",
 
@@ -76,7 +76,7 @@ var deployedImportAdvice = map[string]string{
 // exitAdvice is the advice for a module that calls os.Exit.
 const exitAdvice = "use Filter to skip a record that the module cannot process"
 
-// importAdviceFor returns the advice for a package, or for its nearest parent that has any.
+// importAdviceFor returns the advice for the forbidden package p. If p has no entry, it tries the parent paths of p.
 func importAdviceFor(p string, deployed bool) string {
 	for ; p != "." && p != "/"; p = path.Dir(p) {
 		if s := deployedImportAdvice[p]; deployed && s != "" {
@@ -123,8 +123,8 @@ func importSentence(p string, deployed bool) string {
 	return message + "; the available packages are: " + strings.Join(shortPackages(), ", ")
 }
 
-// isStandardRoot guesses whether an import path belongs to the standard library, given its first element, such as
-// "encoding". It reports whether the path of any importable package starts with that element.
+// isStandardRoot guesses whether the first element of an import path, such as "encoding", belongs to the standard
+// library. It returns true if the path of an importable package starts with that element.
 func isStandardRoot(first string) bool {
 	return slices.ContainsFunc(Packages(), func(p string) bool { return p == first || strings.HasPrefix(p, first+"/") })
 }
@@ -143,8 +143,8 @@ func shortPackages() []string {
 	return names
 }
 
-// similarPackage returns the available package that p was probably meant to be, or "". It matches
-// on the last path element (math/rand for rand) or on similar spelling.
+// similarPackage suggests an available package for the unknown import path p, or returns "". It looks for the same last
+// element ("rand" gives "math/rand"), and then for a similar spelling.
 func similarPackage(p string) string {
 	base := path.Base(p)
 	if at := packagesNamed(base); len(at) > 0 && !strings.Contains(p, ".") {
@@ -200,8 +200,8 @@ func (c *checker) forgotDotImport(pos token.Pos) bool {
 	})
 }
 
-// memberOf returns the name that is selected from the identifier at pos, such as "Println" for the fmt in fmt.Println.
-// It returns "" if no selector follows the identifier.
+// memberOf returns the name after the dot that follows the identifier at pos. For the fmt in fmt.Println, it returns
+// "Println". It returns "" if no dot follows.
 func (c *checker) memberOf(name string, pos token.Pos) (member string) {
 	for _, n := range c.around(pos) {
 		if s, ok := n.(*ast.SelectorExpr); ok && s.X.Pos() == pos {

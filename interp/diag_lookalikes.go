@@ -22,7 +22,8 @@ var asciiEquivalents = map[rune]string{
 	'…': "...", '←': "<-", '∧': "&&", '∨': "||", '¬': "!", '、': ",", '。': ".",
 }
 
-// quotes lists typographic and non-English quotation marks, with their wording in messages.
+// quotes lists typographic and non-English quotation marks. Each entry has a group of marks, and the words that start
+// the error message for that group.
 var quotes = []struct{ signs, called string }{
 	{"“”„‟″", "“ and ” are"}, {"«»", "« and » are"}, {"‹›", "‹ and › are"}, {"‘’‚‛", "‘ and ’ are"}, {"´′", "´ is"},
 	{"「」", "「 and 」 are"}, {"『』", "『 and 』 are"},
@@ -49,8 +50,8 @@ func explainLookalike(r rune) string {
 	return ""
 }
 
-// pasted finds Unicode lookalikes of Go syntax, such as curly quotes, which are common in pasted text. It reports one
-// syntax error for each kind, and returns the lines that contain them.
+// pasted() finds Unicode lookalikes of Go syntax, such as curly quotes, which are common in pasted text. It reports one
+// syntax error for each kind of character. It returns the set of affected line numbers.
 func (c *checker) pasted(f File) (lines map[int]bool) {
 	type kind struct {
 		at    token.Position
@@ -92,8 +93,8 @@ func (c *checker) pasted(f File) (lines map[int]bool) {
 	return lines
 }
 
-// merged detects an unresolved Git merge: it reports whether one of the syntax errors is on a line with a conflict
-// marker. If so, it also returns the position at which the conflict starts.
+// merged() detects an unresolved Git merge conflict. ok is true if one of the syntax errors is on a line with a
+// conflict marker. The returned position is the start of the conflict.
 func merged(f File, list scanner.ErrorList) (at token.Position, ok bool) {
 	lines := bytes.Split(f.Text, []byte("\n"))
 	isMark := func(n int, marks ...string) bool {
@@ -115,8 +116,8 @@ func merged(f File, list scanner.ErrorList) (at token.Position, ok bool) {
 	return at, false
 }
 
-// unsaved detects an incompletely saved file by its trailing NUL bytes. It returns their offset and an error message.
-// The message is "" for other files.
+// unsaved() detects a file that was not saved completely and therefore ends in NUL bytes. It returns the offset of the
+// first NUL and an error message. The message is "" for other files.
 func unsaved(text []byte) (at int, sentence string) {
 	left := bytes.TrimRight(text, "\x00")
 	n := len(text) - len(left)

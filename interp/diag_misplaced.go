@@ -13,7 +13,7 @@ import (
 
 // This file explains arguments of the wrong kind in DSL calls, and suggests what to write instead.
 
-// around returns the nodes that enclose pos, outermost first.
+// around() returns the syntax nodes that enclose pos, outermost first.
 func (c *checker) around(pos token.Pos) (out []ast.Node) {
 	for _, f := range c.parsed {
 		if pos < f.FileStart || pos > f.FileEnd {
@@ -174,8 +174,8 @@ func (c *checker) explainMicrobatchBinding(a argument, text string) string {
 		"statement", message, name, record)
 }
 
-// turned detects a DSL call whose first two arguments are in reverse order. It returns an error message and the
-// position of the first argument. For any other error, the message is "".
+// turned() detects a DSL call whose first two arguments are swapped. It returns an error message and the position of
+// the first argument. For any other error, the message is "".
 func (c *checker) turned(e types.Error) (msg string, at token.Pos) {
 	a, ok := c.argumentAt(e.Pos)
 	if !ok {
@@ -225,8 +225,8 @@ func isMisfit(msg string) bool {
 		strings.HasSuffix(msg, "(no value) used as value") || strings.HasSuffix(msg, "(type) is not an expression")
 }
 
-// isList reports whether t is a slice of the DSL type with the given name. If the name is "", it instead reports
-// whether t is a slice of a non-DSL interface type, such as []any.
+// isList reports whether t is a slice with the given element type. The string argument names a DSL type, such as "Nav".
+// The empty string matches every interface type outside the DSL, as in []any.
 func isList(t types.Type, of string) bool {
 	s, ok := t.(*types.Slice)
 	if !ok {
@@ -238,8 +238,8 @@ func isList(t types.Type, of string) bool {
 	return isDSL(s.Elem(), of)
 }
 
-// called suggests the dataflow syntax for a Go function that the learner has called directly: Call(f, x) for f(x). The
-// second result is false if e is not a direct call of a Go function.
+// called() converts the direct Go call f(x) to the dataflow syntax Call(f, x), for use in a suggestion. ok is false if
+// e is not a direct call of a Go function.
 func (c *checker) called(e ast.Expr) (instead string, ok bool) {
 	call, ok := ast.Unparen(e).(*ast.CallExpr)
 	if !ok || c.info.Types[call.Fun].IsType() || c.info.Types[call.Fun].IsBuiltin() {
@@ -323,7 +323,7 @@ func (c *checker) explainNonNavigator(a argument, text, to string) string {
 	if msg := c.explainAggregatorInPath(a, text, to); msg != "" {
 		return msg
 	}
-	// Determine whether the argument is the last navigator of a transform, which specifies the value to write.
+	// writes is true if the argument is the last navigator of a transform. That navigator specifies the value to write.
 	writes := (strings.Contains(to, "Transform") || to == "Path") && a.i > 0 && a.i == len(a.call.Args)-1
 	ended := a.i > 0 && slices.ContainsFunc(terminals, func(n string) bool {
 		name, _, _ := strings.Cut(c.text(a.call.Args[a.i-1]), "(")

@@ -27,8 +27,8 @@ func (t *T) Retried() bool {
 		case e.Kind == journal.Launch:
 			return false
 		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks && e.Partition > 0:
-			// This entry starts a microbatch. Its Partition field holds the number of records, which must not be part
-			// of the map key. Empty microbatches are ignored, because idle clusters from earlier launches keep running
+			// A non-empty microbatch starts here. In such an entry, e.Partition is a record count, so leave it out of
+			// the map key. Empty microbatches are skipped, because idle clusters from earlier launches keep running
 			// them.
 			r.partition = 0
 		case e.Kind == journal.Event && e.Offset >= 0 && findEntry(entries, e.Cause, journal.Hop) == nil:
@@ -49,8 +49,8 @@ func (t *T) Reran() bool {
 	return t.trial != nil && slices.ContainsFunc(t.trial.faults, func(f sched.Fault) bool { return f.Kind == sched.Rerun })
 }
 
-// Failing reports whether a record or a microbatch has failed in the learner's code and has not succeeded since. If so,
-// the topology's error is prepended to the finding of the next failed check.
+// Failing reports whether the learner's code has an unresolved failure: a record or microbatch failed, and has not
+// succeeded since. If so, the next failed check starts its message with the topology's error.
 func (t *T) Failing() bool {
 	_, why := t.unresolvedFailure()
 	return why != ""
@@ -89,8 +89,8 @@ func (t *T) Batched(m *rama.ModuleDef, pstate string) bool {
 	})
 }
 
-// Together pauses the module's microbatch topologies while f runs, so that the records that f appends share one
-// microbatch. Stream topologies keep running.
+// Together puts all records that f appends into one microbatch. It pauses the module's microbatch topologies while f
+// runs. Stream topologies keep running.
 func (t *T) Together(c *rama.Cluster, m *rama.ModuleDef, f func()) {
 	def, err := ramabridge.Module(m)
 	if err != nil {

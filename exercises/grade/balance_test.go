@@ -8,8 +8,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// TestShares checks that Shares reports work that is concentrated on one task or repeated on every task. It must accept
-// a module that uses a single task on purpose.
+// TestShares checks that Shares detects two mistakes: a HashBy key that the records lack, and a write on every task.
+// Shares must accept a module that uses a single task on purpose.
 func TestShares(t *testing.T) {
 	for name, c := range map[string]struct {
 		depot      []any

@@ -9,7 +9,8 @@ import (
 type Choice struct {
 	// Name and Text are the name and value of the constant.
 	Name, Text string
-	// Code and Why are the code and text of the finding for a wrong choice. Both are empty for the correct choice.
+	// Code and Why are reported if the learner picks this choice. Code identifies the mistake, and Why explains it.
+	// Both are empty for the correct choice.
 	Code, Why string
 }
 

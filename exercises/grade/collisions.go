@@ -11,12 +11,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// explainCollision replaces the finding of a failed run if the cause is a key collision. A collision occurs when the
-// module concatenates record fields into a string key, and two different records produce the same key. Only the records
-// since the last launch are examined.
+// explainCollision checks whether a key collision made the run fail. If so, it replaces the run's finding. In a
+// collision, the module concatenates record fields into a string key, and two different records get the same key. Only
+// the records since the last launch are examined.
 //
-// The writes alone may not show the collision, because the module often treats the second record as a duplicate and
-// writes nothing. The function therefore infers the key's format from the writes, and applies it to all records.
+// A colliding record often causes no write, because the module mistakes it for a duplicate. So explainCollision infers
+// the key format from the writes, and then computes the key of every record.
 func explainCollision(o outcome) outcome {
 	var records []keyedRecord
 	var sites []writeSite
@@ -74,8 +74,8 @@ func withoutDefaultAdvice(finding string) string {
 		"expects one: for example, two different records may share a key in another PState")
 }
 
-// writeSite identifies one key position in the paths that a statement writes to a PState. For example, depth 2 is the
-// second key of each path.
+// A writeSite groups the keys that one statement writes at one level of a PState. The at field is the statement's
+// source position. A depth of 2 means the second key of the path.
 type writeSite struct {
 	pstate, at string
 	depth      int
@@ -86,8 +86,8 @@ type keyedRecord struct {
 	fields []keyPart
 }
 
-// keyPart is one piece of a concatenated key. text is the value of the named record field, or a literal such as a
-// separator if field is empty.
+// A keyPart is one piece of a concatenated key. For a record field, it holds the field's name and value. For a literal,
+// such as a separator, only text is set.
 type keyPart struct{ field, text string }
 
 type (
@@ -129,16 +129,16 @@ func (r keyedRecord) field(name string) string {
 const maxFormats = 20
 
 // inferFormat guesses how the learner's module builds PState paths from record fields, for example as room + ":" + id.
-// It looks for a format that reproduces all the given paths from one depot's records, and whose last key joins several
-// fields. It returns the format and that depot's records, or nil if no format fits.
+// The format must reproduce all the given paths from the records of one depot. The last key of the format must join
+// several fields. inferFormat returns the format and that depot's records, or nil if no format fits.
 //
-// The last argument is the number of records that were appended before paths[0] was written. One of them must have
-// produced that path. The most recent is the most likely, so it is tried first.
+// One of records[:before] must have produced paths[0]. The newest of those records is the most likely, so it is tried
+// first.
 func inferFormat(paths [][]string, records []keyedRecord, before int) (pathFormat, []keyedRecord) {
 	tried := 0
 	for _, r := range slices.Concat(records[max(0, before-1):before], records[:before]) {
-		// If several fields have the same value, splitKey matches the first of them. Rotate the fields so that each
-		// gets a turn at being first.
+		// Try every rotation of the fields. The order matters if two fields have the same value, because splitKey picks
+		// the first.
 		for shift := range r.fields {
 			var format pathFormat
 			for _, key := range paths[0] {
@@ -167,7 +167,8 @@ func inferFormat(paths [][]string, records []keyedRecord, before int) (pathForma
 	return nil, nil
 }
 
-// splitKey splits a key into the values of fields and the text between them. Longer values take precedence.
+// splitKey splits a concatenated key into record fields and literal text, such as separators. It matches the longest
+// field value first.
 func splitKey(key string, fields []keyPart) keyFormat {
 	if key == "" {
 		return nil

@@ -104,19 +104,19 @@ func BudgetCodes() []string {
 	return codes
 }
 
-// Budget checks that a scenario's costs stay within the given limits. It measures twice: with 800 data items, and with
-// 64 tasks. busiestShare is the largest fraction of the work that one task may do during Workload.Spread; 0 means no
-// limit. Budget does nothing if an earlier check has failed.
+// Budget checks that a scenario's costs stay within the given limits. It measures one run with 800 data items, and
+// another with 64 tasks. busiestShare is the largest fraction of the work that one task may do during Workload.Spread;
+// 0 means no limit. Budget does nothing if an earlier check has failed.
 //
-// The finding explains the first limit that is exceeded. Its code names that limit, as in "over-budget-rows-read" or
-// "over-budget-balance". The code is "too-expensive" if the run had to be aborted.
+// A failed check reports only the first exceeded limit. The finding code names that limit, as in
+// "over-budget-rows-read" or "over-budget-balance". If the run had to be aborted, the finding code is "too-expensive".
 func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...Limit) {
 	if statusOf(t.checks) != Passed || t.memory.isBrief() {
 		return
 	}
 	const check = "the design stays within the budget"
-	// The exceeded function fails the budget check. It bypasses T.Check, which would add unrelated errors from earlier
-	// fault-injection runs to the message.
+	// exceeded() records a failed budget check and stops the grader. It avoids T.Check, which would add unrelated
+	// errors from earlier fault-injection runs to the message.
 	exceeded := func(n cost.Note, event int64) {
 		c := Check{Name: check, Status: NotYet, Code: n.Code, Event: event}
 		c.Finding, c.At = placed(n.Text, n.At)

@@ -24,8 +24,8 @@ type Deployed struct {
 	Nodes   []Node
 	Modules []DeployedModule // sorted by name
 	Log     []Operation      // oldest first
-	// Elsewhere is set if the environment directs the learner's commands to a different cluster. It holds that
-	// cluster's address.
+	// Elsewhere is the address of another cluster, if the environment sends the learner's commands there. Otherwise it
+	// is empty.
 	Elsewhere string
 
 	ctx     context.Context
@@ -144,8 +144,8 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 	return d, "", ""
 }
 
-// lacksQuorum reports whether too few nodes are reachable to elect a leader. It looks only at the local processes. In a
-// cluster of more than five nodes, not every node votes, so lacksQuorum cannot tell and returns false.
+// lacksQuorum reports whether too few nodes are reachable to elect a leader. It looks only at the local processes. For
+// more than five nodes it always returns false, because only some of those nodes vote.
 func lacksQuorum(nodes []*local.Node) bool {
 	reachable := 0
 	for _, n := range nodes {
@@ -187,9 +187,9 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 	for _, w := range i.Workers {
 		out.Workers = append(out.Workers, Worker{w.Node, string(w.State), w.Reason})
 	}
-	// Compute the number of worker restarts from the highest epoch, a counter that grows with every worker start. Each
-	// launch, restore, update or scaling also adds 2 (one for the new instance, and one for its first start), so
-	// subtract those.
+	// Compute out.Returned, the number of worker restarts, from the highest epoch. Every worker start adds 1 to an
+	// epoch. A launch, restore, update or scaling adds 2: one for the new instance, and one for its first start. These
+	// operations are not restarts, so subtract 2 for each.
 	epochs := 0
 	for _, g := range i.Assignments {
 		epochs = max(epochs, int(g.Epoch))

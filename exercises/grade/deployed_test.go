@@ -28,7 +28,8 @@ func TestDeployedNodes(t *testing.T) {
 	}
 }
 
-// TestReturned checks that the restart count excludes the worker starts caused by launches, updates and scaling.
+// TestReturned checks DeployedModule.Returned, the number of worker restarts. Launches, updates and scaling must not
+// count as restarts.
 func TestReturned(t *testing.T) {
 	ended := time.Now()
 	done := func(what ...string) (out []meta.Operation) {

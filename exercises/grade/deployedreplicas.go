@@ -100,7 +100,7 @@ func (d *Deployed) Changes(module string) (changes []Change) {
 
 // PartitionedAt returns when "cluster partition" isolated a node, or the zero time if the node is not partitioned.
 func (d *Deployed) PartitionedAt(node string) time.Time {
-	// Package netfault marks a partitioned node with this file.
+	// Package netfault creates this marker file when the node is partitioned.
 	info, err := os.Stat(filepath.Join(d.folder, ".cluster", "cut", node))
 	if err != nil {
 		return time.Time{}

@@ -31,7 +31,8 @@ func TestReplicas(t *testing.T) {
 	}
 }
 
-// TestChanges checks that Changes omits the operations on a destroyed module that had the same name.
+// TestChanges checks that Changes lists only a module's successful operations, starting at its latest launch or
+// restore.
 func TestChanges(t *testing.T) {
 	at := time.Unix(7, 0)
 	done := func(module, what, failed string) meta.Operation {

@@ -78,7 +78,8 @@ func (d *Deployed) source(hash string) (texts []string, err error) {
 	return texts, err
 }
 
-// declaration is a package-level declaration. A method is listed under the name of its receiver's type.
+// A declaration holds the declared names and the tokens of a package-level Go declaration. For a method, the name is
+// that of the receiver's type.
 type declaration struct {
 	names, tokens []string
 }
@@ -149,7 +150,8 @@ func parseDeclarations(text string) (out []declaration) {
 	return out
 }
 
-// tokens returns the tokens of Go source, without comments and without the punctuation that depends on line breaks.
+// tokens splits Go source into tokens. It omits comments. It also omits commas and semicolons, because they depend on
+// line breaks.
 func tokens(source string) (out []string) {
 	var s scanner.Scanner
 	s.Init(token.NewFileSet().AddFile("", -1, len(source)), []byte(source), nil, 0)

@@ -37,8 +37,9 @@ type Duplicates struct {
 // LateDuplicates checks that a module still recognizes a duplicate after many other records. A module that remembers
 // only the latest n IDs fails with the finding code "old-duplicate".
 //
-// To guess n, LateDuplicates tries each integer constant up to 20,000 in the learner's source. It also shrinks the
-// module's bounded sets so that they overflow. If the source has neither, the module is not run.
+// LateDuplicates has two ways to find such a limit. It tries each integer constant in the learner's source, up to
+// 20,000. It also shrinks the module's bounded sets so that they overflow. Without any such constant or set, the module
+// is not run.
 //
 // Call LateDuplicates after checking that the module ignores an immediate duplicate. It returns true if the check
 // passes. Otherwise, it stops the grader and does not return.
@@ -75,10 +76,9 @@ func (t *T) LateDuplicates(check string, d Duplicates) bool {
 	return true
 }
 
-// findDedupLimit finds out whether the module remembers only a limited number of record IDs. For each candidate limit,
-// it appends more than that many records and resends an early one. It returns the first limit at which the duplicate
-// takes effect. The limits must be in ascending order. Errors are ignored, because the grader's other checks report
-// them.
+// findDedupLimit tests whether the module forgets old record IDs. For each candidate limit n, it appends more than n
+// records and then resends an early record. It returns the first limit at which the module fails to ignore the resent
+// record. The limits must be in ascending order. Errors are ignored, because the grader's other checks report them.
 func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit number, forgot bool) {
 	run := &T{ctx: t.ctx, seed: t.seed}
 	env := runenv.Get()
@@ -104,8 +104,7 @@ func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit n
 		return result, settled && err == nil
 	}
 	sent := 0
-	// Resend a different record for each limit, because resending a record may refresh its ID in the module's list of
-	// recent IDs.
+	// Resend a different record for each limit. A record that was already resent may count as recent again.
 	for i, limit := range limits {
 		total := i + limit.n + windowMargin
 		before, ok := resultAfter(sent, total)

@@ -50,7 +50,7 @@ func ExampleT_Check() {
 	// Output: not-yet: got 40, want 45
 }
 
-// Explore repeats the scenario for each placement of one fault, and so finds that the counter is not idempotent.
+// Explore repeats the scenario with a fault at each possible point. This reveals that the counter is not idempotent.
 func ExampleT_Explore() {
 	result := grade.Run(context.Background(), func(t *grade.T) { t.Explore("rerun", 1, gradeClicks) }, grade.Options{})
 	for _, check := range result.Checks {

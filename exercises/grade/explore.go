@@ -141,8 +141,7 @@ type exploration struct {
 	parent   *T
 	ctx      context.Context
 	scenario func(t *T)
-	// alwaysRecord is set once the scenario turns out to read the journal even when it passes. All later runs then
-	// record a journal from the start.
+	// alwaysRecord makes every run record a journal. It is set once a passing run has read the journal.
 	alwaysRecord bool
 	failed       *T // the last run that failed
 }
@@ -205,8 +204,8 @@ const rerunExplanation = "In a rerun, a stream topology processes records again 
 func (t *T) adoptFailedRun(failed *T, r sched.SearchResult) {
 	checks, passedBefore := failed.checks, len(t.checks) > 0
 	switch {
-	// The search aborted this run by shutting down its cluster. Discard the run's check results, which may only reflect
-	// the shutdown.
+	// The search aborted this run by shutting down the cluster. Replace the run's checks, because they may have failed
+	// only due to the shutdown.
 	case errors.Is(r.Err, sched.ErrAbandoned):
 		checks = []Check{{
 			Name: "it runs to completion", Status: NotYet, Code: "endless",

@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Extend returns a copy of the learner's module m to which a grader has added its own sources, so that the grader can
-// write to one of the module's PStates. The add callback defines the sources on the stream topology that declares the
-// named PState. If there is no such topology, nothing is added.
+// Extend lets a grader write to a PState of the learner's module m. It returns a copy of m with extra sources, which
+// the add callback defines. The sources are added to the stream topology that declares the PState. If there is no such
+// topology, no sources are added.
 func Extend(m *rama.ModuleDef, pstate string, add func(setup *rama.Setup, s *rama.StreamTopology)) *rama.ModuleDef {
 	extended := *m
 	extended.Define = func(setup *rama.Setup, topologies *rama.Topologies) {

@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// withReason prepends the latest unresolved topology failure, if any, to a finding, because that failure is the likely
-// cause. It returns the finding and its source position. If the given position is empty, it uses the position of the
-// failing statement.
+// withReason adds the likely cause to a finding: it prepends the latest unresolved topology failure, if any. It returns
+// the new finding and a source position. The position is the at argument, or the failing statement if that argument is
+// empty.
 func (t *T) withReason(finding, at string) (string, string) {
 	e, why := t.unresolvedFailure()
 	if why == "" || strings.Contains(finding, e.Text) || strings.Contains(finding, why) {

@@ -6,7 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// TestReason checks that a finding includes a topology's failure, unless a retry succeeded.
+// TestReason checks that the message of a failed check starts with the topology's error. The error must be omitted if a
+// retry succeeded.
 func TestReason(t *testing.T) {
 	launch := journal.Entry{Kind: journal.Launch, Module: "M"}
 	fails := journal.Entry{Kind: journal.Phase, Topology: "mb", Why: journal.PhaseFailed, At: "main.go:7:3", Text: "no number"}

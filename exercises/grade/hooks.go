@@ -21,7 +21,7 @@ type answerFacts struct {
 	capSets   bool
 }
 
-// The answer variable holds what Hooks has registered about the file being graded. Because it is global, only one call
+// answer holds everything that Hooks has registered about the learner's file. The variable is global, so only one call
 // of Run may be active at a time.
 var (
 	answer  answerFacts
@@ -41,11 +41,11 @@ type variable struct {
 	initial, launched *snapshot
 }
 
-// maxLocals limits the number of local variables that are saved in one run. A fault search calls a module's function
-// thousands of times, and each call has its own variables.
+// maxLocals limits the length of answer.locals. A fault search runs a module's definition function thousands of times,
+// and each call registers new local variables.
 const maxLocals = 1000
 
-// Reset discards all registrations. Some may be left over from an earlier file that failed before it reached Run.
+// Reset discards all registrations. An earlier file may have left some behind, if it failed before calling Run.
 func (Hooks) Reset() { answer = answerFacts{} }
 
 // Variable registers a pointer to a package variable, or to a local variable of a module's function.
@@ -61,7 +61,7 @@ func (Hooks) Variable(at, name string, pointer any) {
 	}
 }
 
-// TaskGlobal registers the declaration of a task global.
+// TaskGlobal registers the source position of a task global, which is an in-memory value that each task keeps.
 func (Hooks) TaskGlobal(at, name string) {
 	if answer.globals == nil {
 		answer.globals = map[string]string{}

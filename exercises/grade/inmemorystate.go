@@ -14,13 +14,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// The memory type configures a grader run that tests whether the learner's module depends on in-memory state. It lists
-// the Go variables and task globals to reset; the names of task globals start with *. The zero value resets nothing.
+// A memory lists the Go variables and task globals to reset during a grader run. Resetting them shows whether the
+// learner's module depends on in-memory state. The names of task globals start with *. The zero value resets nothing.
 type memory struct {
 	// isolate lists the variables that are reset to their initial state for each new cluster.
 	isolate []string
-	// lose lists the variables and task globals that are reset before each request to an idle cluster, as if the
-	// cluster's workers had just restarted.
+	// lose lists the variables and task globals that a simulated worker restart resets. A restart is simulated before
+	// each request to an idle cluster.
 	lose []string
 	// If brief is set, the run omits fault searches, large scenarios and budgets.
 	brief bool
@@ -30,13 +30,12 @@ type memory struct {
 	failed   bool
 }
 
-// enoughRequests is the number of client requests after which a shortened grader run (see memory.brief) skips large
-// scenarios.
+// A brief grader run (see memory.brief) skips large scenarios once it has made enoughRequests client requests.
 const enoughRequests = 20
 
 func (m *memory) isBrief() bool { return m != nil && m.brief }
 
-// attach applies m to the simulation of a new cluster.
+// attach makes the simulator of a new cluster reset the variables that m lists.
 func (m *memory) attach(s *sched.Sim) {
 	for _, v := range answer.variables {
 		if slices.Contains(m.isolate, v.name) {
@@ -57,9 +56,9 @@ func (m *memory) attach(s *sched.Sim) {
 	}
 }
 
-// onLaunch records the names of a newly launched module's task globals, and takes a snapshot of the variables listed in
-// m.lose. A simulated worker restart resets the variables to this snapshot, because a real restart would also leave
-// them as they are just after a launch.
+// onLaunch is called for each newly launched module. It records the names of the module's task globals. It also takes a
+// snapshot of the variables in m.lose. A simulated worker restart restores this snapshot, because a restarted worker
+// has the state of a fresh launch.
 func (m *memory) onLaunch(module *task.Program) {
 	for _, g := range module.Globals {
 		if !slices.Contains(m.globals, g.Name) {
@@ -111,16 +110,17 @@ func (o outcome) failure() Check {
 	return Check{}
 }
 
-// failsBefore reports whether o failed, and the other run either passed or failed later in a different way.
+// failsBefore reports whether o failed earlier than the other run. The other run must have passed, or have failed
+// differently after more requests.
 func (o outcome) failsBefore(other outcome) bool {
 	a, b := o.failure(), other.failure()
 	return o.Status == NotYet && (other.Status == Passed ||
 		other.Status == NotYet && o.memory.requests < other.memory.requests && (a.Finding != b.Finding || a.Got != b.Got))
 }
 
-// withCause rewrites a failed outcome to blame the given cause. It keeps only the first failed check. In that check's
-// message, it keeps the description of the compared values, and drops the grader's advice, which assumed a different
-// cause.
+// withCause rewrites a failed outcome to blame the given cause. Only the first failed check is kept. Its new message is
+// text, followed by the original description of the wrong value. The grader's advice is dropped, because it assumed a
+// different cause.
 func (o outcome) withCause(code, at, text string) outcome {
 	c := o.failure()
 	// A "differs-from-model" message only describes the wrong value and gives no advice, so all of it can be kept.
@@ -136,10 +136,11 @@ func (o outcome) withCause(code, at, text string) outcome {
 
 var firstSentence = regexp.MustCompile(`^[^;\n]*?\.(\s|$)`)
 
-// checkMemory tests whether the learner's module depends on in-memory state, which a crash would lose. If the module
-// has a task global or has modified a Go variable, checkMemory grades it again, resetting that state between requests.
-// State that is only a cache passes this test. checkMemory returns the outcome to report, and true if in-memory state
-// caused a failure.
+// checkMemory tests whether the learner's module depends on in-memory state, which a crash would lose. The suspects are
+// task globals and modified Go variables. If there are any, the module is graded again, and the suspects are reset
+// between requests. A module that uses them only as a cache still passes.
+//
+// checkMemory returns the outcome to report, and whether in-memory state caused a failure.
 func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outcome) (outcome, bool) {
 	if graded.memory.requests == 0 || graded.Status == CouldNotJudge {
 		return graded, false
@@ -188,9 +189,9 @@ func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outco
 	return graded, false
 }
 
-// narrowSuspects finds the Go variable or task global that a module cannot afford to lose. For each suspect, it reruns
-// the test with all the other suspects reset. If the module passes, that suspect is the culprit and is returned alone.
-// If no run passes, all suspects are returned.
+// narrowSuspects finds out which Go variable or task global a module depends on. It tries keeping one suspect and
+// resetting all the others. If the module then passes, the kept suspect is the result. If no single suspect is enough,
+// all suspects are returned.
 func narrowSuspects(suspects []string, survivesLossOf func(others []string) bool) []string {
 	for i := range suspects {
 		if len(suspects) > 1 && survivesLossOf(slices.Concat(suspects[:i], suspects[i+1:])) {

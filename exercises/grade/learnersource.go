@@ -10,9 +10,9 @@ import (
 	"time"
 )
 
-// SourceOf finds the most recently modified file in the learner's folder that defines a module. It returns a path for
-// "deploy --source", and the file's text. For a main.go, the path is that of its directory. The path is "" if no file
-// matches.
+// SourceOf finds the learner's file that defines the named module. If there are several, it picks the most recently
+// modified. It returns a path for "deploy --source", and the file's text. For a main.go, the path is the directory. The
+// path is "" if no file matches.
 func (t *T) SourceOf(module string) (source, text string) {
 	if t.folder == "" {
 		return "", ""

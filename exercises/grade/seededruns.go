@@ -20,15 +20,15 @@ type History struct {
 	Seed uint64
 	// Faults lists the faults to inject, in the syntax of rama.Faults. It may be empty.
 	Faults string
-	// Forgets makes all PStates discard their writes. A program that verifies its results then fails, so this option
-	// exposes a program that verifies nothing.
+	// Forgets makes all PStates discard their writes. If a program still succeeds, it does not verify its results.
 	Forgets bool
 }
 
-// forgetTimeout limits a run with History.Forgets, because the program may wait forever for a discarded write.
+// forgetTimeout is the time limit of a run that discards all writes (History.Forgets). The program might otherwise wait
+// forever for a write.
 const forgetTimeout = 2 * time.Second
 
-// seedsTimeLimit is the time after which Histories starts no more runs.
+// seedsTimeLimit limits how long T.Histories keeps trying new seeds.
 const seedsTimeLimit = 5 * time.Second
 
 // minimizeTimeout is the time limit for minimizing the faults of a failing run.
@@ -43,9 +43,8 @@ func (h History) Options() string {
 	return text
 }
 
-// In runs a program in the simulation that h configures, and returns the program's error. The run's journal and output
-// replace those recorded so far. The exception is a run that discards its writes (h.Forgets), which is not worth
-// showing to the learner.
+// In runs a program with h's seed and faults, and returns the program's error. The run's journal and output replace the
+// earlier ones. If h.Forgets is set, the run is not recorded, because it is of no use to the learner.
 func (t *T) In(h History, program func(ctx context.Context) error) error {
 	var faults []sched.Fault
 	if h.Faults != "" {
@@ -71,9 +70,9 @@ func (t *T) resetJournal() {
 	runenv.Set(env)
 }
 
-// Histories runs a program with n different seeds, or as many as time allows. It returns the first failing run, the
-// total number of faults injected, and the failing run's error. The returned History keeps only the faults that are
-// needed to reproduce the failure.
+// Histories runs a program with n different seeds, or as many as time allows. It stops at the first failing run, and
+// returns that run's History and error. The History keeps only the faults needed to reproduce the failure. The happened
+// result counts the faults injected in all runs.
 func (t *T) Histories(
 	n int, faults string, program func(ctx context.Context) error,
 ) (failed History, happened int, err error) {
@@ -149,7 +148,7 @@ func (t *T) runHistory(
 	return nil, program(ctx)
 }
 
-// Written returns the names of the PStates that topologies have written to so far, in order.
+// Written returns the sorted names of the PStates that topologies have written to so far.
 func (t *T) Written() []string {
 	var out []string
 	t.entries(journal.Write, func(e *journal.Entry) {
@@ -161,9 +160,10 @@ func (t *T) Written() []string {
 	return out
 }
 
-// Deliver appends a record exactly once, even if a fault crashes the receiving thread. Unlike a real client, it can see
-// whether the record was stored, and resends the record only if it was not. If a topology fails, Deliver returns the
-// error, and the topology retries the record when simulated time advances.
+// Deliver appends a record exactly once, even if a fault crashes the receiving thread. It resends the record only if
+// the record was not stored, which a real client cannot know.
+//
+// If a topology fails, Deliver returns the error. The topology retries the record when simulated time advances.
 func (t *T) Deliver(d *rama.Depot, record any) (rama.Acks, error) {
 	for {
 		before := t.appendCount()

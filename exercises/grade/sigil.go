@@ -9,12 +9,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// DiagnoseSign diagnoses a dataflow variable whose leading sign (its sigil, such as *) is missing, and reports whether
-// it found one. For example, HashPartition("k1") hashes the string "k1" instead of the variable "*k1".
+// DiagnoseSign diagnoses a dataflow variable that was written without its leading sign, such as *. For example,
+// HashPartition("k1") hashes the string "k1" instead of the variable "*k1". It reports whether it found such a mistake.
 //
-// DiagnoseSign searches partition keys, writes and results for a string such as "k1" when a variable "*k1" exists,
-// unless "k1" was ever that variable's value. Pass any intentional literals, such as the keys of FixedKeys, as
-// arguments to exempt them.
+// DiagnoseSign examines the strings in partition keys, writes and results. The string "k1" counts as a mistake if a
+// variable "*k1" exists and never had the value "k1". The fields argument lists intentional strings to ignore, such as
+// the keys of FixedKeys.
 //
 // It also detects the opposite mistake: HashBy("*k") on a depot whose records have the key "k".
 func (t *T) DiagnoseSign(fields ...string) bool {

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestDiagnoseSign checks that a variable name without its sigil is diagnosed wherever it had an effect. Intentional
-// string literals, and values that happen to equal a name, must not be reported.
+// TestDiagnoseSign checks that DiagnoseSign detects "k" written in place of the variable "*k". It must not report
+// intentional string literals, or values that happen to equal a variable's name.
 func TestDiagnoseSign(t *testing.T) {
 	names := MapSchema(String, FixedKeys{"n": Long, "last": String})
 	count := func(key any) Stmt { return LocalTransform("$$n", Key(key, "n"), NilToVal(0), Term(ops.Inc)) }

@@ -15,7 +15,8 @@ type snapshot struct {
 	visited map[reference]bool
 }
 
-// savedBlock holds a live slice and a shallow copy of it. A single value is represented as a slice of length 1.
+// A savedBlock holds a slice that the program uses (live) and a shallow copy (saved). A single value is represented as
+// a slice of length 1.
 type savedBlock struct{ live, saved reflect.Value }
 
 type savedMap struct {

@@ -55,9 +55,8 @@ const (
 
 var errTooExpensive = errors.New("the run is too expensive")
 
-// Launch launches a module, which later calls of Append, Query and Select then use. The items argument is the cost
-// report's name for the data that w.Size counts, such as "messages in the room". All modules of one run share a
-// cluster.
+// Launch launches a module. Later calls of Append, Query and Select use this module. The items argument tells the cost
+// report what w.Size counts, such as "messages in the room". All modules of one run share a cluster.
 func (w *Workload) Launch(m *rama.ModuleDef, items string) {
 	if w.cluster == nil {
 		w.cluster = w.t.Cluster()
@@ -67,7 +66,7 @@ func (w *Workload) Launch(m *rama.ModuleDef, items string) {
 }
 
 // T returns the [T] of the current run. A scenario can use it to create its own clusters instead of calling Launch.
-// Such a scenario is measured only once, not at three scales, and its report lists the operations on those clusters.
+// Such a scenario is measured once instead of three times. The report then lists the operations on those clusters.
 func (w *Workload) T() *T { return w.t }
 
 // Cluster returns the cluster on which Launch has launched the modules.
@@ -109,8 +108,8 @@ func (w *Workload) settle() {
 	}
 }
 
-// Load calls f with 0 to n-1, and waits until the records that f has appended are processed. Microbatch topologies are
-// paused meanwhile, so that the records share a microbatch as they would under load.
+// Load calls f(0) to f(n-1), and then waits until the appended records are processed. Microbatch topologies are paused
+// during the calls, so that the records share a microbatch as they would under load.
 func (w *Workload) Load(n int, f func(i int)) {
 	w.t.Together(w.cluster, w.module, func() {
 		for i := range n {
@@ -139,9 +138,10 @@ func (w *Workload) Probe(name, noun string, f func(i int)) {
 	w.report.Operations = append(w.report.Operations, *op)
 }
 
-// Spread measures how evenly the work is distributed across the tasks. It must be the scenario's last call. It calls
-// Load(SpreadKeys, f) for each function f in phases, and each call of f should use a different key. Spread has an
-// effect only in the run with 64 tasks.
+// Spread measures how evenly the work is distributed across the tasks. It calls each function in phases SpreadKeys
+// times, through Load. Each call should use a different key.
+//
+// Spread must be the scenario's last call. It has an effect only in the run with 64 tasks.
 func (w *Workload) Spread(phases ...func(i int)) {
 	if w.run != cost.MoreTasks {
 		return

@@ -6,5 +6,5 @@
 // [Mutants] generates mutants from syntax alone, and only in the code that the learner writes. A [Tester] grades them
 // and compares the outcomes with the exercise's [EquivalentFile].
 //
-// The key of a mutant contains no position, so a recorded key remains valid when other code changes.
+// Mutant.Key contains no line number, so the keys in an [EquivalentFile] remain valid when other code changes.
 package mutate

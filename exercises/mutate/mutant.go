@@ -17,8 +17,8 @@ const ramaPath = "github.com/ramaworkshop/ramaworkshop/rama"
 
 // Mutant is a solution with one change.
 type Mutant struct {
-	// Key identifies the mutant within its exercise: "OPERATOR in SCOPE: CHANGE", followed by " #2", " #3" and so on if
-	// the same change is possible more than once in the scope.
+	// Key identifies the mutant within its exercise. It has the form "OPERATOR in SCOPE: CHANGE". Duplicate keys get
+	// the suffix " #2", " #3" and so on.
 	Key string
 	// Line is the line of the change in the solution.
 	Line int
@@ -63,8 +63,8 @@ func (s *source) walk(visit func(n ast.Node)) {
 	})
 }
 
-// markWholeStatement adds all lines of a call statement to s.learnerLines if the first line is already included. For
-// example, a change to the first line of a Source call makes its whole body eligible for mutation.
+// markWholeStatement extends s.learnerLines from the first line of a call statement to all its lines. For example, if
+// the learner writes the first line of a Source call, the whole call can be mutated.
 func (s *source) markWholeStatement(n ast.Node) {
 	if _, ok := n.(*ast.ExprStmt); ok && s.learnerLines[s.line(n.Pos())] {
 		for line := s.line(n.Pos()); line <= s.line(n.End()); line++ {
@@ -79,11 +79,11 @@ type source struct {
 	file         *ast.File
 	lines        *token.File
 	learnerLines []bool // true for each line number that differs from the start file
-	// packages maps the local name of an imported DSL package to the prefix of its names: "", "ops." or "aggs.".
+	// packages maps the local name of each DSL import to its canonical qualifier: "" for rama, "ops." or "aggs.".
 	packages map[string]string
 	rama     string // the qualifier of package rama in the file, "" for a dot import
-	// trailer is extra code that uses each DSL import, so that a mutant still compiles if it drops an import's last
-	// use.
+	// trailer is code that is appended to every mutant. It uses each DSL import, to prevent "imported and not used"
+	// errors.
 	trailer string
 	stack   []ast.Node // the path from the root of the syntax tree to the current node
 	seen    map[string]int
@@ -210,12 +210,12 @@ type edit struct {
 	with     string
 	// imports is an import declaration that the new code needs.
 	imports string
-	// relatedPos is an optional second position that the edit concerns. The edit becomes a mutant only if its start or
-	// relatedPos is on a line that the learner has to write.
+	// relatedPos is the position of a related statement, if any. The edit is used only if the learner has to write the
+	// line of this position, or the line where the edit starts.
 	relatedPos token.Pos
 }
 
-// add records a mutant, unless the edit is in code that the start file already provides.
+// add records the edit e as a mutant. It ignores edits outside the lines that the learner has to write.
 func (s *source) add(operator, change string, e edit) {
 	key := fmt.Sprintf("%s in %s: %s", operator, s.scope(), change)
 	if s.seen[key]++; s.seen[key] > 1 {
@@ -250,8 +250,8 @@ func (s *source) replace(operator string, context ast.Node, from, to token.Pos, 
 	s.add(operator, s.code(context)+" -> "+changed, edit{from: from, to: to, with: with})
 }
 
-// changedLines reports, by line number, which lines of the solution the learner has to write. These are the lines
-// outside the longest common subsequence (LCS) of the two files. Indentation is ignored.
+// changedLines reports which lines of the solution the learner has to write. The result is indexed by line number. A
+// line is changed if it is not in the longest common subsequence (LCS) of the two files. Indentation is ignored.
 func changedLines(start, solution []byte) []bool {
 	split := func(text []byte) []string {
 		lines := strings.Split(string(text), "\n")

@@ -48,7 +48,7 @@ func (s *source) mutate(n ast.Node) {
 		}
 	case *ast.AssignStmt:
 		if element, ok := n.Lhs[0].(*ast.IndexExpr); ok && len(n.Lhs) == 1 {
-			// Assign the operands to blanks, so that the mutant has no unused variables.
+			// Drop the write by turning "m[k] = v" into "_, _, _ = m, k, v". This leaves no variable unused.
 			discard := "_, _, _ = " + s.code(element.X) + ", " + s.code(element.Index) + ", "
 			s.add("drop-write", s.code(n), edit{from: n.Pos(), to: n.Rhs[0].Pos(), with: discard})
 		}

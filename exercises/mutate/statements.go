@@ -42,7 +42,8 @@ func (s *source) dropStatements(block *ast.CallExpr) {
 // access records whether a statement reads or writes the PStates of its task.
 type access struct{ reads, writes bool }
 
-// accessOf reports how a statement accesses PStates before its first partitioner, and whether it has a partitioner.
+// accessOf reports whether stmt reads or writes PStates. It stops at the first partitioner in stmt, and sets hops if it
+// finds one.
 func (s *source) accessOf(stmt ast.Node) (a access, hops bool) {
 	ast.Inspect(stmt, func(n ast.Node) bool {
 		name := s.callee(n)
@@ -55,8 +56,8 @@ func (s *source) accessOf(stmt ast.Node) (a access, hops bool) {
 	return a, hops
 }
 
-// insertHops records mutants that break the atomicity of two PState accesses by inserting a hop between them. The hop
-// leads back to the same task, so it changes nothing else.
+// insertHops records mutants that have an extra hop between two PState accesses. The hop leads back to the same task.
+// Its only effect is that the two accesses are no longer atomic.
 //
 // A microbatch commits all its writes together regardless of hops. In a microbatch topology, a hop is therefore
 // inserted only between a read and a later write.

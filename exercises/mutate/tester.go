@@ -35,7 +35,8 @@ type Result struct {
 	Outcome Outcome `json:"outcome"`
 	// Code is the finding code of the check that failed, if it has one.
 	Code string `json:"code,omitempty"`
-	// Detail is the grader's finding, the reason of an equivalent mutant, or the cause of a grader defect.
+	// Detail explains the outcome. It is the grader's finding, the reason given in the EquivalentFile, or the cause of
+	// a grader defect.
 	Detail string `json:"detail,omitempty"`
 }
 
@@ -50,8 +51,8 @@ type Report struct {
 	Problems []string `json:"problems,omitempty"`
 }
 
-// Failed reports whether the exercise needs its author's attention: r.Problems is not empty, or the grader wrongly
-// passed a mutant, or it could not judge one.
+// Failed reports whether the exercise's author has something to fix: an entry in r.Problems, a surviving mutant or a
+// grader defect.
 func (r *Report) Failed() bool {
 	return len(r.Problems) > 0 || slices.ContainsFunc(r.Mutants, func(m Result) bool {
 		return m.Outcome == Survived || m.Outcome == GraderDefect
@@ -60,8 +61,8 @@ func (r *Report) Failed() bool {
 
 // Tester tests the graders of a course.
 type Tester struct {
-	// Grader grades the mutants. If a module fails to launch, it must report the finding code "definition", as
-	// program.BulkGrader does.
+	// Grader grades the mutants. It must report launch errors with the finding code "definition", as program.BulkGrader
+	// does.
 	Grader exercises.Grader
 	// Files are the course's files.
 	Files fs.FS

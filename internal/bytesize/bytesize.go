@@ -1,5 +1,5 @@
-// Package bytesize parses and formats the sizes of files and memory. Units are binary (1 kB is 1,024 bytes), so a size
-// that a user has configured is displayed with the same number.
+// Package bytesize parses and formats the sizes of files and memory. Both directions use binary units (1 kB is 1,024
+// bytes), so a configured "512MB" is displayed as "512 MB".
 package bytesize
 
 import (

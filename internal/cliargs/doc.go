@@ -2,8 +2,10 @@
 // values and paths.
 //
 // A value is JSON, a UUID or a Go expression. Paths and Go expressions are evaluated by the interpreter, and may use
-// the record types in the module's source. A shell expands an unquoted *depot or $$pstate before the program sees it,
-// so the package recognizes the results of such expansions, and its errors show how to quote the argument.
+// the record types in the module's source.
+//
+// A shell expands an unquoted *depot or $$pstate before the program sees it. The package detects this mistake, and
+// shows how to quote the argument.
 //
 // The package only parses: it sends nothing to the cluster.
 package cliargs

@@ -19,8 +19,8 @@ import (
 const uuidForm = `[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`
 
 var (
-	// uuids matches bare UUIDs. It also matches string literals, so that UUIDs inside them are
-	// skipped.
+	// uuids matches a UUID or a whole string literal. Matching the literals lets replaceUUIDs skip the UUIDs inside
+	// them.
 	uuids = regexp.MustCompile("\"(?:\\\\.|[^\"\\\\])*\"|`[^`]*`|\\b" + uuidForm + `\b`)
 	// uuidVarName matches the variable names that replaceUUIDs generates.
 	uuidVarName = regexp.MustCompile(`\buuid[0-9a-f]{32}\b`)
@@ -49,13 +49,12 @@ func replaceUUIDs(text string) (replaced, vars string) {
 	return replaced, vars
 }
 
-// argumentName is the name of the variable and of the source file that are generated to evaluate a command-line
-// argument as a Go expression.
+// argumentName names both the file and the variable that evaluate generates for a command-line argument.
 const argumentName = "typedInAShell"
 
-// evaluate interprets a command-line argument as a Go expression. The open and end strings are placed around the text,
-// for example "Path(" and ")". If a module's source is given, the expression is evaluated in that module's package. The
-// positions of compile problems are relative to the text argument.
+// evaluate interprets open + text + end as a Go expression. text is a command-line argument, and the other two strings
+// wrap it, for example in "Path(" and ")". If source is not nil, the expression is evaluated in that module's package.
+// The positions of compile problems are relative to text.
 func evaluate(open, text, end string, source *bundle.Source) (any, []interp.Problem, error) {
 	replaced, vars := replaceUUIDs(text)
 	name, files := argumentName, make([]interp.File, 1)
@@ -100,8 +99,8 @@ func evaluate(open, text, end string, source *bundle.Source) (any, []interp.Prob
 	return v.Interface(), nil, nil
 }
 
-// positionedError converts a compile problem in a command-line argument to an error that quotes the argument and marks
-// the problem's position.
+// positionedError converts the compile problem p to an error. The message quotes the command-line argument, and marks
+// the problem with a caret.
 func positionedError(what, text string, p interp.Problem) error {
 	lines := strings.Split(text, "\n")
 	if p.File != argumentName {

@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// CheckKeys returns a warning if a path looks up a key that a PState's schema rules out, such as a misspelled field
-// name. Otherwise it returns "". The warning explains to the user why the path selects nil. Only the Key and Must
-// navigators at the start of the path are checked.
+// CheckKeys returns a warning if a path uses a key that the schema s does not allow, such as a misspelled field name.
+// Otherwise it returns "". The warning tells the user why the path selects nil. Only the leading Key and Must
+// navigators are checked.
 func CheckKeys(s *pstate.Schema, nav []path.Nav) string {
 	for _, n := range nav {
 		if n.Name != "Key" && n.Name != "Must" {
@@ -53,8 +53,7 @@ func childSchema(s *pstate.Schema, k any) (in *pstate.Schema, why string) {
 		if names = s.Record.Fields; s.MayHave(fmt.Sprint(k)) {
 			return nil, ""
 		}
-	// For all other schemas, give no warning. A list accepts an index as its key, and any invalid key causes an error
-	// when the path runs.
+	// Other schemas, such as lists, need no warning. For them, an invalid key causes an error when the path runs.
 	default:
 		return nil, ""
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// Depot checks that a depot name on the command line starts with "*". If it does not, the shell has probably expanded
-// an unquoted name such as *words to file names. The error then suggests one of the given depots, in quotes.
+// Depot checks that a depot name on the command line starts with "*". A shell expands an unquoted *words to file names,
+// so the error suggests a quoted name from depots.
 func Depot(name string, depots []string) error {
 	if strings.HasPrefix(name, "*") {
 		return nil
@@ -17,8 +17,8 @@ func Depot(name string, depots []string) error {
 		"so use single quotes, as in %s", name, suggestName("*", name, depots))
 }
 
-// PState checks that a PState name on the command line starts with "$$". If it does not, the shell may have replaced an
-// unquoted $$ with its process ID. The error then suggests one of the given PStates, in quotes.
+// PState checks that a PState name on the command line starts with "$$". A shell replaces an unquoted $$ with a process
+// ID, so the error suggests a quoted name from pstates.
 func PState(name string, pstates []string) error {
 	if strings.HasPrefix(name, "$$") {
 		return nil

@@ -29,8 +29,8 @@ func Path(text string) (*path.Compiled, error) {
 func pathError(text string, problems []interp.Problem) error {
 	first := problems[0]
 	if first.Kind == interp.Syntax {
-		// Parse the text again inside braces, to get a better error. In the first attempt, an unbalanced parenthesis in
-		// the text could pair with a parenthesis of the surrounding Path(...).
+		// Parse the text again inside []Nav{...}, to get a better error. Inside Path(...), a stray parenthesis in the
+		// text can pair with the parentheses of Path.
 		if _, of, _ := evaluate("[]Nav{", text, "}", nil); len(of) > 0 && of[0].Kind == interp.Syntax && of[0].Line > 0 {
 			first = of[0]
 			first.Message = strings.TrimSuffix(first.Message, " in this composite literal")

@@ -24,7 +24,7 @@ func Quote(arg string) string {
 // quoteString returns text as a string literal, quoted for a shell.
 func quoteString(text string) string { return Quote(value.String(text)) }
 
-// isUndeclared reports whether p is an "undeclared name" error that suggests no similar name.
+// isUndeclared reports whether p is an "undeclared name" error without a "did you mean" suggestion.
 func isUndeclared(p interp.Problem) bool {
 	return strings.HasSuffix(p.Message, " is not declared; declare it or check the spelling")
 }
@@ -35,8 +35,8 @@ var word = regexp.MustCompile(`^[\pL_][\pL\d_]*`)
 // Key(a). The symptom is that all compile problems are undeclared names. It returns an error that shows the correctly
 // quoted argument, or nil if the problems have another cause.
 //
-// The callback rewrites a string that is not inside brackets, for example from "a" to Key("a"). If the callback is
-// needed but is nil, missingQuotesError returns nil.
+// The outside callback wraps a string that is outside all brackets, turning "a" into Key("a"), for example. If there is
+// such a string and the callback is nil, missingQuotesError returns nil.
 func missingQuotesError(what, text string, problems []interp.Problem, outside func(key string) string) error {
 	if strings.ContainsAny(text, "\"\n") {
 		return nil
@@ -74,7 +74,7 @@ func bracketDepth(text string) (n int) {
 	return n
 }
 
-// formatKey formats a key for use in a path.
+// formatKey formats a key for use in a path. It quotes everything except numbers and UUIDs.
 func formatKey(key string) string {
 	_, isNumber := strconv.ParseFloat(key, 64)
 	if isNumber == nil || uuidVarName.MatchString(key) {

@@ -17,9 +17,9 @@ import (
 // NewUUID( or []byte{.
 var expression = regexp.MustCompile(`^(\[(\d*|\.{3})\]|map\[[\w.]+\])*[\pL_][\pL\d_.]*[{(]`)
 
-// Value parses a command-line argument that is JSON, a UUID, the output of value.Exact, or a Go expression. A Go
-// expression can construct the module's record types, so in that case Value calls the callback to load the module's
-// source code.
+// Value parses a command-line argument that is JSON, a UUID, the output of value.Exact, or a Go expression. The source
+// callback loads the module's source code. It is called only for a Go expression, which may use the module's record
+// types.
 func Value(text string, source func() (*bundle.Source, error)) (any, error) {
 	// Remove a byte order mark, because the argument may be the contents of a file.
 	text = strings.TrimPrefix(text, "\ufeff")

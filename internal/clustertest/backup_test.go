@@ -33,15 +33,15 @@ func emptyCluster(t *testing.T, workers int) *clustertest.Cluster {
 	return c
 }
 
-// These are the numbers of bank accounts and of tellers (goroutines that append transfers). Each transfer is a single
-// integer, from which its accounts and its amount are derived.
+// These are the numbers of bank accounts and tellers. A teller is a goroutine that appends transfers. A transfer is a
+// single integer, which determines the payer, the payee and the amount.
 const accounts, tellers = 7, 4
 
 func payer(n int64) string { return fmt.Sprint("account ", n%accounts) }
 func payee(n int64) string { return fmt.Sprint("account ", n/accounts%accounts) }
 
-// transfersModule returns a module that debits and credits accounts on different tasks. Teller t appends the numbers t,
-// t+tellers, and so on. A teller's consecutive transfers go to different partitions.
+// transfersModule returns a module that debits and credits accounts on different tasks. A transfer is an integer:
+// teller i appends i, i+tellers, and so on. The depot sends a teller's consecutive transfers to different partitions.
 func transfersModule(t *testing.T) *engine.Module {
 	m, err := ramabridge.Module(Module("Transfers", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*transfers", PartitionBy(func(v any, n int) int { return int(v.(int64)/tellers) % n }))
@@ -70,8 +70,8 @@ func transfer(c *clustertest.Cluster, n int64) error {
 	return err
 }
 
-// checkTransfers checks that the depot has each teller's transfers without gaps, including all that were acknowledged
-// before the backup. It also checks that the balances reflect exactly the transfers in the depot.
+// checkTransfers checks a restored module. The depot must have each teller's transfers without gaps, including those
+// acknowledged before the backup (acked). The balances must match the transfers in the depot.
 func checkTransfers(t *testing.T, c *clustertest.Cluster, acked [tellers]int64) {
 	t.Helper()
 	var count, last [tellers]int64
@@ -158,8 +158,8 @@ func TestBackupUnderLoad(t *testing.T) {
 	}
 }
 
-// TestBackupRepairsDamage checks that a damaged chunk makes a restore fail on every worker. The next backup must repair
-// the chunk and transfer nothing else.
+// TestBackupRepairsDamage damages one chunk of a backup. Restoring that backup must fail on every worker. The next
+// backup must repair the chunk, and copy no other data.
 func TestBackupRepairsDamage(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()

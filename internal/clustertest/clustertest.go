@@ -52,8 +52,8 @@ type runningModule struct {
 	instance uint64
 }
 
-// servingWorkers returns the module's workers. For a replicated module, it waits until every replica group has a
-// leader, and returns the worker that each leader runs.
+// servingWorkers returns the module's workers. In a replicated module, only the leader replicas run workers, so it
+// first waits until every replica group has a leader.
 func (r *runningModule) servingWorkers() []*worker.Worker {
 	if r.replicas == nil {
 		return r.workers
@@ -307,7 +307,7 @@ func (p *placeMap) set(module string, place *client.Place) {
 	p.changed = make(chan struct{})
 }
 
-// move gives a worker another address.
+// move changes the address of the module's worker i.
 func (p *placeMap) move(module string, i int, to client.Worker) {
 	p.mu.Lock()
 	next := *p.at[module]

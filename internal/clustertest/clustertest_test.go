@@ -90,7 +90,7 @@ func TestConnectionsBreak(t *testing.T) {
 			}
 		})
 	}
-	const breaks = 200 // enough for the breaks to continue during most of the appends
+	const breaks = 200 // enough to keep breaking connections during most of the appends
 	for range breaks {
 		for _, at := range c.Addresses("Words") {
 			if rng.IntN(2) == 0 {
@@ -263,8 +263,8 @@ func TestRestart(t *testing.T) {
 	t.Logf("%d words were acknowledged, %d are counted, the slowest append took %d ms", done.Load(), sum, slowest.Load())
 }
 
-// TestLeaveEndless checks that a worker can shut down while module code blocks a thread forever. The worker must not
-// store the appends that are queued for that thread, because they are retried on the worker's replacement.
+// TestLeaveEndless checks that a worker can shut down (Leave) while module code blocks a thread forever. Appends that
+// are queued for that thread must not be stored, because the client resends them to the replacement worker.
 func TestLeaveEndless(t *testing.T) {
 	release := make(chan struct{})
 	m, err := ramabridge.Module(Module("Endless", func(setup *Setup, topologies *Topologies) {
@@ -310,8 +310,8 @@ func TestLeaveEndless(t *testing.T) {
 	}
 }
 
-// TestBusyMigrating checks that a thread that blocks in a migration function is reported as migrating, regardless of
-// which operation called the function.
+// TestBusyMigrating blocks a thread inside a migration function. Part.Busy must report the thread as migrating, no
+// matter which operation triggered the migration.
 func TestBusyMigrating(t *testing.T) {
 	release := make(chan struct{})
 	waits := func(v any) any {
@@ -345,8 +345,8 @@ func TestBusyMigrating(t *testing.T) {
 	awaitBusy(t, part, task.Busy{Task: value.TaskOf(int64(7), 2), Migrating: "*d", Migration: "m1"})
 }
 
-// awaitBusy waits until exactly one of a module's threads is reported as blocked, with the expected details. It polls
-// because other threads can briefly appear blocked on a loaded machine.
+// awaitBusy waits until part.Busy reports exactly one blocked thread, equal to want. It polls because other threads can
+// briefly appear blocked on a loaded machine.
 func awaitBusy(t *testing.T, part engine.Part, want task.Busy) {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); ; time.Sleep(time.Millisecond) {
@@ -360,8 +360,8 @@ func awaitBusy(t *testing.T, part engine.Part, want task.Busy) {
 	}
 }
 
-// TestPartitionsOfSome checks that a request for all partitions of a depot returns the responsive partitions, even if
-// the thread of another partition is blocked.
+// TestPartitionsOfSome requests all partitions of a depot while one thread is blocked. The response must still include
+// the partitions of the other thread.
 func TestPartitionsOfSome(t *testing.T) {
 	release := make(chan struct{})
 	m, err := ramabridge.Module(Module("Half", func(setup *Setup, topologies *Topologies) {

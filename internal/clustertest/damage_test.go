@@ -18,7 +18,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// awaitComparison waits for a data comparison in which all replicas of worker 0 take part, and returns the result.
+// awaitComparison asks the leader of worker 0 to compare the data of its replicas. It retries until all three replicas
+// take part, and returns that result.
 func awaitComparison(t *testing.T, c *clustertest.Cluster) (result client.Checked) {
 	t.Helper()
 	suite.Eventually(t, "all replicas are compared", func() bool {
@@ -91,8 +92,8 @@ func TestDivergedLeaderIsFoundInBackground(t *testing.T) {
 	for _, r := range replicas {
 		must(t, r.Kill())
 	}
-	// Shorten the check interval only on replica 0, the preferred leader, so that no other replica starts a comparison
-	// during the test.
+	// Make replicas[0], the preferred leader, compare the data frequently. The other replicas keep the default
+	// CheckEvery, so they start no comparison during the test.
 	r := replicas[0]
 	r.Config.CheckEvery, r.Config.Rebalance = 10*time.Millisecond, 30*time.Millisecond
 	diverge(t, r)

@@ -15,9 +15,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// TestLargeResults checks the size limit on the result of a select. The test uses a memory budget of 8 MB, which gives
-// a limit of 2 MB. The value under the key "some" (1.2 MB) is below the limit, and the value under "many" (2.4 MB) is
-// above it.
+// TestLargeResults checks the size limit on the result of a select. A memory budget of 8 MB gives a limit of 2 MB.
+// Selecting the key "some" (1.2 MB) must succeed. Selecting the key "many" (2.4 MB) must fail.
 func TestLargeResults(t *testing.T) {
 	const some, many = 600, 1200
 	ctx := t.Context()
@@ -36,7 +35,7 @@ func TestLargeResults(t *testing.T) {
 
 	var records, texts, entries []any
 	var last engine.Pending
-	// Append more data than a thread takes from its inbox in one turn.
+	// Append so much data that the task thread cannot take it all from its inbox at once.
 	for i := range int64(some + many) {
 		text, shelf := fmt.Sprintf("%2000d", i), "many"
 		if i < some {

@@ -95,8 +95,8 @@ func (m *runningModule) leader(worker int) (best *Replica) {
 	return best
 }
 
-// Fetch copies the data of a replicated module to a directory, as if the module were scaled to one worker. It calls the
-// callback once the existing data has been copied. It then keeps copying new writes until the module's leaders have
+// Fetch copies the data of a replicated module to dir, as if the module were scaled to one worker. It calls caught()
+// once the copy has caught up with the existing data. It then keeps copying new writes until the module's leaders have
 // shut down.
 func (c *Cluster) Fetch(ctx context.Context, module, dir string, caught func()) error {
 	c.mu.Lock()
@@ -110,8 +110,8 @@ func (c *Cluster) Fetch(ctx context.Context, module, dir string, caught func()) 
 		worker.Before{Instance: m.instance, Threads: m.l.Threads, Workers: m.l.Workers}, caught)
 }
 
-// leaderMap wraps the test cluster's client.Map, which lists only replicas, and adds the leader of each worker. In a
-// real cluster, the conductors supply the leaders.
+// A leaderMap is a client.Map that also names each worker's leader. The test cluster's own map lists only the replicas.
+// In a real cluster, the conductors supply the leaders.
 type leaderMap struct {
 	client.Map
 	modules *client.Cluster
@@ -180,11 +180,12 @@ func (r *Replica) Check(ctx context.Context, c client.Check) client.Checked {
 // Err returns the error that stopped the replica's process, or nil.
 func (r *Replica) Err() error { return r.process.Err() }
 
-// Abandon notifies the replica that scaling has been abandoned. A replica that stopped serving because its data was
-// copied for scaling can then serve again.
+// Abandon notifies the replica that a scaling operation was abandoned. A replica stops serving once scaling has copied
+// its data. After Abandon, the replica can serve again.
 func (r *Replica) Abandon() { r.process.SetGroup(r.group(true)) }
 
-// Impair tells the replica which nodes are impaired. The replica with the ID 1 is on the node "n1", and so on.
+// Impair tells the replica which nodes have a broken link or a bad disk. Replica 1 is on the node "n1", replica 2 on
+// "n2", and so on.
 func (r *Replica) Impair(nodes meta.Impairments) {
 	g := r.group(false)
 	for at := range g.Replicas {

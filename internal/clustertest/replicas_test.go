@@ -88,9 +88,9 @@ func appendRecord(ctx context.Context, c *clustertest.Cluster, depot, record str
 	return err
 }
 
-// TestLargeRecordAndSnapshot appends a record that spans several log entries while one replica is down. Those entries
-// are then truncated from the log. After the leader is killed, the group regains a quorum only if the restarted replica
-// receives a snapshot.
+// TestLargeRecordAndSnapshot checks that a lagging replica catches up from a snapshot. While that replica is down, the
+// test appends a record that spans several log entries. The log is then truncated. Finally, the leader is killed, so
+// the group needs the lagging replica for a quorum.
 func TestLargeRecordAndSnapshot(t *testing.T) {
 	c := replicatedLedger(t)
 	first := leader(t, c, 0)
@@ -197,8 +197,8 @@ func TestWatchAndOptionSurviveFailover(t *testing.T) {
 	}
 }
 
-// TestFailoverOfMirror uses a module, Copy, that mirrors a depot of the module Ledger. It checks that Copy can fail
-// over while Ledger is down, and that Copy later resumes from its previous position in the depot.
+// TestFailoverOfMirror checks that a module can fail over while the module that it mirrors is down. Here, "Copy"
+// mirrors a depot of "Ledger". Afterward, "Copy" must resume from its previous position in that depot.
 func TestFailoverOfMirror(t *testing.T) {
 	c := replicatedLedger(t)
 	m, err := ramabridge.Module(Module("Copy", func(setup *Setup, topologies *Topologies) {
@@ -238,8 +238,8 @@ func TestFailoverOfMirror(t *testing.T) {
 	}
 }
 
-// TestSeal checks that a replica group is sealed (accepts no more records) once its data has been copied for scaling,
-// even if it elects a new leader. Any later record would be missing from the copy.
+// TestSeal checks that a replica group accepts no more records once scaling has copied its data. Later records would be
+// missing from the copy. The group must stay sealed even if it elects a new leader.
 func TestSeal(t *testing.T) {
 	suite.OnlyLong(t)
 	c := replicatedLedger(t)
@@ -256,8 +256,8 @@ func TestSeal(t *testing.T) {
 	}
 	must(t, <-copied)
 
-	// Force two elections in worker 1. They take long enough that worker 0 would be serving again by the end, if it
-	// wrongly ignored the seal.
+	// Worker 0 is sealed and must not resume serving. Let enough time pass for such a bug to show, by waiting for two
+	// elections in worker 1.
 	replicas := slices.Concat(c.Replicas("Ledger", 0), c.Replicas("Ledger", 1))
 	for range 2 {
 		at := -1

@@ -90,7 +90,7 @@ func (l *load) end() {
 	l.running.Wait()
 }
 
-// progress waits until every goroutine has had the chance to finish an append.
+// progress waits until more than 20 further appends have been acknowledged.
 func (l *load) progress(t *testing.T) {
 	t.Helper()
 	from := l.count.Load()
@@ -143,8 +143,8 @@ func TestAppendsAreStoredOnceAcrossCrashes(t *testing.T) {
 	l.verify(t)
 }
 
-// TestLargeBacklogKeepsOrder checks that appends stay in order when they arrive faster than they are stored. Each turn
-// of the thread then ends at its size limit, and leaves the remaining appends for the next turn.
+// TestLargeBacklogKeepsOrder checks that appends stay in order when they arrive faster than they are stored. The thread
+// must then split the backlog over several turns, because each turn has a size limit.
 func TestLargeBacklogKeepsOrder(t *testing.T) {
 	var largest atomic.Int64
 	release := make(chan struct{})

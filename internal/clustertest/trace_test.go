@@ -43,8 +43,8 @@ func traceCluster(t *testing.T) *clustertest.Cluster {
 	return c
 }
 
-// awaitTrace waits until the trace of a record is complete, and returns it. The wait is needed because each worker
-// publishes its part at the end of its turn, which may be after the append was acknowledged.
+// awaitTrace polls a record's trace until whole(trace) is true, and returns the trace. Polling is needed because a
+// worker may publish its part of the trace after the append is acknowledged.
 func awaitTrace(t *testing.T, c *clustertest.Cluster, of trace.Record, whole func(w telemetry.Way) bool) telemetry.Way {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); ; time.Sleep(time.Millisecond) {

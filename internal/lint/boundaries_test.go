@@ -13,8 +13,8 @@ import (
 
 const raftLibrary = "github.com/hashicorp/raft"
 
-// forbiddenImports lists direct and indirect imports that are forbidden, in addition to the general rule that no
-// package imports a higher layer. Each directory includes all packages below it.
+// forbiddenImports lists dependencies that are forbidden, whether direct or indirect. Each path also stands for its
+// subpackages. These rules are in addition to the layering rule.
 var forbiddenImports = []struct{ from, to, why string }{
 	{"engine", module + "cluster", "the engine must run without a cluster"},
 	{"engine/task", module + "engine/sched", "the state machine must not depend on a scheduler"},

@@ -17,8 +17,8 @@ var quotedGoFile = regexp.MustCompile("`([\\w./-]+\\.go)`")
 // placeholderFiles are file names in the documentation that need not exist, because the reader creates those files.
 var placeholderFiles = []string{"FILE.go", "NAME.go", "wrong.go"}
 
-// TestDocumentedFilesExist checks that each Go file named in the contributor documentation is the suffix of a path in
-// the repository.
+// TestDocumentedFilesExist checks that each Go file named in the contributor documentation exists. The documentation
+// may omit leading directories.
 func TestDocumentedFilesExist(t *testing.T) {
 	// Walk the whole repository, because the documentation also names exercise files, which goFiles omits.
 	var files []string

@@ -23,13 +23,14 @@ func (k structType) hasField(field string) bool {
 	return slices.ContainsFunc(k.fields, regexp.MustCompile("^("+field+")$").MatchString)
 }
 
-// exhaustiveFuncs lists the functions that must mention every statement, node or message type. The check is needed
-// because a type switch with a missing case still compiles. If an entry lists several functions, a mention in one of
-// them is enough.
+// exhaustiveFuncs lists functions that must handle a whole family of types, such as all statements. The compiler does
+// not report a missing case in a type switch. Each type of the family must be mentioned in at least one of an entry's
+// funcs.
 var exhaustiveFuncs = []struct {
 	dir string
-	// The selector is a method name or a single letter. It selects the types that have that method, or whose names
-	// start with that letter. The optional field pattern narrows the selection to the types that have a matching field.
+	// selector chooses the types to check. A method name chooses the types with that method. A single letter chooses
+	// the types whose names start with that letter. If field is set, a type must also have a field that matches this
+	// regular expression.
 	selector, field string
 	funcs           []string
 	exempt          string // the types that need not be mentioned

@@ -56,9 +56,8 @@ func libraryGeneric(t types.Type, visited map[types.Type]bool) []string {
 	return nil
 }
 
-// TestGenericsStayHidden checks that three widely imported packages expose no generic types of third-party libraries.
-// Such types slow down the build: if a generic type is reachable from an imported type, its methods are compiled again
-// for each importing package.
+// TestGenericsStayHidden checks that three widely imported packages expose no third-party generic types. Such a type
+// slows down the build, because every importing package compiles the type's methods again.
 func TestGenericsStayHidden(t *testing.T) {
 	const control = "github.com/cockroachdb/pebble/v2" // a positive control: Pebble does expose generic types
 	pkgs, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes},

@@ -25,6 +25,6 @@ type Deployment struct {
 	Node string
 }
 
-// Deployed converts a *rama.ModuleDef like [Module], and makes d available to the module's definition function. It is
-// used for a module that is deployed or is about to be deployed.
+// Deployed is like [Module], but also makes d available to the module's definition function. Use it for a module that
+// is deployed or about to be deployed.
 var Deployed func(def any, d Deployment) (*engine.Module, error)

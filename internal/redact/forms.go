@@ -43,8 +43,8 @@ func jsonString(s string, escapeHTML bool) string {
 // forms returns the plain and encoded strings in which a secret may appear. It omits strings that contain a line break,
 // because logs are processed line by line.
 func forms(value string) map[string]bool {
-	// A program may clean up a secret before printing it. So also collect the value without line breaks, its individual
-	// lines, and their variants without surrounding white space and quotes.
+	// A program may clean up a secret before printing it, so collect these variants too: the value without line breaks,
+	// and each line on its own. Also try trimming white space and quotes.
 	plain := []string{value, strings.NewReplacer("\r", "", "\n", "").Replace(value)}
 	for _, part := range append(strings.FieldsFunc(value, func(r rune) bool { return r == '\n' || r == '\r' }), value) {
 		part = strings.TrimSpace(strings.TrimPrefix(part, "\ufeff"))

@@ -1,8 +1,8 @@
 // Package redact replaces the values of secrets in text that is logged or reported.
 //
-// A secret is an environment variable of a node whose name starts with [Prefix]. Redaction finds a value as it is,
-// trimmed, and in the encodings that error messages commonly apply: URL and HTML escaping, and Go and JSON quoting. It
-// protects against accidents, not against a module that sets out to reveal a secret.
+// A secret is an environment variable whose name starts with [Prefix]. It is set on a node. Redaction finds the plain
+// value, the trimmed value, and common encodings: URL and HTML escaping, and Go and JSON quoting. Redaction protects
+// against accidents, not against a module that deliberately reveals a secret.
 package redact
 
 import (
@@ -27,7 +27,7 @@ func Label(name string) string { return "[secret " + name + "]" }
 
 // A Set is a collection of secrets to redact. It is immutable, and the nil Set redacts nothing.
 type Set struct {
-	labels   map[string]string // maps each form of a secret to the label that replaces it
+	labels   map[string]string // maps each plain or encoded secret value to its replacement text
 	replacer *strings.Replacer
 }
 
@@ -42,7 +42,7 @@ func FromEnviron(env []string) (s *Set) {
 	return s
 }
 
-// With returns a Set that also redacts another secret.
+// With returns a Set that contains the secrets of s and the given secret.
 func (s *Set) With(name, value string) *Set {
 	labels := map[string]string{}
 	if s != nil {
@@ -60,15 +60,15 @@ func (s *Set) With(name, value string) *Set {
 	for _, form := range slices.SortedFunc(maps.Keys(labels), longestFirst) {
 		pairs = append(pairs, form, labels[form])
 	}
-	// Also replace each label, such as "[secret NAME]", with itself. Otherwise, redacting a message a second time would
-	// damage any label that happens to contain a secret's value.
+	// Map each label, such as "[secret NAME]", to itself. A label may happen to contain a secret's value. This rule
+	// keeps such a label intact when a message is redacted twice.
 	for _, label := range labels {
 		pairs = append(pairs, label, label)
 	}
 	return &Set{labels, strings.NewReplacer(pairs...)}
 }
 
-// String returns text without the values of the secrets.
+// String returns text with each secret value replaced by its [Label].
 func (s *Set) String(text string) string {
 	if s == nil {
 		return text
@@ -76,7 +76,7 @@ func (s *Set) String(text string) string {
 	return s.replacer.Replace(text)
 }
 
-// partialMatchLen returns the length of the longest suffix of b that is a proper prefix of a secret.
+// partialMatchLen returns how many bytes at the end of b could be the start of an incomplete secret.
 func (s *Set) partialMatchLen(b []byte) (n int) {
 	for form := range s.labels {
 		for k := min(len(form)-1, len(b)); k > n; k-- {
@@ -137,12 +137,12 @@ var (
 	adding         sync.Mutex
 )
 
-// Add makes [String] redact a secret for the rest of the process.
+// Add registers a secret for [String] to redact. The secret stays registered until the process exits.
 func Add(name, value string) {
 	adding.Lock()
 	defer adding.Unlock()
 	processSecrets.Store(processSecrets.Load().With(name, value))
 }
 
-// String returns text without the values of the secrets that were passed to [Add].
+// String redacts from text the secrets that were registered with [Add].
 func String(text string) string { return processSecrets.Load().String(text) }

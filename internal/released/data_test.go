@@ -130,8 +130,8 @@ func checkResumes(t *testing.T, c *Cluster) {
 	mustAppend(t, c, "Shop", "*global", "last")
 	checkSelect(t, c, "Shop", "$$total", L{100 + len(shop.Values()) + 1}, Stay)
 
-	// When the test data was generated, the Reader module was launched just before record n-1 was appended. Reader must
-	// therefore process the records from n-1 onward.
+	// Reader must process only the records from n-1 onward. In the stored test data, the Reader module was launched
+	// just before record n-1 was appended.
 	suite.Eventually(t, "Reader has read on", func() bool {
 		for i := range 4 {
 			v, err := c.PState("Reader", "$$read").SelectOne(t.Context(), Key(n-1+i))
@@ -189,7 +189,7 @@ func checkResumes(t *testing.T, c *Cluster) {
 	checkMigrated(t, c, 61)
 }
 
-// checkMigrated checks that the test module named Moving returns all n values in their migrated form, as strings. This
+// checkMigrated checks that all n values of the module "Moving" read as strings, which is their migrated form. This
 // must hold even while the migrations are still running.
 func checkMigrated(t *testing.T, c *Cluster, n int) {
 	t.Helper()
@@ -205,8 +205,8 @@ func checkMigrated(t *testing.T, c *Cluster, n int) {
 	}
 }
 
-// TestTrimmedData checks that a depot that the first release trimmed keeps its offsets and its retention setting. The
-// module declares a retention of 10 records, but a stored dynamic option overrides it with 2.
+// TestTrimmedData opens a depot that was trimmed by the first release. The depot must keep its offsets and its
+// retention setting. The module declares a retention of 10 records, but a stored option overrides that with 2.
 func TestTrimmedData(t *testing.T) {
 	for _, name := range []string{"closed", "killed"} {
 		t.Run(name, func(t *testing.T) {

@@ -8,9 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// TestStartFilesAreRefreshed checks that an exercise file from the first or second release is replaced with the current
-// start file if the learner has not edited it. The test builds its own course with modified start files, so that every
-// exercise needs a refresh.
+// TestStartFilesAreRefreshed checks that unedited exercise files from the first two releases are replaced with the
+// current start files. The test uses its own course, in which every start file has changed.
 func TestStartFilesAreRefreshed(t *testing.T) {
 	first, second := map[string][]byte{}, map[string][]byte{}
 	for _, e := range catalog(t).Exercises {

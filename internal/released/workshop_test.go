@@ -91,8 +91,8 @@ func TestWorkshop(t *testing.T) {
 	}
 }
 
-// checkUnchanged checks that the learner's files and their saved versions are the same as in the original copy of the
-// workshop. Start files that the learner never edited are exempt, because they may be refreshed.
+// checkUnchanged checks that the learner's files and saved versions in dir are unchanged. The was argument is an
+// untouched copy of that directory. Unedited start files are exempt, because the workshop may refresh them.
 func checkUnchanged(t *testing.T, dir, was string, f *workshop.Folder) {
 	t.Helper()
 	then := catalog(t)

@@ -29,9 +29,9 @@ const costFileEnv = "RAMAWORKSHOP_COST_FILE"
 // writes the report to the file as JSON when Main returns.
 func KeepCost(file string) string { return costFileEnv + "=" + file }
 
-// KeepLastWords returns an environment variable, as NAME=VALUE, that makes a compiled program write its diagnostics (a
-// [LastWords] value) to the file as JSON. The program writes the file when it exits, or shortly before the deadline if
-// it is still running.
+// KeepLastWords returns an environment variable, as NAME=VALUE, for a compiled program. The variable makes the program
+// write its diagnostics ([LastWords]) to file as JSON. The file is written when the program exits, or shortly before
+// the deadline.
 func KeepLastWords(file string, deadline time.Time) string {
 	return fmt.Sprintf("%s=%d %s", lastWordsEnv, deadline.UnixMilli(), file)
 }
@@ -44,8 +44,8 @@ func Compiled(main func(ctx context.Context) error) {
 	}
 }
 
-// RegisterTypes takes pointers of the form *T, and registers each type T with the engine. For an interpreted program,
-// the interpreter does this automatically.
+// RegisterTypes registers the type T of each *T argument with the engine. Only compiled programs need it, because the
+// interpreter registers types automatically.
 func RegisterTypes(pointers ...any) {
 	for _, p := range pointers {
 		value.Register(reflect.TypeOf(p).Elem())
@@ -100,8 +100,8 @@ type diagnosticsWriter struct {
 	file  string
 }
 
-// opened implements Settings.Opened. It writes the diagnostics file whenever a cluster closes, because the program may
-// call os.Exit afterward, which skips the deferred write.
+// opened implements Settings.Opened. The returned function writes the diagnostics file when the cluster closes. Waiting
+// until Main returns is not enough, because the program may call os.Exit.
 func (k *diagnosticsWriter) opened(fails func(within time.Duration) []dataflow.Mistake) (closes func()) {
 	closed := k.fails.Opened(fails)
 	return func() {
@@ -126,8 +126,8 @@ func (k *diagnosticsWriter) write(w LastWords) {
 	}
 }
 
-// Untold returns the topology failures that the user has not been told about yet. It removes each failure that has the
-// same source position as an already reported error, such as the error that Main returned.
+// Untold returns the topology failures (hindered) that have not been reported yet. A failure counts as reported if an
+// entry of the second list has the same source position.
 func Untold(hindered, reported []dataflow.Mistake) []dataflow.Mistake {
 	return slices.DeleteFunc(hindered, func(h dataflow.Mistake) bool {
 		return slices.ContainsFunc(reported, func(m dataflow.Mistake) bool { return m.At == h.At })

@@ -19,8 +19,8 @@ const (
 	maxFailures = 20
 )
 
-// Hindered collects the errors of hindered topologies, which are topologies that are still failing when their cluster
-// closes or the program exits. A program that only reads PStates would otherwise never see these errors.
+// Hindered collects the errors of topologies that are still failing when their cluster closes or the program exits. A
+// program that only reads PStates would otherwise never see these errors.
 type Hindered struct {
 	mu    sync.Mutex
 	made  int
@@ -89,12 +89,12 @@ func appendNew(to, more []dataflow.Mistake) []dataflow.Mistake {
 	return to
 }
 
-// LastWords holds the diagnostics to show when a program exits or times out: its warnings, and the errors of topologies
-// that are still failing (Hindered).
+// LastWords holds the diagnostics to show when a program exits or times out. Hindered lists the errors of topologies
+// that are still failing.
 type LastWords struct{ Warnings, Hindered []dataflow.Mistake }
 
-// TellLast waits until shortly before the deadline of ctx, and then passes the program's warnings and failing
-// topologies to the callback. It returns without calling the callback if ctx has no deadline or is done earlier.
+// TellLast calls tell shortly before the deadline of ctx, with the program's warnings and failing topologies. It does
+// nothing if ctx has no deadline or is canceled first.
 func (h *Hindered) TellLast(ctx context.Context, tell func(w LastWords)) {
 	limit, ok := ctx.Deadline()
 	if !ok {

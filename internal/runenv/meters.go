@@ -6,7 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 )
 
-// Meters collects the meters of the clusters that a program creates.
+// Meters collects the cost meters of all clusters that a program creates.
 type Meters struct {
 	mu  sync.Mutex
 	all []*cost.Meter

@@ -18,13 +18,13 @@ import (
 type openSim struct {
 	*sched.Sim
 	owed atomic.Int64 // nanoseconds of sleep not yet added to the simulated clock
-	// callbacks holds the functions registered by WaitsFor. It is guarded by mu.
+	// Each of these functions reports whether the program's callbacks are still busy (see WaitsFor). The slice is
+	// guarded by mu.
 	callbacks []func() bool
 }
 
-// WaitsFor keeps a simulated sleep from skipping ahead of the program's callbacks. The busy argument reports whether
-// results of the simulation are still being delivered to callbacks. A sleep waits for those deliveries before it skips
-// time.
+// WaitsFor makes Sleep wait for the program's callbacks before it skips time. busy() must return true while results
+// from sim are still being delivered to callbacks.
 func WaitsFor(sim *sched.Sim, busy func() bool) {
 	mu.Lock()
 	defer mu.Unlock()
@@ -35,8 +35,8 @@ func WaitsFor(sim *sched.Sim, busy func() bool) {
 	}
 }
 
-// advanceSims advances the simulations by d. It then waits until the resulting callbacks have finished or ready() is
-// true, but for at most d of real time. It returns the last result of ready().
+// advanceSims advances the simulations by d. This may trigger callbacks in the program, so it then waits until they
+// finish or ready() is true. The wait lasts at most d of real time. The result is the last value of ready().
 func advanceSims(sims []*openSim, d time.Duration, ready func() bool) bool {
 	var callbacks []func() bool
 	for _, s := range sims {
@@ -54,9 +54,9 @@ func advanceSims(sims []*openSim, d time.Duration, ready func() bool) bool {
 }
 
 const (
-	// In a simulation that injects faults from a seed, the sleeps of a polling loop should not change the schedule.
-	// Sleeps of up to shortPause are therefore accumulated, and advance the simulated clock only when they add up to
-	// pauseBatch. The loop still makes progress, because each response also advances the clock.
+	// Sleeps of up to shortPause are accumulated in a simulation with seeded faults. They advance the simulated clock
+	// only when they add up to pauseBatch. This keeps the sleeps of a polling loop from changing the order of events.
+	// Such a loop still makes progress, because each response also advances the clock.
 	shortPause = 10 * time.Millisecond
 	pauseBatch = time.Second
 )
@@ -82,8 +82,8 @@ func UsesRealTime() {
 	current.realTime = true
 }
 
-// idleSims returns the open simulations, for the caller to advance their clocks. It returns nil if any of them is
-// currently running, because the caller may be code inside that simulation.
+// idleSims returns the open simulations if all of them are idle, and otherwise nil. A busy simulation must not be
+// advanced, because the caller may be running inside it.
 func (s Settings) idleSims() []*openSim {
 	if slices.ContainsFunc(s.sims, (*openSim).Busy) {
 		return nil
@@ -112,7 +112,8 @@ func Sleep(d time.Duration, alone bool) {
 	} else {
 		time.Sleep(d)
 	}
-	// Advance each simulation only by the rest of d, because other goroutines may have advanced it during the sleep.
+	// Make sure that each simulation has advanced by d. Other goroutines may have advanced it during the sleep, so add
+	// only the remainder.
 	for i, s := range sims {
 		if left := d - time.Duration(s.NowMillis()-before[i])*time.Millisecond; left > 0 {
 			s.sleep(left)

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// alarm is a timer behind an interpreted program's time.After or context.WithTimeout. It fires when its deadline
-// passes, either in real time or because the program's clock is fast-forwarded.
+// An alarm is the timer that implements time.After and context.WithTimeout for an interpreted program. It fires at its
+// deadline, which is reached either in real time or by fast-forwarding the program's clock.
 type alarm struct {
 	at      time.Time // the deadline, on the program's clock (see Now)
 	channel uintptr   // the address of the channel that becomes ready when the alarm fires
@@ -76,8 +76,8 @@ func setAlarm(d time.Duration, channel any, f func()) (stop func()) {
 	return func() { remove() }
 }
 
-// maySkip reports whether the program's clock can be fast-forwarded in this run, which requires that all its clusters
-// are simulated.
+// maySkip reports whether the program's clock can be fast-forwarded. That is possible only if all clusters are
+// simulated.
 func maySkip() bool {
 	env := Get()
 	return !env.realTime && (len(env.sims) > 0 || env.Scheduler != nil)
@@ -146,12 +146,13 @@ func Await(channels []any, ready func() bool) {
 	if len(sims) == 0 || env.realTime || ready() {
 		return
 	}
-	// The remaining time is rounded, so that the simulation does not depend on how fast the program ran.
+	// Round the remaining time up to a multiple of awaitGrain, so that the simulation does not depend on how fast the
+	// program ran.
 	left := (due[0].at.Sub(Now()) + awaitGrain - 1).Truncate(awaitGrain)
 	for step := 2 * shortPause; left > 0; step *= 2 {
 		step = min(step, left)
-		// Advance the simulations first, and the program's clock second. A result that is due before the timeout then
-		// arrives before the timeout fires.
+		// Advance the simulations before skip advances the program's clock. Otherwise, the timeout could fire ahead of
+		// a result that was due earlier.
 		done := advanceSims(sims, step, ready)
 		if skip(step); done {
 			return

@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// maxWarnings limits the warnings to a number that a user will read.
+// maxWarnings is the maximum number of warnings to keep. A user is unlikely to read more.
 const maxWarnings = 20
 
 // missingKey identifies a lookup of a key that the record's type does not have.
@@ -34,8 +34,8 @@ var warned struct {
 
 func init() { dataflow.Warn, value.Lacks, value.Warn = warn, warnMissingKey, warnOfLoss }
 
-// warnOfLoss records a warning about dropped data, for Warnings to return. Workers, and programs that use rama as a
-// library, never display the recorded warnings, so they print the warning to standard error instead.
+// warnOfLoss reports a warning about dropped data. After CollectWarnings, the warning is recorded. Otherwise it goes to
+// standard error, because workers and library users never display recorded warnings.
 func warnOfLoss(text string) {
 	if warned.collected.Load() {
 		warn(dataflow.Mistake{Text: text})

@@ -1,5 +1,5 @@
-// Package spelling finds likely misspellings: unknown words that are similar to a dictionary word.
-// Names, code and technical terms are rarely similar to one, so they are not reported.
+// Package spelling finds likely misspellings: unknown words that are similar to a dictionary word. Other unknown words,
+// such as most names and technical terms, are not reported.
 //
 // The dictionary is SCOWL for American and British English, from the Debian packages wamerican and
 // wbritish. Its license is in scowl.txt.
@@ -159,8 +159,8 @@ func (c *Checker) isKnown(w string) bool {
 
 var prefixes = []string{"re", "un", "in", "de", "co"}
 
-// suggest returns a dictionary word that is one edit away from w, or "". For a word of up to four letters, the only
-// edit tried is swapping adjacent letters, because almost any short string is one edit away from some word.
+// suggest returns a dictionary word that is one edit away from w, or "". If w has at most four letters, suggest only
+// swaps adjacent letters. Other edits would turn almost any short string into a word.
 func (c *Checker) suggest(w string) string {
 	found := map[string]bool{}
 	try := func(w string) {

@@ -5,9 +5,8 @@ import (
 	"testing"
 )
 
-// ShareBuildCache makes a test compile modules with the same cgo setting as the test binary. The go command can then
-// reuse the packages that it has compiled for the test binary. ShareBuildCache also keeps the go command off the
-// network.
+// ShareBuildCache speeds up a test that runs the go command. It copies the test binary's cgo setting to the
+// environment, so that the already compiled packages can be reused. It also sets GOPROXY=off to prevent network access.
 func ShareBuildCache(t *testing.T) {
 	t.Setenv("GOPROXY", "off")
 	if info, ok := debug.ReadBuildInfo(); ok {

@@ -8,9 +8,9 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// Text converts the contents of a text file to UTF-8 with "\n" line endings. It detects UTF-16 by the byte order mark.
-// Without a mark, it inspects the first two characters, assuming that they are ASCII, as they are in Go and JSON files.
-// It does not convert other encodings.
+// Text converts the contents of a text file to UTF-8 with "\n" line endings. It detects UTF-16 by the byte order mark,
+// or by the zero bytes in the first two characters. Those characters are ASCII in Go and JSON files. Other encodings
+// are not converted.
 func Text(b []byte) []byte {
 	var from encoding.Encoding
 	switch {

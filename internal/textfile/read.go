@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// MaxFile is the maximum size of a learner's source file in bytes. The file is sent to the sandbox process in a single
-// request, and must fit even though encoding nearly doubles its size.
+// MaxFile is the maximum size of a learner's source file in bytes. The file must fit in one request to the sandbox
+// process, where encoding nearly doubles the size.
 const MaxFile = 32 << 20
 
 // TooLargeError is the error of ReadFile for a file that is larger than MaxFile.

@@ -42,8 +42,8 @@ func (r *run) awaitService(ctx context.Context, limit time.Duration) error {
 	return cmp.Or(errs...)
 }
 
-// readBack reads the key of an acknowledged append, and returns an error if the read fails. For a bank transfer, it
-// also returns an error if the microbatch topology has not processed the transfer yet.
+// readBack reads the key of an acknowledged append, and returns an error if the read fails. In the bank workload, the
+// append is a transfer, and the read must already reflect it.
 func (s session) readBack(ctx context.Context, written op) error {
 	read := s.read(ctx, written.Key)
 	if read.Error != "" {
@@ -60,8 +60,8 @@ func (s session) readBack(ctx context.Context, written op) error {
 	return nil
 }
 
-// requireService checks that the modules resume service after an impairment that started at the given time. They must
-// then keep serving for as long as the given function returns true. The longest outage is added to the report.
+// requireService checks that the modules become available again after a fault. The began argument is the fault's start
+// time. The modules must stay available while more() returns true. The longest outage is added to the report.
 func (r *run) requireService(ctx context.Context, fault string, began time.Time, more func() bool) error {
 	var longest time.Duration
 	for {

@@ -18,9 +18,9 @@ const (
 	bulkDepot = "*bulk"
 	// bulkRate is the maximum number of operations per second in the "bulk" workload, whose operations are expensive.
 	bulkRate = 6
-	// bulkMemory is the workers' memory budget for the "bulk" workload. It is the smallest budget allowed, so that the
-	// workload reaches Pebble's separate code path for large batches. That path starts at half a write buffer, which
-	// with this budget is 4.8 MB, or about 23,000 rows.
+	// bulkMemory is the workers' memory budget for the "bulk" workload. The workload should reach Pebble's code path
+	// for large batches, so it uses the smallest budget allowed. A batch is large if it fills half a write buffer. With
+	// this budget, that is 4.8 MB, or about 23,000 rows.
 	bulkMemory = "128MB"
 	// manyRows is enough rows for Pebble to treat the batch as large (see bulkMemory).
 	manyRows = 30_000
@@ -60,8 +60,8 @@ func newLadder(perSecond int, sizes ...int) *sizeCycle {
 	return l
 }
 
-// take returns the next size, or 0 if that size would exceed the average rate. The first size is available immediately.
-// If the ahead argument is true, the caller may exceed the rate by one full round of sizes.
+// take returns the next size in the cycle. It returns 0 if that size would exceed the rate limit, l.perSecond. The
+// first size is available immediately. If the ahead argument is true, the limit is raised by one full cycle (l.total).
 func (l *sizeCycle) take(elapsed time.Duration, ahead bool) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -100,7 +100,7 @@ func (*bulk) read(ctx context.Context, s session, key string) ([]int64, error) {
 	return selectInto[int64](ctx, s, "$$bulk", rama.Key(key), rama.All)
 }
 
-// checkRows compares the rows of each task with the records in the depot.
+// checkRows checks each task's partition of the $$rows PState against the records in the depot.
 func checkRows(ctx context.Context, s session) error {
 	path, err := ramabridge.Path([]rama.Nav{rama.All})
 	if err != nil {
@@ -126,8 +126,8 @@ func checkRows(ctx context.Context, s session) error {
 	return nil
 }
 
-// compareRows checks the $$rows PState of one task against the stored records. Each record writes its number to a range
-// of rows, and each row must hold the highest number that was written to it.
+// compareRows checks one task's $$rows PState (got) against the stored records (ops). Each record writes its Value to
+// rows 0 to Rows-1. Each row must hold the highest Value that was written to it.
 func compareRows(task int, ops []*op, got map[int64]int64) *Violation {
 	var want []int64
 	for _, o := range ops {

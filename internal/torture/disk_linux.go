@@ -25,14 +25,14 @@ type disk struct {
 	output  bytes.Buffer
 
 	mu sync.Mutex
-	// root is the disk's root directory, or nil after disk.release. Freezing uses this open descriptor instead of a
-	// path, so that it can never affect another file system.
+	// root is the open root directory of the disk, or nil after release is called. The freeze ioctl uses this
+	// descriptor instead of a path, so it can never freeze another file system.
 	root   *os.File
 	frozen bool
 }
 
 const (
-	// imageSize is the capacity of a disk. The image is sparse.
+	// imageSize is the capacity of a disk, in bytes. The image is a sparse file.
 	imageSize = 8 << 30
 	// ioctlFreeze and ioctlThaw are FIFREEZE and FITHAW of linux/fs.h.
 	ioctlFreeze, ioctlThaw = 0xc0045877, 0xc0045878

@@ -50,8 +50,8 @@ func TestUnmountKeepsEvidence(t *testing.T) {
 	}
 }
 
-// TestCleanerThawsAndUnmounts checks that closing the disk's files is enough to make the cleaner thaw and unmount the
-// disk. If the torture process is killed, the kernel closes those files, but no other cleanup runs.
+// TestCleanerThawsAndUnmounts checks that the cleaner process thaws and unmounts the disk when its standard input is
+// closed. If the torture process is killed, the kernel closes that pipe, but no other cleanup runs.
 func TestCleanerThawsAndUnmounts(t *testing.T) {
 	d := frozenDisk(t)
 	written := make(chan error, 1)

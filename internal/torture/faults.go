@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Faults are the names of the faults.
+// Faults lists the names of all faults that a torture run can inject.
 var Faults = []string{
 	"kill", "pause", "partition", "depose", "wipe", "restart", replay, oneWay, killAll, cutLink, hangDisk, slowDisk,
 	flipLog, shortenLog, deleteLog, flipTable, update, scale, factor, backUp, overlap, overlapUpdate,
@@ -32,7 +32,7 @@ const (
 	overlapScale, overlapBackup = "overlap-scale", "overlap-backup"
 )
 
-// target identifies a worker whose leader is hit by a fault, and a workload that uses that worker.
+// A target is a worker that a fault affects, together with a workload that uses the worker.
 type target struct {
 	*load
 	worker int
@@ -83,7 +83,7 @@ func (r *run) inject(ctx context.Context, s step) error {
 		return r.silence(ctx, s, node)
 	}
 
-	// For the remaining faults, log only the current leaders here. Each of these faults logs its own actions.
+	// Log the current leaders. The faults below log their own actions.
 	r.logf("%s (%s leads worker %d of %s, and %s leads the conductors)", s.fault, node, s.worker, module, r.conductor)
 	switch s.fault {
 	case cutLink, hangDisk, slowDisk:
@@ -130,8 +130,8 @@ func (r *run) awaitFailover(ctx context.Context, targets []target) ([]op, error)
 	return ops, nil
 }
 
-// maxStarts limits how often the "kill" fault forces the same replica to restart, because the supervisor doubles its
-// restart delay each time. Beyond the limit, the fault kills the whole node, which resets the delay.
+// maxStarts limits how often the "kill" fault kills the process of one replica. The supervisor doubles the restart
+// delay after each kill. Beyond maxStarts, the fault kills the whole node instead, which resets the delay.
 const maxStarts = 4
 
 // kill kills a leader's process or its node, and measures the time until the next acknowledged append.
@@ -160,7 +160,7 @@ func (r *run) kill(ctx context.Context, s step, node, what string) error {
 	}
 	var pauses []string
 	for i, t := range targets {
-		if s.fault == "kill" { // other faults that begin with a kill do not count toward Options.Kills
+		if s.fault == "kill" { // other faults also call kill, but do not count toward Options.Kills
 			t.pauses = append(t.pauses, acks[i].Return-killed)
 		}
 		pauses = append(pauses, fmt.Sprintf("%s %.2fs", t.name, (acks[i].Return-killed).Seconds()))
@@ -172,8 +172,8 @@ func (r *run) kill(ctx context.Context, s step, node, what string) error {
 	return nil
 }
 
-// workerProcesses asks a node for the process history of its replica of the given worker. It retries until the history
-// lists at least one process.
+// workerProcesses returns the processes that a node has started for the given worker. It retries until there is at
+// least one.
 func (r *run) workerProcesses(ctx context.Context, node, module string, worker int) (*api.Worker, error) {
 	all, err := r.cluster.Nodes()
 	if err != nil {

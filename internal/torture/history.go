@@ -49,7 +49,8 @@ type op struct {
 
 func (o op) isRead() bool { return o.Record == "" }
 
-// doneBy returns the time by which the operation has certainly taken effect.
+// doneBy returns the time by which the operation has certainly taken effect. For an unacknowledged operation, there is
+// no such time, so it returns the maximum duration.
 func (o op) doneBy() time.Duration {
 	if o.Outcome == acknowledged {
 		return o.Return
@@ -90,7 +91,7 @@ func (h *history) add(o *op) {
 	}
 }
 
-// begin records the call of an operation. The function that it returns records the result.
+// begin records the start of an operation. The caller must call end to record the result.
 func (h *history) begin(o op) (end func(out outcome, result []int64, err error) op) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -126,8 +127,8 @@ func (h *history) takeChanged() map[string]bool {
 	return keys
 }
 
-// takeWritten returns the keys of the appends that have started since the previous call of takeWritten, or were still
-// in progress at that call.
+// takeWritten returns the keys that may have been written since its previous call. This includes appends that were
+// still in progress during that call.
 func (h *history) takeWritten() map[string]bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -144,8 +145,9 @@ func (h *history) takeWritten() map[string]bool {
 	return keys
 }
 
-// asOf returns a copy of the history for checking a backup that started at the given time. The backup must contain the
-// appends that were acknowledged before that time, and may contain later ones. Call asOf after the backup has finished.
+// asOf returns a copy of the history for checking a backup. The argument is the backup's start time. Appends that
+// returned after that time get the outcome unknown, because the backup may or may not contain them. Call asOf after the
+// backup has finished.
 func (h *history) asOf(began time.Duration) *history {
 	h.mu.Lock()
 	defer h.mu.Unlock()

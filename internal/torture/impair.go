@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// impairments are the faults that affect one node or link until they are undone, and can therefore overlap with other
-// faults. The faults that need no root privileges come first (see unprivilegedImpairments).
+// impairments lists the faults that affect one node or link until they are undone. They can therefore overlap with
+// other faults. The first unprivilegedImpairments entries need no root privileges.
 var impairments = []string{"kill", "pause", "partition", cutLink, oneWay, hangDisk, slowDisk}
 
 const unprivilegedImpairments = 4
@@ -24,7 +24,7 @@ func (r *run) anyImpairment(s step) string {
 	return pick(s.random, selected)
 }
 
-// enabledFaults filters the given faults, and returns those that are enabled in this run.
+// enabledFaults returns those of the given faults that are enabled in this run.
 func (r *run) enabledFaults(faults ...string) []string {
 	return slices.DeleteFunc(slices.Clone(faults), func(fault string) bool { return !slices.Contains(r.Faults, fault) })
 }
@@ -34,11 +34,11 @@ func nodesExcept(except ...string) []string {
 	return slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return slices.Contains(except, node) })
 }
 
-// chooseVictims randomly chooses the node to impair: the node of a worker's leader, of one of its followers, or of the
-// lead conductor.
+// chooseVictims picks a random node to impair. The candidates are the node of a worker's leader replica, the node of a
+// follower replica, and the lead conductor.
 //
-// For faults that cut a link, it also returns the peer at the other end. One end is always the leader's node. If that
-// node is the victim, the peer is preferably a node that leads another worker.
+// Faults that cut a link also need peer, the other end of the link. If node is not the leader, peer is the leader.
+// Otherwise, peer is preferably the node that leads the next worker.
 func (r *run) chooseVictims(s step, leader string) (node, peer string) {
 	follower := pick(s.random, nodesExcept(leader))
 	node = pick(s.random, []string{leader, r.conductor, follower})
@@ -78,7 +78,7 @@ func (r *run) impair(ctx context.Context, s step, fault, node, peer string) (und
 	return r.network.unblock, errors.Join(r.network.block(node, peer), r.network.block(peer, node))
 }
 
-// slowDown simulates a slow disk. It repeatedly freezes the disk for the stall duration, and thaws it briefly in
+// slowDown simulates a slow disk. It repeatedly freezes the disk for the given duration, and thaws it briefly in
 // between.
 func (r *run) slowDown(ctx context.Context, d *disk, stall time.Duration) (undo func() error) {
 	ctx, cancel := context.WithCancel(ctx)
@@ -99,8 +99,8 @@ func (r *run) slowDown(ctx context.Context, d *disk, stall time.Duration) (undo 
 	}
 }
 
-// holdTime returns how long an impairment must last. The duration varies between steps, so that some impairments are
-// still active when the cluster tries to move leadership back to the preferred replicas.
+// holdTime returns how long a node or link stays impaired. The duration varies between steps. Some faults thus last
+// until the cluster tries to move leadership back to the preferred replicas.
 func (s step) holdTime() time.Duration { return 3*time.Second + 5*s.linger }
 
 // impairOne impairs one node or link, and requires that the modules serve in the meantime.
@@ -123,7 +123,8 @@ func (r *run) overlap(ctx context.Context, s step, first string) error {
 	second := pick(s.random, nodesExcept(first))
 	third := nodesExcept(first, second)[0]
 	var heal, restart []func() error
-	// Restart nodes last, because a start completes only when the node can reach the others.
+	// Undo the other faults before restarting killed nodes. A node can finish starting only if it reaches the other
+	// nodes.
 	undoAll := func() error {
 		for _, undo := range slices.Concat(heal, restart) {
 			if err := undo(); err != nil {

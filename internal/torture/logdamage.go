@@ -27,7 +27,7 @@ func (r *run) replicaDir(node, module string, worker int) string {
 		fmt.Sprintf("%d.%d", worker, i.Replicas[worker][at].ID))
 }
 
-// filesIn returns the paths of a store's files with an extension, from the oldest to the newest.
+// filesIn returns the paths of the files in dir that have the given extension, oldest first.
 func filesIn(dir, extension string) (paths []string, err error) {
 	entries, err := os.ReadDir(dir)
 	// os.ReadDir sorts by name. That is also the order of creation, because the names are zero-padded numbers.
@@ -78,7 +78,7 @@ func (l logFile) writtenSince(before logFile) (from, to int) {
 // the damage.
 func (l logFile) damage(fault string, before logFile, random *rand.Rand) (string, error) {
 	from, to := l.writtenSince(before)
-	// If nothing was written, as in a new log, deleting the file is the only possible damage.
+	// Delete the file if the fault asks for that, or if there are no new bytes to corrupt.
 	if fault == deleteLog || from == to {
 		return "delete " + l.path, os.Remove(l.path)
 	}
@@ -108,9 +108,12 @@ func flipBit(path string, at int64, bit int) error {
 	return err
 }
 
-// damageLog checks that damage to one replica's log cannot lose acknowledged records. It appends records while replica
-// A is down, kills replicas B and C, and damages the new records in B's log. It then starts only A and B. If these two
-// elected a leader, the records would be lost, although C still has them.
+// damageLog checks that damage to one replica's log cannot lose acknowledged records. The three replicas are called
+// outdated, damaged and intact.
+//
+// First, records are appended while the outdated replica is down. Next, the other two are killed, and the new records
+// are corrupted in one log. Then only the outdated and damaged replicas are started. If they elected a leader, the
+// records would be lost, although the intact replica still has them.
 func (r *run) damageLog(ctx context.Context, s step, leader string) error {
 	l, outdated := r.loads[s.workload], pick(s.random, nodesExcept(leader))
 	intact, damaged := leader, nodesExcept(leader, outdated)[0]

@@ -62,8 +62,8 @@ type setModel struct{}
 
 func (setModel) check(_ string, ops []op) *Violation {
 	appends, reads := split(ops)
-	// For an element e, added[e] is the append that added e, and witness[e] is the first operation to prove that e is
-	// in the set.
+	// Both maps are keyed by set element. added[e] is the append that added e. witness[e] is the earliest append or
+	// read that proves that e is in the set.
 	added, witness := map[int64]op{}, map[int64]op{}
 	for _, a := range appends {
 		added[a.Value], witness[a.Value] = a, a
@@ -154,8 +154,8 @@ func (registerModel) check(_ string, ops []op) *Violation {
 		reads[first].Result[0])
 }
 
-// final checks only that the final value comes from a record in the depot. The last read is part of the history, so
-// registerModel.check verifies that it is linearizable.
+// final checks only that the register's last value comes from a record in the depot. registerModel.check already
+// verifies that the last read is linearizable.
 func (registerModel) final(_ string, ops []op, last op) *Violation {
 	appends, _ := split(ops)
 	for _, a := range appends {
@@ -166,13 +166,12 @@ func (registerModel) final(_ string, ops []op, last op) *Violation {
 	return nil
 }
 
-// accountModel is a bank account. A read returns the totals that the account has sent and received. An acknowledgement
-// means only that a transfer is stored. Its effects become visible later, when a microbatch commits, and at different
-// times on different tasks.
+// accountModel is the model of a bank account. A read returns the totals that the account has sent and received. An
+// acknowledged transfer is only stored, and not yet applied. It becomes visible when a microbatch commits, at a
+// different moment on each task.
 type accountModel struct{}
 
-// totals returns the amounts that an account has sent and received. It includes only the transfers that the predicate
-// accepts.
+// totals returns the amounts that an account has sent and received. It includes a transfer t only if counts(t) is true.
 func totals(account string, transfers []op, counts func(op) bool) (sent, received int64) {
 	for _, t := range transfers {
 		if t.Key == account && counts(t) {

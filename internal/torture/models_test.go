@@ -115,8 +115,8 @@ func TestCheckDepot(t *testing.T) {
 	}
 }
 
-// TestCheckChanged checks that checkChanged takes unfinished operations into account, and checks a key again when an
-// operation on that key returns.
+// TestCheckChanged checks two properties of load.checkChanged. A read may see a write that is still in progress. A key
+// is checked again whenever an operation on that key returns.
 func TestCheckChanged(t *testing.T) {
 	l := newLoad("set", time.Now())
 	l.history.begin(write(1, 0, 0, unknown)) // this write stays in progress

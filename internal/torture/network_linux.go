@@ -47,7 +47,8 @@ func Isolate(ctx context.Context) (status int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	// Lock the OS thread, because the kernel sends Pdeathsig to the child as soon as the thread that created it exits.
+	// Keep this OS thread alive while the child runs. The kernel sends Pdeathsig to the child as soon as the creating
+	// thread exits.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	cmd := exec.CommandContext(ctx, self, os.Args[1:]...)

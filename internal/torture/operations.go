@@ -13,20 +13,20 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 )
 
-// An operation is an administrative command, such as updating, scaling or backing up a module. A failed attempt is not
-// a violation, because a failover may legitimately interrupt it.
+// An operation is an administrative command, such as updating, scaling or backing up a module. A failed attempt does
+// not fail the test, because a failover is allowed to interrupt an operation.
 type operation struct {
 	what, module string
 	do           func(ctx context.Context) error
-	// The check function is optional. It examines the result after the operation has succeeded.
+	// check, if not nil, examines the result after the operation has succeeded.
 	check func(ctx context.Context) error
-	// optional is set if the operation may be abandoned after maxFailovers interrupted attempts. It is used for scale
-	// operations that the test does not depend on.
+	// If optional is set, the operation is abandoned once failovers have interrupted it maxFailovers times. It is set
+	// for scale operations that the test does not depend on.
 	optional bool
 }
 
-// leaderChanged matches the error of a scale operation that was interrupted by a failover, which can happen on a busy
-// machine.
+// leaderChanged matches the error of a scale operation that a failover interrupted. On a busy machine, failovers can
+// occur without an injected fault.
 var leaderChanged = regexp.MustCompile(`changed its leader|leader changed`)
 
 // otherLayouts lists the {threads, workers} pairs that a module is scaled to. Scaling to any of them moves tasks
@@ -108,8 +108,8 @@ func (r *run) restoreLayout(ctx context.Context, module string) error {
 	return r.operate(ctx, r.scaling(module, layout.Threads, layout.Workers, len(nodes)))
 }
 
-// injectUnreplicated tests a module without replication. It lowers the replication factor to 1, injects those of the
-// enabled faults that an unreplicated module must survive, and restores the factor.
+// injectUnreplicated tests a module without replication. It lowers the replication factor to 1, injects faults, and
+// then restores the factor. It injects only faults that an unreplicated module must survive.
 func (r *run) injectUnreplicated(ctx context.Context, s step, module string) error {
 	if err := r.operate(ctx, r.scaling(module, layout.Threads, layout.Workers, 1)); err != nil {
 		return err
@@ -138,8 +138,8 @@ func (r *run) injectUnreplicated(ctx context.Context, s step, module string) err
 	return r.restoreLayout(ctx, module)
 }
 
-// operationWatch limits how long run.disrupt keeps a node or link impaired while it waits for an operation, such as an
-// update, to return.
+// operationWatch is how long run.disrupt waits for an operation, such as an update, before it undoes the injected
+// fault.
 const operationWatch = 2 * PromisedOutage
 
 // disrupt impairs a node or link before or during an administrative operation, such as an update. The modules must keep

@@ -13,8 +13,8 @@ import (
 type Options struct {
 	// Program is the ramaworkshop executable that the nodes run.
 	Program string
-	// The run ends when it reaches any of these limits. Minutes is the duration, Kills is the number of leader kills
-	// per workload, and Rounds is how often each fault is injected. Zero means no limit.
+	// The run ends when it reaches any of these limits. Minutes is the duration. Kills is the number of leader kills
+	// per workload. Rounds is the number of times that each fault is injected. Zero means no limit.
 	Minutes float64
 	Kills   int
 	Rounds  int
@@ -28,8 +28,8 @@ type Options struct {
 	Namespaces bool
 	// Log receives a line for each fault.
 	Log io.Writer
-	// Skipped maps the name of a fault to the reason why it was left out of the default list. [Options.Complete] sets
-	// it.
+	// Skipped lists the default faults that cannot be injected in this run. It maps each fault's name to the reason.
+	// [Options.Complete] sets it.
 	Skipped map[string]string
 }
 

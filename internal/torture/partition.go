@@ -10,23 +10,23 @@ import (
 const (
 	// quietTime is how long to wait for microbatches to finish after the clients have stopped.
 	quietTime = 500 * time.Millisecond
-	// staleWindow is how long a deposed leader gets to answer a read.
+	// staleWindow is how long the test waits for a replaced leader to answer a read.
 	staleWindow = time.Second
 )
 
-// silence tests for stale reads. It pauses or partitions a node, so that the leaders on that node are replaced while
-// they are still alive. After the new leaders have acknowledged a write, it reads the written key from the old leaders.
+// silence pauses or partitions a node, in order to test for stale reads. The leaders on that node are replaced, but
+// their processes stay alive. The test then writes a key through the new leaders, and reads that key from the old
+// leaders.
 //
-// The fault "depose" makes a stale read as likely as possible. First, it stops the clients, because a thread that is
-// waiting for a commit serves no reads. Then it pauses the node during the election, so that the old leaders' timers do
-// not expire. Finally, it resumes the node while the node is still partitioned, so that the old leaders do not learn of
-// the new term.
+// The fault "depose" takes three steps to make a stale read more likely. The clients are stopped, because a thread that
+// is waiting for a commit serves no reads. The node is paused during the election, so that the old leaders' timers do
+// not expire. The node is resumed while still partitioned, so that the old leaders do not learn of the new term.
 func (r *run) silence(ctx context.Context, s step, node string) error {
 	stale, closeStale := pinnedClient(r.state, r.report.injected(), r.cluster.TLS)
 	defer closeStale()
 	targets := r.targetsLedBy(node, s.worker)
-	// Read once before the fault, to open connections to the current leaders. This client is pinned: it keeps using
-	// these leaders after they have been replaced.
+	// Read once before the fault, to connect the pinned client to the current leaders. That client keeps using these
+	// leaders after they have been replaced.
 	for _, t := range targets {
 		session{t.load, "pinned", stale}.read(ctx, keyOn(t.worker, t.lastID.Load(), itself))
 	}
@@ -84,9 +84,8 @@ func (r *run) silence(ctx context.Context, s step, node string) error {
 	return nil
 }
 
-// partition blocks a node's incoming traffic from the other nodes, its outgoing traffic to them, or both. Blocking a
-// single direction requires network namespaces. Without them, the partition is simulated by refusing connections in
-// both directions.
+// partition blocks traffic between node and the other nodes, in one or both directions. Blocking only one direction
+// requires network namespaces. Without namespaces, connections are refused in both directions.
 func (r *run) partition(ctx context.Context, node string, inbound, outbound bool) error {
 	if r.network == nil {
 		return r.cluster.Partition(ctx, node)

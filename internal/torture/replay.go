@@ -16,17 +16,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// replayDialTimeout is the timeout of one connection attempt in the "replay" fault, which must connect to a new leader
-// right after its election. The fault redials after this short timeout, because package link's built-in retries back
-// off and would miss that moment.
+// replayDialTimeout is the timeout of one connection attempt in the "replay" fault. That fault must connect to a new
+// leader right after the election. Package link's own retries back off and would miss that moment, so the fault redials
+// after this timeout.
 const replayDialTimeout = 250 * time.Millisecond
 
-// replay tests fencing, by which a worker refuses connections from a deposed leader of another worker.
+// replay tests fencing: once a worker's leader has been replaced, the other workers must refuse connections from the
+// old leader.
 //
-// Call the two workers A and B. The test replaces the leader of A, and waits until B has accepted a message from A's
-// new leader. It then kills the leaders of both workers. During the elections, it poses as A's original leader and
-// connects to B. B must refuse the connection, which shows that its knowledge of A's leader change has survived its own
-// failover.
+// Call the two workers A and B. The test replaces A's leader, and waits until B has accepted a message from the new
+// leader. Next, the test kills the leaders of both workers. During the elections, the test connects to B, posing as A's
+// original leader. B must refuse the connection, even though B has a new leader too.
 func (r *run) replay(ctx context.Context, s step, node, what string) error {
 	l, other := r.loads[s.workload], (s.worker+1)%layout.Workers
 	deposed := r.instance(l.module).Workers[s.worker].Incarnation

@@ -16,7 +16,8 @@ import (
 // are intact and identical.
 func (r *run) verifyReplicas(ctx context.Context) error {
 	for _, module := range slices.Sorted(maps.Keys(r.state.Modules)) {
-		// Remember any damage that is found. The cluster repairs it, so a retry would no longer report it.
+		// Stop at the first damage, and save the violation in found. A retry would hide the damage, because the cluster
+		// repairs it.
 		var found error
 		if err := await(ctx, "the verification of "+module, func(ctx context.Context) error {
 			v, err := status.Verify(ctx, r.clients[0], module)
@@ -68,8 +69,8 @@ func (r *run) damageTable(ctx context.Context, s step, leader string) error {
 		if err != nil {
 			return err
 		}
-		// Avoid the table's footer, because damage to its padding has no effect. A table that is still being written
-		// may be shorter than the footer.
+		// Do not corrupt the SSTable's footer, because a flipped bit in the footer's padding has no effect. The size
+		// check catches a file that is still being written.
 		const footer = 64
 		if info.Size() <= footer {
 			return fmt.Errorf("%s is incomplete", table)

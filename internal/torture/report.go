@@ -22,7 +22,7 @@ type Report struct {
 	// Outages maps the name of a fault to the outages that it caused. It covers the faults that impair one node or
 	// link.
 	Outages map[string]Outage `json:"outages,omitempty"`
-	// Skipped maps the name of a fault to the reason why it was left out of the default list.
+	// Skipped lists the default faults that could not be injected in this run. It maps each fault's name to the reason.
 	Skipped map[string]string `json:"skipped,omitempty"`
 	// Evidence is the directory with the history and the logs. It is kept only after a violation.
 	Evidence string `json:"evidence,omitempty"`
@@ -31,8 +31,8 @@ type Report struct {
 // WorkloadReport counts the operations of a workload.
 type WorkloadReport struct {
 	Name string `json:"name"`
-	// Acknowledged, Stored, Rejected and Unknown count appends by their outcome. An append counts as stored if it
-	// returned an error, but the error confirmed that the record is in the depot.
+	// Acknowledged, Stored, Rejected and Unknown count appends by their outcome. Stored means that the append returned
+	// an error, but the record is known to be in the depot.
 	Acknowledged int `json:"acknowledged"`
 	Stored       int `json:"stored"`
 	Rejected     int `json:"rejected"`

@@ -5,15 +5,15 @@ import (
 	"time"
 )
 
-// step is one entry of the fault schedule. Its target is the current leader of a worker. It cannot name a node, because
-// the same seed may lead to different election results.
+// A step is one entry of the fault schedule. It targets the current leader of a worker, not a fixed node, because
+// elections can differ between runs with the same seed.
 type step struct {
 	fault string
-	// workload and worker are indexes that select a workload and a worker of its module. The fault targets that
-	// worker's leader.
+	// The fault targets the leader of one worker. workload is an index into Options.Workloads, and worker is the
+	// worker's index in that workload's module.
 	workload, worker int
-	// variant selects one of the two forms of a fault. For example, "kill" kills the whole node if variant is set,
-	// instead of only the worker process.
+	// variant selects one of the two forms of a fault. For example, "kill" normally kills only the worker process. With
+	// variant set, it kills the whole node.
 	variant bool
 	// delay is the wait before the fault. linger is how long a pause or partition continues after the failover.
 	delay, linger time.Duration
@@ -42,7 +42,8 @@ func (s *schedule) next() step {
 	next := step{
 		fault: s.faults[s.round[0]], workload: s.random.IntN(s.workloads), worker: s.random.IntN(layout.Workers),
 		variant: s.random.IntN(2) == 0, delay: time.Duration(100+s.random.IntN(400)) * time.Millisecond,
-		// The duration is usually short, but sometimes long enough for gossip to declare the node failed.
+		// The fault usually lingers only briefly, but sometimes long enough for the gossip protocol to declare the node
+		// failed.
 		linger: time.Duration(s.random.Int64N(int64(250*time.Millisecond) << s.random.IntN(6))),
 		random: rand.New(rand.NewPCG(s.seed, s.steps)),
 	}

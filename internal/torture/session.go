@@ -19,12 +19,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// callLimit is how long a test client waits for an append or a read. It is longer than the 30 seconds for which a
-// failed append is retried automatically, so that those retries can finish.
+// callLimit is how long a test client waits for an append or a read. A failed append is retried automatically for 30
+// seconds, so the limit must be longer than that.
 const callLimit = 45 * time.Second
 
-// These are the names of two clients that append in addition to the regular ones. The probe client tests whether a
-// module is available, and the burst client writes large records.
+// These are the names of two special clients. The probe client tests whether a module is available. The burst client
+// writes large records.
 const probeClient, burstClient = "probe", "burst"
 
 // recordName returns the string that identifies a record in the history. This is the printed record or, if that is too
@@ -106,9 +106,8 @@ func selectInto[T any](ctx context.Context, s session, pstate string, navs ...ra
 	return out, nil
 }
 
-// pinnedMap is a client.Map that never learns of new leaders, like a client on the wrong side of a network partition.
-// It gives a deposed leader the chance to serve a stale read. An ordinary client would rarely reach a deposed leader,
-// because it switches to the new leader within milliseconds.
+// pinnedMap is a client.Map that never learns of new leaders. It gives a replaced leader the chance to serve a stale
+// read. An ordinary client switches to the new leader within milliseconds, so it would rarely detect that bug.
 type pinnedMap struct{ state *meta.State }
 
 // Place implements client.Map.

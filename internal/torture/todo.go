@@ -24,20 +24,19 @@ var (
 	editTodo   = value.RecordTypeOf("main.EditTodo", "listID", "todoID", "field", "value")
 )
 
-// todo is a workload for the to-do app. It creates and shares lists, and adds and completes items. It omits the
-// commands that move or remove something, because their result depends on the order in which a stream retries them.
+// todo is a workload for the to-do app. It creates and shares lists, and adds and completes items. It sends no move or
+// remove commands, because retries can reorder them and change the result.
 //
-// To reuse setModel, each to-do list is represented as two sets of integers. The set with the list's name as its key
-// contains n for item n, and also -n once that item is completed. The set with the key NAME/owners contains n if the
-// list was shared with user n.
+// To reuse setModel, a to-do list named NAME is represented as two sets of integers. The set NAME contains n for item
+// n, and also -n once that item is completed. The set NAME/owners contains n if the list was shared with user n.
 type todo struct {
 	setModel
 	mu    sync.Mutex
 	lists map[string]*todoList // the lists whose creation was acknowledged
 }
 
-// todoList holds the open items of a list. An item is open from the acknowledgement of its append until a client tries
-// to complete it.
+// todoList holds the open items of a list. An item is added when its append is acknowledged. It is removed when a
+// client tries to complete it.
 type todoList struct{ open []int64 }
 
 const ownersSuffix = "/owners"
@@ -99,15 +98,15 @@ func (*todo) read(ctx context.Context, s session, key string) (elements []int64,
 	return elements, err
 }
 
-// elementOf parses the numeric name of a to-do item or user. It returns 0 for a non-numeric name. No append adds 0, so
-// setModel then reports a "phantom" violation.
+// elementOf converts the numeric name of a to-do item or user to a set element. A non-numeric name gives 0. The
+// workload never adds 0, so setModel reports such a name as a violation.
 func elementOf(name string) int64 {
 	n, _ := strconv.ParseInt(name, 10, 64)
 	return n
 }
 
-// checkTelemetry checks the to-do app's own usage counters: its microbatch topology must have counted each record of
-// the list depot exactly once.
+// checkTelemetry checks the to-do app's usage counters in $$telemetry. Each record of the list depot must be counted
+// exactly once.
 func checkTelemetry(ctx context.Context, s session) error {
 	var counted, records int64
 	for _, o := range s.history.ops {

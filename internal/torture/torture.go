@@ -44,7 +44,8 @@ type run struct {
 	disks   map[string]*disk // keyed by node name; empty unless a disk fault is enabled
 	// clients are independent connections, which learn of a new leader at different times.
 	clients []*client.Opened
-	// state is the cluster's metadata at the last health check, and conductor is the node that led the conductors.
+	// The last health check has set these fields. state is the cluster's metadata, and conductor is the name of the
+	// lead conductor's node.
 	state     *meta.State
 	conductor string
 
@@ -60,8 +61,8 @@ type run struct {
 // report; an error means that the test could not be completed. If ctx ends, Run returns both the violations found so
 // far and the context's cause.
 //
-// Run always stops the processes that it has started. It removes its temporary directory, unless Report.Evidence names
-// it.
+// Run always stops the processes that it has started. It keeps its temporary directory only as evidence of a violation
+// (see Report.Evidence).
 func Run(ctx context.Context, o Options) (*Report, error) {
 	if err := o.Complete(); err != nil {
 		return nil, err
@@ -103,7 +104,8 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 	return r.report, errors.Join(err, r.saveEvidence())
 }
 
-// recordViolation adds err to the report and returns nil if err is a Violation. It returns any other error unchanged.
+// recordViolation checks whether err is a Violation. If so, it adds err to the report and returns nil. Otherwise it
+// returns err.
 func (r *run) recordViolation(workload string, err error) error {
 	var v *Violation
 	if !errors.As(err, &v) {
@@ -286,8 +288,8 @@ func (r *run) test(ctx context.Context) error {
 		needsKills := slices.ContainsFunc(r.loads, func(l *load) bool { return len(l.pauses) < r.Kills })
 		last := !first && (r.Minutes > 0 && time.Now().After(end) || r.Kills > 0 && !needsKills ||
 			r.report.injected() == r.Rounds*len(r.Faults))
-		// Verify the replicas after each fault, because a later fault may replace a damaged replica before anyone
-		// notices the damage. To save time, a run with --kills verifies only at the end.
+		// Verify the replicas at the end, and also after each fault. Otherwise, a later fault could replace a damaged
+		// replica and hide the damage. To save time, a run with --kills verifies only at the end.
 		if last || !first && r.Kills == 0 {
 			if err := r.verifyReplicas(ctx); err != nil {
 				return err

@@ -14,7 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
 )
 
-// checkChanged checks the keys that have new operations.
+// checkChanged checks the history of each key that has had operations since the last call.
 func (l *load) checkChanged() (found []*Violation) {
 	for _, key := range slices.Sorted(maps.Keys(l.history.takeChanged())) {
 		if v := l.check(key, l.history.opsOn(key)); v != nil {
@@ -25,7 +25,7 @@ func (l *load) checkChanged() (found []*Violation) {
 	return found
 }
 
-// reread reads every key that was written recently, so that a loss is found right after the fault that has caused it.
+// reread reads every recently written key. If a fault has lost a write, this detects the loss right after that fault.
 func (r *run) reread(ctx context.Context) {
 	var readers sync.WaitGroup
 	for _, l := range r.loads {
@@ -36,7 +36,7 @@ func (r *run) reread(ctx context.Context) {
 	readers.Wait()
 }
 
-// records counts the copies of each record in a depot.
+// records reads a whole depot, and returns how often each record occurs.
 func (s session) records(ctx context.Context, depot string) (map[string]int, error) {
 	page, records := int64(1000), map[string]int{}
 	if depot == bulkDepot {
@@ -78,13 +78,14 @@ func (s session) verifyDepots(ctx context.Context) (found []*Violation, err erro
 	return found, nil
 }
 
-// verify is verifyDepots, followed by a check of the final values.
+// verify checks the depots (see verifyDepots), and then the final value of each key.
 func (s session) verify(ctx context.Context) (found []*Violation, err error) {
 	// If the depots are wrong, checking the final values would only report the same violations again.
 	if found, err := s.verifyDepots(ctx); len(found) > 0 || err != nil {
 		return found, err
 	}
-	// Topologies may still be processing, so a wrong value is a violation only if it stays wrong.
+	// Retry each check, because the topologies may still be processing records. A value is a violation only if it stays
+	// wrong.
 	for _, key := range slices.Sorted(maps.Keys(s.history.byKey)) {
 		if err := await(ctx, "the final value of key "+key, func(ctx context.Context) error {
 			last := s.read(ctx, key)

@@ -19,8 +19,8 @@ import (
 // Workloads are the names of the workloads.
 var Workloads = []string{"bank", "set", "register", "todo", "bulk"}
 
-// layout is the standard layout, which every module has between faults. It has two workers, so that events cross
-// between Raft groups.
+// layout is the layout that every module has between faults. Each worker is a separate Raft group. With two workers,
+// events must travel between groups.
 var layout = placement.Layout{Tasks: 4, Threads: 2, Workers: 2}
 
 const (
@@ -52,8 +52,8 @@ func sourceOf(module string) (*bundle.Source, error) {
 // A workload generates operations. Its methods are called concurrently.
 type workload interface {
 	model
-	// write makes one append whose Key is stored on the given worker. The append cannot be acknowledged without that
-	// worker. The id is positive and unique.
+	// write appends one record, for a key that the given worker stores. The append can be acknowledged only if that
+	// worker is available. The id is positive and unique.
 	write(ctx context.Context, s session, worker int, id int64) op
 	// read returns the value of a key, in the form that the model expects.
 	read(ctx context.Context, s session, key string) ([]int64, error)
@@ -66,7 +66,7 @@ type load struct {
 	depots       []string
 	history      *history
 	lastID       atomic.Int64
-	// pauses are the times from each kill of a leader to the next acknowledgement.
+	// pauses holds the failover times. Each is measured from the kill of a leader to the next acknowledged append.
 	pauses []time.Duration
 }
 
@@ -103,9 +103,9 @@ func (l *load) idOn(worker int) int64 {
 
 func workerOf(key any) int { return layout.WorkerOfTask(value.TaskOf(key, layout.Tasks)) }
 
-// keyOn returns a key that is stored on the given worker, for the append with the given ID. It picks one of the
-// worker's two current keys at random; these keys are replaced every keyLifetime IDs. The partitionKey function maps a
-// key to the value that is hashed to find its task.
+// keyOn returns a key that the given worker stores. Each worker has two current keys, and keyOn picks one at random.
+// The keys depend on id, the ID of the append, and change every keyLifetime IDs. partitionKey(key) is the value that is
+// hashed to choose the task.
 func keyOn(worker int, id int64, partitionKey func(string) any) string {
 	for n, skip := 0, rand.IntN(2); ; n++ {
 		key := fmt.Sprintf("k%d-%d", id/keyLifetime, n)

@@ -29,8 +29,8 @@ var Torture = Module("Torture", func(setup *Setup, topologies *Topologies) {
 		LocalTransform("$$sets", Key("*key"), NoneElem, TermVal("*element")),
 	)
 
-	// A stream retry could repeat an old write after a newer one. To prevent this, $$written records the values that
-	// were already written, and the topology skips them. This works because every value is unique.
+	// A retry must not repeat an old write after a newer one. Every value is unique, so $$written records the values
+	// already written, and the topology skips them.
 	setup.DeclareDepot("*writes", HashBy("key"))
 	register := topologies.Stream("register")
 	register.DeclarePState("$$registers", MapSchema(String, Long))
@@ -42,8 +42,8 @@ var Torture = Module("Torture", func(setup *Setup, topologies *Topologies) {
 		LocalTransform("$$registers", Key("*key"), TermVal("*value")),
 	)
 
-	// For each record, one event writes rows 0 to *rows-1 on the record's task. Reusing the same rows bounds the amount
-	// of data. Each row keeps its maximum value, which makes the write idempotent.
+	// Each record writes its element to the first *rows rows of $$rows, in one event. All records of a task reuse the
+	// same rows, which bounds the amount of data. Each row keeps its maximum value, which makes the write idempotent.
 	setup.DeclareDepot("*bulk", HashBy("key"))
 	bulk := topologies.Stream("bulk")
 	bulk.DeclarePState("$$bulk", MapSchema(String, SetSchema(Long)))

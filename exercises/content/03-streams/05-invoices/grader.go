@@ -31,7 +31,7 @@ func Grade(t *grade.T) {
 			}
 			continue
 		}
-		// The last shop has the same name as a customer, to detect a module that mixes up their keys.
+		// "carol" is both a shop and a customer. This detects a module that mixes up shop keys and customer keys.
 		for _, o := range []order{
 			{"north", "alice"}, {"south", "bob"}, {"east", "alice"}, {"north", "bob"}, {"north", "alice"}, {"south", "carol"},
 			{"north", "carol"}, {"south", "alice"}, {"north", "bob"}, {"east", "carol"}, {"carol", "alice"}, {"carol", "bob"},
@@ -103,8 +103,8 @@ func underFault(t *grade.T) {
 	t.Settle()
 	m.failed, m.least["bob"], m.most["bob"] = true, 1, 2
 	if strings.Contains(t.Faults(), "double") {
-		// Raise the highest acceptable order count. A duplicated message between tasks counts the order twice, and can
-		// also cause a retry that counts it again.
+		// Accept one more order in bob's count. The "double" fault duplicates a message, and can also cause a retry.
+		// Both count the order again.
 		m.most["bob"]++
 	}
 	if (err != nil || m.numbered(what, o, acks)) && m.counted(what) {
@@ -124,9 +124,8 @@ type order struct{ shop, customer string }
 
 func (o order) record() M { return M{"shop": o.shop, "customer": o.customer} }
 
-// A market is the state of one test of the module. It tracks the invoice numbers that each shop has issued, and the
-// lowest and highest acceptable order count of each customer. The two can differ because a retried order may be counted
-// twice.
+// A market is the state of one test of the module. It tracks the invoice numbers that each shop has issued. It also
+// tracks a range (least to most) for each customer's order count, because a retried order may be counted twice.
 type market struct {
 	t     *grade.T
 	c     *Cluster
@@ -136,12 +135,12 @@ type market struct {
 	// If the stops field is n > 0, the grader injects a crash before the nth event that an order causes.
 	stops       int
 	failed      bool
-	written     int // the number of journaled writes to skip, which belong to earlier tests
+	written     int // the number of writes that earlier tests left in the journal
 	given       map[string]L
 	least, most map[string]int
 }
 
-// The takes method places an order, and checks its invoice number and every customer's order count.
+// takes() places an order. It then checks the invoice number and every customer's order count.
 func (m *market) takes(o order) bool {
 	var acks Acks
 	var err error
@@ -169,7 +168,7 @@ func (m *market) takes(o order) bool {
 	return m.numbered(what, o, acks) && m.counted(what)
 }
 
-// The spread method checks that the depot has a partition on every task.
+// spread checks that the *orders depot is partitioned, not global.
 func (m *market) spread() bool {
 	info, err := m.c.Depot("Invoices", "*orders").Info(m.t.Context())
 	m.t.NoError("orders can be appended", err)
@@ -183,7 +182,7 @@ func (m *market) spread() bool {
 	return info.Partitions > 1
 }
 
-// The numbered method checks the invoice number that an order received.
+// numbered checks the invoice number that an order received.
 func (m *market) numbered(what string, o order, acks Acks) bool {
 	got := numberIn(acks)
 	before := m.given[o.shop]
@@ -245,7 +244,7 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 	return false
 }
 
-// The together method diagnoses a module that counts shops and customers in one PState, where their names can collide.
+// together() diagnoses a module that counts both shops and customers in $$orders, where their names can collide.
 func (m *market) together() bool {
 	for _, w := range m.t.Writes("$$orders")[m.written:] {
 		if len(w.Path) == 1 && Equal(w.Path[0], "north") {
@@ -257,9 +256,8 @@ func (m *market) together() bool {
 	return false
 }
 
-// countedPerTask reports whether the module mistakenly shares one invoice counter among all shops on a task. There are
-// two signs: the invoice number equals those shops' total order count, and it is stored under neither the shop's nor
-// the customer's key.
+// countedPerTask reports whether all shops on a task share one invoice counter, which is a mistake. In that case, the
+// invoice number is the total of those shops' orders. Also, the counter is not keyed by shop or customer.
 func (m *market) countedPerTask(o order, number any) bool {
 	orders := 0
 	for shop, given := range m.given {
@@ -272,7 +270,7 @@ func (m *market) countedPerTask(o order, number any) bool {
 	})
 }
 
-// wroteFor reports whether any PState was written at a key.
+// wroteFor reports whether the path of any PState write contains key.
 func (m *market) wroteFor(key string) bool {
 	return slices.ContainsFunc(m.t.Writes(""), func(w grade.Write) bool { return contains(w.Path, key) })
 }
@@ -287,7 +285,7 @@ func (m *market) readNil() (at string) {
 	return at
 }
 
-// The rushes method places many orders concurrently, over a slow network.
+// rushes() places many orders concurrently, over a slow network.
 func (m *market) rushes() bool {
 	var orders []order
 	var waiting []*Future
@@ -299,8 +297,8 @@ func (m *market) rushes() bool {
 		m.least[o.customer]++
 		m.most[o.customer]++
 	}
-	// Concurrent orders may be numbered in any order. Set m.failed, although nothing has failed, so that the checks do
-	// not expect a specific invoice number.
+	// Concurrent orders may get their numbers in any sequence. Setting m.failed makes the checks accept any unused
+	// positive number.
 	m.failed = true
 	for i, f := range waiting {
 		acks, err := f.Wait(m.t.Context())
@@ -335,7 +333,7 @@ func (m *market) rushes() bool {
 	return m.counted("After 24 concurrent orders")
 }
 
-// The counted method checks the order counts of all customers.
+// counted() checks the order counts of all customers.
 func (m *market) counted(what string) bool {
 	awaitBatches(m.t)
 	for _, customer := range []string{"alice", "bob", "carol"} {
@@ -358,7 +356,7 @@ func (m *market) counted(what string) bool {
 	return true
 }
 
-// The miscounted method diagnoses a wrong order count for a customer.
+// miscounted diagnoses a wrong order count for a customer.
 func (m *market) miscounted(what, customer string, got any) {
 	want := m.least[customer]
 	n, _ := got.(int64)

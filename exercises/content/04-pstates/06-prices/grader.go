@@ -120,11 +120,11 @@ type site struct {
 	stops  int
 	prices map[string]map[string]map[int]int
 
-	// The numbers of journaled PState writes and price records that belong to earlier tests.
+	// Earlier tests share the journal. These fields count their PState writes (written) and price records (set).
 	written, set int
 }
 
-// The sets method appends a price.
+// sets() records p as an expected price, and appends p to the *prices depot.
 func (s *site) sets(p price) bool {
 	shops := s.prices[p.product]
 	if shops[p.shop] == nil {
@@ -142,8 +142,8 @@ func (s *site) sets(p price) bool {
 	return true
 }
 
-// The corrections method checks that a retried price does not overwrite its correction. It injects a crash before the
-// price is stored, and appends the correction before the retry.
+// corrections checks that a retried price does not overwrite a newer price. A crash interrupts the processing of the
+// old price. The new price is appended before the retry.
 func (s *site) corrections() bool {
 	for day := 1; day <= 6; day++ {
 		old, now := price{"tea", "north", day, 100 * day}, price{"tea", "north", day, 100*day + 50}
@@ -160,7 +160,7 @@ func (s *site) corrections() bool {
 	return true
 }
 
-// The many method sets a shop's prices for many days, and checks the size of each write.
+// many() sets a shop's prices for 30 days, and checks the size of each write.
 func (s *site) many() bool {
 	for day := 30; day < 60; day++ {
 		s.sets(price{"soap", "south", day, day})
@@ -185,7 +185,7 @@ func (s *site) many() bool {
 	return large.Event == 0 && s.spread() && s.t.Shares(s.tasks, "$$prices")
 }
 
-// The spread method checks that the depot has a partition on every task.
+// spread checks that the *prices depot is partitioned, not global.
 func (s *site) spread() bool {
 	info, err := s.c.Depot("Prices", "*prices").Info(s.t.Context())
 	s.t.NoError("prices can be appended", err)
@@ -199,7 +199,7 @@ func (s *site) spread() bool {
 	return info.Partitions > 1
 }
 
-// The numbers function returns how many numbers a value contains.
+// numbers counts the integers in v, including those in nested lists and maps.
 func numbers(v any) int {
 	n := 0
 	switch v := v.(type) {
@@ -217,7 +217,7 @@ func numbers(v any) int {
 	return n
 }
 
-// The on method returns a product's expected prices on the given day, in ascending order.
+// on() returns a product's expected prices on the given day, in ascending order.
 func (s *site) on(product string, day int) L {
 	var all []int
 	for _, days := range s.prices[product] {
@@ -289,8 +289,8 @@ func sameElements(got []any, want L) bool {
 	return len(left) == 0
 }
 
-// The mistake method diagnoses a query that returned the wrong prices for a day. It infers the bug in the learner's
-// path by querying several days to see which of them return p, the last price appended.
+// mistake diagnoses a query that returned the wrong prices. p is the last price appended. To identify the bug, mistake
+// checks whether p is visible before, on and after p.day.
 func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	has := func(day int) bool {
 		vs, err := s.c.PState("Prices", "$$prices").Select(s.t.Context(), PricesOn(p.product, day)...)
@@ -318,7 +318,7 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	case event != 0:
 		d("written-elsewhere", "the price was written on task %d. The path starts with the product, so clients read from "+
 			"the task that the product hashes to.", task)
-	// The remaining diagnoses for a crash blame a retry. Give no diagnosis if nothing was retried.
+	// The next two cases blame a retry, so give no diagnosis if the crash caused no retry.
 	case s.stops > 0 && !s.t.Retried():
 	case s.stops > 0 && !on && len(landed) > 1:
 		d("no-order", "the old price is back. The record with the old price was retried after the correction had been "+

@@ -24,8 +24,8 @@ func Grade(t *grade.T) {
 		o.written, o.put, o.sent = len(t.Writes("$$inbox")), len(t.Records("*members")), len(t.Records("*mails"))
 		o.members, o.mails = map[string][]string{}, map[string]L{}
 		someone := "carol"
-		// After the first test, change one group member. This exposes a module that keeps members outside its PStates,
-		// where they survive from one test cluster to the next.
+		// After the first test, use a different group member. This exposes a module that stores members outside its
+		// PStates, because such a module still remembers the old member.
 		if o.written > 0 {
 			someone = "erin"
 		}
@@ -181,14 +181,14 @@ type office struct {
 	mails   map[string]L
 	nested  bool // the groups are deeply nested
 
-	// These fields count the journal entries of earlier runs: the writes to $$inbox, the records in *members, and the
-	// records in *mails, respectively.
+	// Earlier tests share the journal. These fields count their writes to $$inbox (written), their records in *members
+	// (put) and their records in *mails (sent).
 	written, put, sent int
 }
 
 var people = []string{"alice", "bob", "carol", "dave", "erin"}
 
-// The puts method adds a member to a group.
+// puts() adds a member to a group.
 func (o *office) puts(group, member string) {
 	_, err := o.c.Depot("Mail", "*members").Append(o.t.Context(), M{"group": group, "member": member})
 	o.explain(err)
@@ -197,7 +197,7 @@ func (o *office) puts(group, member string) {
 	awaitBatches(o.t)
 }
 
-// The nests method builds a deep chain of nested groups, and sends a message to the outermost.
+// nests() builds a deep chain of nested groups, and sends a message to the outermost group.
 func (o *office) nests() bool {
 	const depth = 12
 	for i := 1; i < depth; i++ {
@@ -213,7 +213,7 @@ func (o *office) nests() bool {
 		"which contains erin)", depth), "mail to team 1")
 }
 
-// The spreads method checks that the groups are spread across the tasks.
+// spreads() checks that the groups are spread across the tasks.
 func (o *office) spreads() bool {
 	tasks, all, names := map[int]bool{}, map[string]bool{}, []string{"$$inbox"}
 	var last grade.Write
@@ -253,7 +253,7 @@ func (o *office) ofGroup(w grade.Write) bool {
 	return false
 }
 
-// The delivers method sends messages and checks the inboxes.
+// delivers() sends messages and checks the inboxes.
 func (o *office) delivers() bool {
 	var waiting []*Future
 	if o.rush {
@@ -286,7 +286,7 @@ func (o *office) delivers() bool {
 	return o.look("After 7 messages were sent concurrently", "")
 }
 
-// The behind method returns the people who receive mail addressed to name. It expands groups recursively.
+// behind() returns the people who receive mail addressed to name. It expands groups recursively.
 func (o *office) behind(name string) map[string]bool {
 	if len(o.members[name]) == 0 {
 		return map[string]bool{name: true}
@@ -353,7 +353,7 @@ func contains(all L, v any) bool {
 	return false
 }
 
-// The mistake method diagnoses a wrong inbox.
+// mistake diagnoses a wrong inbox.
 func (o *office) mistake(what, text, person string, got []any, want L) {
 	d := func(w grade.Write, code, text string, args ...any) {
 		o.t.DiagnoseAt(w.At, w.Event, code, what+", "+text, args...)
@@ -361,7 +361,7 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	if o.t.DiagnoseSign() {
 		return
 	}
-	// The checks with shallow groups have passed, so the nesting depth must be the cause.
+	// Deeply nested groups are tested only after shallow groups have passed, so the depth must be the cause.
 	if o.nested {
 		o.t.Diagnose("fixed-depth", "%s, erin did not receive the message, because the topology expands nested groups only "+
 			"to a fixed depth. Groups can be nested to any depth, so treat each member as a possible group. Use a RamaOp "+
@@ -394,7 +394,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 			return
 		}
 	}
-	// Link the finding to the last write for this person or, if there is no such write, to the append of the message.
+	// Choose the event that the diagnosis links to. The default is the append of the last message. The loop may choose
+	// a write to this person's inbox instead.
 	mails := o.t.Records("*mails")
 	last := grade.Write{Event: mails[len(mails)-1].Event}
 	replaced := len(got) == 1 && len(want) > 1 && Equal(got[0], text)
@@ -438,8 +439,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	}
 }
 
-// The landed method detects a missing partitioner. It looks for a record in the depot *members that was never routed to
-// its group's task. It returns the task on which the record stayed, or -1.
+// landed() detects a missing partitioner. It looks for a *members record that never reached the group's task. It
+// returns the task on which the record stayed, or -1 if there is no such record.
 func (o *office) landed(group string) int {
 	members, mail := o.t.Records("*members")[o.put:], o.t.Records("*mails")[o.sent]
 	for _, h := range o.t.Hops() {

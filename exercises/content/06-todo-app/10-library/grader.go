@@ -13,7 +13,7 @@ import (
 
 const (
 	libraryTasks = 8
-	// The quiet period is how long the grader waits for all processing to finish, including retries.
+	// quiet is how long the grader waits for all processing to finish, including retries.
 	quiet = 2 * time.Minute
 )
 
@@ -59,8 +59,8 @@ func lentAgain(t *grade.T) {
 		d.takes(command)
 		t.Settle()
 	}
-	// Check only that the PStates agree, not who has the book. If a fault causes carol's Borrow to be processed again,
-	// the exercise allows her to get the book back.
+	// Check only that $$books and $$readers agree. Either reader may end up with the book, because a fault can run
+	// carol's Borrow again.
 	d.consistent("Emma")
 }
 
@@ -132,7 +132,7 @@ func (d *desk) booksOf(reader string) (books []any) {
 	return books
 }
 
-// The visits method appends a command, and checks the response, the book and all readers.
+// visits() appends v's command. It then checks the book, the response and all readers.
 func (d *desk) visits(v visit) bool {
 	book, reader := fmt.Sprint(grade.Field(v.command, "book")), fmt.Sprint(grade.Field(v.command, "reader"))
 	had := d.lentTo[book]
@@ -186,7 +186,7 @@ func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool
 	}
 	d.t.Check("the response says whether a book is already lent", func(k *grade.C) {
 		switch {
-		// The exercise specifies only the response "lent", so treat all other responses as equal.
+		// Compare only whether the response is "lent". The exercise specifies no other response.
 		case saysLent(acks) == (v.answer == "lent"):
 			ok = true
 		case told == "":
@@ -236,8 +236,8 @@ func (d *desk) rightReaders(what string) (ok bool) {
 	return ok
 }
 
-// The interrupted method checks the result of one command while T.Explore injects a fault. If the command is a Return,
-// the method first lends the book without faults.
+// interrupted() checks the result of one command while T.Explore injects a fault. To test a Return, it first lends the
+// book without faults.
 func (d *desk) interrupted(command any) {
 	_, borrows := command.(Borrow)
 	if !borrows {
@@ -273,8 +273,8 @@ func (d *desk) interrupted(command any) {
 	})
 }
 
-// neverLent checks that a reader is never refused with the response "lent" when no other reader has the book. It sends
-// one reader's Borrow and Return commands concurrently.
+// neverLent sends one reader's Borrow and Return commands concurrently. No other reader has the books, so the response
+// must never be "lent".
 func (d *desk) neverLent() (ok bool) {
 	d.t.Slow(time.Second)
 	var futures []*Future
@@ -308,7 +308,7 @@ func saysLent(acks Acks) (lent bool) {
 	return lent
 }
 
-// The hurried method appends Return commands while the matching Borrow commands are still being processed.
+// hurried() appends each Return while the matching Borrow is still being processed. It then checks the PStates.
 func (d *desk) hurried() (ok bool) {
 	type both struct{ book, reader string }
 	var all []both
@@ -359,7 +359,7 @@ func (d *desk) inStep() (ok bool) {
 	return d.consistent(books...)
 }
 
-// The consistent method waits for all retries, and checks that $$books and $$readers agree about the given books.
+// consistent waits for all retries, and checks that $$books and $$readers agree about the given books.
 func (d *desk) consistent(books ...string) (ok bool) {
 	wrong := ""
 	for tries := 0; tries < 20 && (tries == 0 || wrong != ""); tries++ {
@@ -393,7 +393,7 @@ func (d *desk) disagreement(books ...string) (wrong string) {
 	return wrong
 }
 
-// The strayed method searches the journal for a write that stored key on the wrong task.
+// strayed() searches the journal for a write that stored key on the wrong task.
 func (d *desk) strayed(pstate, key string) (at string, event int64, task int) {
 	for _, w := range d.t.Writes(pstate) {
 		if len(w.Path) > 0 && Equal(w.Path[0], key) && w.Task != grade.TaskOf(key, libraryTasks) {

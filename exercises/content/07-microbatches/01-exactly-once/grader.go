@@ -63,8 +63,8 @@ func ask(t *grade.T) {
 	})
 }
 
-// The plays variable is the test data. One record occurs twice, so that the grader can tell mistakes apart. The correct
-// count for "Waterloo" is 3, but a module that drops duplicates counts 2, and a module that never increments counts 1.
+// plays is the test data. It contains a duplicate record, so that different mistakes give different counts. The correct
+// count for "Waterloo" is 3. Dropping duplicates gives 2, and never incrementing gives 1.
 var plays = []Play{
 	{"Waterloo", "bob"}, {"Yesterday", "alice"}, {"Waterloo", "carol"}, {"Waterloo", "bob"}, {"Hallelujah", "dave"},
 	{"Yesterday", "bob"},
@@ -76,7 +76,7 @@ type radio struct {
 	c      *Cluster
 	want   map[string]map[string]int // the expected counts, by PState and key
 	all    int
-	loads  int // the number of calls of play
+	loads  int // how often play() has been called
 	failed bool
 	// repeated is set if the module has already passed on another cluster. A wrong count then suggests that the
 	// module keeps state in Go variables.
@@ -93,7 +93,7 @@ func launch(t *grade.T) *radio {
 	return r
 }
 
-// The batched method reports whether the topology "count" is a microbatch topology.
+// batched() reports whether the topology "count" is a microbatch topology.
 func (r *radio) batched() bool {
 	_, err := r.c.MicrobatchInfo(r.t.Context(), "Plays", "count")
 	return err == nil
@@ -155,8 +155,8 @@ func (r *radio) look(stopped bool) {
 	r.t.Check(name, func(*grade.C) {})
 }
 
-// The kind method diagnoses a topology that has the wrong name or is not a microbatch topology. It is called once all
-// counts are correct.
+// kind checks that a microbatch topology named "count" maintains both PStates. It does nothing if a check has already
+// failed.
 func (r *radio) kind() {
 	songs, listeners := r.t.Batched(Plays, "$$songs"), r.t.Batched(Plays, "$$listeners")
 	code, text := "", ""
@@ -202,7 +202,7 @@ func (r *radio) afterStop(more bool) {
 	}
 }
 
-// The miscounted method diagnoses a play count that is wrong although no fault was injected.
+// miscounted diagnoses a play count that is wrong although no fault was injected.
 func (r *radio) miscounted(pstate, key string, got, want int) {
 	if r.t.DiagnoseSign() {
 		return
@@ -277,7 +277,7 @@ func (r *radio) onceForEachPair() bool {
 	return true
 }
 
-// The strayed method diagnoses a count that was written on one task but is read by clients from another.
+// strayed diagnoses the write w, which stored a count on the wrong task.
 func (r *radio) strayed(pstate, key string, w grade.Write) {
 	var invoke grade.Bind
 	for _, b := range r.t.Binds() {
@@ -312,7 +312,7 @@ func (r *radio) strayed(pstate, key string, w grade.Write) {
 		key, w.Task)
 }
 
-// The refused method diagnoses a launch error.
+// refused diagnoses a launch error.
 func (r *radio) refused(err error) {
 	text := err.Error()
 	switch {

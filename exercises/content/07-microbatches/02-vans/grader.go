@@ -48,8 +48,8 @@ func (o *office) leavesEmpty() bool {
 	return vans() > before
 }
 
-// ask checks the learner's answer to the multiple-choice question. The choice NoVan is accepted only if it is true of
-// the learner's own module, that is, if leavesEmpty is false.
+// ask checks the answer to the multiple-choice question. leavesEmpty says whether the learner's module records empty
+// vans. If so, the choice NoVan is wrong.
 func ask(t *grade.T, leavesEmpty bool) {
 	noVan := grade.Choice{Name: "NoVan", Text: NoVan}
 	if leavesEmpty {
@@ -69,8 +69,8 @@ func ask(t *grade.T, leavesEmpty bool) {
 	})
 }
 
-// An office is the state of one test of the Parcels module. In its fields, a "load" is the parcels of one microbatch,
-// which leave in one van.
+// An office is the state of one test of the Parcels module. The parcels of one microbatch are called a load. Each load
+// leaves in one van.
 type office struct {
 	t      *grade.T
 	c      *Cluster
@@ -113,8 +113,8 @@ func (o *office) send(stop int, load []string) {
 	if hops := o.t.Hops(); len(hops) > 0 {
 		o.begun = hops[len(hops)-1].Event
 	}
-	// Wait until the topology's count of processed records has grown by len(load). Start from the count that the
-	// topology reports, which exceeds the number of earlier appends if two sources read the depot.
+	// Compute the record count to wait for. Use the topology's own count as the base, because a topology with two
+	// sources on the depot counts each append twice.
 	processed := int(info.Records) + len(load)
 	o.van = info.ID + 1
 	leave := func() {
@@ -201,8 +201,8 @@ func (o *office) anotherTime(k *grade.C, at, now int64, made []grade.Write) {
 		"ops.NowMillis(), which returns the current time whenever the statement runs.", at, now)
 }
 
-// laterTime detects a module that keeps changing a van's departure time. One change is allowed, so it returns the write
-// that made the second change, or the zero Write if there is none.
+// laterTime detects a module that keeps changing a van's departure time. It returns the second write in ws that changed
+// the time, or the zero Write if there is none. One change is allowed.
 func (o *office) laterTime(ws []grade.Write) grade.Write {
 	changed := false
 	for _, w := range ws {
@@ -216,7 +216,8 @@ func (o *office) laterTime(ws []grade.Write) grade.Write {
 	return grade.Write{}
 }
 
-// writes returns the writes that created a van's empty entry, and those that counted its parcels.
+// writes returns the writes to a van's entry in $$vans. Writes without parcels are in made, and the others are in
+// counted.
 func (o *office) writes(van int64) (made, counted []grade.Write) {
 	for _, w := range o.t.Writes("$$vans") {
 		switch {
@@ -310,7 +311,7 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 	}
 }
 
-// The invoked method reports whether w happened after the current microbatch emitted its records with Invoke.
+// invoked() reports whether the write w happened after the Invoke statement of the current microbatch.
 func (o *office) invoked(w grade.Write) bool {
 	for _, h := range o.t.Hops() {
 		if h.Event > o.begun && h.Event < w.Event && strings.HasPrefix(h.Why, "records of") {
@@ -320,7 +321,7 @@ func (o *office) invoked(w grade.Write) bool {
 	return false
 }
 
-// The fails method diagnoses a microbatch that keeps failing.
+// fails() diagnoses a microbatch that keeps failing.
 func (o *office) fails(err error) {
 	if !strings.Contains(err.Error(), "is global: its only partition") {
 		return

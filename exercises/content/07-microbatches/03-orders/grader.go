@@ -23,8 +23,9 @@ func Grade(t *grade.T) {
 			"tell whether to add it, count it or store it.")
 	}
 	t.NoError("the module launches", err)
-	// Each inner slice is one microbatch. A customer appears only once per microbatch, because its records may be
-	// processed in any sequence. A customer's first, largest and last amounts all differ, to detect a wrong aggregator.
+	// Each inner slice is one microbatch. A customer's first, largest and last amounts all differ, to detect a wrong
+	// aggregator. The first three microbatches have one order per customer, because the orders within a microbatch may
+	// be processed in any sequence.
 	for _, orders := range [][]Order{
 		{{"NO", "alice", 500}, {"DE", "bob", 300}, {"SE", "carol", 400 + int(t.Seed()%100)}},
 		{{"DE", "alice", 900}, {"NO", "bob", 700}, {"NO", "carol", 800}},
@@ -275,8 +276,7 @@ func (s *shop) ofCustomers() bool {
 	return s.check("customers", nil, nil, "")
 }
 
-// The incomplete method diagnoses a customer's entry in which the largest order is correct but other statistics are
-// missing.
+// incomplete() diagnoses missing statistics in a customer's entry.
 func (s *shop) incomplete(name string, got any, c *customer) {
 	for _, of := range []struct{ key, aggregator string }{
 		{"orders", "aggs.Count()"}, {"largest", "aggs.Max(\"*cents\")"}, {"countries", "aggs.SetAgg(\"*country\")"},
@@ -333,7 +333,7 @@ func (s *shop) returnsToTask0() bool {
 	return !s.again && hops >= 2*s.size
 }
 
-// The fails method diagnoses a microbatch that keeps failing.
+// fails() diagnoses a microbatch that keeps failing.
 func (s *shop) fails(text string) {
 	for _, m := range []struct{ has, code, why string }{
 		{"Nth expects a List", "one-too-deep",

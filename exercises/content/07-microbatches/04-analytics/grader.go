@@ -90,7 +90,7 @@ func ask(t *grade.T) {
 	})
 }
 
-// The listens method reports whether "analytics" is a microbatch topology that consumes *listDepot.
+// listens() reports whether "analytics" is a microbatch topology that consumes *listDepot.
 func (a *app) listens() bool {
 	info, err := a.c.MicrobatchInfo(a.t.Context(), module, "analytics")
 	listens := false
@@ -136,8 +136,8 @@ func (a *app) users(commands ...any) {
 	}
 }
 
-// The lists method appends commands to *listDepot so that one microbatch processes them all. If the stop argument is n
-// > 0, a crash is injected before the nth event.
+// lists() appends commands to *listDepot so that one microbatch processes them all. If the stop argument is n > 0, a
+// crash is injected before the nth event.
 func (a *app) lists(stop int, commands ...any) {
 	if a.failed {
 		return
@@ -153,8 +153,8 @@ func (a *app) lists(stop int, commands ...any) {
 		a.append("*listDepot", command)
 		want[TypeName(command)]++
 	}
-	// Record the current position in the journal. The hops so far belong to the topology "core", and diagnoses must
-	// examine only the later hops of "analytics".
+	// Remember the last hop so far. Diagnoses skip the hops up to this one, because they belong to the topology "core",
+	// not to "analytics".
 	hops := a.t.Hops()
 	a.begun = hops[len(hops)-1].Event
 	from = NowMillis() / minute
@@ -310,11 +310,10 @@ func sorted(m map[string]int) []string {
 	return out
 }
 
-// The strayed method diagnoses a count that was written on the wrong task. It infers the mistake from the last hop to
+// strayed diagnoses the write w, which stored a count on the wrong task. It infers the mistake from the last hop to
 // that task.
 func (a *app) strayed(w grade.Write, home int) {
-	// Find two hops: the most recent hop to the task of the write ("last"), and the most recent hop before the Invoke
-	// statement emitted the records ("above").
+	// Set last to the latest hop to w.Task. Set above to the latest hop before the Invoke statement.
 	var last, above grade.Hop
 	invoked := false
 	for _, h := range a.t.Hops() {
@@ -358,7 +357,7 @@ func (a *app) strayed(w grade.Write, home int) {
 	}
 }
 
-// The fails method diagnoses a microbatch that keeps failing.
+// fails() diagnoses a microbatch that keeps failing.
 func (a *app) fails(text string) {
 	for _, m := range []struct{ has, code, why string }{
 		{"but got a Double", "no-whole-number",

@@ -97,7 +97,7 @@ func (b *bank) reads(pstate string, path ...Nav) (got any) {
 	return got
 }
 
-// The right method checks all balances and the total.
+// right() checks all balances and the total.
 func (b *bank) right(what string) (ok bool) {
 	got, sum := map[string]any{}, 0
 	for _, who := range []string{"alice", "bob", "carol", "dave"} {

@@ -35,7 +35,7 @@ func Grade(t *grade.T) {
 		Why: `The query does not start on an arbitrary task. Its first statement is HashPartition("*customer"), and ` +
 			"*customer is a parameter of the query. The client can therefore send the request directly to the cart's task."}
 	for customer, task := range s.begins() {
-		// Grade the multiple-choice answer against the learner's own query. If that query did not start on the cart's
+		// The correct multiple-choice answer depends on the learner's query. If the query did not start on the cart's
 		// task, accept onAnyTask and reject atTheCart.
 		if task != grade.TaskOf(customer, s.tasks) {
 			onAnyTask.Code = ""
@@ -63,7 +63,7 @@ type shop struct {
 	tasks int
 }
 
-// The right method fills the carts and reports whether all totals are correct.
+// right() fills the carts and reports whether all totals are correct.
 func (s *shop) right() bool {
 	s.c = s.t.Cluster()
 	err := s.c.Launch(s.t.Context(), Shop, Launch{Tasks: s.tasks, Threads: 1})
@@ -129,7 +129,7 @@ func (s *shop) right() bool {
 	return !everywhere
 }
 
-// The begins method queries every customer's total again, and returns the task on which each query started.
+// begins() queries every customer's total. It returns the task on which each query started.
 func (s *shop) begins() map[string]int {
 	out := map[string]int{}
 	for _, customer := range customers {
@@ -141,8 +141,7 @@ func (s *shop) begins() map[string]int {
 	return out
 }
 
-// The miscounted method diagnoses wrong totals. It names a mistake only if that mistake explains the totals of all
-// carts.
+// miscounted diagnoses wrong totals. It names a mistake only if that mistake explains the totals of all carts.
 func (s *shop) miscounted() {
 	filled := customers[:3]
 	explained := map[string]int{}
@@ -169,7 +168,7 @@ type mistake struct {
 
 func mistakes(customer string) []mistake {
 	count, cents, amounts, largest, all := 0, 0, 0, 0, 0
-	// Compute the total that a module returns if it counts equal costs only once.
+	// The variable once is the wrong total that results from dropping items with equal costs as duplicates.
 	once, seen := 0, map[int]bool{}
 	for _, i := range things {
 		all += i.Cents * i.Amount
@@ -204,7 +203,7 @@ func mistakes(customer string) []mistake {
 	}
 }
 
-// The elsewhere method diagnoses a total that is correct when the module has one task, but wrong when it has several.
+// elsewhere() diagnoses a partitioning mistake: the total is correct with one task, but wrong with several.
 func (s *shop) elsewhere(customer string) {
 	begun := s.begins()
 	home := grade.TaskOf(customer, s.tasks)
@@ -230,7 +229,7 @@ func (s *shop) elsewhere(customer string) {
 	}
 }
 
-// The refused method diagnoses a launch error.
+// refused diagnoses a launch error.
 func (s *shop) refused(text string) {
 	switch {
 	case strings.Contains(text, "*total is already bound"):

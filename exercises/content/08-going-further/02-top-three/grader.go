@@ -62,8 +62,7 @@ func Grade(t *grade.T) {
 	})
 }
 
-// The edges function checks rankings of fewer than three songs, of songs that share a task, and of songs with equal
-// counts.
+// edges checks the edge cases of a ranking: fewer than three songs, songs on the same task, and equal counts.
 func edges(t *grade.T) (ok bool) {
 	r := &radio{t: t, c: t.Cluster(), plays: map[string]int{}}
 	t.NoError("the module launches", r.c.Launch(t.Context(), Radio, Launch{Tasks: tasks, Threads: 1}))
@@ -88,7 +87,7 @@ func edges(t *grade.T) (ok bool) {
 	return true
 }
 
-// The ranked method reports whether got is a valid ranking. It may differ from want only in how ties are broken.
+// ranked() reports whether got is a valid ranking. Only the tie-breaking may differ from the expected ranking, want.
 func (r *radio) ranked(got any, want L) bool {
 	list, isList := got.([]any)
 	seen := map[string]bool{}
@@ -136,7 +135,7 @@ func (r *radio) ranking() L {
 	return out
 }
 
-// The right method queries the top three and reports whether they are correct.
+// right() queries the top three songs and reports whether they are correct.
 func (r *radio) right() bool {
 	t := r.t
 	var got any
@@ -260,8 +259,8 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	}
 }
 
-// manySongs checks the ranking of many songs on one task. The top three songs sort first, in the middle and last by
-// name, so the query must scan all songs to find them.
+// manySongs checks the ranking of many songs on one task. The most played songs are at both ends of the sorted list of
+// names, so the query must scan all songs.
 func manySongs(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Radio, Launch{Tasks: 1, Threads: 1}))

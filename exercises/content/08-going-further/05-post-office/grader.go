@@ -102,7 +102,7 @@ func writtenOnce(t *grade.T) bool {
 	return once
 }
 
-// The mispriced function diagnoses a wrong price.
+// mispriced diagnoses a wrong price.
 func mispriced(t *grade.T, id string, grams int, cents any) {
 	for _, w := range t.Writes("$$prices") {
 		if home := grade.TaskOf(id, tasks); cents == nil && Equal(w.Path[0], id) && w.Task != home {
@@ -131,7 +131,7 @@ func mispriced(t *grade.T, id string, grams int, cents any) {
 	}
 }
 
-// The refused function diagnoses a launch error.
+// refused diagnoses a launch error.
 func refused(t *grade.T, text string) {
 	before, after, unbound := strings.Cut(text, " is not bound here")
 	if !unbound {

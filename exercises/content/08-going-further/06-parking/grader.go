@@ -62,9 +62,8 @@ var lastSerial int
 
 // newTicket returns a ticket with the next serial number.
 //
-// The Serial field is set through JSON, so that the grader also compiles with a learner's file from an earlier release,
-// whose Ticket has no such field. Without serial numbers, that file cannot be expected to handle a ticket that is
-// processed twice.
+// In a learner's file from an earlier release, Ticket has no Serial field. Setting the field through JSON lets the
+// grader compile with such a file. That file is not required to handle duplicate tickets.
 func newTicket(car string, minutes int) Ticket {
 	lastSerial++
 	ticket := Ticket{Car: car, Minutes: minutes}
@@ -94,7 +93,7 @@ func (p *parking) park(minutes ...int) {
 	}
 }
 
-// The fines method advances time and returns the fines of all cars.
+// fines advances the clock, and returns each car's number of fines.
 func (p *parking) fines(after time.Duration) []int {
 	p.t.Pass(after)
 	out := make([]int, len(cars))
@@ -107,7 +106,7 @@ func (p *parking) fines(after time.Duration) []int {
 	return out
 }
 
-// The right method advances time, compares the fines with want, and checks that $$until is consistent with them.
+// right() advances the clock, and checks each car's number of fines. It also checks the PState $$until.
 func (p *parking) right(after time.Duration, when string, want ...int) bool {
 	got := p.fines(after)
 	if !Equal(got, want) {
@@ -120,7 +119,7 @@ func (p *parking) right(after time.Duration, when string, want ...int) bool {
 	return Equal(got, want) && p.t.Spread(tasks, "$$until", "$$fines") && p.left(want)
 }
 
-// The later method checks that a ticket bought long after the module's launch expires on time.
+// later() buys a ticket ten minutes after the module's launch, and checks that the ticket expires on time.
 func (p *parking) later() (ok bool) {
 	p.t.Pass(10 * time.Minute)
 	p.park(5)
@@ -138,7 +137,7 @@ func (p *parking) later() (ok bool) {
 	return ok
 }
 
-// The deadline method parks two cars whose tickets expire one millisecond before and one millisecond after a tick.
+// deadline checks the timing of fines. One ticket expires 1 ms before a tick, and another expires 1 ms after the tick.
 func (p *parking) deadline() (ok bool) {
 	const ms = time.Millisecond
 	p.t.Pass(time.Minute - ms)
@@ -163,7 +162,7 @@ func (p *parking) deadline() (ok bool) {
 	return ok
 }
 
-// The renewed method buys a second ticket before the first one expires.
+// renewed() checks that a car's new ticket replaces its unexpired old ticket.
 func (p *parking) renewed() bool {
 	p.park(2)
 	p.t.Pass(90 * time.Second)
@@ -176,8 +175,8 @@ func (p *parking) renewed() bool {
 	return Equal(got, L{0, 1})
 }
 
-// The survives method checks that a car is fined exactly once, even if a fault interrupts the first tick after the
-// ticket expires. The fine may come from a later tick.
+// survives() checks that an expired ticket causes exactly one fine, even if a fault interrupts the next tick. The fine
+// may come from a later tick.
 func (p *parking) survives() {
 	p.t.WithoutFaults(func() {
 		p.t.Pass(30 * time.Second)
@@ -213,7 +212,7 @@ func many(fines int) string {
 	return fmt.Sprint(fines, " fines")
 }
 
-// The left method checks that $$until contains exactly the cars that have not been fined.
+// left() checks which cars are left in $$until. They must be exactly the cars without a fine.
 func (p *parking) left(fines []int) bool {
 	ok := true
 	until := p.t.Partitions("Parking", "$$until")
@@ -244,7 +243,7 @@ func (p *parking) left(fines []int) bool {
 
 // diagnose explains wrong fines.
 func (p *parking) diagnose(got, want []int) {
-	first := 0 // the first car with a wrong number of fines
+	first := 0 // the index of the first car with a wrong number of fines
 	for got[first] == want[first] {
 		first++
 	}
@@ -308,7 +307,7 @@ func (p *parking) diagnose(got, want []int) {
 	}
 }
 
-// The nobody method diagnoses a module that has issued no fines by the expected time.
+// nobody() diagnoses a module that has issued no fines by the expected time.
 func (p *parking) nobody() {
 	before := len(p.t.Hops())
 	if p.fines(2 * time.Hour)[0] > 0 {
@@ -339,7 +338,7 @@ func (p *parking) nobody() {
 			}
 		}
 	}
-	// Each task has two cars. Find out whether the tick handler processed one of a task's cars but skipped the other.
+	// Detect a tick handler that stopped halfway: it saw only one of a task's two cars.
 	one := false
 	for i := range tasks {
 		one = one || seen[cars[i]] != seen[cars[i+tasks]]
@@ -361,7 +360,7 @@ func (p *parking) nobody() {
 	}
 }
 
-// The everywhere method counts the AllPartition hops, starting at the given index in the list of hops.
+// everywhere() counts the AllPartition hops in p.t.Hops()[before:].
 func (p *parking) everywhere(before int) int {
 	n := 0
 	for _, h := range p.t.Hops()[before:] {

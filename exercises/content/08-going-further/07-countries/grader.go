@@ -59,15 +59,15 @@ func Grade(t *grade.T) {
 		}
 		k.Equal(got, want["DE"], "$$sales should contain the total in cents of all orders from DE.")
 	})
-	// t.Spread checks that $$countries is still distributed over all 8 tasks, because the learner must not change the
-	// partitioning of the Users module.
+	// The learner must not change the partitioning of the Users module, so check that its PState $$countries still uses
+	// all 8 tasks.
 	if Equal(got, want["DE"]) && t.Spread(8, "$$countries") &&
 		t.Shares(tasks, "$$sales") && unknown(t, c, want) && concurrent(t, c, want["SE"]) && t.Separately(manyOrders) {
 		ask(t)
 	}
 }
 
-// The unknown function appends an order from a customer who has no country, and checks that $$sales still equals want.
+// unknown() appends an order from an unregistered customer, and checks that $$sales does not change.
 func unknown(t *grade.T, c *Cluster, want map[string]int) (ok bool) {
 	_, err := t.Deliver(c.Depot("Shop", "*orders"), Order{"mallory", 9})
 	t.Pass(time.Second)
@@ -87,8 +87,8 @@ func unknown(t *grade.T, c *Cluster, want map[string]int) (ok bool) {
 	return ok
 }
 
-// The sells function appends orders and reports whether they are counted for the right countries. It adds the expected
-// sales to want.
+// sells() appends orders and reports whether they are counted for the right countries. It adds each order's cents to
+// the want map.
 func sells(t *grade.T, c *Cluster, want map[string]int) bool {
 	for _, o := range orders {
 		_, err := c.Depot("Shop", "*orders").Append(t.Context(), o)
@@ -180,7 +180,7 @@ func text(v any) string {
 	return s
 }
 
-// The refused function diagnoses a launch error of Shop.
+// refused diagnoses a launch error of the Shop module.
 func refused(t *grade.T, why string) {
 	switch {
 	case strings.Contains(why, "start the path with Key"):
@@ -199,7 +199,7 @@ func refused(t *grade.T, why string) {
 	}
 }
 
-// The concurrent function appends orders for one country without waiting for earlier ones to be processed.
+// concurrent() appends twelve orders for one country at the same time, and checks that all are counted.
 func concurrent(t *grade.T, c *Cluster, before int) bool {
 	feed(t, c.Depot("Users", "*users"), User{"bob", "SE"}, User{"carol", "SE"})
 	t.Pass(2 * time.Second)

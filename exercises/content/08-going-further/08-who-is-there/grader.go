@@ -36,7 +36,8 @@ func Grade(t *grade.T) {
 	})
 }
 
-// The follows function has people join and leave a room, and reports whether Follow sends the expected notifications.
+// follows() reports whether the learner's Follow function sends the expected notifications when people join and leave a
+// chat room.
 func follows(t *grade.T, c *Cluster, room string) bool {
 	do := func(changes ...Change) {
 		for _, change := range changes {
@@ -184,8 +185,8 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 			"who left is in the diff's Path.")
 	case !has("bob comes") && !strings.Contains(all, "erin"):
 		t.Diagnose("other-text", `Expected the message "bob comes" when Bob joined, but the first message was %q.`, got[0])
-	// The messages mention erin, who neither joined nor left. The learner's code is therefore reporting the whole
-	// member list.
+	// The messages omit "bob comes" but mention erin, who was in the room all along. So the learner's code reports the
+	// whole member list instead of the changes.
 	case !has("bob comes"):
 		t.Diagnose("tells-everybody", "Your messages report the whole value instead of what changed. Use the callback's "+
 			`Diff argument: its Kind is "setAdd" or "setRemove", and its Path contains the member.`)

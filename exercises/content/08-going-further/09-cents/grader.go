@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// These are the prices to set before and after the update. Some of them test rounding: in a float64, 100 * 19.99 is
-// slightly below 1999, and 100 * 1.1 is slightly above 110.
+// The grader sets the old prices before the module update, and the other prices after it. Some prices test rounding. In
+// a float64, 100 * 19.99 is slightly below 1999, and 100 * 1.1 is slightly above 110.
 var (
 	old = []Price{
 		{"tea", 2.5}, {"lamp", 19.99}, {"hats", 8}, {"milk", 1.1}, {"villa", 790_000.43}, {"nail", 0.01}, {"air", 0},
@@ -33,7 +33,7 @@ func Grade(t *grade.T) {
 	for _, p := range old {
 		t.NoError("prices can be set", s.set(p))
 	}
-	// Change a price after the update.
+	// Give rice a price now, so that the grader can change an existing price after the update.
 	t.NoError("prices can be set", s.set(Price{"rice", 3.2}))
 	got, err := s.c.PState("Shop", "$$prices").SelectOne(t.Context(), Key("tea"))
 	t.NoError("prices can be read", err)
@@ -92,7 +92,7 @@ func (s *shop) set(p Price) error {
 	return err
 }
 
-// The right method compares the prices that clients read with the expected ones.
+// right() reads all prices, and checks that they have the expected values in cents.
 func (s *shop) right(when string) bool {
 	for _, p := range slices.Concat([]Price{later}, old, more) {
 		got, err := s.c.PState("Shop", "$$prices").SelectOne(s.t.Context(), Key(p.Product))
@@ -115,8 +115,8 @@ func (s *shop) right(when string) bool {
 	return true
 }
 
-// The idempotent method checks that the euros-to-cents migration leaves an already converted price unchanged. This is
-// required because a read may apply the migration again while the PState is being rewritten.
+// idempotent checks that the migration does not change a price that is already in cents. While the PState is being
+// migrated, a read may pass such a price to the migration.
 func (s *shop) idempotent() (ok bool) {
 	s.t.Check("the migration leaves prices in cents unchanged", func(k *grade.C) {
 		for _, price := range []int{320, 1, 0, 79_000_043, huge} {
@@ -153,7 +153,7 @@ func (s *shop) noLong(text string) {
 	s.t.Diagnose("not-a-long", "toCents returns a float64, but the new type is Long. Convert the result with int64(...).")
 }
 
-// The fails method diagnoses an error from reading a price.
+// fails() diagnoses an error from reading a price.
 func (s *shop) fails(text string) {
 	if strings.Contains(text, "expects Long") {
 		s.noLong(text)
@@ -167,7 +167,7 @@ func (s *shop) fails(text string) {
 		"type of its argument. If the price is already in cents, return it unchanged.")
 }
 
-// The wrong method diagnoses a wrong price.
+// wrong() diagnoses a wrong price.
 func (s *shop) wrong(p Price, got any, want int) {
 	_, euros := got.(float64)
 	n, _ := got.(int64)
@@ -200,7 +200,7 @@ func (s *shop) wrong(p Price, got any, want int) {
 	}
 }
 
-// The refused function diagnoses a failed module update.
+// refused diagnoses a failed module update.
 func refused(t *grade.T, text string) {
 	switch {
 	case strings.Contains(text, "but is now missing"):

@@ -87,10 +87,10 @@ func (h *hall) bid(item, by string, cents int) {
 	h.put("*bids", M{"item": item, "by": by, "cents": cents})
 }
 
-// The until method advances the clock to the given time, in milliseconds.
+// until() advances the clock to the given time, in milliseconds.
 func (h *hall) until(millis int64) { h.t.Pass(time.Duration(millis-NowMillis()) * time.Millisecond) }
 
-// The winners method runs several auctions at once, resends some of their records, and checks the winners.
+// winners runs several auctions at once, resends some of their records, and checks who won.
 func (h *hall) winners() bool {
 	for _, item := range []string{bike, chair, desk, book} { // nobody bids for the book
 		h.offer(item, 10)
@@ -124,7 +124,7 @@ func (h *hall) winners() bool {
 	return h.sold(12*time.Minute, "After all auctions had ended", want)
 }
 
-// The later method starts an auction long after the launch.
+// later() checks an auction that starts 15 minutes after the module's launch.
 func (h *hall) later() (ok bool) {
 	h.t.Pass(15 * time.Minute)
 	h.offer(bike, 3)
@@ -145,12 +145,11 @@ func (h *hall) later() (ok bool) {
 	return ok
 }
 
-// The deadline method tests bids just before and just after an auction ends. The auction ends partway through a minute.
+// deadline tests bids just before and just after an auction ends. The end time is deliberately not a whole minute.
 func (h *hall) deadline() bool {
 	margin := int64(1) // in milliseconds
 	if h.t.Batched(Auctions, "") {
-		// Bid a full second away from the deadline, because a microbatch topology processes a bid some time after it is
-		// appended.
+		// A microbatch topology processes bids with a delay, so keep the bids a full second away from the deadline.
 		margin = 1000
 	}
 	h.t.Pass(20 * time.Second)
@@ -163,8 +162,8 @@ func (h *hall) deadline() bool {
 		return false
 	}
 	if margin == 1 && latest == h.ends[bike] {
-		// At exactly the end time, the module may treat the auction as open or as closed. If it reports a winner, the
-		// auction is closed, so place a higher bid that must be ignored.
+		// At exactly the end time, the module may treat the auction as open or closed. If the query already returns a
+		// winner, the auction is closed. The module must then ignore dave's higher bid.
 		if h.until(latest); !Equal(h.ask(), M{}) {
 			h.bid(bike, "dave", 250)
 		}
@@ -175,7 +174,7 @@ func (h *hall) deadline() bool {
 	return h.sold(0, "Two minutes after the auction ended", M{bike: "bob"})
 }
 
-// The unknown method bids for an item that has no auction, and starts the auction afterward.
+// unknown() checks that a bid is ignored if the item has no auction yet.
 func (h *hall) unknown() (ok bool) {
 	h.bids[bike] = append(h.bids[bike], bid{"alice", 900, NowMillis()})
 	_, err := h.t.Deliver(h.c.Depot("Auctions", "*bids"), M{"item": bike, "by": "alice", "cents": 900})
@@ -230,7 +229,7 @@ func (h *hall) ask() any {
 	return got
 }
 
-// The sold method lets time pass, and checks the result of the query.
+// sold() advances the clock, and checks the result of the query "sold".
 func (h *hall) sold(after time.Duration, when string, want M) (ok bool) {
 	h.t.Pass(after)
 	got := h.ask()
@@ -316,8 +315,8 @@ func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 	}
 }
 
-// The elsewhere method diagnoses a partitioning mistake. It fails the check if an auction has the wrong result, and one
-// of its bids never reached the task that stores the item.
+// elsewhere() diagnoses a partitioning mistake: an item has the wrong winner, and a bid for that item never reached the
+// item's task.
 func (h *hall) elsewhere(k *grade.C, when string, answer map[any]any, want M) {
 	if !h.readsAllTasks() {
 		return
@@ -338,7 +337,7 @@ func (h *hall) readsAllTasks() bool {
 	return slices.ContainsFunc(h.t.Hops(), func(hop grade.Hop) bool { return hop.Why == "AllPartition" })
 }
 
-// The missing method explains why the result lacks items.
+// missing() explains why items are missing from the result of the query "sold".
 func (h *hall) missing(k *grade.C, when string, answer map[any]any, want M) {
 	item, restarted := "", true
 	for _, key := range slices.SortedFunc(maps.Keys(want), Compare) {
@@ -360,8 +359,8 @@ func (h *hall) missing(k *grade.C, when string, answer map[any]any, want M) {
 	}
 }
 
-// The ties function checks that the earlier of two equal bids wins. It appends the second bid without waiting for the
-// first to be processed.
+// ties checks that the earlier of two equal bids wins. It appends the second bid without waiting for the first to be
+// processed.
 func ties(t *grade.T) {
 	h, bidders := open(t), HashingKeys("bidder ", tasks)
 	t.WithoutFaults(func() {
@@ -446,8 +445,8 @@ func manyAuctions(t *grade.T) {
 	m.entries(h.ask(), want, `The result of "sold"`)
 }
 
-// longAuction tests an auction that lasts more than a day. It also resends an item's record a day after that item's
-// auction has ended, and checks the winners again after 40 days.
+// longAuction tests long time spans. One auction lasts more than a day. The records of two other auctions are resent a
+// day after those auctions end. The winners are checked again after 40 days.
 func longAuction(t *grade.T) {
 	h, items, bids := singleHall(t)
 	feed(t, items, M{"item": bike, "minutes": 1}, M{"item": lamp, "minutes": 25*60 + 2}, M{"item": book, "minutes": 1})

@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// Choose poll names so that lunch and dinner hash to the same task, as the voters alice and dave do. If a module
-// forgets the poll or the voter in a PState key, their data then collides and a check fails.
+// These are poll names. The polls lunch and dinner hash to the same task. So do the voters alice and dave. Entries
+// therefore collide if a module omits the poll or the voter from a PState key.
 var lunch, dinner, trip = nameOn("lunch", "alice", 1), nameOn("dinner", "alice", 1), nameOn("trip", "alice", 2)
 
 var options = []string{"soup", "pizza", "rice", "sea"}
@@ -89,7 +89,7 @@ func (p *polls) vote(v vote) bool {
 	return p.counted() && p.listed()
 }
 
-// burst has each of n voters vote for every choice in turn, without waiting for earlier votes to be processed.
+// burst appends votes without waiting for them to be processed. Each of n voters votes for every choice in turn.
 func (p *polls) burst(n int, choices ...string) (ok bool) {
 	t := p.t
 	voters := []string{"alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi"}[:n]
@@ -119,8 +119,8 @@ func (p *polls) burst(n int, choices ...string) (ok bool) {
 	return ok && p.listed()
 }
 
-// The reordered method explains why a burst of votes was miscounted. firstWon is true if the module counted each
-// voter's first vote instead of the last.
+// reordered() explains why a burst of votes was miscounted. firstWon is true if the module counted each voter's first
+// vote instead of the last.
 func (p *polls) reordered(voters []string, firstWon bool) {
 	for _, by := range voters {
 		if scattered(p.t, "*votes", "by", by) {
@@ -154,7 +154,7 @@ func (p *polls) count(poll, choice string) (got any) {
 	return got
 }
 
-// The counted method checks $$counts.
+// counted() checks the vote counts in $$counts.
 func (p *polls) counted() (ok bool) {
 	p.t.Check(named(p.t, "$$counts is correct"), func(k *grade.C) {
 		for _, poll := range slices.Sorted(maps.Keys(p.choices)) {
@@ -175,7 +175,7 @@ func (p *polls) counted() (ok bool) {
 	return ok
 }
 
-// The miscounted method explains a wrong count.
+// miscounted diagnoses a wrong vote count.
 func (p *polls) miscounted(poll, choice string, got any, want int) {
 	n, _ := got.(int64)
 	code, text := "miscounted", "A count must be the number of people whose latest vote in the poll is for that choice."
@@ -205,7 +205,7 @@ func (p *polls) miscounted(poll, choice string, got any, want int) {
 	p.t.Diagnose(code, "%s, the choice %q has the wrong count in %q. %s", p.what, choice, poll, text)
 }
 
-// The listed method checks $$voters.
+// listed() checks that $$voters lists the polls in which each person has voted.
 func (p *polls) listed() (ok bool) {
 	p.t.Check(named(p.t, "$$voters is correct"), func(k *grade.C) {
 		for _, by := range []string{"alice", "bob", "dave"} {
@@ -226,7 +226,7 @@ func (p *polls) listed() (ok bool) {
 	return ok
 }
 
-// The unlisted method explains why a voter's entry in $$voters is wrong.
+// unlisted() explains why a voter's entry in $$voters is wrong.
 func (p *polls) unlisted(by string, got []any, want Set) {
 	code, text := "other-polls", "The voter's entry must list every poll that they voted in, with no duplicates."
 	switch w, stray := strayed(p.t, "$$voters", by); {

@@ -97,7 +97,7 @@ func (l *links) claim(code, url string) (ok bool) {
 	return ok
 }
 
-// race has several clients request the same short link at the same time. Any of them may win.
+// race sends several concurrent requests for the same short link. Any of the requests may win.
 func (l *links) race() (ok bool) {
 	t := l.t
 	urls := []string{"https://a.example", "https://b.example", "https://c.example", "https://d.example"}
@@ -126,8 +126,8 @@ func (l *links) race() (ok bool) {
 	return ok
 }
 
-// The unclaimed method records a click on a short link that was never created. The module may count or ignore the
-// click, but must not fail.
+// unclaimed() appends a click on a short link that was never created. The module may count or ignore the click, but
+// must not fail.
 func (l *links) unclaimed() (ok bool) {
 	_, err := l.t.Deliver(l.c.Depot("Links", "*clicks"), "typo")
 	l.t.Settle()
@@ -165,7 +165,7 @@ func (l *links) click(codes ...string) (ok bool) {
 	return ok
 }
 
-// The miscounted method explains a wrong count.
+// miscounted diagnoses a wrong click count.
 func (l *links) miscounted(k *grade.C, code string, got any, want int) {
 	n, _ := got.(int64)
 	what := fmt.Sprintf("The count for the link %q must be %d, but it is %d.", code, want, n)

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// Choose room names so that kitchen and garden hash to the same task, as alice and dave do. If a module forgets the
-// room or the person in a PState key, their data then collides and a check fails.
+// The rooms kitchen and garden hash to the same task. So do the people alice and dave. Entries therefore collide if a
+// module omits the room or the person from a PState key.
 var (
 	kitchen, garden = nameOn("kitchen", "alice", 1), nameOn("garden", "alice", 1)
 	attic           = nameOn("attic", "alice", 2)
@@ -71,14 +71,14 @@ func (c *chat) ask(query, about string) (got any) {
 	return got
 }
 
-// The joins method adds a person to a room, and checks the overviews.
+// joins() adds a person to a room, and checks the query "overview".
 func (c *chat) joins(who, room string) bool {
 	c.append("*joins", M{"who": who, "room": room})
 	c.rooms[who] = append(c.rooms[who], room)
 	return c.overviews(fmt.Sprintf("%s joined the room %q", who, room))
 }
 
-// The says method sends a message, and checks the results of the queries "room" and "overview".
+// says() sends a message, and checks the results of the queries "room" and "overview".
 func (c *chat) says(room, id, text string) (ok bool) {
 	c.append("*messages", M{"room": room, "id": id, "text": text})
 	again, adjacent := c.ids[id], c.last == id
@@ -117,7 +117,7 @@ func (c *chat) says(room, id, text string) (ok bool) {
 	return ok && c.overviews(what)
 }
 
-// The silent method queries a room that has no messages.
+// silent() checks that querying a room without messages returns an empty result.
 func (c *chat) silent() (ok bool) {
 	got, err := c.c.Query("Chat", "room").Invoke(c.t.Context(), "cellar")
 	c.t.Check("the room query accepts a room without messages", func(k *grade.C) {
@@ -131,7 +131,7 @@ func (c *chat) silent() (ok bool) {
 	return ok
 }
 
-// The overviews method checks the query "overview" for each person, including a person who has joined no room.
+// overviews checks the query "overview" for each person, including a person who has joined no room.
 func (c *chat) overviews(what string) (ok bool) {
 	c.t.Check("the overview query returns the latest text in each room that a user has joined", func(k *grade.C) {
 		for _, who := range people {
@@ -201,8 +201,8 @@ func (c *chat) burst() (ok bool) {
 	return ok && c.overviews(what)
 }
 
-// The survives method sends two messages while a fault is injected. It accepts them in either order, because a retry
-// may reorder them.
+// survives() sends two messages while a fault is injected, and checks that each is stored once. Either order is
+// accepted, because a retry may reorder the messages.
 func (c *chat) survives() (ok bool) {
 	t := c.t
 	store(t, c.c.Depot("Chat", "*joins"), M{"who": "alice", "room": kitchen})
@@ -244,7 +244,7 @@ func (c *chat) survives() (ok bool) {
 	return ok
 }
 
-// The crowd method has people join rooms while messages are sent there.
+// crowd() appends joins and messages for the same rooms concurrently. It then checks the query "overview".
 func (c *chat) crowd() bool {
 	t, rooms := c.t, HashingKeys("hall ", tasks)
 	t.Slow(2 * time.Second)

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// Choose product names so that tea and rice hash to the same task, as the customers alice and dave do. If a module
-// forgets the product or the customer in a PState key, their data then collides and a check fails.
+// These are product names. The products tea and rice hash to the same task. So do the customers alice and dave. Entries
+// therefore collide if a module omits the product or the customer from a PState key.
 var tea, rice, soap = nameOn("tea", "alice", 1), nameOn("rice", "alice", 1), nameOn("soap", "alice", 2)
 
 func Grade(t *grade.T) {
@@ -72,7 +72,7 @@ func open(t *grade.T) *shop {
 
 func (s *shop) depot(name string) *Depot { return s.c.Depot("Inventory", name) }
 
-// The left method returns the stock of a product. A missing entry means that nothing is in stock.
+// left() returns the remaining stock of a product, or 0 if $$stock has no entry for the product.
 func (s *shop) left(product string) any {
 	return selectAll(s.t, s.c, "Inventory", "$$stock", Key(product), NilToVal(0))[0]
 }
@@ -173,7 +173,7 @@ func (s *shop) order(id, by, product string, amount int) (ok bool) {
 	return ok && s.listed(by, what)
 }
 
-// neverStocked orders a product that has never arrived.
+// neverStocked checks that an order is rejected if its product has never been in stock.
 func (s *shop) neverStocked(product string) (ok bool) {
 	acks, err := s.t.Deliver(s.depot("*orders"), M{"id": "o6", "product": product, "amount": 1, "by": "dave"})
 	s.filled["o6"], s.responses["o6"] = false, acks
@@ -192,7 +192,7 @@ func (s *shop) neverStocked(product string) (ok bool) {
 	return ok
 }
 
-// The listed method checks the orders of a customer.
+// listed() checks that $$orders lists exactly the filled orders of a customer.
 func (s *shop) listed(by, what string) (ok bool) {
 	got, want := s.ordersOf(by), s.orders[by]
 	s.t.Check("$$orders lists each customer's filled orders", func(k *grade.C) {
@@ -213,7 +213,7 @@ func (s *shop) listed(by, what string) (ok bool) {
 	return ok
 }
 
-// race has five customers order at the same time. The stock is enough for any three of the orders.
+// race appends five orders at the same time. The stock is enough for only three of them.
 func (s *shop) race() (ok bool) {
 	t := s.t
 	if !s.arrive("a1", tea, 10) {
@@ -245,8 +245,8 @@ func (s *shop) race() (ok bool) {
 	return ok
 }
 
-// The survives method appends an arrival and two orders while a fault is injected. The module must finish processing
-// each stored record without relying on a client to resend it.
+// survives() appends a stock arrival and two orders while a fault is injected. The module must finish processing each
+// record, even if no client resends it.
 func (s *shop) survives() (ok bool) {
 	t := s.t
 	store(t, s.depot("*arrivals"), M{"id": "a1", "product": tea, "amount": 10})
@@ -295,7 +295,8 @@ func (s *shop) attempts() string {
 	return "The topology did not retry any record."
 }
 
-// The duplicates method appends copies of several arrivals at the same time, and then copies of several orders.
+// duplicates() checks that concurrent copies of a record count only once. It tests stock arrivals first, and then
+// orders.
 func (s *shop) duplicates() bool {
 	t := s.t
 	m := comparison{t, "concurrent duplicates count once",
@@ -346,8 +347,8 @@ func manyOrders(t *grade.T) {
 	for _, pair := range ambiguous() {
 		arrive(pair[1], pair[0], 3)
 	}
-	// Test orders with product and ID pairs that collide if a module joins them into one key. Convert them to upper
-	// case, because the lower-case names are already in use.
+	// These (product, ID) pairs collide if a module concatenates the two strings into one key. Use upper case, because
+	// the previous loop has used the lower-case names.
 	for _, pair := range ambiguous() {
 		product, id := strings.ToUpper(pair[0]), strings.ToUpper(pair[1])
 		arrive("for "+id, product, 3)

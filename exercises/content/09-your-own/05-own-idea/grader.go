@@ -13,19 +13,22 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// mostSites is the maximum number of hops and writes for which the grader tries a fault at every possible point.
+// mostSites limits the fault search. The grader tries every possible fault only if a run has at most this many hops and
+// writes.
 const mostSites = 60
 
 // faults are the kinds of faults to inject.
 const faults = "stop; lose; double; delay; rerun"
 
-// The again function returns the command that reproduces a simulated run, wrapped to fit in a verdict.
+// again() returns the shell command that reproduces the simulated run h. The command is split into two lines to fit in
+// a verdict.
 func again(h grade.History) string {
 	return "\n  ramaworkshop run 09-your-own/own-idea " + strings.Replace(h.Options(), " --faults", " \\\n    --faults", 1)
 }
 
-// comparedAsGo detects a likely type mismatch in the learner's Main: PStates return int64, which is never == to an int
-// inside an interface. It returns a number that Main read from a PState and then reported as wrong in err.
+// comparedAsGo detects a likely mistake in the learner's Main: comparing a PState value with an int. PStates return
+// int64, so == is always false. The symptom is that err mentions a number that Main read from a PState. comparedAsGo
+// returns that number.
 func comparedAsGo(t *grade.T, err error) (n int64, ok bool) {
 	if err == nil {
 		return 0, false
@@ -97,7 +100,7 @@ func Grade(t *grade.T) {
 	})
 }
 
-// explain fails a check if Main returned an error in a run with the given faults.
+// explain fails the check k if err is not nil. err is the result of the learner's Main in a run with injected faults.
 func explain(k *grade.C, err error, run, injected, replay string) {
 	var failed *TopologyError
 	what := "These faults are enough to reproduce the failure: " + injected + "."

@@ -108,8 +108,8 @@ func createdAt(id UUIDValue) (millis int64) {
 	return millis
 }
 
-// signsUp shows how an outage affects the sign-ups of the named users. It returns one user who has a profile, and one
-// user whose worker is down. Either result is "" if no user qualifies.
+// signsUp returns two of the named users, to illustrate an outage. The first result is a user who has a profile. The
+// second is a user whose worker is down. A result is "" if there is no such user.
 func (d deployed) signsUp(names ...string) (there, waits string) {
 	for _, name := range names {
 		thread := grade.TaskOf(name, d.app.Tasks) % d.app.Threads
@@ -122,7 +122,7 @@ func (d deployed) signsUp(names ...string) (there, waits string) {
 	return there, waits
 }
 
-// The where method lists the nodes that run the app's workers.
+// where() returns the names of the nodes that run the app's workers, joined by "and".
 func (d deployed) where() string {
 	out := ""
 	for i, w := range d.app.Workers {

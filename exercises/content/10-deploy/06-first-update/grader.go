@@ -32,8 +32,8 @@ func Grade(t *grade.T) {
 	there, greeted, migrated := false, false, false
 	for _, u := range d.users() {
 		there = there || u.name == "dave"
-		// Look for evidence that the updated app gives new users the default location "somewhere". An edit overwrites
-		// the default, so also accept a user with an edited location who signed up after the update.
+		// Set greeted if a user got the new default location, "somewhere". Editing the location overwrites the default.
+		// For an edited profile, it is therefore enough that the user signed up after the update.
 		greeted = greeted || !edited[u.name] && u.place == "somewhere" ||
 			edited[u.name] && d.SourceChanged(app) && u.since.After(d.UpdatedAt(app))
 		migrated = migrated || grade.Field(u.place, "city") != nil // the next exercise migrates locations
@@ -63,7 +63,7 @@ func Grade(t *grade.T) {
 	})
 }
 
-// The handles function tests the handlers in the learner's file on a simulated cluster.
+// handles() tests the handlers in the learner's file on a simulated cluster.
 func handles(t *grade.T) bool {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))

@@ -67,7 +67,7 @@ func Grade(t *grade.T) {
 	}
 }
 
-// The handles function tests the handlers in the learner's file on a simulated cluster.
+// handles() tests the handlers in the learner's file on a simulated cluster.
 func handles(t *grade.T) bool {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
@@ -92,7 +92,7 @@ func handles(t *grade.T) bool {
 	return ok
 }
 
-// The edits function tests the EditProfileField handler with the commands of old and new clients.
+// edits() tests the EditProfileField handler. Old clients send a location as a string, and new clients send a map.
 func edits(t *grade.T) (ok bool) {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
@@ -171,8 +171,7 @@ func rejectsOtherKeys(t *grade.T) {
 // never succeeds.
 const mapType = "A stored map arrives as map[any]any, not as map[string]any or M."
 
-// The migrates function tests the learner's migration function on sample profiles, before an update applies it to real
-// data.
+// migrates() tests the learner's migration function on sample profiles.
 func migrates(t *grade.T) bool {
 	ok := true
 	t.Check("your migration preserves existing profiles", func(k *grade.C) {
@@ -197,7 +196,8 @@ func migrates(t *grade.T) bool {
 	return ok
 }
 
-// The wrong function diagnoses the result of migrating an old profile.
+// wrong() diagnoses the migration of an old profile. The arguments made and err are the results of the migration
+// function.
 func wrong(old M, made any, err error) (code, why string) {
 	if err != nil {
 		return "function-fails", fmt.Sprintf("Your migration function failed on the profile %v: %v\nThe function receives "+

@@ -151,7 +151,7 @@ func hopsSpread(t *grade.T, reads int) (ok bool) {
 	return ok
 }
 
-// The runs method checks that a module runs on the cluster.
+// runs() checks that the named module is running on the cluster.
 func (d *deployed) runs(name, launch string) (ok bool) {
 	d.app = d.Module(name)
 	d.t.Check(name+" is running", func(k *grade.C) {
@@ -178,11 +178,11 @@ func (d *deployed) runs(name, launch string) (ok bool) {
 	return ok
 }
 
-// This constant is the number of records to sample when measuring how the depot *reads is distributed across tasks.
+// This constant is a sample size, in records. The samples show how the depot *reads is distributed across tasks.
 const some = 500
 
-// The shares method returns how many records of the depot *reads each task has, once for a sample of the oldest records
-// and once for a sample of the newest. It also returns the time of the newest record.
+// shares() counts the records of the depot *reads per task. It returns the counts for a sample of the oldest records,
+// the counts for a sample of the newest records, and the time of the newest record.
 func (d deployed) shares() (first, latest []int, last time.Time) {
 	type read struct {
 		at   int64
@@ -218,7 +218,7 @@ func (d deployed) shares() (first, latest []int, last time.Time) {
 	return first, latest, last
 }
 
-// The busy function returns the task that has more than half of the records, or -1.
+// busy() returns the task that has more than half of the records, or -1. shares[i] is the record count of task i.
 func busy(shares []int) int {
 	sum := 0
 	for _, n := range shares {

@@ -72,8 +72,8 @@ func Grade(t *grade.T) {
 // These modules were deployed in earlier exercises, so they do not count as the learner's own module.
 var given = []string{app, "Monitoring", "Reads"}
 
-// The furthest method returns the module that the learner wrote and deployed for this exercise, or nil. If there are
-// several, it picks the one that has completed the most steps of the exercise. The latest launch breaks a tie.
+// furthest() returns the learner's own deployed module, or nil. If there are several, it picks the module that is
+// furthest along in the exercise. The latest launch breaks a tie.
 func (d deployed) furthest() (m *grade.DeployedModule) {
 	var most int
 	for i := range d.Modules {
@@ -101,7 +101,7 @@ func (d deployed) isUpdated() bool {
 	return ok && failed == "" && d.SourceChanged(d.app.Name)
 }
 
-// The launched method returns the index in d.Log of the module's latest launch.
+// launched() returns the index in d.Log of the module's latest launch.
 func (d deployed) launched() (at int) {
 	for i, o := range d.Log {
 		if o.Module == d.app.Name && o.What == "launch" {
@@ -146,7 +146,7 @@ func (d deployed) isUsed() (ok bool) {
 			info, err := d.Cluster.Depot(d.app.Name, depot).PartitionInfo(ctx, p)
 			cancel()
 			if err != nil {
-				break // a global PState has only one partition
+				break // a global depot has only one partition
 			}
 			records += info.End
 		}

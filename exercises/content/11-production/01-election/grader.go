@@ -58,8 +58,8 @@ func Grade(t *grade.T) {
 	if !asked {
 		return
 	}
-	// The ask function checks one of the learner's answers. No question asks which replica wins the election, because
-	// the winner that the learner sees in the stepper may differ from the winner in the grader's run.
+	// ask checks one of the learner's answers. There is no question about which replica wins the election, because the
+	// learner's run and the grader's run may have different winners.
 	ask := func(check, variable string, answer, want int, code, why string) bool {
 		t.Check(check, func(k *grade.C) {
 			if answer == -1 {

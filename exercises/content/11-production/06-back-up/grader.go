@@ -57,9 +57,9 @@ func Grade(t *grade.T) {
 
 var millis = regexp.MustCompile(`\b\d{13}\b`)
 
-// frankExisted checks that the learner signed up the user frank, whose profile the restore has since discarded. The
-// evidence is the sign-up time that the learner saved in frank.txt. It must be after alice's sign-up, and before the
-// app was destroyed.
+// frankExisted checks that the learner signed up the user frank. Restoring the backup has discarded his profile, so the
+// only evidence is the sign-up time saved in frank.txt. That time must be between alice's sign-up and the destruction
+// of the app.
 func (p production) frankExisted() bool {
 	const again = " Repeat the exercise: back up the app, sign up frank, save frank.txt, destroy the app and restore it."
 	text, err := p.t.ReadFile("frank.txt")

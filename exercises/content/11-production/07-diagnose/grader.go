@@ -44,8 +44,8 @@ func Grade(t *grade.T) {
 	p.check("the module has its totals and no backlog", p.billed)
 }
 
-// The diagnosed method checks the learner's guess about which fault the drill injected into the cluster. For a wrong
-// guess, the message explains how to rule it out, without revealing the actual fault.
+// diagnosed() checks whether the learner has identified the fault that the drill injected. For a wrong answer, the
+// message describes the symptom that is missing. It does not reveal the actual fault.
 func (p production) diagnosed(drill grade.Drill) bool {
 	const ask = ` "ramaworkshop nodes --cluster ADDRESS"`
 	symptoms := map[string]string{
@@ -82,7 +82,8 @@ func (p production) diagnosed(drill grade.Drill) bool {
 // sampleOrders is the number of orders that billsOrders simulates.
 const sampleOrders = 64
 
-// billsOrders runs the module in the learner's file in the simulator, with orders from a single store.
+// billsOrders checks that the learner's module computes correct order totals. It runs in the simulator, and all orders
+// come from one store.
 func (p production) billsOrders(c *Cluster) bool {
 	const name = "the module in your file bills valid orders"
 	ctx := p.t.Context()
@@ -139,7 +140,7 @@ func (p production) runsFile() bool {
 	})
 }
 
-// The billed method returns a finding if the module on the cluster has a backlog, or has lost the drill's first order.
+// billed() returns a finding if the deployed module has a backlog, or has lost the total of "order-0".
 func (p production) billed() (code, why string) {
 	ctx, cancel := context.WithTimeout(p.t.Context(), readLimit)
 	defer cancel()

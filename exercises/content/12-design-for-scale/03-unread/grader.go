@@ -17,7 +17,7 @@ const (
 	reminds = "a snooze becomes a reminder if messages are unread"
 )
 
-// Both rooms hash to the same task, which differs from the task of their readers.
+// Both rooms hash to the same task. The reader alice hashes to a different task.
 var (
 	kitchen = HashingKeys("kitchen ", tasks)[(grade.TaskOf("alice", tasks)+1)%tasks]
 	garden  = HashingKeys("garden ", tasks)[grade.TaskOf(kitchen, tasks)]
@@ -130,7 +130,8 @@ func Grade(t *grade.T) {
 	})...)
 }
 
-// similarNames uses rooms, IDs and readers that collide if they are joined into one key, in either order.
+// similarNames detects a module that concatenates a room and a name into one key. For example, ("x", "y:z") and ("x:y",
+// "z") both become "x:y:z".
 func similarNames(t *grade.T) {
 	c := client{t, t.Cluster(), Unread}
 	t.NoError("the module launches", c.c.Launch(t.Context(), Unread, Launch{Tasks: 1}))
@@ -140,8 +141,7 @@ func similarNames(t *grade.T) {
 			room, name := pair[0], pair[1]
 			c.send("*messages", message(room, name), message(room, "second"), message(room, "third"))
 			read, want := "second", 1
-			// Of two (room, reader) pairs whose joined keys would collide, let one have read more messages than the
-			// other. A collision then causes a wrong unread count.
+			// Give colliding pairs different unread counts (1 and 2), so that a key collision causes a wrong result.
 			if strings.HasSuffix(room, "y") || room == z {
 				read, want = name, 2
 			}
