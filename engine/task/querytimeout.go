@@ -17,7 +17,9 @@ func (p *Program) Configured(target, name string, v any) {
 		}
 		opt := QueryOptions{}
 		err := o.query(&opt, v)
-		p.limits.Store(p.Queries[i].Name, opt.Timeout)
+		if opt.Timeout > 0 { // other query options leave Timeout at zero
+			p.limits.Store(p.Queries[i].Name, opt.Timeout)
+		}
 		return err
 	})
 }
