@@ -53,8 +53,8 @@ type Reader struct {
 	NoTags bool
 	// MaxValues limits the number of keys and values in a record, to bound memory use. 0 means no limit.
 	MaxValues int
-	// TrustLines exempts all records but the first from MaxValues, if the format is Lines. Checking the first record is
-	// enough to catch a huge JSON document that is imported as one record by mistake.
+	// If TrustLines is set and the format is Lines, MaxValues applies only to the first record. That one check catches
+	// a huge JSON document that is imported as a single record by mistake.
 	TrustLines bool
 	// MaxMemory limits the estimated memory, in bytes, for decoding and sending one record. 0 means no limit.
 	MaxMemory int64
@@ -244,8 +244,7 @@ func (r *Reader) expected(what string) error {
 	return fmt.Errorf("expected %s at line %d, column %d, but %s", what, s.line, s.column, found)
 }
 
-// position matches the line and column in an error of value.CheckJSON. If the message has several matches, the last one
-// is the position.
+// position matches the last "line N, column M" in an error message from value.CheckJSON.
 var position = regexp.MustCompile(`(?s)^(.*)line (\d+), column (\d+)(.*)$`)
 
 // decodeAt decodes the JSON value in text, which starts at the given line and column of the input. An error reports its

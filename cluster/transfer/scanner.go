@@ -17,12 +17,11 @@ type scanner struct {
 	last         byte
 	// err is the error that ended the input, which may be io.EOF.
 	err error
-	// The text field holds the JSON of the most recently scanned value. The end field is the number of that value's
-	// last line.
+	// text is the JSON of the most recently scanned value, and end is the line number on which that value ends.
 	text []byte
 	end  int64
-	// unclosed is set if the most recently scanned value is a single line that lacks a closing bracket, and the next
-	// line starts a new value.
+	// unclosed is set if the scanner abandoned a one-line value because the next line started a new value. This happens
+	// when a line lacks its closing bracket.
 	unclosed bool
 	// maxValues and maxMemory are copied from the Reader.
 	maxValues int
@@ -103,8 +102,8 @@ func (s *scanner) readErr() error {
 	return s.err
 }
 
-// value reads the next JSON value into s.text. It returns false if the value is certainly malformed. s.text then holds
-// enough of the input to show why.
+// value reads the next JSON value into s.text. If it notices that the JSON is malformed, it stops and returns false. In
+// that case, s.text holds enough of the input to diagnose the error.
 func (s *scanner) value() (complete bool, err error) {
 	s.text, s.end, s.unclosed = s.text[:0], s.line, false
 	first, depth, values := s.line, 0, 0

@@ -117,8 +117,8 @@ func (d Depot) feed(w *window, next func() (Record, bool)) {
 // A flight is one append whose outcome has not been reported yet.
 type flight struct {
 	record Record
-	// started is closed when Client.Append has returned, and the pending and err fields are set. Client.Append blocks
-	// while the module has no workers, so the wait can be long.
+	// The started channel is closed after the results of Client.Append have been stored in pending and err. That can
+	// take a long time, because Client.Append blocks while the module has no workers.
 	started chan struct{}
 	pending engine.Pending
 	err     error

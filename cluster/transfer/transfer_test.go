@@ -119,8 +119,8 @@ func keyed(n int) string {
 	return b.String()
 }
 
-// checkKeyed checks that the depot *keyed has each record of keyed(n) exactly once, and that records with the same key
-// are in order.
+// checkKeyed checks that the depot "*keyed" contains each of the n generated test records exactly once. Records with
+// the same key must be in their original order.
 func checkKeyed(t *testing.T, c transfer.Client, n int) {
 	t.Helper()
 	next, count := []int{0, 1, 2, 3, 4, 5, 6}, 0

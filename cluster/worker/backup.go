@@ -52,8 +52,8 @@ func (w *Worker) backUp(ctx context.Context, c *backup.Conn) error {
 	if err := c.Expect(ctx, backup.Resume); err != nil {
 		return err
 	}
-	// Confirm that this replica is still the leader, because a deposed leader could have stale data. The backup's
-	// snapshot was taken earlier. If this replica still leads now, it also led then.
+	// Confirm that this replica is still the leader. This proves that it was also the leader when it took the snapshot
+	// above. The snapshot of a deposed leader could be stale.
 	if err := store.Confirm(); err != nil {
 		return err
 	}

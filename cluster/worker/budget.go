@@ -33,8 +33,8 @@ func (b Budget) share(n int) int { return int(b.Bytes() / int64(n)) }
 // store returns the number of bytes for the store's write buffers and block cache.
 func (b Budget) store() int { return b.share(5) }
 
-// restartAdvice is included in a worker's storage errors (see storage.Options.Restart). The user only has to wait,
-// because the node restarts workers automatically.
+// restartAdvice is the advice in storage errors that require a restart (see storage.Options.Restart). The node restarts
+// its workers automatically, so the user only has to wait.
 const restartAdvice = "wait for the worker to restart"
 
 // storeOptions returns the options of a worker's store.

@@ -16,8 +16,8 @@ import (
 // unit took.
 type Checker func(ctx context.Context, step func(time.Duration)) client.Checked
 
-// ServeCheck runs a Checker for the client on link l, and sends the client the progress and the result. The check runs
-// in a new goroutine of the given WaitGroup. It stops when the context is canceled or the link closes.
+// ServeCheck runs a Checker in a new goroutine, which it adds to the given WaitGroup. It sends the progress and the
+// result to the client on link l. The check stops when the context is canceled or the link closes.
 //
 // The optional sent() callback runs after the result has been flushed.
 func ServeCheck(
@@ -60,8 +60,8 @@ func (w *Worker) Damage() error {
 	return nil
 }
 
-// FileChecker returns a Checker that verifies a store's files by calling scrub, such as storage.DB.Scrub. It serves
-// client.Check.Files.
+// FileChecker returns the Checker for a client.Check request that has Files set. The Checker verifies a store's files
+// with the given function, such as storage.DB.Scrub.
 func FileChecker(scrub func(context.Context, func(time.Duration)) (int64, error)) Checker {
 	return func(ctx context.Context, step func(time.Duration)) (c client.Checked) {
 		var err error

@@ -6,16 +6,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 )
 
-// Fencing protects a worker from the deposed leaders of other workers (its peers). A deposed leader may still be
-// running and sending messages. For example, a late message could make a task discard a microbatch that the peer's new
+// Fencing makes a worker ignore messages from a deposed leader of another worker (a peer). Such a leader may still be
+// running, and its messages are dangerous. For example, they could make a task discard a microbatch that the peer's new
 // leader has committed.
 //
 // Before a worker accepts a link from a peer, it stores the peer's incarnation number. That number is called the fence.
 // The worker then ignores messages from lower incarnations of the peer. The fence is replicated, so it also applies
 // after the worker fails over.
 
-// admit raises the peer's fence to the given incarnation number. From then on, messages from older incarnations of the
-// peer are ignored. admit returns an error if the fence is already higher.
+// admit raises the peer's fence, the lowest incarnation number from which this worker accepts messages. It returns an
+// error if the fence is already higher than the given incarnation.
 func (p *peer) admit(incarnation uint64) error {
 	term, name := p.w.cfg.Term, fmt.Sprint("fence ", p.i)
 	if term == nil || !fencesPeers {

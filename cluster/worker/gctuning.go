@@ -77,9 +77,9 @@ func (h heap) gcPercent() int {
 	return 25 * int(min(max((4*max(headroom, 3*h.scanned)+live/2)/live, 1), 4))
 }
 
-// memoryLimit returns the memory limit for the Go runtime. The limit normally equals the budget. If the live data
-// nearly fills the budget, the limit is higher, so that the garbage collector does not run continuously. A heap that is
-// expensive to scan gets more extra space.
+// memoryLimit returns the memory limit for the Go runtime, which is normally the budget. If the live data nearly fills
+// the budget, memoryLimit returns a higher limit, so that the garbage collector does not run continuously. The more
+// expensive the heap is to scan, the more space is added.
 func (h heap) memoryLimit(budget uint64) uint64 {
 	needed := h.live + h.overhead + max(leastHeadroom, h.scanned/2, h.live/32)
 	needed += needed / 32 // add 3%, because the runtime aims that far below its limit

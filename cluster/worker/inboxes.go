@@ -10,8 +10,9 @@ import (
 // requestBytes is the approximate memory overhead of a decoded request, beyond its encoded size.
 const requestBytes = 256
 
-// inbox limits the total size of the client requests that are queued for one task thread. It tracks the thread's
-// progress by queuing an occasional marker message, which is cheaper than tracking each request. When the thread
+// inbox limits the total size of the client requests that are queued for one task thread.
+//
+// Tracking each request would be expensive, so the inbox occasionally queues a marker message instead. When the thread
 // reaches a marker, all earlier requests count as handled.
 type inbox struct {
 	limit int64

@@ -14,9 +14,9 @@ import (
 
 // mirrorsName is the key of the mirrorRecord in the replica group's state.
 //
-// A module cannot start without the catalogs and depot offsets of the modules that it mirrors. The first leader fetches
-// that information and stores it under this key. Later leaders of the same instance use the stored copy. A failover
-// therefore works even if the mirrored modules are down or are waiting for this module.
+// To start, a module needs the catalogs and depot offsets of the modules that it mirrors. The worker's first leader
+// fetches this information and stores it. Later leaders of the same instance read the stored copy, so a failover does
+// not depend on the mirrored modules. Those modules may be down, or may themselves be waiting for this module.
 
 const mirrorsName = "mirrors"
 
@@ -31,8 +31,8 @@ type mirrorRecord struct {
 // otherModules gives a worker access to other modules. It implements engine.Elsewhere.
 type otherModules struct {
 	w *Worker
-	// launching is set during the module's launch. At that time, the responses of mirrored modules are saved in the
-	// mirrorRecord, or replayed from it.
+	// launching is true while the module launches. During a launch, responses from mirrored modules are saved in the
+	// record field. If replays is true, they are read from that field instead.
 	launching atomic.Bool
 	replays   bool
 

@@ -33,8 +33,8 @@ type peer struct {
 
 // send sends a message to the peer. It returns an error only if the message is too long.
 //
-// If the link has closed, send silently drops the message, because an error would fail the affected records. Those
-// records are retried instead, once handleLost has notified the tasks.
+// If the link has closed, send drops the message and returns nil. An error would make the message's records fail.
+// Instead, handleLost notifies the tasks, which retry those records.
 func (p *peer) send(b []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -92,8 +92,9 @@ func (p *peer) handleLost(why error) {
 // a separate link.
 func (p *peer) Receive(*link.Link, [][]byte) {}
 
-// refusedRedialDelay is how long to wait before redialing after a link was refused. A link is refused if a different
-// worker has taken over the peer's old port. Redialing then fails until the conductors report the peer's new address.
+// refusedRedialDelay is how long to wait before redialing a peer whose address refused the link. A refusal occurs when
+// the peer has moved and a different worker now uses its old port. Every attempt then fails until the conductors report
+// the new address.
 const refusedRedialDelay = 500 * time.Millisecond
 
 // Gone implements link.Handler. It redials the peer, which may still be running if only the network has failed.

@@ -14,8 +14,8 @@ type answers []error
 
 func (a *answers) Answer(_ any, err error) { *a = append(*a, err) }
 
-// TestSendOnEndedLink checks that a message sent on a closed link is reported as lost, instead of failing with the
-// link's error. The difference matters because only lost messages are retried.
+// TestSendOnEndedLink sends a message on a closed link. The sender must get task.ErrLost rather than the link's own
+// error, because only lost messages are retried.
 func TestSendOnEndedLink(t *testing.T) {
 	var net link.Memory
 	host := link.New(link.Options{Self: link.Peer{ID: "worker", Incarnation: 1}, Dial: net.Dial})

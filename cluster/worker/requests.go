@@ -41,8 +41,8 @@ func (r *requests) take(m task.Message) {
 	}
 }
 
-// TryReceive implements link.Immediate. It returns false if any inbox would be more than half full, because
-// backpressure might then block the call.
+// TryReceive implements link.Immediate, so it must not block. A full inbox would block it. It therefore declines the
+// message if any inbox would become more than half full.
 func (c *caller) TryReceive(l *link.Link, message []byte) bool {
 	for _, in := range c.w.inboxes {
 		if in.received.Load()-in.handled.Load()+int64(len(message)) > in.limit/2 {
@@ -77,9 +77,9 @@ const (
 	// fewBytes is an allowance for each client's undelivered results. Up to this size, they do not count against the
 	// worker's memory budget.
 	fewBytes = 256 << 10
-	// These timeouts limit how long one client's large result can block other selects, which wait for the result's
-	// memory. stalledClient limits the time without any progress. slowClient limits the whole delivery. After either
-	// timeout, the other selects proceed, even if the worker then exceeds its memory budget.
+	// A large result occupies part of the memory budget until it is delivered, which can block other selects. These
+	// timeouts limit that wait: stalledClient if the delivery makes no progress, and slowClient in total. After a
+	// timeout, the other selects proceed, even if the worker then exceeds its budget.
 	stalledClient, slowClient = 2 * time.Second, 10 * time.Second
 )
 

@@ -20,8 +20,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// These one-byte markers are sent between the batches of data when a module is scaled. Each old worker first sends its
-// existing data to the new workers. It keeps running, and forwards each later write until it stops.
+// When a module is scaled, each old worker sends its existing data to the new workers, and then forwards its later
+// writes until it stops. These one-byte markers, sent between the batches of data, report the progress of that copy.
 const (
 	caughtUp     = "c" // all data that existed when the copy began has been sent
 	copyComplete = "o" // the old worker has stopped, and the copy is complete
@@ -74,7 +74,8 @@ func (w *Worker) copy(l *link.Link, hi client.Greeting) (link.Handler, error) {
 // pointless, because losing the receiver fails the scaling operation.
 const receiverTimeout = 2 * time.Second
 
-// watch aborts the copy if the receiver stays disconnected. Otherwise the copy would block writes and shutdown.
+// watch aborts the copy if the receiver stays disconnected. A stalled copy would block this worker's writes and its
+// shutdown.
 func (c *outgoingCopy) watch(l *link.Link) {
 	last := time.Now()
 	for {
@@ -187,8 +188,9 @@ type Before struct {
 // connectTimeout is the timeout for connecting to an old worker.
 const connectTimeout = 10 * time.Second
 
-// Fetch copies the data of this worker's tasks from the module's previous instance. It calls caught() once the existing
-// data has been copied and verified. It then applies the old workers' new writes until those workers have stopped.
+// Fetch copies the data of this worker's tasks from the workers of the module's previous instance. Once the existing
+// data has been copied and verified, Fetch calls caught(). It then keeps copying new writes until the old workers have
+// stopped.
 func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, from Before, caught func()) error {
 	wanted := map[int][]int{} // the tasks to fetch from each old worker
 	before := placement.Layout{Tasks: tasks, Threads: from.Threads, Workers: from.Workers}
@@ -255,8 +257,8 @@ type incomingCopy struct {
 	verifying sync.WaitGroup
 
 	mu sync.Mutex
-	// incomplete counts the old workers that have not sent copyComplete. catchingUp counts the old workers whose
-	// existing data is still being copied or verified.
+	// These fields count old workers. A worker is incomplete until it has sent copyComplete. It is catching up until
+	// its existing data has been copied and verified.
 	incomplete, catchingUp int
 }
 

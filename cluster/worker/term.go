@@ -26,9 +26,9 @@ type Term struct {
 	Group func() *telemetry.Group
 }
 
-// Seal is a key in the group's replicated state (see Term.Number). It is set once a scaling operation has copied the
-// group's data. Its value is the number of the receiving instance. A new leader of a sealed group must not serve,
-// because later writes would be missing from the copy.
+// Seal is the key that marks a replica group whose data has been copied by a scaling operation. Its value (see
+// Term.Number) is the number of the instance that received the copy. While the key is set, a new leader must not serve,
+// because its writes would be missing from the copy.
 const Seal = "seal"
 
 // Number returns the number stored under name in the group's replicated state, or 0 if there is none.
@@ -50,9 +50,9 @@ func (t *Term) set(name string, val []byte) error {
 	return t.Store.Apply(b)
 }
 
-// optionsName is the key of the module's dynamic options in the group's replicated state. A new leader reads the
-// options from this key, because the conductors may be unreachable or out of date. The conductors learn of a changed
-// option only after the tasks do.
+// optionsName is the key of the module's dynamic options in the group's replicated state. A new leader needs this copy
+// of the options because the conductors may be unreachable. The conductors may also be out of date, since an option
+// change reaches the tasks first.
 const optionsName = "options"
 
 // loadOptions reads the dynamic options from the group's replicated state. It ignores options that another instance of

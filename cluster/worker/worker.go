@@ -93,7 +93,8 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 		Dial: cfg.Dial, Accept: w.accept, Report: cfg.Report,
 	})
 	w.others = client.New(cfg.Where, w.host)
-	// Close the client when ctx is canceled, to interrupt a launch that is waiting for a mirrored module.
+	// The launch below may block while it waits for a mirrored module. If ctx is canceled, close w.others to interrupt
+	// that wait.
 	defer context.AfterFunc(ctx, w.others.Close)()
 	elsewhere := &otherModules{w: w}
 	config := engine.Config{
@@ -179,8 +180,8 @@ func (w *Worker) Stopped() <-chan struct{} { return w.engine.Stopped() }
 // Cause returns the disk error that stopped the worker.
 func (w *Worker) Cause() error { return w.engine.Cause() }
 
-// ended reports whether the worker is closed or has lost its leadership. Such a worker must send nothing, not even the
-// errors of its stopping threads. Clients then treat the worker as crashed, and retry.
+// ended reports whether the worker is closed or has lost its leadership. Such a worker must send nothing, not even
+// errors, so that clients treat it as crashed and retry.
 func (w *Worker) ended() bool {
 	return w.alive.Err() != nil || w.cfg.Term != nil && w.cfg.Term.Alive.Err() != nil
 }
@@ -415,8 +416,8 @@ func (w *Worker) pause() {
 
 // notifyPeerLost notifies every task of the module that messages to a peer may have been lost.
 //
-// Tasks on other workers need this notice too, even if they have already handled the peer's crash. Since then, this
-// worker may have forwarded more of their events to the dead peer.
+// That includes the tasks on other workers, although they may already know of the peer's crash. This worker may have
+// forwarded their events to the dead peer after they handled the crash.
 func (w *Worker) notifyPeerLost() {
 	for t := range w.part.Program.Tasks {
 		w.part.Deliver(&task.Broken{Task: t})

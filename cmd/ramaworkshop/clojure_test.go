@@ -44,9 +44,9 @@ func TestClojure(t *testing.T) {
 	}
 }
 
-// readerScript is a Clojure program that prints three things. The first is the number of top-level forms in each file.
-// The second is the longest string in text.clj, as code points. The third is the list of undefined names in the file
-// "symbols".
+// readerScript is a Clojure program that prints the number of top-level forms in each file. It then prints the code
+// points of the longest string in text.clj. Finally, it prints the names in the file "symbols" that Clojure does not
+// define.
 const readerScript = `
 (require 'clojure.math 'clojure.set 'clojure.string)
 (defn forms [file]

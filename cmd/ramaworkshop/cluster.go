@@ -122,7 +122,8 @@ func newClusterStart(f *flags) *cobra.Command {
 	return cmd
 }
 
-// reportSecrets warns about each secret that was set when the cluster was started before, but is not set now.
+// reportSecrets warns about secrets whose environment variables are unset now, but were set at an earlier start of the
+// cluster.
 func (f *flags) reportSecrets(cmd *cobra.Command, c *local.Cluster, started []string) error {
 	if len(started) == 0 {
 		return nil

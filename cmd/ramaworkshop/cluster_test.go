@@ -29,8 +29,8 @@ type learner struct {
 	env   []string     // additional environment variables for the learner's commands
 }
 
-// newLearner returns a learner with a new workshop folder. It also starts a guard process, which waits for EOF on
-// standard input and then deletes the folder's cluster. The cluster is thus deleted even if the test process is killed.
+// newLearner returns a learner with a new workshop folder. It also starts a guard process that deletes the folder's
+// cluster afterward. The guard acts when its standard input closes, so it works even if the test process is killed.
 func newLearner(t *testing.T) *learner {
 	l := &learner{T: t, dir: filepath.Join(t.TempDir(), "workshop")}
 	guard := exec.Command("sh", "-c", `read line; exec ramaworkshop --dir "$0" cluster down`, l.dir)
@@ -64,8 +64,8 @@ func (l *learner) run(args ...string) (string, error) {
 	return string(out), err
 }
 
-// sees runs a command and checks that the output contains the first argument. A leading "!" in that argument means that
-// the command must fail.
+// sees runs "ramaworkshop args..." and checks that the output contains the given words. If the words start with "!",
+// the command must also fail, and the "!" is not matched.
 func (l *learner) sees(words string, args ...string) {
 	l.Helper()
 	words, fails := strings.CutPrefix(words, "!")
@@ -319,8 +319,7 @@ func TestClusterFaults(t *testing.T) {
 
 	// Check that a node fails to start if its data directory has been replaced with a regular file.
 	//
-	// Parallel tests normally reserve their ports. The node added here can use the default ports, because no other
-	// parallel test does.
+	// The node added here uses the default ports. That is safe, because all other parallel tests use reserved ports.
 	l.sees("Nodes started: node2.", "cluster", "up", "--nodes", "2")
 	l.sees("Killed node2", "cluster", "kill", "node2")
 	data := filepath.Join(l.dir, ".cluster", "node2")

@@ -102,8 +102,7 @@ func (r *targetFlags) resolve() (address string, security *tls.Config, err error
 			"start one with \"ramaworkshop cluster up\", or specify another cluster with --cluster", c.Folder())
 	}
 	if dir := cmp.Or(r.tlsDir, os.Getenv("RAMAWORKSHOP_TLS_DIR")); dir != "" {
-		// Resolve the path, because it may have come from RAMAWORKSHOP_TLS_DIR. Only flag values have been resolved
-		// already.
+		// Resolve the path in case it came from RAMAWORKSHOP_TLS_DIR. A path from --tls-dir has already been resolved.
 		if dir, err = inputPath(dir, ""); err != nil {
 			return "", nil, fmt.Errorf("RAMAWORKSHOP_TLS_DIR: %w", err)
 		}

@@ -202,8 +202,8 @@ func eventuallyPrints(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// outrun implements the script command "outrun FILE ARGS...". It runs "ramaworkshop ARGS...", which races against a
-// time.Sleep call in FILE. If the command fails, outrun doubles the sleep and retries.
+// outrun implements the script command "outrun FILE ARGS...". It runs "ramaworkshop ARGS...", which succeeds only if a
+// time.Sleep call in FILE is long enough. After each failure, outrun doubles the sleep and retries.
 func outrun(ts *testscript.TestScript, _ bool, args []string) {
 	for range 6 {
 		// Treat "already exists" as success. It means that an earlier attempt did submit the module's launch.

@@ -78,11 +78,12 @@ func optionsOf(p *task.Program, args []string) []string { return p.OptionNames(a
 // completionTimeout is the timeout for tab completion.
 const completionTimeout = 500 * time.Millisecond
 
-// completeModuleArgs returns a shell completion function. The first argument is completed as a module name, and each
-// later argument by the corresponding nameCompleter. There are no completions if the cluster is unreachable.
+// completeModuleArgs returns the shell completion function for a command whose first argument is a module name. The
+// given completers handle the command's later arguments, in order. There are no completions if the cluster is
+// unreachable.
 //
-// The function leaves filtering and quoting to the shell, because the shell may have removed a leading * or $$ from the
-// typed prefix.
+// The candidates are not filtered by the prefix that the user has typed, because the shell may have removed a leading *
+// or $$ from that prefix. The shell does the filtering and quoting.
 func completeModuleArgs(r *targetFlags, of ...nameCompleter) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)

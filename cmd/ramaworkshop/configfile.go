@@ -18,8 +18,8 @@ import (
 // flagValue is a flag's value and its origin.
 type flagValue struct {
 	value string
-	// raw is the value as written, including any quotes and trailing comment. Earlier releases used this whole text as
-	// a path, so it is needed to find their data directories.
+	// raw is the value as written, including any quotes and trailing comment. Earlier releases did not strip those from
+	// a path, so an existing data directory may be named after the raw text.
 	raw string
 	// The from field says where the value was set: FILE:LINE, the name of an environment variable, or the flag.
 	from   string

@@ -31,8 +31,8 @@ func newCourse(f *flags) *cobra.Command {
 			}
 			match := workshop.MatchOutline
 			if dir == "" {
-				// Also compare the exercises' start files, to tell apart two courses with the same name. Such courses
-				// would get the same default folder.
+				// The default folder is derived from the course's name, so it may already hold a different course with
+				// the same name. Compare the exercises' start files to detect that.
 				match = workshop.MatchStarts
 				usual, err := workshop.DefaultDir()
 				if err != nil {

@@ -56,7 +56,8 @@ func TestDamagedExercises(t *testing.T) {
 			"no-hop.diff (in the patched file, main.go:17:16)", "start solution right/other"},
 	} {
 		t.Run(c.want, func(t *testing.T) {
-			// In the default suite, run only the first case with graded files and the first case without.
+			// The default suite runs only two cases: the first in which c.checked is empty, and the first in which it
+			// is not.
 			if graded := c.checked != ""; seen[graded] {
 				suite.OnlyLong(t)
 			} else {

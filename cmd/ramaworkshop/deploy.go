@@ -49,8 +49,8 @@ func newDeploy(f *flags) *cobra.Command {
 			if l.Replication < 1 {
 				return fmt.Errorf("--replication-factor must be at least 1, but got %d", l.Replication)
 			}
-			// The number of workers defaults to the replication factor, but cannot exceed the number of threads. This
-			// default lets each replica's node lead one worker.
+			// By default, use as many workers as the replication factor, so that each node with a replica can lead one
+			// worker. There cannot be more workers than threads.
 			if !cmd.Flags().Changed("workers") {
 				l.Workers = max(1, min(l.Threads, l.Replication))
 			}

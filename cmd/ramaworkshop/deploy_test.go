@@ -87,8 +87,8 @@ func (l *load) run(t *testing.T, unsure func(err error) bool) {
 	}
 }
 
-// advance waits until at least one new append has been acknowledged. Older appends may still be in flight, so it waits
-// for more acknowledgments than there are appenders.
+// advance waits until an append that started after this call has been acknowledged. Each appender may have one older
+// append in flight, so advance waits for several acknowledgments per appender.
 func (l *load) advance(t *testing.T) {
 	t.Helper()
 	if was := l.done.Load(); !eventually(func() bool { return l.done.Load() >= was+4*appenders }) {

@@ -69,9 +69,8 @@ func (d *deployer) checkExercise(e *exercises.Exercise) {
 	}
 }
 
-// wantFinding grades an answer against the current cluster, and checks the verdict's finding code. If finding is "",
-// the answer must pass. If finding is "*", the answer must fail, with any code. commandOutput is included in the test's
-// failure message.
+// wantFinding grades an answer against the cluster, and checks that the verdict has the given finding code. The code ""
+// means that the answer must pass, and "*" accepts any failure. commandOutput is logged if the check fails.
 func (d *deployer) wantFinding(finding string, e *exercises.Exercise, name string, text []byte, commandOutput string) {
 	d.Helper()
 	for end := time.Now().Add(d.patience); ; time.Sleep(time.Second) {

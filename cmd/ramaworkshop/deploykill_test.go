@@ -65,8 +65,8 @@ func (x *trial) launch() {
 		"--workers", "3")
 }
 
-// awaitModule waits until is(m) returns true for the module Visits. It gives up and returns false if the given channel
-// reports that the operation has ended.
+// awaitModule waits until the module Visits satisfies the given condition, and returns true. It returns false if it
+// first receives from the "over" channel, which signals the end of the operation under test.
 func (x *trial) awaitModule(what string, is func(m *meta.Module) bool, over <-chan error) bool {
 	x.Helper()
 	var after uint64

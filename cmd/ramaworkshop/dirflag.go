@@ -11,8 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// where() returns the path of the workshop folder for a command. The first choice is --dir. The second is a workshop
-// folder that contains one of args or the working directory. The last is the default folder.
+// where() returns the path of the workshop folder for a command. If --dir is set, it returns that. Otherwise it looks
+// for a workshop folder that contains a path in args, and then for one that contains the working directory. It falls
+// back to the default folder.
 func (f *flags) where(args ...string) (string, error) {
 	if f.dir != "" {
 		return f.dir, nil

@@ -212,8 +212,8 @@ func (d drill) sendOrders(ctx context.Context, address string) (busiest int, err
 	return slices.Index(sizes, slices.Max(sizes)), nil
 }
 
-// inject pauses or partitions a node, if the drill calls for that. The other faults have already been caused by
-// sendOrders. In every case, inject returns the fault's location.
+// inject completes the drill's fault and returns its location. For a node fault, it pauses or partitions the node. A
+// hot partition or a poison record needs no action, because sendOrders has already created it.
 //
 // Except for a hot partition, inject waits until the status command would show the fault.
 func (d drill) inject(ctx context.Context, nodes []string, busiest int) (where string, err error) {

@@ -55,8 +55,8 @@ var selfContained = regexp.MustCompile(`^((Run|SelectIn|TransformIn)\(.*\n?)+$`)
 // TestReferenceExamples runs every example of the DSL reference in the REPL. The output must match the example's
 // comments.
 //
-// The default suite uses one REPL session per section. The long suite gives each longer example its own session, to
-// show that the example does not depend on earlier ones.
+// In the default suite, the examples of a section share one REPL session. In the long suite, an example gets its own
+// session unless it matches selfContained. This shows that the example does not depend on earlier ones.
 func TestReferenceExamples(t *testing.T) {
 	t.Parallel()
 	sessions := map[string][]*lessons.Entry{}

@@ -119,8 +119,8 @@ const (
 // manualPrograms lists the programs that run the manual's samples. Samples that are only expressions use
 // expressionProgram instead.
 //
-// In a program, the line "SAMPLE x" is replaced with the sample that contains x. "SAMPLE 1: x" inserts only the part
-// before the sample's blank line, and "SAMPLE 2: x" inserts the part after it.
+// In a program, the line "SAMPLE x" is replaced with the sample that contains the text x. Some samples have two parts,
+// separated by a blank line. "SAMPLE 1: x" and "SAMPLE 2: x" insert only the first or the second part.
 var manualPrograms = []struct{ name, program, want string }{
 	{"functions", manualHead + `
 SAMPLE var Doubled

@@ -19,9 +19,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
-// moduleCommand sets up a command that operates on a deployed module. The command calls do(), and prints the result as
-// JSON or with text(). It takes from minArgs to maxArgs arguments, starting with the module name. The nameCompleters
-// provide shell completion for the remaining arguments.
+// moduleCommand sets up a command that operates on a deployed module. The command calls do() and prints the result,
+// either as JSON or by calling text().
+//
+// minArgs and maxArgs limit the number of command-line arguments. The first argument is the module name, and the
+// nameCompleters provide shell completion for the others.
 func moduleCommand[A any](cmd *cobra.Command, minArgs, maxArgs int,
 	do func(ctx context.Context, c *client.Opened, args []string) (A, error),
 	text func(cmd *cobra.Command, a A) error, of ...nameCompleter) *cobra.Command {

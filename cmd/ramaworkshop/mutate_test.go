@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestCourseMutants checks that the built-in graders reject every mutant. A mutant is a solution with an automatic
-// change. Mutants that are recorded as equivalent to the solution are exempt.
+// TestCourseMutants checks that the built-in graders reject every mutant, that is, every automatically altered copy of
+// a solution. Mutants that are known to be equivalent to the solution are exempt.
 func TestCourseMutants(t *testing.T) {
 	suite.OnlyLong(t)
 	var out strings.Builder

@@ -93,8 +93,8 @@ func writeFiles(t *testing.T, dir string, files map[string]string) {
 	}
 }
 
-// newNativeApp creates the Go module of a sample application. Its go.mod and go.sum deliberately omit the worker
-// binary's extra dependencies, as they would after "go mod tidy".
+// newNativeApp creates the Go module of a sample application. The worker binary needs more dependencies than the
+// application does. The go.mod and go.sum files deliberately omit those, as "go mod tidy" would.
 func newNativeApp(t *testing.T) (dir string) {
 	suite.ShareBuildCache(t)
 	// Set the Go cache locations explicitly, because the learner's commands run with a different home directory.

@@ -151,8 +151,8 @@ func newNodeRemove() *cobra.Command {
 	return cmd
 }
 
-// removeNode removes a node from the cluster and returns the new cluster state. Removing a node a second time succeeds
-// as long as modules still have processes assigned to it.
+// removeNode removes a node from the cluster and returns the new cluster state. If the node has already been removed
+// but modules are still assigned to it, removeNode returns the current state without an error.
 func removeNode(cmd *cobra.Command, r *targetFlags, name string) (*meta.State, error) {
 	c, err := r.dial()
 	if err != nil {

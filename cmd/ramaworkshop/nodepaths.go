@@ -30,8 +30,8 @@ func candidatePaths(path, configFile string) []string {
 	return paths
 }
 
-// linkedCandidates handles a configuration file that is a symbolic link. It resolves a relative path against the
-// directory of the link's target. For a chain of links, it returns one result per link.
+// linkedCandidates returns further interpretations of a relative path if the configuration file is a symbolic link.
+// Each result resolves the path against the directory of one link's target, so a chain of links yields several results.
 func linkedCandidates(path, configFile string) (paths []string) {
 	if path == "" || filepath.IsAbs(path) {
 		return nil
@@ -143,8 +143,8 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	}
 	linked := linkedCandidates(path, base)
 	found := withData(candidates)
-	// As a fallback, look next to the target of a symlinked configuration file. Do this only if nothing was found,
-	// because a second match would make the choice ambiguous.
+	// The configuration file may be a symbolic link. If no data has been found so far, also look in the directory of
+	// the link's target. Always looking there could yield a second match, which is an error.
 	if len(found) == 0 {
 		found = withData(slices.Concat(linked, linkedCandidates(v.raw, base)))
 	}
@@ -178,9 +178,9 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	return usual[0], "", nil
 }
 
-// misnamedData looks next to dir for node data under a garbled name, such as "data # comment" instead of "data". It
-// returns that directory, or "" if there is none. Earlier releases created such directories, because they read quotes
-// and comments in the configuration file as part of the path.
+// misnamedData returns a sibling directory of dir that holds node data under a garbled name, or "" if there is none. An
+// example is "data # comment" instead of "data". Earlier releases created such names by treating quotes and comments in
+// the configuration file as part of the path.
 func misnamedData(dir string) string {
 	entries, _ := os.ReadDir(filepath.Dir(dir)) // the parent need not exist
 	for _, e := range entries {
@@ -192,8 +192,9 @@ func misnamedData(dir string) string {
 	return ""
 }
 
-// checkHostName prevents a node from starting with empty data after its host has been renamed. By default, the data
-// directory is named after the host. The check fails if that directory has no data, but a sibling directory does.
+// checkHostName prevents a node from starting with empty data after its host has been renamed. The default data
+// directory, dir, is named after the host. checkHostName returns an error if dir has no node data but a sibling
+// directory does.
 func checkHostName(host, dir string) error {
 	if node.HasData(dir) {
 		return nil

@@ -103,7 +103,7 @@ func TestConfigFileSyntax(t *testing.T) {
 }
 
 // TestDataDirSelection checks how a node chooses its data directory. If data already exists, the node must either use
-// that data or refuse to start. A new directory is allowed only if the configured path is unambiguous.
+// that data or refuse to start. The node may create a new directory only if the configured path is unambiguous.
 func TestDataDirSelection(t *testing.T) {
 	const warned = `> join=[] time=`
 	for name, c := range map[string]struct {

@@ -172,8 +172,8 @@ func (o *output) finish(err error) error {
 	if err != nil {
 		return err
 	}
-	// Rename the temporary file to the target, or else copy it over the target. Renaming fails if the target is a mount
-	// point, or if the target's directory is not writable.
+	// Prefer to rename the temporary file to the target. Copy its content instead if it is in another directory, or if
+	// the rename is refused (for example, because the target is a mount point).
 	beside := filepath.Dir(o.temporary) == filepath.Dir(o.target)
 	if beside {
 		err = durable.Rename(o.temporary, o.target)

@@ -89,8 +89,9 @@ func (u pathUse) resolve(path string, warnings io.Writer) (string, error) {
 		return "", fmt.Errorf("a backup is a directory, so it cannot be streamed: specify a directory, or %s for one of "+
 			"that name", localName(path))
 	}
-	// Reject a path that looks remote, such as host:file. Otherwise the user might believe that the data is on another
-	// machine. Allow such a name only for an existing input file, which an earlier release may have written.
+	// Reject a path that looks remote, such as host:file, so that the user does not think that the data is on another
+	// machine. An existing input file is exempt, because an earlier release may have created a local file with such a
+	// name.
 	if err := checkLocal(path); err != nil && (u.format != "" || u.isBackup || !exists(path)) {
 		return "", err
 	}

@@ -22,8 +22,8 @@ func commandLine() []string {
 	var walk func(c *cobra.Command)
 	walk = func(c *cobra.Command) {
 		add(append([]any{c.CommandPath()}, fields(c.Use)[1:]...)...)
-		// If a command takes "ID...", also list it with a single "ID". An earlier release may have had that form, which
-		// still works.
+		// For a command that takes "ID...", also list the form with a single "ID". That form still works, and may
+		// appear in the list from an earlier release.
 		if one, many := strings.CutSuffix(c.Use, "..."); many {
 			add(append([]any{c.CommandPath()}, fields(one)[1:]...)...)
 		}

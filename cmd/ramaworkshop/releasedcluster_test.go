@@ -131,8 +131,8 @@ func (c *releasedCluster) start(count int, more ...string) {
 	}
 }
 
-// occupy listens on a node's old address, which forces the node to use a different port. An error is harmless, because
-// the node then cannot use that port either.
+// occupy listens on a node's old address, which forces the node to use a different port. If listening fails, the port
+// is unavailable anyway, so the error is ignored.
 func occupy(t *testing.T, address string) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {

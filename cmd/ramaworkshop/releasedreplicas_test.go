@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// ledgerSource is the source file of the module in these tests' archives. The script
+// ledgerSource is the source file of the module Ledger, whose archived data these tests open. The script
 // internal/released/testdata/third/write/cluster.sh wrote the archives.
 
 const ledgerSource = releasedData + "second/ledger/ledger.go"
@@ -83,7 +83,8 @@ func TestReleasedBackupAndExport(t *testing.T) {
 }
 
 // TestReleasedCompiledModule checks that this version can open a compiled module's data from an earlier release. The
-// module's executable is too large for the test archive, so the test updates the module to make it run.
+// test archive omits the module's large executable, so the workers cannot start until the test updates the module from
+// source.
 func TestReleasedCompiledModule(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()

@@ -54,7 +54,8 @@ func (r *repeatable) Set(text string) error {
 	return r.Value.Set(text)
 }
 
-// trackRepeats wraps each flag from listFlags and singleFlags in a repeatable. It covers cmd and all its subcommands.
+// trackRepeats makes the flags in listFlags and singleFlags record all the values that they are given (see repeatable).
+// It applies to cmd and all its subcommands.
 func trackRepeats(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		_, isSlice := f.Value.(pflag.SliceValue)

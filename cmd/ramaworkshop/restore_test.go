@@ -247,8 +247,8 @@ func TestRestoreMirrors(t *testing.T) {
 			launch(fmt.Sprintf(readerSource, kind, binds))
 			tooOld := c.backUp("Words", dir)
 			hello("1")
-			// Repeat the backup until it includes the new read offset of the module Reader. The first backup may be too
-			// early, because a stream topology saves its offset after its PState writes.
+			// Repeat the backup until it shows that the module Reader has read one record. The first backup may not
+			// show that yet, because a stream topology saves its offset later than its PState writes.
 			suite.Eventually(t, "the backup has the progress of Reader", func() bool {
 				c.backUp("Reader", dir)
 				b, err := backup.At(dir, "Reader").Manifest("")

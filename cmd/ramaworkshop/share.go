@@ -65,8 +65,8 @@ is not affected.`,
 // shareGrace is how long a finished command waits for the learner's progress to be written to the shared directory.
 const shareGrace = 2 * time.Second
 
-// flushSharing makes c and its subcommands wait for the background export of the learner's progress. It wraps RunE,
-// because cobra skips PostRun hooks after an error, such as a failed check.
+// flushSharing makes c and its subcommands wait, before they exit, until the learner's progress has been written to the
+// shared directory. It wraps RunE instead of adding a PostRun hook, because cobra skips that hook when a command fails.
 func (f *flags) flushSharing(c *cobra.Command) {
 	for _, sub := range c.Commands() {
 		f.flushSharing(sub)

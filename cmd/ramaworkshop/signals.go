@@ -86,8 +86,8 @@ func (s *signals) lend(start func() error) (back func(), err error) {
 		s.lent.Store(false)
 		return nil, err
 	}
-	// Make the kernel discard keyboard signals. Otherwise this process might handle the child's Ctrl+C late, after the
-	// child has exited. Do this after start(), so that the child does not inherit the setting.
+	// Make the kernel discard keyboard signals. Otherwise a Ctrl+C that was meant for the child could be handled here
+	// after the child has exited. Do this after start(), so that the child does not inherit the setting.
 	signal.Ignore(os.Interrupt, syscall.SIGQUIT)
 	return func() {
 		s.listen()
@@ -104,8 +104,8 @@ func lender(ctx context.Context) func(start func() error) (back func(), err erro
 	return nil
 }
 
-// left() returns an error if ctx was canceled by a signal other than SIGINT. It is for commands that run until the user
-// presses Ctrl+C, where SIGINT is a normal exit.
+// left() returns the result of a command that runs until it is stopped. Ctrl+C (SIGINT) is the normal way to stop such
+// a command, so the result is an error only if another signal has canceled ctx.
 func left(ctx context.Context) error {
 	if by, ok := context.Cause(ctx).(interrupted); ok && by.by != syscall.SIGINT {
 		return by
@@ -113,8 +113,8 @@ func left(ctx context.Context) error {
 	return nil
 }
 
-// interrupts redirects Ctrl+C to the returned channel until back() is called. The boolean argument says whether the
-// input is interactive. If it is false, nothing is redirected and the channel is nil.
+// interrupts delivers Ctrl+C presses on the keys channel until back() is called. The "asked" argument is true if the
+// input is interactive. For non-interactive input, interrupts does nothing and keys is nil.
 func interrupts(ctx context.Context, asked bool) (keys chan os.Signal, back func(), err error) {
 	lend := lender(ctx)
 	if !asked || lend == nil {

@@ -20,8 +20,8 @@ func NewToken() (text, hash string) {
 // prefix starts every token, so that people and secret scanners can recognize tokens.
 const prefix = "rama_"
 
-// DisplayName returns a name for a token that is safe to print. The argument is the token's ID, name or secret text.
-// Secret text is replaced with the token's ID.
+// DisplayName makes a reference to a token safe to print. If the argument is a token's secret text, DisplayName returns
+// the token's ID. An ID or a name is returned unchanged.
 func DisplayName(given string) string {
 	if strings.HasPrefix(given, prefix) {
 		return meta.IDOf(meta.Hash([]byte(given)))

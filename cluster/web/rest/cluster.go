@@ -139,8 +139,8 @@ type Worker struct {
 	Node   string           `json:"node"`
 	State  meta.WorkerState `json:"state"`
 	Reason string           `json:"reason,omitempty"`
-	// Replicas describes the worker's replicas, or is nil if the worker is not replicated. For a replicated worker, the
-	// Node field is the location of the most recent leader.
+	// Replicas describes the worker's replicas, or is nil if the worker is not replicated. For a replicated worker,
+	// Worker.Node names the node of the replica that was leader most recently.
 	Replicas *status.Group `json:"replica_group,omitempty"`
 	telemetry.Worker
 }
@@ -227,8 +227,8 @@ func sourceDepots(p *task.Program, topology int) []string {
 	return status.Reads(p, sources)
 }
 
-// number parses the named query parameter as a non-negative integer. The last argument is the default for a missing
-// parameter.
+// number parses the named query parameter as a non-negative integer. If the parameter is missing, number returns the
+// given default.
 func (a *apiRequest) number(name string, otherwise int) (int, error) {
 	text := a.r.FormValue(name)
 	if text == "" {

@@ -18,8 +18,8 @@ type operation struct {
 	query []string
 	// body is the schema of the request body. A route without a body uses GET.
 	body object
-	// results holds one sample value for each possible type of a successful response. It is empty for a plain-text
-	// route.
+	// results holds sample values whose Go types describe the route's successful responses. It is empty for a route
+	// that responds with plain text.
 	results []any
 	appends bool
 }

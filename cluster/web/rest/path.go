@@ -10,9 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// readPath parses a path that is written as a JSON list of keys and navigators. A navigator has the form [NAME,
-// ARG...], with a Java, Clojure or Go name. If the list starts with ["pkey", KEY], readPath also returns KEY, which
-// selects the partition.
+// readPath parses a path that is written as a JSON list of keys and navigators, such as ["alice", ["must", "age"]]. A
+// navigator may use its Java, Clojure or Go name.
+//
+// The list may start with ["pkey", KEY] to select a partition. In that case, KEY is the second result.
 func readPath(b []byte) (*path.Compiled, *any, error) {
 	v, err := value.FromJSON(b)
 	if err != nil {
@@ -51,8 +52,8 @@ func readPath(b []byte) (*path.Compiled, *any, error) {
 	return p, key, nil
 }
 
-// firstWriteNav returns the name of the first navigator in p that writes data, or "" if there is none. It ignores
-// navigators inside Transformed, because they do not change stored data.
+// firstWriteNav returns the name of the first navigator in p that writes data, or "" if there is none. It skips the
+// subpath of a Transformed navigator, because that subpath does not change stored data.
 func firstWriteNav(p []path.Nav) string {
 	for _, n := range p {
 		if n.Name == "Transformed" {
@@ -179,8 +180,9 @@ func isFunction(v any) bool {
 	return ok && strings.HasPrefix(s, transfer.FunctionTag)
 }
 
-// parseFunction parses the arguments of a navigator that takes a function, and stores them in n. The function comes
-// first. Any further arguments will be passed to that function, after the visited value.
+// parseFunction parses the arguments of a navigator that calls a function, such as ["view", "#__fcount"], into n. The
+// first argument names the function. The navigator will call the function with the current value, followed by the
+// remaining arguments.
 func parseFunction(n *path.Nav, called string, given []any) (err error) {
 	if n.Name == "SRangeDynamic" {
 		if len(given) != 2 {
@@ -207,8 +209,8 @@ func parseFunction(n *path.Nav, called string, given []any) (err error) {
 	return err
 }
 
-// functionOf returns the function that v names. It checks the function's arity against the takes argument, unless that
-// is -1.
+// functionOf looks up the function that v names, and checks that the function accepts the given number of arguments. If
+// takes is -1, the check is skipped.
 func functionOf(called string, v any, takes int) (*path.Func, error) {
 	if !isFunction(v) {
 		return nil, fmt.Errorf(`%s takes a function, such as "#__fcount", but got %s`, called, value.Brief(v))

@@ -14,7 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// dictionary maps Go, Clojure and Java names to the Go name.
+// A dictionary translates the name of a navigator or function from any of its spellings (Go, Clojure or Java) to the Go
+// spelling.
 type dictionary struct {
 	goNames map[string]string // maps a normalized name to the Go name
 	written map[string]string // maps a normalized name to its original spelling
@@ -40,7 +41,8 @@ func normalizeName(name string) string {
 	if word = noWord.ReplaceAllString(word, ""); word != "" {
 		return word
 	}
-	return name // keep the name "-", which is the subtraction function
+	// The name consists only of separators. Keep it, because "-" names the subtraction function.
+	return name
 }
 
 var (
@@ -50,8 +52,8 @@ var (
 	navName  = regexp.MustCompile(`[A-Za-z][\w<>=?-]*`)
 )
 
-// loadDictionary builds a dictionary from the name tables in one section of the DSL reference. The name callback
-// extracts a name from a Markdown code span. The last argument lists the Go names to include.
+// loadDictionary builds a dictionary from the Markdown tables in one section of the DSL reference. It calls name() to
+// extract the name from each code span. It includes only the Go names in the "ours" list.
 func loadDictionary(section string, name func(code string) string, ours []string) *dictionary {
 	d := &dictionary{map[string]string{}, map[string]string{}}
 	for _, t := range lessons.NameTables() {

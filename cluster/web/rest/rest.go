@@ -28,9 +28,9 @@
 //	GET /api/operations?module=MODULE            a list of meta.Operation, newest first; the filter is optional
 //	GET /api/series?module=MODULE&window=hour    a monitoring.Series for an hour, day, week, month or year
 //
-// By default, /api/series returns the module's monitoring.Load points. Add &worker=0 to select one worker. Replace
-// module=MODULE with node=NODE to select a node. For other kinds of points, add &topology=NAME (monitoring.Work),
-// &depot=*NAME (monitoring.Records) or &tasks (monitoring.Shares).
+// By default, /api/series returns the load of a module (monitoring.Load). Add &worker=0 for the load of one worker, or
+// use node=NODE instead of module=MODULE for the load of a node. For other metrics, add &topology=NAME
+// (monitoring.Work), &depot=*NAME (monitoring.Records) or &tasks (monitoring.Shares).
 //
 // A worker's counters start at zero whenever its process starts. Durations in these counters are in nanoseconds.
 //

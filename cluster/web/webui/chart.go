@@ -76,7 +76,8 @@ func (a *pageRequest) newCharts() charts {
 	if m := a.seen.State.Modules[monitoring.Module]; m == nil {
 		out.Missing = true
 	} else if status.RowOf(m).State == status.Down {
-		// Setting Wrong makes the page skip its chart queries, which would wait for workers that are down.
+		// Record an error, so that the page does not query the monitoring module. The queries would block, because that
+		// module's workers are down.
 		out.Wrong = "it has no running workers"
 	}
 	return out
@@ -122,8 +123,8 @@ func draw[P any](
 	if len(c.Plots) == 0 {
 		c.Axis, c.Marks, c.Coarse = shown.axis(), a.marks(a.r.PathValue("module"), shown), shown.width > w.Width()
 	} else if shown.slots != c.Axis.Slots {
-		// Skip this series, because its resolution does not fit the time axis that all plots share. This happens when
-		// only some of the series have high-resolution points.
+		// All plots share the time axis of the first plot. This series has a different resolution, so skip it.
+		// High-resolution data may exist for only some of the series.
 		return
 	}
 	for _, m := range ms {

@@ -44,8 +44,7 @@ func matches(text, find string) bool {
 type trouble struct {
 	Module, Topology, Node string // the affected objects
 	What                   string
-	// Predicate is true if the What field is a sentence without a subject. The page then adds the module's name as the
-	// subject.
+	// Predicate is true if the page must put the module's name before the message in What, to form a complete sentence.
 	Predicate bool
 }
 
@@ -70,8 +69,8 @@ func nodeFailure(s *meta.State, node string) string {
 // evidence summarizes the responses of a module's workers. Package status uses the summary to determine the module's
 // health.
 //
-// The initial load of a page uses a timeout that even a healthy worker may miss. Workers are therefore reported as
-// unresponsive only when the page refreshes itself.
+// Unresponsive workers are reported only when the page refreshes itself, not on the initial load. The initial load has
+// a short timeout that even a healthy worker may miss.
 func (a *pageRequest) evidence(m *meta.Module, asked []worker) status.Evidence {
 	e := status.Evidence{NoLeader: a.seen.Leader == "", Leaders: map[int]*telemetry.Group{}}
 	if m.Now() == nil {

@@ -95,8 +95,8 @@ func TestReplicaTables(t *testing.T) {
 	}
 }
 
-// TestNoSkipButtonForLostWorker checks when the topology page offers to skip a failing record. The button must appear
-// if the record is to blame, but not if a lost worker is.
+// TestNoSkipButtonForLostWorker checks the "Skip this record" button on the topology page. The button must appear if
+// the record itself causes the failure. It must not appear if the cause is a lost worker.
 func TestNoSkipButtonForLostWorker(t *testing.T) {
 	p := &task.Program{Streams: []task.Stream{{Topology: task.Topology{Name: "ids"}}}}
 	render := func(blame status.Blame) string {

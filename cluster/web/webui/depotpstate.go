@@ -53,8 +53,8 @@ type objectBody struct {
 	Is           string // a depot's partitioner, or a PState's schema
 	Single       bool   // true if each partition of the PState holds a single value
 	Private      bool
-	// Keyed is set if the PState supports lookup by key. Key is the key that the user has entered. If that key is
-	// invalid, Misfit explains why.
+	// These fields support lookup by key. Keyed is true if the PState allows such a lookup. Key is the user's input,
+	// and Misfit is the error message if the lookup failed.
 	Keyed       bool
 	Key, Misfit string
 	// Task selects a single partition to show. If Task is -1, the non-empty partitions are shown.
@@ -68,8 +68,8 @@ type objectBody struct {
 	// Room is the maximum printed size of each value, in bytes.
 	Room int
 	Bars bars
-	// Uneven and Spread are warnings about a hot partition. Uneven is based on recently appended records. Spread is
-	// based on all stored records, and is used when the depot is idle.
+	// Uneven warns that one partition has received too many of the recent records. If there are too few recent records
+	// to judge, Spread gives the same warning based on all stored records.
 	Uneven, Spread string
 	Charts         charts
 	Lags           []lag
@@ -165,8 +165,8 @@ func (a *pageRequest) depot() (string, any, error) {
 	}
 	b.Bars = barsOf(drawn, "Records per task", "Task", inRecords)
 	var now []float64
-	// Measure the partitions' growth only if all of them have responded. A missing record count would look like sudden
-	// growth on the next page view.
+	// Measure the partitions' growth only if all of them have responded. An unresponsive partition counts as empty, so
+	// all of its records would look new on the next page view.
 	if whole {
 		now = a.watched.grown(fmt.Sprint(p.Name, "/", name), parts)
 	}

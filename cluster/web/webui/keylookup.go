@@ -38,11 +38,11 @@ func keyOf(s *pstate.Schema, text string) (any, error) {
 	return nil, fmt.Errorf("the key must be a %v, but got %s", class, text)
 }
 
-// pathTo returns a path that reads a preview of the value at a key. For a subindexed structure, the path selects
-// maxElements+1 elements, so that the caller can detect truncation.
+// pathTo returns a path that reads a preview of the value at a key. If the value is a subindexed collection, the path
+// reads maxElements+1 elements. The extra element shows the caller that the preview is incomplete.
 //
-// For a subindexed list, pathTo also returns a fallback path that selects the whole list. The first path fails if the
-// list is too short.
+// That path fails on a subindexed list with fewer elements. For lists, the second result is therefore a fallback path
+// that reads all elements.
 func pathTo(s *pstate.Schema, key any) (first, short *path.Compiled, err error) {
 	nav := []path.Nav{{Name: "Must", Args: []any{key}}}
 	at := s.At(key)
@@ -67,8 +67,8 @@ func pathTo(s *pstate.Schema, key any) (first, short *path.Compiled, err error) 
 	return first, short, err
 }
 
-// omitted counts the elements that a preview leaves out of the subindexed structure at key. The read argument is the
-// number of elements that the preview includes.
+// omitted returns how many elements are missing from the preview of a subindexed collection, or value.Uncounted if the
+// collection's size is unknown. The "read" argument is the number of elements in the preview.
 func (a *pageRequest) omitted(c *client.Opened, module string, s *task.PState, partition int, key any, read int) int {
 	if s.Schema.At(key).NoSize {
 		return value.Uncounted

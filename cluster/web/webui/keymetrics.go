@@ -15,11 +15,10 @@ import (
 )
 
 const (
-	// mostSurveyed limits the number of worker and replica processes that one page queries. The limit is checked
-	// between modules, so the last module may exceed it.
+	// mostSurveyed limits how many processes (workers and their replicas) a page asks for metrics. A module is always
+	// surveyed in full, so the total may exceed the limit.
 	mostSurveyed = 500
-	// mostLookups limits a page's concurrent lookups. A lookup fetches one module's metric history or its lag in
-	// mirrored depots.
+	// mostLookups is the maximum number of modules whose metric history or lag a page fetches concurrently.
 	mostLookups = 8
 	// newWorkerUptime is how long a worker counts as newly started. Computing a rate normally takes two metrics
 	// reports. For a new worker one report is enough, because its counters started at zero only recently.
@@ -38,8 +37,8 @@ type readings struct {
 	workers   []worker // the available workers
 	followers []telemetry.Usage
 	troubles  []telemetry.Trouble
-	// lags holds the lag of the module's topologies. It is set only if the module reads another module's depot. Workers
-	// cannot compute the lag in such a depot, so it takes a separate request.
+	// lags holds the lag of the module's topologies, fetched with a separate request. It is set only if the module
+	// reads a depot of another module, because the workers' metrics omit the lag in such a depot.
 	lags []status.Lag
 }
 
@@ -131,8 +130,8 @@ func (r *readings) readsMirror() bool {
 type totals struct {
 	monitoring.Summary
 	failing int64
-	// responded counts the workers that sent metrics, and rated counts the workers whose rates are known. followers
-	// counts the follower replicas that sent metrics.
+	// These fields count the workers that sent metrics, the workers whose rates could be computed, and the follower
+	// replicas that sent metrics.
 	responded, rated, followers int
 	// lagPartial is set if a responding worker could not count all of its lag.
 	lagPartial bool
@@ -152,8 +151,8 @@ func (r *readings) totals() (t totals) {
 		if w.Before == nil && w.Told.Up > newWorkerUptime {
 			continue
 		}
-		// Set Workers to 1, because the Since method divides the elapsed time by that field. One worker's rates must be
-		// based on the full elapsed time.
+		// Compute the rates of this worker alone. Told.Since divides the elapsed time by Told.Workers, so set that
+		// field to 1.
 		w.Told.Workers = 1
 		s := monitoring.SummaryAt(time.Time{}, w.Told.Since(w.Before, "")[telemetry.OfSummary(w.Told.Module)])
 		t.rated++
@@ -220,7 +219,8 @@ func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.S
 	}
 	lag.Bad = t.Behind > 0 && slices.ContainsFunc(r.troubles, func(t telemetry.Trouble) bool { return t.Lagging })
 	if r.readsMirror() {
-		// Hide the sparkline, because the history does not include the lag in mirrored depots.
+		// The module reads a depot of another module. The recorded history omits the lag in such a depot, so hide the
+		// sparkline.
 		lag.Spark = nil
 	}
 	if answered := t.responded + t.followers; processes > workers && answered > 0 {

@@ -48,8 +48,8 @@ type setting struct {
 	Target, Name, Value, Default, Help string
 }
 
-// A target is a group of depots or topologies that accept the same dynamic options. The name "" stands for the whole
-// module.
+// A target is a group of depots or topologies that accept the same dynamic options. In Names, an empty string stands
+// for the module itself.
 type target struct {
 	Names   []string
 	Options []choice
@@ -133,16 +133,15 @@ func (a *pageRequest) module() (string, any, error) {
 	}
 	asking.Wait()
 	if len(b.Busy) > 0 {
-		// Remove the problems that are only symptoms of a blocked task thread, such as a running worker that does not
-		// respond. The page already lists the blocked threads themselves.
+		// The page already lists the blocked task threads (b.Busy). Remove the problems that are merely their symptoms,
+		// such as a worker that is running but does not respond.
 		b.Troubles = slices.DeleteFunc(b.Troubles, func(t telemetry.Trouble) bool { return t.Held })
 		b.Missing = slices.DeleteFunc(b.Missing, func(m status.Missing) bool { return !m.Unavailable })
 	}
 	return name, b, nil
 }
 
-// minBusyFraction is a threshold for hot-partition warnings. A task must be busy for at least this fraction of the
-// time.
+// minBusyFraction is the fraction of time that a task must be busy before it can be reported as a hot partition.
 const minBusyFraction = 0.05
 
 // topologies returns a module's topologies, ordered by kind.

@@ -57,8 +57,8 @@ type tick struct {
 // unit defines how the values of a plot are formatted and how its y axis is scaled.
 type unit struct {
 	write func(v float64) string
-	// minTop is the lowest allowed maximum of the y axis. It keeps negligible values from filling the plot. minStep is
-	// the minimum distance between ticks.
+	// The y axis always extends at least to minTop, so that tiny values do not fill the plot. Its ticks are at least
+	// minStep apart.
 	minTop, minStep float64
 	// step returns the distance between the ticks of an axis that runs from 0 to top.
 	step func(top float64) float64

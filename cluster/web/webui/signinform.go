@@ -14,8 +14,8 @@ import (
 
 // authorize reports whether the request's token has the required role. On success, it saves the token in a.token.
 //
-// If there is no valid token, authorize serves the sign-in form without a redirect. The browser thus stays at the
-// requested URL, and shows that page once the user has signed in from any tab.
+// If there is no valid token, authorize serves the sign-in form at the requested URL, without a redirect. Once the user
+// has signed in, even in another tab, the browser shows the requested page.
 func (a *pageRequest) authorize(w http.ResponseWriter, v *view, needs meta.Role) bool {
 	if a.Auth == nil {
 		return true
@@ -34,8 +34,8 @@ func (a *pageRequest) authorize(w http.ResponseWriter, v *view, needs meta.Role)
 		}
 		b := signInBody{Back: back}
 		if len(a.r.Cookies()) > len(a.r.CookiesNamed(zoneCookie)) {
-			// Explain why the session has ended, such as a revoked token. The browser sent a cookie other than the time
-			// zone cookie, so the user was probably signed in before.
+			// The browser sent more than the time zone cookie, so the user was probably signed in before. Show why
+			// their token is no longer accepted.
 			b.Ended = no.Error()
 		}
 		a.askToken(w, no.Code, b)

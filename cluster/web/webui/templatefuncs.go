@@ -45,8 +45,8 @@ var funcs = template.FuncMap{
 	"took": func(d time.Duration) string { return max(0, d).Round(time.Millisecond).String() },
 }
 
-// linkFuncs returns the template functions that build URLs. They prepend the URL prefix. All other code uses routes
-// without the prefix.
+// linkFuncs returns the template functions that build URLs. Each function prepends the given URL prefix, so other code
+// can work with unprefixed routes.
 func linkFuncs(prefix string) template.FuncMap {
 	return template.FuncMap{
 		"at":     func(route string) string { return prefix + route },
@@ -156,8 +156,8 @@ func ago(t time.Time) string {
 // longestShown is the maximum number of bytes of a value that a page shows.
 const longestShown = 2 << 10
 
-// show formats a value in approximately the given number of bytes. To shorten a collection, it drops entries before
-// formatting. Cutting the formatted text could split an entry, or lose the markers that indicate omitted data.
+// show formats v in approximately the given number of bytes. If the text is too long, show drops entries from the value
+// and formats the value again. Simply cutting the text could split an entry or remove a marker such as "… 5 more".
 func show(room int, v any) string {
 	for budget := room; ; budget = budget * 3 / 4 {
 		left := budget

@@ -46,8 +46,8 @@ type span struct {
 	slots int
 }
 
-// spanOf returns a plot's time range, which ends with the current slot. The range has the given duration and slot
-// width. The slots line up with the monitoring module's data points.
+// spanOf returns the time range of a plot that ends at the current time. The range has the given duration, and is
+// divided into slots of the given width. The slots line up with the monitoring module's data points.
 func spanOf(now time.Time, lasts, width time.Duration) span {
 	last := time.UnixMilli(now.UnixMilli() / width.Milliseconds() * width.Milliseconds())
 	return span{last.Add(width - lasts).In(now.Location()), width, int(lasts / width)}

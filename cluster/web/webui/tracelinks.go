@@ -25,8 +25,8 @@ type relatedFinder struct {
 	a      *pageRequest
 	c      *client.Opened
 	module string
-	// received caches the records that other modules received. It is keyed by module and then by the ID of the sending
-	// span.
+	// received caches the records that have arrived in other modules. The outer key is the module's name. The inner key
+	// is the ID of the trace span that sent the record.
 	received map[string]map[uint64]trace.Record
 }
 

@@ -16,12 +16,13 @@ const maxLogLines = 1000
 // logBody is the log of a worker.
 type logBody struct {
 	worker
-	// The On field holds the worker's process history and log. If they could not be fetched from the node, the Silent
-	// field holds the error.
+	// The On field holds the worker's process history and log, as fetched from its node. The Silent field is the error
+	// message if that fetch failed.
 	On     *api.Worker
 	Silent string
 	Find   string
-	// On the standalone log page, Other names the node that stores the log. It is empty on the worker's page.
+	// The Other field names the node that stores the log. It is set only if the log is shown on a page of its own,
+	// rather than as part of the worker's page.
 	Other string
 }
 

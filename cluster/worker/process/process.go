@@ -42,8 +42,8 @@ func Main(ctx context.Context, load Loader, in io.Reader, out, log io.Writer) er
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	out = &syncWriter{w: out}
-	// Buffer both possible orders, "run" and "leave". The goroutine below must never block on this channel, because it
-	// also answers heartbeats.
+	// The orders channel has space for both of the supervisor's orders, "run" and "leave". The goroutine below
+	// therefore never blocks on the channel, and can keep answering heartbeats.
 	p := &process{log: &syncWriter{w: log}, orders: make(chan string, 2)}
 	if err = json.Unmarshal(first, &p.spec); p.spec.Heartbeat {
 		fmt.Fprintln(out, "pong")
@@ -88,8 +88,8 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	if err := json.Unmarshal(p.spec.Args, &p.args); err != nil {
 		return fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 	}
-	// spec.Before is set when the module is being scaled. Scaling needs the module's metadata (args.After) to read the
-	// old workers' data.
+	// If spec.Before is set, the module is being scaled, and this worker must read the old workers' data. That requires
+	// the module's metadata, which is in args.After.
 	if p.spec.Before != nil && p.args.After == nil {
 		return errors.New("the request to scale the module does not include the module's metadata: retry the command")
 	}
@@ -158,9 +158,9 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	return p.serve(ctx, w, out)
 }
 
-// awaitTakeover reports that the worker is prepared, and returns the supervisor's next command. That is normally "run",
-// which arrives when the old workers have stopped. If the module is being scaled, awaitTakeover also copies the old
-// workers' data.
+// awaitTakeover waits until this worker may replace the workers of the previous instance. It reports "prepared" to the
+// supervisor, and returns the supervisor's next order, which is normally "run". If the module is being scaled, it also
+// copies the data of the old workers.
 func (p *process) awaitTakeover(ctx context.Context, cfg worker.Config, out io.Writer) (order string, err error) {
 	prepared := func() { fmt.Fprintln(out, "prepared") }
 	if p.spec.Before == nil {
@@ -175,7 +175,8 @@ func (p *process) awaitTakeover(ctx context.Context, cfg worker.Config, out io.W
 	}()
 	select {
 	case err = <-copied:
-	case order = <-p.orders: // "leave": the copy is no longer needed
+	// The supervisor has ordered the worker to leave, so abandon the copy.
+	case order = <-p.orders:
 		cancel()
 		<-copied
 		return order, nil

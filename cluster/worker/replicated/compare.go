@@ -19,8 +19,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// The leader compares the replicas' data one key range at a time, so that no store snapshot stays open for long. Such a
-// range is called a part.
+// The leader checks that all replicas have the same data. It compares one key range (a part) at a time, so that no
+// store snapshot stays open for long.
 //
 // For each part, the leader commits a log entry called a checkpoint. Each replica opens a snapshot (a storage.Export)
 // when it applies the checkpoint, so all snapshots show the same log position. The leader then asks each replica for a
@@ -49,10 +49,10 @@ type checkpoint struct {
 
 // compareState holds a replica's state for the comparison of data.
 type compareState struct {
-	// partMu ensures that only one key range (part) is compared at a time. The leader holds partMu while it commits a
-	// checkpoint and collects the digests.
+	// partMu ensures that the leader compares only one key range at a time. It is held for the duration of comparePart.
 	partMu sync.Mutex
-	// undecided is set on the leader if the last comparison found a difference, but no majority with identical data.
+	// undecided is set on the leader if the last comparison found that the replicas differ, and that no majority of
+	// them agrees.
 	undecided atomic.Bool
 
 	exporting sync.Mutex
@@ -71,9 +71,9 @@ func (r *Replica) lastCheckpoint() (c checkpoint, err error) {
 
 // onCheckpoint runs after the store has applied a checkpoint, and before any later log entry.
 //
-// If the checkpoint lists this replica as diverged, the replica stops. If the checkpoint requests a comparison,
-// onCheckpoint opens a store snapshot for computing the digest. If the snapshot cannot be opened, the leader gets no
-// digest from this replica.
+// If the checkpoint lists this replica as diverged, the replica stops. If the checkpoint has an ID, onCheckpoint opens
+// a snapshot of the store (r.export), from which the digest is later computed. After an error, this replica simply
+// provides no digest.
 func (r *Replica) onCheckpoint() {
 	c, err := r.lastCheckpoint()
 	if slices.Contains(c.Diverged, r.cfg.ID) {
@@ -165,8 +165,8 @@ func (l *leader) compareInBackground(ctx context.Context) {
 		})
 		l.recordComparison(l.term, c)
 		if c.Error == "" && last.From == nil && len(c.Compared) == len(g.Replicas) {
-			// Compute where the log ends after the comparison's own parts+1 entries. If the log still ends there at the
-			// next pass, nothing else was written, and that pass is skipped.
+			// Remember the expected last index of the Raft log. The comparison itself has added parts+1 entries. If the
+			// log still ends at this index on the next pass, no data has changed, and the pass is skipped.
 			compared = before + parts + 1
 		}
 	}

@@ -14,8 +14,8 @@ import (
 const reliefRetry = 200 * time.Millisecond
 
 // handOverWhenImpaired waits until the leader's store is damaged or its node is impaired. It then transfers the
-// leadership to a healthier replica. Unlike handOver, it does not wait for work in progress, which the fault has
-// probably blocked.
+// leadership to a healthier replica. It does not finish the work in progress first, because that work is probably
+// stuck.
 func (l *leader) handOverWhenImpaired(ctx context.Context) {
 	for {
 		g, changed := l.watchGroup()

@@ -97,8 +97,8 @@ func (l *leader) run() error {
 
 	l.report(meta.Starting)
 	defer l.cfg.Leads(meta.Leadership{})
-	// Use the term's context, because ctx is canceled as soon as a shutdown begins. An impaired leader must be able to
-	// hand over during a shutdown too. Otherwise the shutdown would wait for stalled work.
+	// Pass the term's context instead of ctx, so that the goroutine keeps running during a shutdown. If an impaired
+	// leader could not hand over then, the shutdown would wait for the leader's stalled work.
 	go l.handOverWhenImpaired(l.term.alive)
 	if err := l.prepare(ctx); err != nil {
 		return err
@@ -186,9 +186,9 @@ func (l *leader) fill(ctx context.Context) error {
 	}
 }
 
-// unseal blocks while the group is sealed, so that a new leader does not start serving. A group is sealed once a
-// scaling operation has copied its data (see worker.Seal). If the scaling fails, unseal removes the seal and returns.
-// Otherwise it blocks until this replica is stopped.
+// unseal keeps a new leader from serving data that a scaling operation has already copied to a successor instance. The
+// key worker.Seal marks a group in that state. If the scaling is abandoned, unseal clears the key and returns.
+// Otherwise it blocks until ctx ends.
 func (l *leader) unseal(ctx context.Context) error {
 	successor, err := l.config.Term.Number(worker.Seal)
 	for err == nil && successor != 0 {

@@ -31,9 +31,9 @@ type Config struct {
 	Worker worker.Config
 	Module *engine.Module
 	Launch engine.Launch
-	// Fill, if set, writes a new group's initial data to cfg.Term. The data may come from a backup or from another
-	// instance. Fill calls prepared() to make the leader report the state meta.Prepared. The Worker starts when Fill
-	// has returned and the Run channel is closed.
+	// Fill, if set, loads the initial data of a new replica group, from a backup or from another instance. It writes
+	// the data through cfg.Term. When Fill calls prepared(), the leader reports the state meta.Prepared. The Worker
+	// starts after Fill has returned and the Run channel has been closed.
 	Fill func(ctx context.Context, cfg worker.Config, prepared func()) error
 	Run  <-chan struct{}
 	// Leads is called whenever the replica's leadership changes. It must not block.
@@ -77,7 +77,8 @@ type Replica struct {
 	driver    *driver
 	transport *transport
 	server    link.Switch
-	reset     meta.Reset // the group rebuild request that was applied at startup, if any
+	// reset is the request to rebuild the group that this replica applied at startup, if any.
+	reset meta.Reset
 
 	// Both contexts are canceled when the replica fails or is closed. leadCtx is also canceled by Leave.
 	alive, leadCtx context.Context
@@ -163,8 +164,8 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	return r, nil
 }
 
-// claim checks that the store belongs to this replica and has not lost data. Its argument is the incarnation number of
-// the last process known to have opened the store. The number is 0 for a new replica.
+// claim checks that the store belongs to this replica and has not lost data. The "opened" argument is the incarnation
+// number of the last process that opened the store, according to the conductors. It is 0 for a new replica.
 func (r *Replica) claim(opened uint64) error {
 	dir := r.cfg.Worker.Dir
 	id, err := replica.StoredID(r.db)
@@ -242,8 +243,8 @@ func (r *Replica) SetGroup(g Group) {
 		if m.Leaving {
 			continue
 		}
-		// Do not change the membership until the conductors have recorded that every replica has opened its store.
-		// Without that record, a replica that lost its store could not be distinguished from a new one.
+		// Leave the Raft membership unchanged until every replica is recorded as having opened its store. Without that
+		// record, a replica that later loses its store would look like a new replica.
 		if m.Opened == 0 {
 			members = replica.Members{}
 			break
@@ -278,8 +279,9 @@ const (
 
 // Leave finishes the work in progress and closes the replica. If it returns sched.ErrEndless, the process must exit.
 //
-// Pass true if only this replica is stopping. A leader then transfers the leadership. Pass false if the whole group is
-// stopping. A follower then waits for the leader, which needs a quorum to finish its work.
+// If the "alone" argument is true, only this replica is stopping, so a leader transfers its leadership. Otherwise the
+// whole group is stopping. In that case a follower waits for the leader, because the leader needs a quorum to finish
+// its work.
 func (r *Replica) Leave(ctx context.Context, alone bool) error {
 	r.driver.do(func(n *replica.Node, _ int64) { n.Retire() })
 	r.leaveAlone = alone

@@ -10,8 +10,8 @@ import (
 
 // sendUsage sends the replica's memory and disk usage.
 func (t *transport) sendUsage(l *link.Link) error {
-	// The lock keeps the store open during this call. Replica.Close first cancels the alive context, then takes this
-	// lock, and only then closes the store.
+	// Hold t.mu so that the store stays open. Replica.Close cancels r.alive and acquires t.mu before it closes the
+	// store.
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if err := context.Cause(t.r.alive); err != nil {

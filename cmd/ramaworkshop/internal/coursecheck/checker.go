@@ -82,7 +82,8 @@ func (d *Checker) Gradable(ids []string) (whole []string) {
 	return whole
 }
 
-// clearDependentStarts clears the start file of each exercise that starts from the broken exercise's solution.
+// clearDependentStarts finds the exercises whose start file is the solution of the given broken exercise. It clears
+// those start files, so that they are not checked.
 func (d *Checker) clearDependentStarts(broken *exercises.Exercise) {
 	for _, e := range d.Catalog.Exercises {
 		if e.Continues == broken.ID && bytes.Equal(e.Start, broken.Solution) {
@@ -91,9 +92,9 @@ func (d *Checker) clearDependentStarts(broken *exercises.Exercise) {
 	}
 }
 
-// place converts a position in the learner's copy of a Go file to the position in the author's copy. The author's copy
-// has an extra first line. If the file is not in the exercise's directory, place tries the chapter's directory, which
-// holds shared grader files.
+// place converts a position in the learner's copy of a Go file to a position in the author's copy, which has an extra
+// first line. It looks for the file in the exercise's directory and then in the chapter's, where shared grader files
+// are kept.
 func (d *Checker) place(e *exercises.Exercise, file, at string) string {
 	_, at, _ = strings.Cut(at, ":")
 	line, col, _ := strings.Cut(at, ":")

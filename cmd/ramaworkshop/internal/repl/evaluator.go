@@ -25,7 +25,7 @@ type evaluator struct {
 }
 
 const (
-	// stepWord opens the stepper on the last call.
+	// stepWord is the prompt command that opens the stepper on the user's most recent call.
 	stepWord = "step"
 	// exitWord exits the prompt, as does "quit".
 	exitWord = "exit"

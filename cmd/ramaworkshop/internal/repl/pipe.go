@@ -38,8 +38,8 @@ func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 			fmt.Fprintln(r.out)
 			continue
 		case next, more := <-come:
-			// Treat a closed channel as EOF. The stepper reads from the same channel, and may have received the actual
-			// EOF.
+			// Treat a closed channel as EOF. The stepper shares this channel, so it may already have consumed the line
+			// that carried io.EOF.
 			if l = next; !more {
 				l.err = io.EOF
 			}

@@ -38,8 +38,8 @@ type Terminal struct {
 	Escape func(io.Writer) io.Writer
 	// Plain disables line editing and styles.
 	Plain bool
-	// Interrupts redirects Ctrl+C to a channel until the returned function is called. If the interactive argument is
-	// false, the channel is nil.
+	// Interrupts starts delivering Ctrl+C presses on the keys channel, until restore() is called. If the interactive
+	// argument is false, keys is nil.
 	Interrupts func(ctx context.Context, interactive bool) (keys chan os.Signal, restore func(), err error)
 }
 
