@@ -121,8 +121,8 @@ func limitExceededReport(v *Verdict) *cost.Report {
 	return nil
 }
 
-// CostEvent finds the expensive event that the note n describes. It repeats the measurement with journaling enabled. It
-// returns the journal entries and the event's ID. The ID is 0 if the journal ends before the event.
+// CostEvent finds the expensive event that the cost note n describes. To do so, it runs the workload again and records
+// a journal. It returns the journal's entries and the event's ID. The ID is 0 if the journal ends before the event.
 func (e *Exercise) CostEvent(
 	ctx context.Context, g Grader, file []byte, o Options, n cost.Note,
 ) (entries []*journal.Entry, event int64, err error) {

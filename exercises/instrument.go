@@ -106,9 +106,9 @@ func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 				in.calls = append(in.calls, in.watch(id))
 			}
 		}
-		// Register the integer constants, because one of them may limit how many record IDs the module remembers. Skip
-		// Main. In a file with task globals, also skip helper functions, because their constants are probably cache
-		// sizes.
+		// Register the integer constants in d, because the module may use one to limit how many record IDs it
+		// remembers. Skip Main. If the file declares task globals, also skip helper functions: their constants are
+		// probably just the sizes of caches.
 		if fn, ok := d.(*ast.FuncDecl); !ok || fn.Name.Name != "Main" && (!hasGlobals || definesModule(fn.Type)) {
 			in.registerNumbers(d)
 		}
@@ -172,9 +172,9 @@ func evalInt(e ast.Expr, depth int) constant.Value {
 	return constant.MakeUnknown()
 }
 
-// usedByClient reports whether client-side code uses a package-level name. That code consists of the grader and the
-// learner's functions that the grader calls, such as Main. A simulated worker crash must not reset the client's
-// variables.
+// usedByClient reports whether client-side code uses a package-level name. Client-side code is the grader, plus any
+// learner function that the grader calls, such as Main. Variables used there must not be reset when a worker crash is
+// simulated.
 func (in *instrumenter) usedByClient(name string) bool {
 	if in.client != nil {
 		return in.client[name]

@@ -12,8 +12,8 @@ import (
 // before the first "@@" line. Instead, it searches the solution for each hunk's old lines, which must occur exactly
 // once.
 //
-// The solution argument and the result have no build tag, but solution.go on disk does. A hunk may use that tag as
-// context, so the tag is added while the diff is applied.
+// The diff was made against solution.go, which starts with a build tag, so a hunk may have the tag as context. The
+// solution argument lacks the tag. It is therefore added before the diff is applied, and removed afterward.
 func changed(solution, changes string) (string, error) {
 	solution = buildTag + "\n\n" + solution
 	old := strings.Split(solution, "\n")

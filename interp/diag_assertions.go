@@ -134,8 +134,7 @@ func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (o
 	// unlikely to want that.
 	case strings.HasPrefix(e.Msg, "cannot range over "):
 		held = []string{"[]any", "map[any]any"}
-	// Move float64 ahead of int64. The learner is converting the value to an integer, so it is probably not an integer
-	// yet.
+	// Try float64 before int64. The learner's code converts the value to an integer, so the value is probably a float.
 	case c.inConversion(e.Pos):
 		held[0], held[1] = held[1], held[0]
 	}
@@ -267,8 +266,8 @@ func (c *checker) typeOf(name string, pos token.Pos) types.Type {
 	return v.Type
 }
 
-// engineType maps the name of a Go type to the type in which the engine passes such values. For example, "int" maps to
-// "int64". It returns "" if the type maps to itself, or is not a number, string or bool.
+// engineType returns the type that the engine uses for values of the named Go type. For example, it returns "int64" for
+// "int". It returns "" if the two types are the same, or if the named type is not a number, string or bool.
 func (c *checker) engineType(name string, pos token.Pos) string {
 	t := c.typeOf(name, pos)
 	if t == nil {
@@ -314,9 +313,11 @@ func (c *checker) inConversion(pos token.Pos) bool {
 	})
 }
 
-// bestAdvice type-checks each suggestion for the error e. Among those that fix e, it picks the first with the fewest
-// remaining errors. It returns that suggestion's message and error count. If a second suggestion is equally good, the
-// message mentions it too. baseline is the error count of the unmodified program.
+// bestAdvice picks the best suggestion for the error e, by type-checking the program with each one applied. The best
+// suggestion fixes e and leaves the fewest errors. bestAdvice returns its message and the number of errors left. In a
+// tie, the first suggestion wins, and the message offers the second as an alternative.
+//
+// baseline is the number of errors in the unmodified program.
 func (c *checker) bestAdvice(e types.Error, as []advice, baseline int) (message string, left int) {
 	left = math.MaxInt
 	more := false

@@ -23,9 +23,9 @@ var closers = map[token.Token]token.Token{
 // maxLayoutTokens limits the search for an unmatched bracket, which takes quadratic time.
 const maxLayoutTokens = 4000
 
-// unbalanced finds the unmatched bracket in source that does not parse. The parser's own error is often far below that
-// bracket. unbalanced tries removing each bracket, and picks the removal that best fits the remaining brackets and the
-// indentation.
+// unbalanced() finds the unmatched bracket in source that does not parse. This is needed because the parser often
+// reports its error many lines later. The function tries removing each bracket in turn. It blames the bracket without
+// which the other brackets and the indentation match best.
 //
 // It returns the bracket's position and an error message. The message is "" if the brackets are balanced or the cause
 // is unclear.

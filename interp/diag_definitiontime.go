@@ -61,8 +61,8 @@ func (c *checker) calledObject(fun ast.Expr) types.Object {
 }
 
 // isCallOnVariableName detects a mistake such as strings.ToUpper("*name"), which operates on a dataflow variable's name
-// instead of its value. The function must come from a library other than the DSL, and all arguments must be constants.
-// These conditions exclude intentional uses, such as fmt.Sprint("*v", i) and calls of the program's own helpers.
+// instead of its value. It ignores calls of the DSL and of the program's own functions. It also ignores calls with a
+// non-constant argument, such as fmt.Sprint("*v", i), because they are probably intentional.
 func (c *checker) isCallOnVariableName(call *ast.CallExpr) bool {
 	o, ok := c.calledObject(call.Fun).(*types.Func)
 	if !ok || o.Pkg() == nil || o.Pkg() == c.pkg || strings.HasPrefix(o.Pkg().Path(), DSL) {

@@ -27,9 +27,10 @@ func (t *T) Retried() bool {
 		case e.Kind == journal.Launch:
 			return false
 		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks && e.Partition > 0:
-			// A non-empty microbatch starts here. In such an entry, e.Partition is a record count, so leave it out of
-			// the map key. Empty microbatches are skipped, because idle clusters from earlier launches keep running
-			// them.
+			// This entry starts an attempt at a microbatch. Here, e.Partition holds the number of records, which does
+			// not identify the microbatch, so clear it in r.
+			//
+			// The case excludes empty microbatches, because idle clusters from earlier launches keep running them.
 			r.partition = 0
 		case e.Kind == journal.Event && e.Offset >= 0 && findEntry(entries, e.Cause, journal.Hop) == nil:
 		default:

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Shares checks that all tasks share the module's load. The tasks argument is the module's task count. The named
-// PStates must not repeat an item on every task. Call Shares after the other checks have passed.
+// Shares checks that all tasks share the module's load. The tasks argument is the module's task count, and pstates
+// names the PStates to examine. Call Shares after the other checks have passed.
 //
 // Shares detects two mistakes that still give correct results. If a depot is partitioned by a key that the records
 // lack, all records go to one task. If a write follows AllPartition, every task repeats the write.

@@ -15,8 +15,8 @@ import (
 // collision, the module concatenates record fields into a string key, and two different records get the same key. Only
 // the records since the last launch are examined.
 //
-// A colliding record often causes no write, because the module mistakes it for a duplicate. So explainCollision infers
-// the key format from the writes, and then computes the key of every record.
+// The writes alone often do not show a collision, because the module drops the second record as a duplicate. So
+// explainCollision infers from the writes how keys are built, and then computes the key of every record.
 func explainCollision(o outcome) outcome {
 	var records []keyedRecord
 	var sites []writeSite
@@ -74,8 +74,8 @@ func withoutDefaultAdvice(finding string) string {
 		"expects one: for example, two different records may share a key in another PState")
 }
 
-// A writeSite groups the keys that one statement writes at one level of a PState. The at field is the statement's
-// source position. A depth of 2 means the second key of the path.
+// A writeSite identifies a place where the module writes PState keys. It consists of the PState, the source position of
+// the statement, and the key's 1-based position in the path.
 type writeSite struct {
 	pstate, at string
 	depth      int
@@ -129,11 +129,11 @@ func (r keyedRecord) field(name string) string {
 const maxFormats = 20
 
 // inferFormat guesses how the learner's module builds PState paths from record fields, for example as room + ":" + id.
-// The format must reproduce all the given paths from the records of one depot. The last key of the format must join
-// several fields. inferFormat returns the format and that depot's records, or nil if no format fits.
+// A format fits if its last key joins several fields, and it produces all the given paths from one depot's records.
+// inferFormat returns the format and those records, or nil if no format fits.
 //
-// One of records[:before] must have produced paths[0]. The newest of those records is the most likely, so it is tried
-// first.
+// Candidate formats come from matching paths[0] against records[:before], the records that existed when that path was
+// written. The newest of these records is the most likely source, so it is tried first.
 func inferFormat(paths [][]string, records []keyedRecord, before int) (pathFormat, []keyedRecord) {
 	tried := 0
 	for _, r := range slices.Concat(records[max(0, before-1):before], records[:before]) {

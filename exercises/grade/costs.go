@@ -115,8 +115,8 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 		return
 	}
 	const check = "the design stays within the budget"
-	// exceeded() records a failed budget check and stops the grader. It avoids T.Check, which would add unrelated
-	// errors from earlier fault-injection runs to the message.
+	// exceeded() records a failed budget check and stops the grader. It appends to t.checks directly, because T.Check
+	// would add unrelated topology errors from earlier runs to the message.
 	exceeded := func(n cost.Note, event int64) {
 		c := Check{Name: check, Status: NotYet, Code: n.Code, Event: event}
 		c.Finding, c.At = placed(n.Text, n.At)
@@ -142,8 +142,8 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 		n.Code, n.Text = budgetCode(what), "The results are correct. "+n.Text
 		exceeded(n, n.Event(&t.recordRun(scenario, n.Run).report))
 	}
-	// Only the first exceeded limit is reported, so check causes before their effects. For example, reading too many
-	// rows also increases the bytes read.
+	// Check the counters in this order, with causes before effects, because only the first exceeded limit is reported.
+	// For example, reading too many rows also reads too many bytes.
 	order := []cost.Counter{
 		cost.RowsWritten, cost.BytesWritten, cost.RowsRead, cost.BytesRead, cost.Hops, cost.Tasks, cost.BytesSent,
 		cost.LongestEvent,

@@ -24,8 +24,8 @@ type Deployed struct {
 	Nodes   []Node
 	Modules []DeployedModule // sorted by name
 	Log     []Operation      // oldest first
-	// Elsewhere is the address of another cluster, if the environment sends the learner's commands there. Otherwise it
-	// is empty.
+	// Elsewhere is set if RAMAWORKSHOP_CLUSTER directs the learner's commands to a different cluster. It holds that
+	// cluster's address.
 	Elsewhere string
 
 	ctx     context.Context
@@ -187,9 +187,9 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 	for _, w := range i.Workers {
 		out.Workers = append(out.Workers, Worker{w.Node, string(w.State), w.Reason})
 	}
-	// Compute out.Returned, the number of worker restarts, from the highest epoch. Every worker start adds 1 to an
-	// epoch. A launch, restore, update or scaling adds 2: one for the new instance, and one for its first start. These
-	// operations are not restarts, so subtract 2 for each.
+	// Count the worker restarts (out.Returned). Each restart adds 1 to an epoch, so begin with the highest epoch. Then
+	// subtract 2 for each launch, restore, update and scaling. Those operations also raise the epoch: once for the new
+	// instance, and once for starting its workers.
 	epochs := 0
 	for _, g := range i.Assignments {
 		epochs = max(epochs, int(g.Epoch))

@@ -37,9 +37,9 @@ type Duplicates struct {
 // LateDuplicates checks that a module still recognizes a duplicate after many other records. A module that remembers
 // only the latest n IDs fails with the finding code "old-duplicate".
 //
-// LateDuplicates has two ways to find such a limit. It tries each integer constant in the learner's source, up to
-// 20,000. It also shrinks the module's bounded sets so that they overflow. Without any such constant or set, the module
-// is not run.
+// LateDuplicates looks for n in two ways. It tries each integer constant up to 20,000 in the learner's source as n. It
+// also shrinks the module's bounded sets so that they overflow. If the source has no such constant and no bounded set,
+// the check passes without running the module.
 //
 // Call LateDuplicates after checking that the module ignores an immediate duplicate. It returns true if the check
 // passes. Otherwise, it stops the grader and does not return.
@@ -104,7 +104,8 @@ func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit n
 		return result, settled && err == nil
 	}
 	sent := 0
-	// Resend a different record for each limit. A record that was already resent may count as recent again.
+	// Resend record i for limits[i], so that no record is resent twice. After a resend, the module may treat the
+	// record's ID as recent again.
 	for i, limit := range limits {
 		total := i + limit.n + windowMargin
 		before, ok := resultAfter(sent, total)

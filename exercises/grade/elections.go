@@ -8,8 +8,8 @@ type Election struct {
 	Event                int64
 	Module               string
 	Worker, Winner, Term int
-	// Leaders is the number of replicas that believed they led the worker when the election was won. It includes the
-	// winner.
+	// Leaders is the number of the worker's replicas that considered themselves leader when the election was won. It
+	// includes the winner.
 	Leaders int
 	// Partitioned is set if the previous leader was partitioned at the time of the election.
 	Partitioned bool

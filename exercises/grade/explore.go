@@ -204,8 +204,8 @@ const rerunExplanation = "In a rerun, a stream topology processes records again 
 func (t *T) adoptFailedRun(failed *T, r sched.SearchResult) {
 	checks, passedBefore := failed.checks, len(t.checks) > 0
 	switch {
-	// The search aborted this run by shutting down the cluster. Replace the run's checks, because they may have failed
-	// only due to the shutdown.
+	// The run did not finish, so the fault search shut down its cluster. Report only that, because the shutdown may
+	// have caused the run's checks to fail.
 	case errors.Is(r.Err, sched.ErrAbandoned):
 		checks = []Check{{
 			Name: "it runs to completion", Status: NotYet, Code: "endless",

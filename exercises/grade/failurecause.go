@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// withReason adds the likely cause to a finding: it prepends the latest unresolved topology failure, if any. It returns
-// the new finding and a source position. The position is the at argument, or the failing statement if that argument is
-// empty.
+// withReason prefixes a finding with its likely cause: the latest unresolved topology failure, if any. The second
+// argument is the finding's source position. If it is empty, withReason returns the position of the failing statement
+// instead.
 func (t *T) withReason(finding, at string) (string, string) {
 	e, why := t.unresolvedFailure()
 	if why == "" || strings.Contains(finding, e.Text) || strings.Contains(finding, why) {

@@ -19,8 +19,8 @@ import (
 type memory struct {
 	// isolate lists the variables that are reset to their initial state for each new cluster.
 	isolate []string
-	// lose lists the variables and task globals that a simulated worker restart resets. A restart is simulated before
-	// each request to an idle cluster.
+	// The lose field lists the variables and task globals to reset when a worker restart is simulated. This happens
+	// before each request to an idle cluster.
 	lose []string
 	// If brief is set, the run omits fault searches, large scenarios and budgets.
 	brief bool
@@ -56,9 +56,8 @@ func (m *memory) attach(s *sched.Sim) {
 	}
 }
 
-// onLaunch is called for each newly launched module. It records the names of the module's task globals. It also takes a
-// snapshot of the variables in m.lose. A simulated worker restart restores this snapshot, because a restarted worker
-// has the state of a fresh launch.
+// onLaunch is called for each newly launched module. It records the names of the module's task globals. It also saves
+// the current values of the variables in m.lose, so that a simulated worker restart can restore them.
 func (m *memory) onLaunch(module *task.Program) {
 	for _, g := range module.Globals {
 		if !slices.Contains(m.globals, g.Name) {
@@ -110,17 +109,17 @@ func (o outcome) failure() Check {
 	return Check{}
 }
 
-// failsBefore reports whether o failed earlier than the other run. The other run must have passed, or have failed
-// differently after more requests.
+// failsBefore reports whether the run o failed at a point that the other run got past. That is, the other run either
+// passed, or made more requests and then failed in a different way.
 func (o outcome) failsBefore(other outcome) bool {
 	a, b := o.failure(), other.failure()
 	return o.Status == NotYet && (other.Status == Passed ||
 		other.Status == NotYet && o.memory.requests < other.memory.requests && (a.Finding != b.Finding || a.Got != b.Got))
 }
 
-// withCause rewrites a failed outcome to blame the given cause. Only the first failed check is kept. Its new message is
-// text, followed by the original description of the wrong value. The grader's advice is dropped, because it assumed a
-// different cause.
+// withCause replaces the diagnosis of a failed run with the given finding code, position and text. It keeps only the
+// first failed check. The description of the wrong value stays in that check's message. The grader's advice is dropped,
+// because it assumed a different cause.
 func (o outcome) withCause(code, at, text string) outcome {
 	c := o.failure()
 	// A "differs-from-model" message only describes the wrong value and gives no advice, so all of it can be kept.
@@ -136,9 +135,9 @@ func (o outcome) withCause(code, at, text string) outcome {
 
 var firstSentence = regexp.MustCompile(`^[^;\n]*?\.(\s|$)`)
 
-// checkMemory tests whether the learner's module depends on in-memory state, which a crash would lose. The suspects are
-// task globals and modified Go variables. If there are any, the module is graded again, and the suspects are reset
-// between requests. A module that uses them only as a cache still passes.
+// checkMemory tests whether the learner's module depends on in-memory state, which a crash would lose. Such state can
+// be in task globals or in Go variables that the module has modified. checkMemory grades the module again, and resets
+// this state between requests. A module that uses the state only as a cache still passes.
 //
 // checkMemory returns the outcome to report, and whether in-memory state caused a failure.
 func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outcome) (outcome, bool) {

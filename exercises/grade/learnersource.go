@@ -10,9 +10,10 @@ import (
 	"time"
 )
 
-// SourceOf finds the learner's file that defines the named module. If there are several, it picks the most recently
-// modified. It returns a path for "deploy --source", and the file's text. For a main.go, the path is the directory. The
-// path is "" if no file matches.
+// SourceOf returns the path and the text of the learner's file that defines the named module. If several files match,
+// it picks the most recently modified. If none matches, the path is "".
+//
+// The path is meant for "deploy --source", so a main.go in a subdirectory is given as that directory.
 func (t *T) SourceOf(module string) (source, text string) {
 	if t.folder == "" {
 		return "", ""

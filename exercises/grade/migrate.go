@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Migrate lets a grader test a migration before it is deployed. It finds the migration for the values of the named map
-// PState in m. It applies that migration to old, and returns the result.
+// Migrate lets a grader test a migration before it is deployed. The named PState of m must be a map. Migrate calls the
+// migration function for the map's values on the given old value, and returns the result.
 //
 // ok is false if m declares no such migration. That need not be a mistake, because learners may remove a migration once
 // it has completed.

@@ -71,8 +71,8 @@ func (t *T) resetJournal() {
 }
 
 // Histories runs a program with n different seeds, or as many as time allows. It stops at the first failing run, and
-// returns that run's History and error. The History keeps only the faults needed to reproduce the failure. The happened
-// result counts the faults injected in all runs.
+// returns that run's History and error. The History keeps only the faults needed to reproduce the failure. The second
+// result is the number of faults injected in all runs.
 func (t *T) Histories(
 	n int, faults string, program func(ctx context.Context) error,
 ) (failed History, happened int, err error) {
@@ -160,8 +160,8 @@ func (t *T) Written() []string {
 	return out
 }
 
-// Deliver appends a record exactly once, even if a fault crashes the receiving thread. It resends the record only if
-// the record was not stored, which a real client cannot know.
+// Deliver appends a record exactly once, even if a fault crashes the receiving thread. Unlike a real client, Deliver
+// can see whether an unanswered append was stored. It resends only a record that was not stored.
 //
 // If a topology fails, Deliver returns the error. The topology retries the record when simulated time advances.
 func (t *T) Deliver(d *rama.Depot, record any) (rama.Acks, error) {

@@ -66,7 +66,7 @@ func (w *Workload) Launch(m *rama.ModuleDef, items string) {
 }
 
 // T returns the [T] of the current run. A scenario can use it to create its own clusters instead of calling Launch.
-// Such a scenario is measured once instead of three times. The report then lists the operations on those clusters.
+// Such a scenario runs only once, at the base scale, and the cost report lists the operations on its clusters.
 func (w *Workload) T() *T { return w.t }
 
 // Cluster returns the cluster on which Launch has launched the modules.
@@ -122,8 +122,8 @@ func (w *Workload) Load(n int, f func(i int)) {
 // Probe measures the cost of an operation. It calls f(0) to f(Probes-1), and counts all the work caused by each call as
 // one operation.
 //
-// The name argument identifies the operation: a depot's name, "query NAME" or "select $$name". The noun argument is the
-// report's word for it, such as "message" in "Each message ...".
+// The name argument identifies the operation. It is a depot's name, "query NAME" or "select $$name". The noun argument
+// appears in the report's sentences: the noun "message" gives "Each message ...".
 func (w *Workload) Probe(name, noun string, f func(i int)) {
 	m := w.meters[0]
 	m.Reset()

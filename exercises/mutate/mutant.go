@@ -63,8 +63,8 @@ func (s *source) walk(visit func(n ast.Node)) {
 	})
 }
 
-// markWholeStatement extends s.learnerLines from the first line of a call statement to all its lines. For example, if
-// the learner writes the first line of a Source call, the whole call can be mutated.
+// markWholeStatement makes a whole call statement eligible for mutation if the learner has to write its first line. It
+// does so by marking all the statement's lines in s.learnerLines.
 func (s *source) markWholeStatement(n ast.Node) {
 	if _, ok := n.(*ast.ExprStmt); ok && s.learnerLines[s.line(n.Pos())] {
 		for line := s.line(n.Pos()); line <= s.line(n.End()); line++ {
@@ -210,8 +210,8 @@ type edit struct {
 	with     string
 	// imports is an import declaration that the new code needs.
 	imports string
-	// relatedPos is the position of a related statement, if any. The edit is used only if the learner has to write the
-	// line of this position, or the line where the edit starts.
+	// relatedPos is the position of a second statement that the edit affects, if any. The edit becomes a mutant only if
+	// the learner has to write either the edited line or the line at relatedPos.
 	relatedPos token.Pos
 }
 

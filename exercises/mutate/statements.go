@@ -42,8 +42,8 @@ func (s *source) dropStatements(block *ast.CallExpr) {
 // access records whether a statement reads or writes the PStates of its task.
 type access struct{ reads, writes bool }
 
-// accessOf reports whether stmt reads or writes PStates. It stops at the first partitioner in stmt, and sets hops if it
-// finds one.
+// accessOf reports whether stmt reads or writes PStates before its first hop. The second result is true if stmt
+// contains a hop.
 func (s *source) accessOf(stmt ast.Node) (a access, hops bool) {
 	ast.Inspect(stmt, func(n ast.Node) bool {
 		name := s.callee(n)

@@ -29,8 +29,8 @@ var (
 )
 
 // replaceUUIDs replaces each UUID in a Go expression with a variable, because Go has no UUID literals. It returns the
-// new expression and the declarations of the variables. Each variable's name is as long as a UUID, so the columns in
-// compile errors also apply to the original expression.
+// new expression and the declarations of the variables. Each variable name has the same length as a UUID, so that
+// compile errors report the right columns.
 func replaceUUIDs(text string) (replaced, vars string) {
 	declared := map[string]bool{}
 	replaced = uuids.ReplaceAllStringFunc(text, func(s string) string {
@@ -52,9 +52,9 @@ func replaceUUIDs(text string) (replaced, vars string) {
 // argumentName names both the file and the variable that evaluate generates for a command-line argument.
 const argumentName = "typedInAShell"
 
-// evaluate interprets open + text + end as a Go expression. text is a command-line argument, and the other two strings
-// wrap it, for example in "Path(" and ")". If source is not nil, the expression is evaluated in that module's package.
-// The positions of compile problems are relative to text.
+// evaluate interprets the command-line argument text as a Go expression. It first wraps text in a prefix (open) and a
+// suffix (end), such as "Path(" and ")". If source is not nil, the expression is evaluated in the package of that
+// module source. The positions of compile problems are relative to text.
 func evaluate(open, text, end string, source *bundle.Source) (any, []interp.Problem, error) {
 	replaced, vars := replaceUUIDs(text)
 	name, files := argumentName, make([]interp.File, 1)

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// Depot checks that a depot name on the command line starts with "*". A shell expands an unquoted *words to file names,
-// so the error suggests a quoted name from depots.
+// Depot checks that a depot name on the command line starts with "*". A missing "*" often means that the shell has
+// expanded the name as a file pattern. The error therefore suggests one of the given depots, in quotes.
 func Depot(name string, depots []string) error {
 	if strings.HasPrefix(name, "*") {
 		return nil
@@ -17,8 +17,8 @@ func Depot(name string, depots []string) error {
 		"so use single quotes, as in %s", name, suggestName("*", name, depots))
 }
 
-// PState checks that a PState name on the command line starts with "$$". A shell replaces an unquoted $$ with a process
-// ID, so the error suggests a quoted name from pstates.
+// PState checks that a PState name on the command line starts with "$$". A missing "$$" often means that the shell has
+// replaced it with a process ID. The error therefore suggests one of the given PStates, in quotes.
 func PState(name string, pstates []string) error {
 	if strings.HasPrefix(name, "$$") {
 		return nil

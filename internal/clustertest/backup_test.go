@@ -40,8 +40,9 @@ const accounts, tellers = 7, 4
 func payer(n int64) string { return fmt.Sprint("account ", n%accounts) }
 func payee(n int64) string { return fmt.Sprint("account ", n/accounts%accounts) }
 
-// transfersModule returns a module that debits and credits accounts on different tasks. A transfer is an integer:
-// teller i appends i, i+tellers, and so on. The depot sends a teller's consecutive transfers to different partitions.
+// transfersModule returns a module that debits and credits accounts on different tasks. Each transfer is an integer.
+// The goroutines that append transfers are called tellers, and teller i appends i, i+tellers, i+2*tellers and so on.
+// The depot sends a teller's consecutive transfers to different partitions.
 func transfersModule(t *testing.T) *engine.Module {
 	m, err := ramabridge.Module(Module("Transfers", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*transfers", PartitionBy(func(v any, n int) int { return int(v.(int64)/tellers) % n }))
@@ -70,8 +71,9 @@ func transfer(c *clustertest.Cluster, n int64) error {
 	return err
 }
 
-// checkTransfers checks a restored module. The depot must have each teller's transfers without gaps, including those
-// acknowledged before the backup (acked). The balances must match the transfers in the depot.
+// checkTransfers checks a module that was restored from a backup. acked[i] is the number of teller i's transfers that
+// were acknowledged before the backup. The depot must contain at least those transfers, with no gaps. The balances must
+// match the transfers in the depot.
 func checkTransfers(t *testing.T, c *clustertest.Cluster, acked [tellers]int64) {
 	t.Helper()
 	var count, last [tellers]int64

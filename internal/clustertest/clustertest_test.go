@@ -154,8 +154,8 @@ func TestOneWorkerIsDead(t *testing.T) {
 	}
 }
 
-// TestSlowQueryElsewhere checks that a client waits for a slow query on a remote worker. The engine has a timeout for
-// blocked task threads in the client's own process, and that timeout must not apply here.
+// TestSlowQueryElsewhere checks that a slow query on a remote worker does not time out. The engine's timeout for
+// blocked task threads must apply only to threads in the client's own process.
 func TestSlowQueryElsewhere(t *testing.T) {
 	m, err := ramabridge.Module(Module("Slow", func(setup *Setup, topologies *Topologies) {
 		topologies.Query("wait", In("*ms"), "*ms", Call(func(ms int) {

@@ -110,8 +110,8 @@ func (c *Cluster) Fetch(ctx context.Context, module, dir string, caught func()) 
 		worker.Before{Instance: m.instance, Threads: m.l.Threads, Workers: m.l.Workers}, caught)
 }
 
-// A leaderMap is a client.Map that also names each worker's leader. The test cluster's own map lists only the replicas.
-// In a real cluster, the conductors supply the leaders.
+// A leaderMap is a client.Map that reports which replica leads each worker. In a real cluster, the conductors supply
+// this information. The test cluster has no conductors, so its placeMap lists only the replicas.
 type leaderMap struct {
 	client.Map
 	modules *client.Cluster
@@ -180,8 +180,8 @@ func (r *Replica) Check(ctx context.Context, c client.Check) client.Checked {
 // Err returns the error that stopped the replica's process, or nil.
 func (r *Replica) Err() error { return r.process.Err() }
 
-// Abandon notifies the replica that a scaling operation was abandoned. A replica stops serving once scaling has copied
-// its data. After Abandon, the replica can serve again.
+// Abandon notifies the replica that a scaling operation was abandoned. If the replica stopped serving because that
+// operation had copied its data, the replica can now serve again.
 func (r *Replica) Abandon() { r.process.SetGroup(r.group(true)) }
 
 // Impair tells the replica which nodes have a broken link or a bad disk. Replica 1 is on the node "n1", replica 2 on

@@ -238,8 +238,9 @@ func TestFailoverOfMirror(t *testing.T) {
 	}
 }
 
-// TestSeal checks that a replica group accepts no more records once scaling has copied its data. Later records would be
-// missing from the copy. The group must stay sealed even if it elects a new leader.
+// TestSeal checks that a replica group is sealed once a scaling operation has copied its data. A sealed group accepts
+// no more records, because they would be missing from the copy. The group must stay sealed even if it elects a new
+// leader.
 func TestSeal(t *testing.T) {
 	suite.OnlyLong(t)
 	c := replicatedLedger(t)
@@ -256,7 +257,7 @@ func TestSeal(t *testing.T) {
 	}
 	must(t, <-copied)
 
-	// Worker 0 is sealed and must not resume serving. Let enough time pass for such a bug to show, by waiting for two
+	// Check that the sealed worker 0 does not resume serving. Instead of sleeping before the check, wait for two
 	// elections in worker 1.
 	replicas := slices.Concat(c.Replicas("Ledger", 0), c.Replicas("Ledger", 1))
 	for range 2 {

@@ -143,8 +143,8 @@ func TestAppendsAreStoredOnceAcrossCrashes(t *testing.T) {
 	l.verify(t)
 }
 
-// TestLargeBacklogKeepsOrder checks that appends stay in order when they arrive faster than they are stored. The thread
-// must then split the backlog over several turns, because each turn has a size limit.
+// TestLargeBacklogKeepsOrder checks that appends stay in order when they arrive faster than they are stored. The
+// backlog is too large for one storage batch, so the task thread must split it.
 func TestLargeBacklogKeepsOrder(t *testing.T) {
 	var largest atomic.Int64
 	release := make(chan struct{})

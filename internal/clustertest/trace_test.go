@@ -43,8 +43,8 @@ func traceCluster(t *testing.T) *clustertest.Cluster {
 	return c
 }
 
-// awaitTrace polls a record's trace until whole(trace) is true, and returns the trace. Polling is needed because a
-// worker may publish its part of the trace after the append is acknowledged.
+// awaitTrace polls a record's trace until the callback reports that the trace is complete. It returns that trace.
+// Polling is needed because a worker may publish its part of the trace after the append is acknowledged.
 func awaitTrace(t *testing.T, c *clustertest.Cluster, of trace.Record, whole func(w telemetry.Way) bool) telemetry.Way {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); ; time.Sleep(time.Millisecond) {

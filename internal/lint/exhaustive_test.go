@@ -23,14 +23,14 @@ func (k structType) hasField(field string) bool {
 	return slices.ContainsFunc(k.fields, regexp.MustCompile("^("+field+")$").MatchString)
 }
 
-// exhaustiveFuncs lists functions that must handle a whole family of types, such as all statements. The compiler does
-// not report a missing case in a type switch. Each type of the family must be mentioned in at least one of an entry's
-// funcs.
+// exhaustiveFuncs lists functions that must handle a whole family of types, such as all statements. A test has to check
+// this, because the compiler does not report a missing case in a type switch. Each entry selects a family. Every type
+// in the family must appear in at least one of the entry's functions.
 var exhaustiveFuncs = []struct {
 	dir string
-	// selector chooses the types to check. A method name chooses the types with that method. A single letter chooses
-	// the types whose names start with that letter. If field is set, a type must also have a field that matches this
-	// regular expression.
+	// selector is either a method that the types must have, or a single letter with which their names must start. The
+	// second string is an optional regular expression. If it is set, only the types with a matching struct field are
+	// checked.
 	selector, field string
 	funcs           []string
 	exempt          string // the types that need not be mentioned

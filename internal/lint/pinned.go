@@ -4,9 +4,9 @@ package lint
 
 // This file is never compiled. Its import makes "go mod tidy" keep genproto in go.mod.
 //
-// Pebble's dependencies require an old version of genproto. Some of its packages have since moved to the modules
-// genproto/googleapis/*. With the old version, those packages exist twice, and importing them is ambiguous. Requiring a
-// newer genproto fixes this, even for applications that import this module.
+// Pebble's dependencies require an old version of genproto. That version contains packages that have since moved to the
+// modules genproto/googleapis/*, so importing them is ambiguous. Requiring a newer genproto fixes this, even for
+// applications that import this module.
 //
 // An exclude directive would not work: it applies only to this module, and "go install PACKAGE@VERSION" rejects it.
 import _ "google.golang.org/genproto/protobuf/ptype"

@@ -60,8 +60,8 @@ func (s *Set) With(name, value string) *Set {
 	for _, form := range slices.SortedFunc(maps.Keys(labels), longestFirst) {
 		pairs = append(pairs, form, labels[form])
 	}
-	// Map each label, such as "[secret NAME]", to itself. A label may happen to contain a secret's value. This rule
-	// keeps such a label intact when a message is redacted twice.
+	// Replace each label, such as "[secret NAME]", with itself. Otherwise, redacting a message twice would garble a
+	// label that happens to contain a secret's value.
 	for _, label := range labels {
 		pairs = append(pairs, label, label)
 	}

@@ -130,8 +130,8 @@ func checkResumes(t *testing.T, c *Cluster) {
 	mustAppend(t, c, "Shop", "*global", "last")
 	checkSelect(t, c, "Shop", "$$total", L{100 + len(shop.Values()) + 1}, Stay)
 
-	// Reader must process only the records from n-1 onward. In the stored test data, the Reader module was launched
-	// just before record n-1 was appended.
+	// In the stored test data, the Reader module was launched just before record n-1 was appended. Check that Reader
+	// has processed the records from n-1 onward, but not record n-2.
 	suite.Eventually(t, "Reader has read on", func() bool {
 		for i := range 4 {
 			v, err := c.PState("Reader", "$$read").SelectOne(t.Context(), Key(n-1+i))

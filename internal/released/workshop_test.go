@@ -91,8 +91,9 @@ func TestWorkshop(t *testing.T) {
 	}
 }
 
-// checkUnchanged checks that the learner's files and saved versions in dir are unchanged. The was argument is an
-// untouched copy of that directory. Unedited start files are exempt, because the workshop may refresh them.
+// checkUnchanged checks that the learner's files and saved versions in dir are unchanged. It compares dir with an
+// untouched copy, whose path is the third argument. Unedited start files are exempt, because the workshop may refresh
+// them.
 func checkUnchanged(t *testing.T, dir, was string, f *workshop.Folder) {
 	t.Helper()
 	then := catalog(t)

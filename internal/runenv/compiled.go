@@ -126,8 +126,8 @@ func (k *diagnosticsWriter) write(w LastWords) {
 	}
 }
 
-// Untold returns the topology failures (hindered) that have not been reported yet. A failure counts as reported if an
-// entry of the second list has the same source position.
+// Untold returns the topology failures in the first list that have not been reported yet. The second list holds the
+// reported failures. Failures are matched by source position.
 func Untold(hindered, reported []dataflow.Mistake) []dataflow.Mistake {
 	return slices.DeleteFunc(hindered, func(h dataflow.Mistake) bool {
 		return slices.ContainsFunc(reported, func(m dataflow.Mistake) bool { return m.At == h.At })

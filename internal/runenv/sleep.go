@@ -18,8 +18,8 @@ import (
 type openSim struct {
 	*sched.Sim
 	owed atomic.Int64 // nanoseconds of sleep not yet added to the simulated clock
-	// Each of these functions reports whether the program's callbacks are still busy (see WaitsFor). The slice is
-	// guarded by mu.
+	// callbacks holds the functions passed to WaitsFor. Each returns true while the program is still handling results
+	// from this simulation. The slice is guarded by mu.
 	callbacks []func() bool
 }
 
@@ -35,8 +35,8 @@ func WaitsFor(sim *sched.Sim, busy func() bool) {
 	}
 }
 
-// advanceSims advances the simulations by d. This may trigger callbacks in the program, so it then waits until they
-// finish or ready() is true. The wait lasts at most d of real time. The result is the last value of ready().
+// advanceSims advances the simulations by d. It then waits for the program's callbacks that this has triggered. It
+// stops waiting once ready() is true, or after d of real time. It returns the last result of ready().
 func advanceSims(sims []*openSim, d time.Duration, ready func() bool) bool {
 	var callbacks []func() bool
 	for _, s := range sims {
@@ -54,9 +54,9 @@ func advanceSims(sims []*openSim, d time.Duration, ready func() bool) bool {
 }
 
 const (
-	// Sleeps of up to shortPause are accumulated in a simulation with seeded faults. They advance the simulated clock
-	// only when they add up to pauseBatch. This keeps the sleeps of a polling loop from changing the order of events.
-	// Such a loop still makes progress, because each response also advances the clock.
+	// In a simulation with seeded faults, a polling loop must not change the order of events. Sleeps of up to
+	// shortPause therefore do not advance the simulated clock until they add up to pauseBatch. The loop still makes
+	// progress, because each response also advances the clock.
 	shortPause = 10 * time.Millisecond
 	pauseBatch = time.Second
 )

@@ -128,9 +128,9 @@ func (c skippable) Err() error {
 	return err
 }
 
-// Await skips the wait for a timeout. If one of the channels comes from After or WithTimeout, Await advances simulated
-// time until that timeout expires or ready() is true. Call it before the program blocks on the channels, and only if
-// the program has no other goroutines or timers.
+// Await fast-forwards time for a program that is about to block on the given channels. It has an effect only if one of
+// the channels is a timeout from After or WithTimeout. Simulated time then advances until that timeout expires or
+// ready() is true. Call Await only if the program has no other goroutines or timers.
 func Await(channels []any, ready func() bool) {
 	due := alarmsWhere(func(a *alarm) bool {
 		return slices.ContainsFunc(channels, func(c any) bool {

@@ -34,8 +34,8 @@ var warned struct {
 
 func init() { dataflow.Warn, value.Lacks, value.Warn = warn, warnMissingKey, warnOfLoss }
 
-// warnOfLoss reports a warning about dropped data. After CollectWarnings, the warning is recorded. Otherwise it goes to
-// standard error, because workers and library users never display recorded warnings.
+// warnOfLoss reports a warning about dropped data. If CollectWarnings has been called, the warning is saved for later
+// display. Otherwise, as in a worker, nothing would display a saved warning, so it goes to standard error.
 func warnOfLoss(text string) {
 	if warned.collected.Load() {
 		warn(dataflow.Mistake{Text: text})

@@ -18,9 +18,9 @@ func Eventually(t testing.TB, what string, holds func() bool) {
 	}
 }
 
-// WithLimit runs a test that waits for a real timeout, such as a test of an endless loop. A short limit keeps the test
-// fast, but can expire too early on a loaded machine. So WithLimit calls try(first), and retries with three times the
-// limit after each error. The test fails once the limit would exceed a minute.
+// WithLimit runs a test that waits for a real time limit to expire, such as a test of an endless loop. A short limit
+// keeps the test fast, but can expire too early on a loaded machine. So WithLimit starts with the given limit, and
+// triples it each time the callback returns an error. The test fails once the limit would exceed a minute.
 func WithLimit(t testing.TB, first time.Duration, try func(limit time.Duration) error) {
 	t.Helper()
 	for limit := first; ; limit *= 3 {

@@ -8,9 +8,9 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// Text converts the contents of a text file to UTF-8 with "\n" line endings. It detects UTF-16 by the byte order mark,
-// or by the zero bytes in the first two characters. Those characters are ASCII in Go and JSON files. Other encodings
-// are not converted.
+// Text converts the contents of a text file to UTF-8 with "\n" line endings. The only encoding that it converts is
+// UTF-16. Without a byte order mark, UTF-16 is recognized by its zero bytes. This works if the file starts with two
+// ASCII characters, as Go and JSON files do.
 func Text(b []byte) []byte {
 	var from encoding.Encoding
 	switch {

@@ -60,8 +60,8 @@ func (s session) readBack(ctx context.Context, written op) error {
 	return nil
 }
 
-// requireService checks that the modules become available again after a fault. The began argument is the fault's start
-// time. The modules must stay available while more() returns true. The longest outage is added to the report.
+// requireService checks that the modules become available again after a fault that started at the given time. It
+// repeats the check for as long as the callback returns true. The longest outage is added to the report.
 func (r *run) requireService(ctx context.Context, fault string, began time.Time, more func() bool) error {
 	var longest time.Duration
 	for {

@@ -18,9 +18,9 @@ const (
 	bulkDepot = "*bulk"
 	// bulkRate is the maximum number of operations per second in the "bulk" workload, whose operations are expensive.
 	bulkRate = 6
-	// bulkMemory is the workers' memory budget for the "bulk" workload. The workload should reach Pebble's code path
-	// for large batches, so it uses the smallest budget allowed. A batch is large if it fills half a write buffer. With
-	// this budget, that is 4.8 MB, or about 23,000 rows.
+	// bulkMemory is the workers' memory budget for the "bulk" workload. It is the smallest budget allowed, which makes
+	// it easy to exercise Pebble's handling of large batches. Pebble treats a batch as large if it fills half a write
+	// buffer. With this budget, that is 4.8 MB, or about 23,000 rows.
 	bulkMemory = "128MB"
 	// manyRows is enough rows for Pebble to treat the batch as large (see bulkMemory).
 	manyRows = 30_000
@@ -35,8 +35,8 @@ type bulk struct {
 
 func newBulk() *bulk {
 	return &bulk{
-		// The record sizes are chosen to cross the engine's size thresholds: half a write buffer, a whole write buffer,
-		// the chunk size for copying data during scaling, and the batch size of one turn.
+		// Choose record sizes that exceed the engine's thresholds. These include half a write buffer, a whole write
+		// buffer, the chunk size used during scaling, and a task thread's batch size limit.
 		bytes: newLadder(24<<10, 5500<<10, 600<<10, 4300<<10, 1100<<10, 10<<20),
 		rows:  newLadder(3000, manyRows, 2000, 20_000, 8000, 24_000),
 	}
@@ -60,8 +60,8 @@ func newLadder(perSecond int, sizes ...int) *sizeCycle {
 	return l
 }
 
-// take returns the next size in the cycle. It returns 0 if that size would exceed the rate limit, l.perSecond. The
-// first size is available immediately. If the ahead argument is true, the limit is raised by one full cycle (l.total).
+// take returns the next size in the cycle, or 0 if the allowance does not cover it. The allowance starts at l.sizes[0],
+// and grows by l.perSecond for each elapsed second. Passing ahead=true adds one full cycle (l.total) to the allowance.
 func (l *sizeCycle) take(elapsed time.Duration, ahead bool) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -126,8 +126,8 @@ func checkRows(ctx context.Context, s session) error {
 	return nil
 }
 
-// compareRows checks one task's $$rows PState (got) against the stored records (ops). Each record writes its Value to
-// rows 0 to Rows-1. Each row must hold the highest Value that was written to it.
+// compareRows checks got, which is one task's partition of $$rows, against the appends in ops. A stored append o writes
+// o.Value to the first o.Rows rows. Each row must hold the highest value that was written to it.
 func compareRows(task int, ops []*op, got map[int64]int64) *Violation {
 	var want []int64
 	for _, o := range ops {

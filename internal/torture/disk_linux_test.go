@@ -50,8 +50,8 @@ func TestUnmountKeepsEvidence(t *testing.T) {
 	}
 }
 
-// TestCleanerThawsAndUnmounts checks that the cleaner process thaws and unmounts the disk when its standard input is
-// closed. If the torture process is killed, the kernel closes that pipe, but no other cleanup runs.
+// TestCleanerThawsAndUnmounts checks that the cleaner process thaws and unmounts the disk if the torture process is
+// killed. It simulates the kill by closing the cleaner's standard input, as the kernel would.
 func TestCleanerThawsAndUnmounts(t *testing.T) {
 	d := frozenDisk(t)
 	written := make(chan error, 1)

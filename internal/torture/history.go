@@ -127,8 +127,8 @@ func (h *history) takeChanged() map[string]bool {
 	return keys
 }
 
-// takeWritten returns the keys that may have been written since its previous call. This includes appends that were
-// still in progress during that call.
+// takeWritten returns the keys that may have been written since its previous call. If an append is still in progress,
+// the next call returns its key again.
 func (h *history) takeWritten() map[string]bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

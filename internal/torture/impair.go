@@ -37,8 +37,8 @@ func nodesExcept(except ...string) []string {
 // chooseVictims picks a random node to impair. The candidates are the node of a worker's leader replica, the node of a
 // follower replica, and the lead conductor.
 //
-// Faults that cut a link also need peer, the other end of the link. If node is not the leader, peer is the leader.
-// Otherwise, peer is preferably the node that leads the next worker.
+// The second result is the other end of the link, for faults that cut a link. It is the leader's node, unless that node
+// is the one to impair. In that case, it is preferably the node that leads the next worker.
 func (r *run) chooseVictims(s step, leader string) (node, peer string) {
 	follower := pick(s.random, nodesExcept(leader))
 	node = pick(s.random, []string{leader, r.conductor, follower})
@@ -99,8 +99,8 @@ func (r *run) slowDown(ctx context.Context, d *disk, stall time.Duration) (undo 
 	}
 }
 
-// holdTime returns how long a node or link stays impaired. The duration varies between steps. Some faults thus last
-// until the cluster tries to move leadership back to the preferred replicas.
+// holdTime returns how long a node or link stays impaired. The duration varies between steps, so that some faults are
+// still active when the cluster tries to move leadership back to the preferred replicas.
 func (s step) holdTime() time.Duration { return 3*time.Second + 5*s.linger }
 
 // impairOne impairs one node or link, and requires that the modules serve in the meantime.

@@ -108,12 +108,12 @@ func flipBit(path string, at int64, bit int) error {
 	return err
 }
 
-// damageLog checks that damage to one replica's log cannot lose acknowledged records. The three replicas are called
-// outdated, damaged and intact.
+// damageLog checks that damage to one replica's log cannot lose acknowledged records. It gives each of the three
+// replicas a role: "outdated", "damaged" or "intact".
 //
-// First, records are appended while the outdated replica is down. Next, the other two are killed, and the new records
-// are corrupted in one log. Then only the outdated and damaged replicas are started. If they elected a leader, the
-// records would be lost, although the intact replica still has them.
+// First, it appends records while "outdated" is down. Next, it kills the other two replicas, and corrupts the new
+// records in the log of "damaged". Then it starts "outdated" and "damaged". Only "intact" still has the records, so
+// they would be lost if these two elected a leader.
 func (r *run) damageLog(ctx context.Context, s step, leader string) error {
 	l, outdated := r.loads[s.workload], pick(s.random, nodesExcept(leader))
 	intact, damaged := leader, nodesExcept(leader, outdated)[0]

@@ -166,9 +166,9 @@ func (registerModel) final(_ string, ops []op, last op) *Violation {
 	return nil
 }
 
-// accountModel is the model of a bank account. A read returns the totals that the account has sent and received. An
-// acknowledged transfer is only stored, and not yet applied. It becomes visible when a microbatch commits, at a
-// different moment on each task.
+// accountModel is the model of a bank account. A read returns the totals that the account has sent and received. A read
+// need not reflect an acknowledged transfer, because the ack means only that the transfer is stored. The transfer
+// becomes visible when its microbatch commits, and each task commits at a different moment.
 type accountModel struct{}
 
 // totals returns the amounts that an account has sent and received. It includes a transfer t only if counts(t) is true.

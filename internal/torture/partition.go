@@ -18,9 +18,10 @@ const (
 // their processes stay alive. The test then writes a key through the new leaders, and reads that key from the old
 // leaders.
 //
-// The fault "depose" takes three steps to make a stale read more likely. The clients are stopped, because a thread that
-// is waiting for a commit serves no reads. The node is paused during the election, so that the old leaders' timers do
-// not expire. The node is resumed while still partitioned, so that the old leaders do not learn of the new term.
+// The fault "depose" makes a stale read more likely in three ways. It stops the clients, because an old leader serves
+// no reads while it waits for a write to commit. It pauses the node during the election, so that the old leaders'
+// timers do not expire. It resumes the node before ending the partition, so that the old leaders do not learn of the
+// election.
 func (r *run) silence(ctx context.Context, s step, node string) error {
 	stale, closeStale := pinnedClient(r.state, r.report.injected(), r.cluster.TLS)
 	defer closeStale()

@@ -16,9 +16,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// replayDialTimeout is the timeout of one connection attempt in the "replay" fault. That fault must connect to a new
-// leader right after the election. Package link's own retries back off and would miss that moment, so the fault redials
-// after this timeout.
+// replayDialTimeout is the timeout of one connection attempt in the "replay" fault. The test must reach a new leader
+// right after its election, so it redials at this interval. The built-in retries of package link would be too late,
+// because they back off.
 const replayDialTimeout = 250 * time.Millisecond
 
 // replay tests fencing: once a worker's leader has been replaced, the other workers must refuse connections from the

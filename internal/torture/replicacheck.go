@@ -16,8 +16,8 @@ import (
 // are intact and identical.
 func (r *run) verifyReplicas(ctx context.Context) error {
 	for _, module := range slices.Sorted(maps.Keys(r.state.Modules)) {
-		// Stop at the first damage, and save the violation in found. A retry would hide the damage, because the cluster
-		// repairs it.
+		// If a replica is damaged, save the violation in this variable and end the retries. Another attempt could miss
+		// the damage, because the cluster repairs replicas.
 		var found error
 		if err := await(ctx, "the verification of "+module, func(ctx context.Context) error {
 			v, err := status.Verify(ctx, r.clients[0], module)
@@ -45,8 +45,8 @@ func (r *run) damageTable(ctx context.Context, s step, leader string) error {
 	module := r.loads[s.workload].module
 	node, _ := r.chooseVictims(s, leader)
 	dir := r.replicaDir(node, module, s.worker)
-	// If the replica has no SSTable yet, restart its node, because opening a store writes one. Also restart the node if
-	// s.variant is set, so that some steps run with an empty cache.
+	// Restart the node if the replica has no SSTable yet. Reopening the store creates an SSTable. Also restart the node
+	// if s.variant is set, so that some steps run with an empty cache.
 	if _, err := filesIn(dir, ".sst"); err != nil || s.variant {
 		r.logf("  kill %s", node)
 		if err := r.crash(ctx, node); err != nil {

@@ -106,8 +106,8 @@ func selectInto[T any](ctx context.Context, s session, pstate string, navs ...ra
 	return out, nil
 }
 
-// pinnedMap is a client.Map that never learns of new leaders. It gives a replaced leader the chance to serve a stale
-// read. An ordinary client switches to the new leader within milliseconds, so it would rarely detect that bug.
+// pinnedMap is a client.Map that never learns of new leaders. It lets the test check whether a replaced leader serves
+// stale reads. An ordinary client would rarely detect this, because it switches to the new leader within milliseconds.
 type pinnedMap struct{ state *meta.State }
 
 // Place implements client.Map.

@@ -9,8 +9,8 @@ import (
 // patience is the default timeout for waiting on the cluster. Exceeding it counts as a hang.
 const patience = 2 * time.Minute
 
-// await calls try until it returns nil, for up to two minutes (see patience). On timeout, await returns a Violation.
-// This is the last error if that was a Violation, and otherwise a new one of the kind "hang".
+// await calls try() until it returns nil, for up to two minutes (the patience constant). On timeout, await returns a
+// Violation of the kind "hang". If the last error from try() is itself a Violation, await returns that error instead.
 func await(ctx context.Context, what string, try func(ctx context.Context) error) error {
 	return awaitWithin(ctx, patience, what, try)
 }

@@ -103,9 +103,9 @@ func (l *load) idOn(worker int) int64 {
 
 func workerOf(key any) int { return layout.WorkerOfTask(value.TaskOf(key, layout.Tasks)) }
 
-// keyOn returns a key that the given worker stores. Each worker has two current keys, and keyOn picks one at random.
-// The keys depend on id, the ID of the append, and change every keyLifetime IDs. partitionKey(key) is the value that is
-// hashed to choose the task.
+// keyOn chooses the key for the append with the given ID. It picks at random one of two keys that the given worker
+// stores. A new pair of keys is used every keyLifetime IDs. partitionKey converts a key to the value that the module
+// hashes to choose a task.
 func keyOn(worker int, id int64, partitionKey func(string) any) string {
 	for n, skip := 0, rand.IntN(2); ; n++ {
 		key := fmt.Sprintf("k%d-%d", id/keyLifetime, n)

@@ -29,8 +29,8 @@ var Torture = Module("Torture", func(setup *Setup, topologies *Topologies) {
 		LocalTransform("$$sets", Key("*key"), NoneElem, TermVal("*element")),
 	)
 
-	// A retry must not repeat an old write after a newer one. Every value is unique, so $$written records the values
-	// already written, and the topology skips them.
+	// A retried write must not overwrite a newer value. The topology therefore keeps all past values in $$written, and
+	// skips any value that it has seen. This works because every write has a unique value.
 	setup.DeclareDepot("*writes", HashBy("key"))
 	register := topologies.Stream("register")
 	register.DeclarePState("$$registers", MapSchema(String, Long))
@@ -42,7 +42,7 @@ var Torture = Module("Torture", func(setup *Setup, topologies *Topologies) {
 		LocalTransform("$$registers", Key("*key"), TermVal("*value")),
 	)
 
-	// Each record writes its element to the first *rows rows of $$rows, in one event. All records of a task reuse the
+	// Each record stores *element in rows 0 to *rows-1 of $$rows, all in one event. The records of a task reuse the
 	// same rows, which bounds the amount of data. Each row keeps its maximum value, which makes the write idempotent.
 	setup.DeclareDepot("*bulk", HashBy("key"))
 	bulk := topologies.Stream("bulk")

@@ -187,9 +187,9 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	return "", ""
 }
 
-// alike checks whether transfer r is missing because the statement was deduplicated by amount instead of by ID. It
-// returns "" if the statement repeats an amount. Otherwise it returns the ID of the listed transfer with r's amount, if
-// any.
+// alike detects a bank statement that was deduplicated by amount instead of by ID. The transfer r is missing from the
+// statement. alike returns the ID of a listed transfer with the same amount as r. It returns "" if there is none, or if
+// any amount is listed twice.
 func alike(r any, statement []any) (id string) {
 	seen := map[string]bool{}
 	for _, s := range statement {

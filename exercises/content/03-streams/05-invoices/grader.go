@@ -103,8 +103,8 @@ func underFault(t *grade.T) {
 	t.Settle()
 	m.failed, m.least["bob"], m.most["bob"] = true, 1, 2
 	if strings.Contains(t.Faults(), "double") {
-		// Accept one more order in bob's count. The "double" fault duplicates a message, and can also cause a retry.
-		// Both count the order again.
+		// Raise the upper bound of bob's order count. The "double" fault can count his order two extra times: once for
+		// the duplicated message, and once for a retry.
 		m.most["bob"]++
 	}
 	if (err != nil || m.numbered(what, o, acks)) && m.counted(what) {
@@ -124,8 +124,8 @@ type order struct{ shop, customer string }
 
 func (o order) record() M { return M{"shop": o.shop, "customer": o.customer} }
 
-// A market is the state of one test of the module. It tracks the invoice numbers that each shop has issued. It also
-// tracks a range (least to most) for each customer's order count, because a retried order may be counted twice.
+// A market is the state of one test of the module. The given map holds each shop's invoice numbers. The least and most
+// maps bound each customer's order count. The count is not exact, because a retried order may be counted twice.
 type market struct {
 	t     *grade.T
 	c     *Cluster
@@ -256,8 +256,9 @@ func (m *market) together() bool {
 	return false
 }
 
-// countedPerTask reports whether all shops on a task share one invoice counter, which is a mistake. In that case, the
-// invoice number is the total of those shops' orders. Also, the counter is not keyed by shop or customer.
+// countedPerTask reports whether the module wrongly keeps one invoice counter per task. It looks for two signs. First,
+// the invoice number equals the total orders of all shops on the task. Second, that number was written to a path that
+// contains neither the shop nor the customer.
 func (m *market) countedPerTask(o order, number any) bool {
 	orders := 0
 	for shop, given := range m.given {

@@ -120,7 +120,8 @@ type site struct {
 	stops  int
 	prices map[string]map[string]map[int]int
 
-	// Earlier tests share the journal. These fields count their PState writes (written) and price records (set).
+	// The journal also holds the events of earlier tests. These fields are the numbers of entries to skip: written for
+	// PState writes, and set for depot records.
 	written, set int
 }
 
@@ -289,8 +290,8 @@ func sameElements(got []any, want L) bool {
 	return len(left) == 0
 }
 
-// mistake diagnoses a query that returned the wrong prices. p is the last price appended. To identify the bug, mistake
-// checks whether p is visible before, on and after p.day.
+// mistake() diagnoses a query that returned the wrong prices. It checks on which days clients can see p, the most
+// recently appended price.
 func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	has := func(day int) bool {
 		vs, err := s.c.PState("Prices", "$$prices").Select(s.t.Context(), PricesOn(p.product, day)...)
@@ -318,7 +319,7 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	case event != 0:
 		d("written-elsewhere", "the price was written on task %d. The path starts with the product, so clients read from "+
 			"the task that the product hashes to.", task)
-	// The next two cases blame a retry, so give no diagnosis if the crash caused no retry.
+	// Give no diagnosis if the crash caused no retry. The next two cases would wrongly blame a retry.
 	case s.stops > 0 && !s.t.Retried():
 	case s.stops > 0 && !on && len(landed) > 1:
 		d("no-order", "the old price is back. The record with the old price was retried after the correction had been "+

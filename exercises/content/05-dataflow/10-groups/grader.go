@@ -181,8 +181,8 @@ type office struct {
 	mails   map[string]L
 	nested  bool // the groups are deeply nested
 
-	// Earlier tests share the journal. These fields count their writes to $$inbox (written), their records in *members
-	// (put) and their records in *mails (sent).
+	// The journal also holds the events of earlier tests. These fields are the numbers of entries to skip: written for
+	// $$inbox, put for *members, and sent for *mails.
 	written, put, sent int
 }
 
@@ -439,8 +439,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	}
 }
 
-// landed() detects a missing partitioner. It looks for a *members record that never reached the group's task. It
-// returns the task on which the record stayed, or -1 if there is no such record.
+// landed() detects a missing partitioner. It looks for a *members record that was not processed on its group's task. It
+// returns the task that stores the record, or -1 if there is no such record.
 func (o *office) landed(group string) int {
 	members, mail := o.t.Records("*members")[o.put:], o.t.Records("*mails")[o.sent]
 	for _, h := range o.t.Hops() {

@@ -63,8 +63,8 @@ func ask(t *grade.T) {
 	})
 }
 
-// plays is the test data. It contains a duplicate record, so that different mistakes give different counts. The correct
-// count for "Waterloo" is 3. Dropping duplicates gives 2, and never incrementing gives 1.
+// plays is the test data. One "Waterloo" record appears twice, so that the song's count identifies the mistake. The
+// correct count is 3. A module that drops duplicates counts 2, and a module that never increments counts 1.
 var plays = []Play{
 	{"Waterloo", "bob"}, {"Yesterday", "alice"}, {"Waterloo", "carol"}, {"Waterloo", "bob"}, {"Hallelujah", "dave"},
 	{"Yesterday", "bob"},

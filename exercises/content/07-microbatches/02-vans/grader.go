@@ -113,8 +113,8 @@ func (o *office) send(stop int, load []string) {
 	if hops := o.t.Hops(); len(hops) > 0 {
 		o.begun = hops[len(hops)-1].Event
 	}
-	// Compute the record count to wait for. Use the topology's own count as the base, because a topology with two
-	// sources on the depot counts each append twice.
+	// Wait until the topology has processed len(load) more records. Start from info.Records, not from the number of
+	// earlier appends: a topology with two sources on the depot counts each append twice.
 	processed := int(info.Records) + len(load)
 	o.van = info.ID + 1
 	leave := func() {
@@ -216,8 +216,8 @@ func (o *office) laterTime(ws []grade.Write) grade.Write {
 	return grade.Write{}
 }
 
-// writes returns the writes to a van's entry in $$vans. Writes without parcels are in made, and the others are in
-// counted.
+// writes() returns the writes to a van's entry in $$vans, in two lists. The first list holds the writes whose parcel
+// count is nil or 0. The second holds the rest.
 func (o *office) writes(van int64) (made, counted []grade.Write) {
 	for _, w := range o.t.Writes("$$vans") {
 		switch {

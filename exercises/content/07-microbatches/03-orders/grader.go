@@ -23,9 +23,9 @@ func Grade(t *grade.T) {
 			"tell whether to add it, count it or store it.")
 	}
 	t.NoError("the module launches", err)
-	// Each inner slice is one microbatch. A customer's first, largest and last amounts all differ, to detect a wrong
-	// aggregator. The first three microbatches have one order per customer, because the orders within a microbatch may
-	// be processed in any sequence.
+	// Each inner slice is one microbatch. A customer's first, largest and last amounts all differ, so a wrong
+	// aggregator gives a wrong result. A microbatch processes its records in any sequence. To make "first" and "last"
+	// well defined, the first three microbatches have only one order per customer.
 	for _, orders := range [][]Order{
 		{{"NO", "alice", 500}, {"DE", "bob", 300}, {"SE", "carol", 400 + int(t.Seed()%100)}},
 		{{"DE", "alice", 900}, {"NO", "bob", 700}, {"NO", "carol", 800}},

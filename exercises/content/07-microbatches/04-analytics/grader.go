@@ -153,8 +153,8 @@ func (a *app) lists(stop int, commands ...any) {
 		a.append("*listDepot", command)
 		want[TypeName(command)]++
 	}
-	// Remember the last hop so far. Diagnoses skip the hops up to this one, because they belong to the topology "core",
-	// not to "analytics".
+	// The hops so far belong to the topology "core". Remember where they end, so that diagnoses look only at the hops
+	// of "analytics".
 	hops := a.t.Hops()
 	a.begun = hops[len(hops)-1].Event
 	from = NowMillis() / minute
@@ -313,7 +313,8 @@ func sorted(m map[string]int) []string {
 // strayed diagnoses the write w, which stored a count on the wrong task. It infers the mistake from the last hop to
 // that task.
 func (a *app) strayed(w grade.Write, home int) {
-	// Set last to the latest hop to w.Task. Set above to the latest hop before the Invoke statement.
+	// Find two hops: the latest one to w.Task (stored in last), and the latest one before the Invoke statement (stored
+	// in above).
 	var last, above grade.Hop
 	invoked := false
 	for _, h := range a.t.Hops() {

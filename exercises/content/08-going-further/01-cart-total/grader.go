@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// things lists the contents of the carts. The keys "alice" and "dave" hash to the same task at any task count, and
-// "carol" has no cart.
+// The things slice holds the items of all carts. The customers "alice" and "dave" hash to the same task at any task
+// count. The customer "carol" has no cart.
 var things = []Item{
 	{"alice", "soup", 300, 2}, {"alice", "bread", 250, 1}, {"dave", "lamp", 900, 1},
 	{"bob", "tea", 400, 3}, {"bob", "cups", 300, 4}, {"bob", "soup", 300, 2}, {"alice", "tea", 400, 4},
@@ -35,8 +35,8 @@ func Grade(t *grade.T) {
 		Why: `The query does not start on an arbitrary task. Its first statement is HashPartition("*customer"), and ` +
 			"*customer is a parameter of the query. The client can therefore send the request directly to the cart's task."}
 	for customer, task := range s.begins() {
-		// The correct multiple-choice answer depends on the learner's query. If the query did not start on the cart's
-		// task, accept onAnyTask and reject atTheCart.
+		// The multiple-choice question asks where the learner's own query starts. This query did not start on the
+		// cart's task, so the correct choice is onAnyTask, not atTheCart.
 		if task != grade.TaskOf(customer, s.tasks) {
 			onAnyTask.Code = ""
 			atTheCart.Code, atTheCart.Why = "hops-to-the-cart", "The query would start on the cart's task only if its first "+
@@ -168,7 +168,8 @@ type mistake struct {
 
 func mistakes(customer string) []mistake {
 	count, cents, amounts, largest, all := 0, 0, 0, 0, 0
-	// The variable once is the wrong total that results from dropping items with equal costs as duplicates.
+	// The variable named once sums each distinct item cost only once. A query that wrongly drops duplicates returns
+	// this total.
 	once, seen := 0, map[int]bool{}
 	for _, i := range things {
 		all += i.Cents * i.Amount

@@ -87,7 +87,7 @@ func edges(t *grade.T) (ok bool) {
 	return true
 }
 
-// ranked() reports whether got is a valid ranking. Only the tie-breaking may differ from the expected ranking, want.
+// ranked() reports whether the ranking got matches the ranking want. Ties may be broken differently.
 func (r *radio) ranked(got any, want L) bool {
 	list, isList := got.([]any)
 	seen := map[string]bool{}
@@ -259,8 +259,8 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	}
 }
 
-// manySongs checks the ranking of many songs on one task. The most played songs are at both ends of the sorted list of
-// names, so the query must scan all songs.
+// manySongs checks the ranking of many songs on one task. The titles of the most played songs sort first or last, so a
+// query that scans only some of the titles fails.
 func manySongs(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Radio, Launch{Tasks: 1, Threads: 1}))

@@ -141,7 +141,8 @@ func right(t *grade.T, tasks int) bool {
 	})
 }
 
-// reports() runs the "report" query, and returns true if the result equals the now argument.
+// reports() runs the "report" query and returns true if the result is correct. The argument named now is the expected
+// result.
 func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 	// Repeat the query, because it starts on a random task.
 	for range 5 {

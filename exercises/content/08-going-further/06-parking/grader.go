@@ -62,8 +62,8 @@ var lastSerial int
 
 // newTicket returns a ticket with the next serial number.
 //
-// In a learner's file from an earlier release, Ticket has no Serial field. Setting the field through JSON lets the
-// grader compile with such a file. That file is not required to handle duplicate tickets.
+// It sets the Serial field through JSON, because the field may not exist. Ticket is declared in the learner's file, and
+// files from earlier releases lack the field. Modules in such files are not required to handle duplicate tickets.
 func newTicket(car string, minutes int) Ticket {
 	lastSerial++
 	ticket := Ticket{Car: car, Minutes: minutes}
@@ -338,7 +338,7 @@ func (p *parking) nobody() {
 			}
 		}
 	}
-	// Detect a tick handler that stopped halfway: it saw only one of a task's two cars.
+	// Each task has two cars. If the tick handler saw only one of them, the handler stopped halfway.
 	one := false
 	for i := range tasks {
 		one = one || seen[cars[i]] != seen[cars[i+tasks]]

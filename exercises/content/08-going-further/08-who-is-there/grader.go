@@ -131,8 +131,8 @@ func receive(p *Proxy, told chan string) (got []string) {
 	return got
 }
 
-// diagnose explains wrong notifications. The proxy argument is true if Follow returned a proxy. The followed argument
-// is true if that proxy watches the room.
+// diagnose explains wrong notifications. The argument named proxy says whether Follow returned a proxy. The argument
+// named followed says whether that proxy watches the chat room.
 func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 	all := "," + strings.Join(got, ",") + ","
 	has := func(text string) bool { return strings.Contains(all, ","+text+",") }

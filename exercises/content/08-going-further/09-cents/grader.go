@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// The grader sets the old prices before the module update, and the other prices after it. Some prices test rounding. In
-// a float64, 100 * 19.99 is slightly below 1999, and 100 * 1.1 is slightly above 110.
+// These are the test prices. The slice named old is appended before the module update, and the rest after it. Two
+// prices test rounding: in a float64, 100 * 19.99 is slightly below 1999, and 100 * 1.1 is slightly above 110.
 var (
 	old = []Price{
 		{"tea", 2.5}, {"lamp", 19.99}, {"hats", 8}, {"milk", 1.1}, {"villa", 790_000.43}, {"nail", 0.01}, {"air", 0},

@@ -162,8 +162,8 @@ func (h *hall) deadline() bool {
 		return false
 	}
 	if margin == 1 && latest == h.ends[bike] {
-		// At exactly the end time, the module may treat the auction as open or closed. If the query already returns a
-		// winner, the auction is closed. The module must then ignore dave's higher bid.
+		// Test the exact end time, at which the auction may be either open or closed. If the query returns a winner,
+		// the module considers the auction closed, so it must ignore the higher bid placed here.
 		if h.until(latest); !Equal(h.ask(), M{}) {
 			h.bid(bike, "dave", 250)
 		}

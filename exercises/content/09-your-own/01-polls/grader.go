@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// These are poll names. The polls lunch and dinner hash to the same task. So do the voters alice and dave. Entries
-// therefore collide if a module omits the poll or the voter from a PState key.
+// These are poll names. The first two hash to the same task, as do the voters "alice" and "dave". Sharing a task
+// exposes a module that omits the poll or the voter from a PState key.
 var lunch, dinner, trip = nameOn("lunch", "alice", 1), nameOn("dinner", "alice", 1), nameOn("trip", "alice", 2)
 
 var options = []string{"soup", "pizza", "rice", "sea"}

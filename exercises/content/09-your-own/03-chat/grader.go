@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// The rooms kitchen and garden hash to the same task. So do the people alice and dave. Entries therefore collide if a
-// module omits the room or the person from a PState key.
+// These are chat rooms and their users. The kitchen and the garden hash to the same task, as do "alice" and "dave".
+// Sharing a task exposes a module that omits the room or the user from a PState key.
 var (
 	kitchen, garden = nameOn("kitchen", "alice", 1), nameOn("garden", "alice", 1)
 	attic           = nameOn("attic", "alice", 2)

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// These are product names. The products tea and rice hash to the same task. So do the customers alice and dave. Entries
-// therefore collide if a module omits the product or the customer from a PState key.
+// These are product names. The first two hash to the same task, as do the customers "alice" and "dave". Sharing a task
+// exposes a module that omits the product or the customer from a PState key.
 var tea, rice, soap = nameOn("tea", "alice", 1), nameOn("rice", "alice", 1), nameOn("soap", "alice", 2)
 
 func Grade(t *grade.T) {

@@ -26,9 +26,11 @@ func again(h grade.History) string {
 	return "\n  ramaworkshop run 09-your-own/own-idea " + strings.Replace(h.Options(), " --faults", " \\\n    --faults", 1)
 }
 
-// comparedAsGo detects a likely mistake in the learner's Main: comparing a PState value with an int. PStates return
-// int64, so == is always false. The symptom is that err mentions a number that Main read from a PState. comparedAsGo
-// returns that number.
+// comparedAsGo detects that the learner's Main probably compared a PState value with an int. Such a comparison is
+// always false, because PStates return int64.
+//
+// err is the error that Main returned. If its message contains exactly one number, and Main read that number from a
+// PState, comparedAsGo returns the number.
 func comparedAsGo(t *grade.T, err error) (n int64, ok bool) {
 	if err == nil {
 		return 0, false

@@ -32,8 +32,8 @@ func Grade(t *grade.T) {
 		}
 		ok = true
 	})
-	// Check that the cluster runs the learner's to-do app from the remove-list exercise. Skip that check after an
-	// update, because later exercises deploy other versions.
+	// Unless the module has been updated, check that the cluster runs the learner's file from the remove-list exercise.
+	// Later exercises update the module to other versions.
 	if updated, _ := d.updated(); !ok || !updated && !d.runsFile("06-todo-app/remove-list") {
 		return
 	}

@@ -196,8 +196,8 @@ func migrates(t *grade.T) bool {
 	return ok
 }
 
-// wrong() diagnoses the migration of an old profile. The arguments made and err are the results of the migration
-// function.
+// wrong() returns a finding if the learner's migration function mishandled a profile. The first argument is the
+// function's input, and the other two are its results.
 func wrong(old M, made any, err error) (code, why string) {
 	if err != nil {
 		return "function-fails", fmt.Sprintf("Your migration function failed on the profile %v: %v\nThe function receives "+

@@ -181,8 +181,8 @@ func (d *deployed) runs(name, launch string) (ok bool) {
 // This constant is a sample size, in records. The samples show how the depot *reads is distributed across tasks.
 const some = 500
 
-// shares() counts the records of the depot *reads per task. It returns the counts for a sample of the oldest records,
-// the counts for a sample of the newest records, and the time of the newest record.
+// shares() shows how the depot *reads is distributed across tasks. It samples the oldest records and the newest
+// records, and returns the per-task counts of each sample. It also returns the time of the newest record.
 func (d deployed) shares() (first, latest []int, last time.Time) {
 	type read struct {
 		at   int64

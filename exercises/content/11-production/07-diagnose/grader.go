@@ -44,8 +44,8 @@ func Grade(t *grade.T) {
 	p.check("the module has its totals and no backlog", p.billed)
 }
 
-// diagnosed() checks whether the learner has identified the fault that the drill injected. For a wrong answer, the
-// message describes the symptom that is missing. It does not reveal the actual fault.
+// diagnosed() checks whether the learner has identified the fault that the drill injected. If the learner names another
+// fault, the message says what symptom that fault would have. The message never reveals the correct answer.
 func (p production) diagnosed(drill grade.Drill) bool {
 	const ask = ` "ramaworkshop nodes --cluster ADDRESS"`
 	symptoms := map[string]string{
