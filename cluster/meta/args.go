@@ -1,7 +1,7 @@
 package meta
 
-// This file defines the values that the CLI and the workers pass to each other. The conductors store them as opaque
-// JSON, so the encodings must stay backward compatible.
+// This file defines the values that the CLI and the workers pass to each other. The conductors store these values as
+// opaque JSON, so the encodings must stay backward compatible.
 
 // Args are the arguments of an instance's workers.
 type Args struct {
@@ -11,13 +11,13 @@ type Args struct {
 	// lists the depots and PStates to delete.
 	After  []byte   `json:"after,omitempty"`
 	Delete []string `json:"delete,omitempty"`
-	// Restore is the number of the instance whose workers load their data from a backup. Later instances that inherit
-	// these Args ignore the field. The Restore action sets it.
+	// Restore is an instance number. The workers of that instance load their data from a backup. A later instance may
+	// inherit these Args, but has a different number and so ignores the field. The Restore action sets the field.
 	Restore uint64 `json:"restore,omitempty"`
 }
 
-// SavedMetadata is a fallback copy of a module's metadata. A worker stores it with the conductors at startup. An update
-// uses it if the old workers cannot run and so cannot provide the metadata.
+// SavedMetadata is a fallback copy of a module's metadata, which a worker sends to the conductors at startup. An update
+// normally gets the metadata from the old workers. If they cannot run, the update uses this copy.
 type SavedMetadata struct {
 	Instance uint64 `json:"instance"`
 	Metadata []byte `json:"kept"`

@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// Format is the base version number of the encoding of Command and State. It is the same on all nodes of a cluster. A
-// value that uses a newer feature gets one of the higher numbers below. A release must read all older versions, and
-// rejects newer ones.
+// Format is the base version number of an encoded Command or State, and is the same on all nodes of a cluster. A
+// Command or State that uses a newer feature gets a higher version, such as withTokens. A release must read all older
+// versions and reject newer ones.
 const Format = 1
 
 // withTokens is the format version of a state that contains access tokens. The separate version makes earlier releases

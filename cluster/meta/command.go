@@ -101,8 +101,8 @@ func (f *Found) apply(d *draft) (uint64, error) {
 	return 0, nil
 }
 
-// A Recovery adds these amounts to the state's version and to the last instance number. The lost conductors may have
-// assigned numbers that the surviving conductor never saw, and those must not be reused.
+// A Recovery advances the state's version by skippedVersions and the last instance number by skippedInstances. The gaps
+// prevent reuse of numbers that the lost conductors assigned but the surviving conductor never saw.
 const skippedVersions, skippedInstances = 1_000_000, 1000
 
 // Recovery is the Action that restores a cluster that has lost its quorum, using the state of one node. The action is

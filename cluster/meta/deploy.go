@@ -92,8 +92,8 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 	return nil
 }
 
-// number() gives a new instance its instance number, and assigns its task threads to workers. The assignments get an
-// epoch that is higher than any in the previous instance.
+// number() gives a new instance its instance number, and assigns its task threads to workers. The new assignments have
+// a higher epoch than all assignments of the previous instance.
 func (d *draft) number(i *Instance) {
 	d.Last++
 	i.Number = d.Last
@@ -287,8 +287,9 @@ func (m *Module) Stuck() *Worker {
 	return nil
 }
 
-// Served reports whether any worker of a partially started instance has ever served requests. All epochs start out
-// equal, and a worker's epochs increase when it serves. Unequal epochs therefore mean that a worker has served.
+// Served reports whether any worker of a partially started instance has ever served requests. All assignments start
+// with the same epoch. When a worker starts serving, the epochs of its assignments increase. Unequal epochs therefore
+// mean that a worker has served.
 func (i *Instance) Served() bool {
 	return slices.ContainsFunc(i.Assignments, func(g Assignment) bool { return g.Epoch != i.Assignments[0].Epoch })
 }

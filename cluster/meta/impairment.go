@@ -34,8 +34,8 @@ func (all Impairments) Cut(a, b string) bool { return slices.Contains(all[a].Cut
 
 // Relieves reports whether a leader would escape an impairment by moving from the node "from" to the node "to".
 //
-// The destination must have a healthy disk and be reachable, so no leader moves if all nodes share one stalled disk.
-// The move then helps if the current node's disk has stalled, or if the destination has fewer cut links.
+// The destination must be reachable and have a healthy disk. (If all nodes share one stalled disk, no leader moves.) In
+// addition, either the current node's disk must have stalled, or the destination must have fewer cut links.
 func (all Impairments) Relieves(to, from string) bool {
 	return all[to].Disk == "" && !all.Cut(from, to) &&
 		(all[from].Disk == DiskStalled || len(all[to].CutFrom) < len(all[from].CutFrom))
@@ -97,8 +97,8 @@ func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState
 
 // Stragglers returns Reports that mark the module's stragglers as Lost, and the names of the stragglers' nodes.
 //
-// A straggler is a replica of the leaving instance that still runs after a quorum of every replica group has exited. It
-// cannot commit writes, so the new instance need not wait for it.
+// A straggler is a replica of the old instance that is slow to exit: a quorum of every replica group has already
+// exited. A straggler cannot commit writes, so the new instance need not wait for it.
 func (m *Module) Stragglers() (reports []*Report, nodes []string) {
 	i := m.Now()
 	if i == nil || !i.Leaving {
@@ -121,7 +121,8 @@ func (m *Module) Stragglers() (reports []*Report, nodes []string) {
 // Obstructed checks whether a disk or network fault blocks the module's launch or scaling. If so, it returns a Report
 // that makes the operation fail. Otherwise it returns nil.
 //
-// It checks the nodes of the new workers. A scaling copies data from the old workers, so their nodes are checked too.
+// The check covers the nodes of the new workers. During scaling it also covers the nodes of the old workers, from which
+// the data is copied.
 func (m *Module) Obstructed(all Impairments) *Report {
 	var created *Instance
 	var needed []string

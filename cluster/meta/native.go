@@ -17,8 +17,8 @@ type Binary struct {
 // ValidHash reports whether a string has the form of a SHA-256 in lowercase hexadecimal.
 var ValidHash = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 
-// Deployment holds the binary and the settings of a launch or update. A command or state that uses these fields gets a
-// newer format version. Earlier releases then reject it instead of silently ignoring the fields.
+// Deployment holds the binary and the settings of a launch or update. A Command or State that uses these fields is
+// encoded with a newer format version. Earlier releases reject that version, so they cannot silently ignore the fields.
 type Deployment struct {
 	// Binary identifies the executable of a compiled module. It is nil for an interpreted module. The stored source of
 	// a compiled module contains only type declarations.
@@ -64,9 +64,9 @@ func (s *State) Binaries() map[string]bool {
 	return hashes
 }
 
-// Placement returns the module whose workers an action starts, and a pointer to the action's list of candidate nodes.
-// The pointer is nil for an Update, whose workers stay on their nodes. If the action starts no workers, both results
-// are zero.
+// Placement applies to actions that start workers. It returns the module's name and a pointer to the action's list of
+// candidate nodes. The pointer is nil for an Update, whose workers stay on their nodes. For an action that starts no
+// workers, both results are zero.
 func Placement(a Action) (module string, nodes *[]string) {
 	if p, ok := a.(interface{ placement() (string, *[]string) }); ok {
 		return p.placement()

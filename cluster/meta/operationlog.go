@@ -24,8 +24,8 @@ type Operation struct {
 	Completed bool `json:"completed,omitempty"`
 }
 
-// Requested reports whether the operation is still waiting for the new replicas that it requested. The Ended field does
-// not show this, because that field is set as soon as the request is made.
+// Requested reports whether the operation has requested new replicas and is still waiting for them. Such an operation
+// already has an Ended time, so the check uses Completed.
 func (o Operation) Requested() bool {
 	verbs := []string{"replace the ", "move replicas ", "rebuild "}
 	return !o.Completed && slices.ContainsFunc(verbs, func(verb string) bool { return strings.HasPrefix(o.What, verb) })

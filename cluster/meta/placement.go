@@ -30,8 +30,8 @@ func (d *draft) loadOf(nodes []string, without string) load {
 }
 
 // pickNode chooses the node for a new process, and increments that node's load. It skips the nodes that already have a
-// replica of the group. It prefers the lowest rank, then the lowest load, then the first name. It returns "" if no node
-// is left.
+// replica of the group, and returns "" if no node is left. The node with the lowest value in the rank map wins. Ties
+// are broken by load, then by name.
 func (l load) pickNode(rank map[string]int, group []Replica) (best string) {
 	for n := range l {
 		if slices.ContainsFunc(group, func(r Replica) bool { return r.Node == n }) {
@@ -68,9 +68,9 @@ func (l load) assign(i *Instance, workers int) {
 	}
 }
 
-// Launching and scaling with replication have their own action types, for the sake of clusters with mixed releases. An
-// old conductor stops safely at an unknown action type. If a plain Launch could request replicas, old conductors would
-// reject it and new conductors would apply it, so their states would diverge.
+// LaunchReplicated and ScaleReplicated are separate action types to protect clusters that mix releases. An old
+// conductor stops safely at an unknown action type. If a plain Launch could request replicas, old conductors would
+// reject the command while new conductors applied it, and their states would diverge.
 
 // LaunchReplicated is a Launch that accepts a replication factor above 1.
 type LaunchReplicated struct{ Launch }
@@ -125,8 +125,8 @@ func (x *Replace) apply(d *draft) (uint64, error) {
 // takes the same position in the group, because the position determines which replica is the preferred leader.
 func (d *draft) replace(i *Instance, worker, at int, node string) {
 	group := i.Replicas[worker]
-	// Take the new replica's ID from the instance counter, d.Last. IDs must never be reused, and a cluster recovery
-	// advances this counter past any values that were lost.
+	// Replica IDs must never be reused, so take the new ID from the instance counter, d.Last. That counter never
+	// repeats a value, even after a cluster recovery.
 	d.Last = max(d.Last, Generation(group)) + 1
 	group[at].Leaving = true
 	i.Replicas[worker] = slices.Insert(group, at, Replica{

@@ -11,8 +11,8 @@ type Reset struct {
 	Term       uint64 `json:"term"`
 }
 
-// skippedTerms is how far the Raft term jumps ahead when a replica group is rebuilt. The jump avoids terms that the
-// lost replicas may have used without reporting them.
+// skippedTerms is how far the Raft term jumps ahead when a replica group is rebuilt. The lost replicas may have reached
+// terms that the conductors never saw, and the jump avoids reusing those terms.
 const skippedTerms = 1000
 
 // Rebuild is the Action that recovers a module's workers whose replica groups have lost their quorum. Each new group
@@ -22,9 +22,9 @@ type Rebuild struct {
 	Nodes  []string `json:"nodes"` // the nodes available for replicas
 }
 
-// Survivor returns the replica from which to rebuild a worker that has lost its quorum. It chooses a running voter,
-// preferably the last leader, and returns nil if there is none. The second result reports whether the worker needs a
-// rebuild.
+// Survivor chooses the replica from which to rebuild a worker that has lost its quorum. The survivor is a running
+// voter, preferably the last leader, or nil if no voter is running. The "needed" result is false if the worker does not
+// need a rebuild.
 func (i *Instance) Survivor(worker int) (survivor *Replica, needed bool) {
 	if !i.Replicated() || i.Leader(worker) != nil || i.Voters(worker, Starting, Serving) >= i.Quorum() {
 		return nil, false

@@ -11,14 +11,15 @@ import (
 
 // Replica is a process that keeps a copy of a worker's data.
 type Replica struct {
-	// ID identifies the replica within its Raft group, and is never reused. It is tied to the replica's data directory,
-	// so a module update does not change it.
+	// ID identifies the replica within its Raft group, and is never reused. The ID is tied to the replica's data
+	// directory, and so stays the same across module updates.
 	ID uint64 `json:"id"`
 	// Worker describes the process. Its state is Serving while the replica takes part in its group, whether as the
 	// leader or as a follower.
 	Worker
 	Leads Leadership `json:"leads,omitzero"`
-	// Opened is the Worker.Incarnation of the last process that opened the replica's data directory, or 0 if none has.
+	// Opened identifies the last process that opened the replica's data directory, by its Worker.Incarnation. It is 0
+	// if the directory has never been opened.
 	Opened uint64 `json:"opened,omitempty"`
 	// Damaged is set if the replica's data directory was found to be missing, corrupt or outdated. The process can keep
 	// running despite the damage, so its state may still be Serving.
@@ -259,8 +260,8 @@ func (r *Report) applyToReplica(d *draft, m *Module, i *Instance) error {
 	return nil
 }
 
-// loseReplicas marks the replicas on a node as Lost. It reports whether the module's current operation must fail as a
-// result.
+// loseReplicas marks the replicas on a node as Lost. It reports whether the loss is fatal to the module's launch,
+// update or scaling.
 func (i *Instance) loseReplicas(m *Module, node string) (fatal bool) {
 	for n, group := range i.Replicas {
 		leader := i.Leader(n)

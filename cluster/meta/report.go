@@ -24,12 +24,12 @@ type Report struct {
 	// crashing.
 	Refuses bool `json:"refuses,omitempty"`
 	// These fields apply to replicated workers. Replica is the ID of the reporting replica, or 0 without replication.
-	// See Replica.Leads and Replica.Damaged for the others.
+	// Leads and Damaged are copied to the same fields of the Replica struct.
 	Replica uint64     `json:"replica,omitempty"`
 	Leads   Leadership `json:"leads,omitzero"`
 	Damaged bool       `json:"damaged,omitempty"`
-	// Led is the last Raft term in which this process was the leader. It shows whether a follower's report is older or
-	// newer than a committed Leadership of the same process.
+	// Led is the last Raft term in which this process was the leader. It is used to detect a stale report: one that the
+	// process sent as a follower, before it became the leader.
 	Led uint64 `json:"led,omitempty"`
 }
 

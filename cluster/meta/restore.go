@@ -13,8 +13,8 @@ import (
 type Restore struct {
 	Launch
 	// Instance is the number of the instance that was backed up, possibly in another cluster. After the restore, this
-	// cluster assigns only higher numbers. Module IDs and worker incarnations are derived from instance numbers, so
-	// they cannot collide with those in the restored data.
+	// cluster assigns only higher instance numbers. New module IDs and worker incarnations derive from these numbers,
+	// and so cannot collide with any in the restored data.
 	Instance uint64   `json:"instance"`
 	Options  []Option `json:"options,omitempty"`
 	// From is the ID of the cluster that was backed up. It is empty for a backup of an earlier release.

@@ -15,8 +15,8 @@ type State struct {
 	Cluster string `json:"cluster"`
 	// Version increases with every change.
 	Version uint64 `json:"version"`
-	// Last is the highest instance number assigned so far. Numbers are never reused. If an instance is missing from
-	// this state and its number is at most Last, it has been removed permanently.
+	// Last is the highest instance number assigned so far. Numbers are never reused, so a number up to Last that no
+	// instance has any more belongs to a permanently removed instance.
 	Last    uint64             `json:"last_instance"`
 	Modules map[string]*Module `json:"modules"`
 	Log     []Operation        `json:"log"`
@@ -61,8 +61,9 @@ const (
 // Instance is one deployment of a module. Each launch, update and scaling creates a new one.
 type Instance struct {
 	Number uint64 `json:"number"`
-	// Store identifies this instance's data by the number of the instance that created the data. After a launch or
-	// scaling, Store equals Number. An update reuses the data, so it keeps the previous Store.
+	// Store identifies the data that this instance uses. Its value is the Number of the instance that created the data.
+	// A launch or scaling creates new data, so Store equals Number. An update reuses the data and keeps the previous
+	// Store.
 	Store uint64 `json:"store"`
 	// StoreID identifies the launch or scaling that created the instance's data. It is empty if an earlier release
 	// created the data.
@@ -249,7 +250,7 @@ func (d *draft) dropSources() {
 	}
 }
 
-// Hosts returns a map with an entry for each node that has workers. The value is false if all of the node's workers are
+// Hosts returns a map whose keys are the nodes that have workers. A node's value is true unless all of its workers are
 // Lost.
 func (s *State) Hosts() map[string]bool {
 	hosts := map[string]bool{}

@@ -2,9 +2,9 @@
 // keep running, but cannot exchange messages with the processes of other nodes. The machine's network configuration
 // does not change.
 //
-// The environment variable [Variable] gives each process the name of its node and the directory that lists the isolated
-// nodes. A process sends its node's name with every gRPC call and link. The server refuses calls and links that cross a
-// partition, and closes existing ones when a partition begins.
+// The environment variable [Variable] tells each process its node's name, and which directory lists the isolated nodes.
+// A process sends the node name with every gRPC call and every connection of package link. The server refuses calls and
+// connections that cross a partition, and closes existing ones when a partition begins.
 //
 // A partition can also separate just two nodes (see [LinkName]). That kind of partition does not block gossip.
 //

@@ -27,8 +27,8 @@ const Variable = "RAMAWORKSHOP_CUT"
 // MaxDelay is the longest time that a process takes to notice that a simulated partition has begun or ended.
 const MaxDelay = 200 * time.Millisecond
 
-// agent is the prefix of the user agent "ramaworkshop-node/CLUSTER/NODE", which identifies the origin of a call. gRPC
-// appends its own user agent.
+// agent is the prefix of the user agent string "ramaworkshop-node/CLUSTER/NODE", which identifies the calling node. The
+// gRPC library adds its own suffix to that string.
 const agent = "ramaworkshop-node/"
 
 // cluster returns an ID for this process's local cluster. The ID is needed because two clusters on one machine may use
@@ -157,9 +157,8 @@ func (s *Side) enter(ctx context.Context, call *tap.Info) (context.Context, erro
 	return ctx, nil
 }
 
-// Admit checks an incoming call. The who argument is the caller's Side.Agent string. Admit returns an error if a
-// partition separates the caller from this node. Otherwise it returns a child of ctx, which is canceled if such a
-// partition begins later.
+// Admit returns an error if an incoming call crosses a partition. Otherwise it returns a child of ctx that is canceled
+// if a partition later cuts off the caller. The "who" argument is the caller's Side.Agent string.
 func (s *Side) Admit(ctx context.Context, who string) (context.Context, error) {
 	who, isNode := strings.CutPrefix(who, agent)
 	cluster, from, _ := strings.Cut(who, "/")

@@ -32,8 +32,8 @@ func (f *dataDir) binaries() binaries.Store {
 	return s
 }
 
-// checkBinary returns an error unless the caller may store and run the binary on this node. It assumes that the
-// binary's protocol is compatible, because only running the binary reveals the protocol.
+// checkBinary returns an error unless the caller may store and run the binary on this node. The binary's protocol
+// version is not checked, because it is unknown until the binary has run.
 func (n *Node) checkBinary(ctx context.Context, q *api.BinaryQuery) error {
 	if err := n.authorize(ctx, q.Proof); err != nil {
 		return err
@@ -84,8 +84,8 @@ func (n *Node) openBinary(b meta.Binary) (*os.File, error) {
 
 // Ship implements api.Service by uploading a binary to another node.
 //
-// It requires the same authorization as Download. In a cluster without certificates, any local user can start a node,
-// and could otherwise have the binary shipped there.
+// Ship requires the same authorization as Download. Otherwise, in a cluster without certificates, any local user could
+// obtain the binary by starting a node and shipping the binary to it.
 func (n *Node) Ship(ctx context.Context, q *api.Shipment) (api.Empty, error) {
 	if err := n.authorize(ctx, q.Proof); err != nil {
 		if q.Proof == "" {

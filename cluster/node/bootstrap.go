@@ -9,8 +9,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// bootstrap creates a cluster once enough conductors are running and none belongs to a cluster. Only the conductor
-// whose name sorts first creates it. That conductor first asks the others for a promise to join (see Vouch).
+// bootstrap creates a cluster once enough conductors are running and none belongs to a cluster. The conductor whose
+// name sorts first does the work. Before it creates the cluster, it calls Vouch on the other conductors, which promise
+// to join.
 func (t *maintainer) bootstrap(ctx context.Context, c *conductor.Conductor) {
 	if t.data.identity().Cluster != "" {
 		return

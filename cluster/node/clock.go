@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// clock is the time source for token expiry. It follows the system clock, but ignores a large jump until the jump has
-// lasted for clockSettleTime. Meanwhile it follows monotonic time.
+// clock is the time source for token expiry. It normally follows the system clock. After a large jump of the system
+// clock, it follows monotonic time instead, until the jump has lasted for clockSettleTime.
 type clock struct {
 	began time.Time
 

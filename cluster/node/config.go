@@ -26,8 +26,8 @@ type Config struct {
 	Data string // the data directory
 	// Bind is the gossip address, and RPC is the gRPC address.
 	Bind, RPC string
-	// Advertise is the host name or IP address that other machines use to reach this node and its workers. It is needed
-	// only if it differs from the host in the listen addresses. A host name is resolved only once.
+	// Advertise is the host name or IP address that other machines use to reach this node and its workers. Leave it
+	// empty if they can use the host in the listen addresses. A host name is resolved only once.
 	Advertise string
 	// WorkerPorts is the port range for workers, in the form FROM-TO. If it is empty, workers use any free port.
 	WorkerPorts string

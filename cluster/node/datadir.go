@@ -51,7 +51,7 @@ type identity struct {
 	Name    string `json:"name"`
 	ID      string `json:"id"`
 	Cluster string `json:"cluster,omitempty"`
-	// Vouched is the ID of the bootstrapping node whose new cluster this node has promised to join.
+	// Vouched is the ID of a node that is bootstrapping a cluster. This node has promised to join that cluster.
 	Vouched string   `json:"vouched,omitempty"`
 	Others  []string `json:"others,omitempty"` // used by earlier releases instead of Peers
 	Bind    string   `json:"bind,omitempty"`   // the last gossip address, to reuse its port if possible
@@ -61,8 +61,8 @@ type identity struct {
 	Peers map[string]string `json:"peers,omitempty"`
 	// Epoch increases each time the cluster is recovered (see Recovery). It is 0 if there has been no recovery.
 	Epoch int64 `json:"epoch,omitempty"`
-	// Unconfirmed lists the module stores whose metadata may have been lost, for example in a cluster recovery. If such
-	// a store is unused, the next cleanup moves it aside instead of deleting it. That cleanup then clears the list.
+	// Unconfirmed lists the module stores that the cluster may have forgotten, for example after a recovery. Cleanup
+	// normally deletes unused stores, but only moves these aside. The list is cleared after one cleanup.
 	Unconfirmed []uint64 `json:"unconfirmed,omitempty"`
 	// Drained is set while the node takes no new workers.
 	Drained bool `json:"drained,omitempty"`
@@ -188,8 +188,8 @@ func (f *dataDir) updateIdentity(do func(*identity)) error {
 	return nil
 }
 
-// vouch promises to join the cluster that the node with the given ID is bootstrapping. It returns false if this node
-// has an unexpired promise to a different node. The lasts argument is the lifetime of a promise.
+// vouch records a promise to join the cluster that the node with the given ID is bootstrapping. It returns false if
+// this node has an unexpired promise to a different node. A promise expires after the duration "lasts".
 func (f *dataDir) vouch(id string, lasts time.Duration) (ok bool, err error) {
 	err = f.updateIdentity(func(i *identity) {
 		if ok = i.Vouched == "" || i.Vouched == id || time.Since(f.vouchedAt) > lasts; ok {
@@ -199,8 +199,9 @@ func (f *dataDir) vouch(id string, lasts time.Duration) (ok bool, err error) {
 	return ok, err
 }
 
-// nextIncarnation returns the number that identifies the next start of a worker process. The number is higher than all
-// previous numbers for this module instance and for earlier instances.
+// nextIncarnation returns a new incarnation number, which identifies one start of a worker process. The instance number
+// forms the high half, and a counter forms the low half. Incarnations therefore increase both within an instance and
+// from one instance to the next.
 func (f *dataDir) nextIncarnation(instance uint64) (uint64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

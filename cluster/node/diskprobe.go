@@ -16,17 +16,16 @@ const (
 	// probeJitter randomizes the interval between probes, so that the probes do not synchronize with periodic pauses of
 	// the disk.
 	probeJitter = 200 * time.Millisecond
-	// probeTick is the unit for the duration of a probe. The node counts ticks instead of reading the time, so a pause
-	// of the whole process adds only one tick.
+	// probeTick is the unit in which the duration of a disk probe is measured. The node counts ticks instead of reading
+	// the clock. If the whole process is paused, the pause then counts as only one tick.
 	probeTick = 250 * time.Millisecond
 	// A disk counts as slow once a probe has taken slowTicks, and as stalled after stalledTicks.
 	//
-	// The two limits must be more than 2*probeEvery apart. If nodes share a disk, each then learns that the others are
-	// slow before it reports a stall.
+	// The two limits must be more than 2*probeEvery apart. This matters if nodes share a disk: each node must learn
+	// that the other nodes are slow too, before it reports its own disk as stalled.
 	slowTicks, stalledTicks = 6, 16
-	// slowScore is the diskJudge.score at which repeated short delays make a disk count as slow. A probe that takes at
-	// least a tick adds 2 to the score, and a faster probe subtracts 1. The disk stays slow until the score is back at
-	// 0.
+	// A disk counts as slow when its diskJudge.score reaches slowScore, and stays slow until the score is back at 0. A
+	// probe that takes at least one tick adds 2 to the score. A faster probe subtracts 1.
 	slowScore = 6
 )
 

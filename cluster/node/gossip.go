@@ -60,11 +60,11 @@ type members struct {
 
 	mu   sync.Mutex
 	tags map[string]string // copy-on-write
-	// address is a copy of this node's gossip address. Reading memberlist's LocalNode instead would be a data race,
-	// because memberlist writes to it whenever a tag changes.
+	// address is a copy of this node's gossip address. The copy avoids a data race on the original in memberlist's
+	// LocalNode, which is rewritten whenever a tag changes.
 	address string
-	// foreign marks each member whose address has been taken over by a node of another cluster. The other node answers
-	// Serf's probes, so Serf wrongly reports the member as alive.
+	// foreign marks each member whose address has been taken over by a node of another cluster. Serf wrongly reports
+	// such a member as alive, because the new owner of the address answers the probes.
 	foreign map[string]bool
 	// closed is set by the close method before it waits for tagUpdates. No goroutine may be added to tagUpdates after
 	// that.
@@ -141,8 +141,8 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	ml.AdvertiseAddr, ml.AdvertisePort = c.Advertise, ml.BindPort
 	ml.SecretKey = key
 	ml.DeadNodeReclaimTime = time.Millisecond // a restarted node may have a new address
-	// Install m as the Merge, Alive and Ping hooks. The Ping hook is free, because Serf needs it only for network
-	// coordinates, which are disabled.
+	// Install m as the Merge, Alive and Ping hooks. Serf would install its own Ping hook for network coordinates, but
+	// those are disabled below.
 	ml.Merge, ml.Alive, ml.Ping = m, m, m
 	ml.MsgpackUseNewTimeFormat = true
 	logger := log.New(serfLog{c.Log}, "", 0)
@@ -303,8 +303,8 @@ func (m *members) all() []member {
 	var out []member
 	for _, s := range m.serf.Members() {
 		state := s.Status.String()
-		// Use tagLeaving to decide whether a node is leaving. Serf's own status can stay at "leaving" after the node
-		// has restarted, as long as a peer still gossips the earlier departure.
+		// Decide whether a node is leaving from its tagLeaving tag, because Serf's own status can be stale. Serf can
+		// report a restarted node as "leaving" while peers still gossip about the node's earlier shutdown.
 		if s.Status == serf.StatusAlive || s.Status == serf.StatusLeaving {
 			if state = "alive"; s.Tags[tagLeaving] != "" {
 				state = "leaving"

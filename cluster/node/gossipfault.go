@@ -91,8 +91,9 @@ func (c *gossipTransport) DialAddressTimeout(a memberlist.Address, timeout time.
 	return c.NetTransport.DialAddressTimeout(a, timeout)
 }
 
-// Shutdown implements memberlist.Transport. It closes c.over last, which stops the carry goroutine. NetTransport's
-// listeners can exit only while that goroutine drains their channels.
+// Shutdown implements memberlist.Transport. It shuts down NetTransport first, and then closes c.over to stop the
+// goroutine that runs c.carry. The order matters: NetTransport's listeners cannot exit unless that goroutine drains
+// their channels.
 func (c *gossipTransport) Shutdown() error {
 	defer close(c.over)
 	return c.NetTransport.Shutdown()

@@ -14,19 +14,19 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Gossip cannot detect a slow disk or a broken link between two nodes, because it never touches the disk and routes
-// around such links. Each node therefore probes its own disk, and periodically asks all other nodes for their
-// api.Health. One such poll is called a round. A round neither writes to the disk nor waits for the Raft log, so it
-// works even if the disk has stalled.
+// Health polls detect two faults that gossip misses: a slow disk, and a broken link between two nodes. (Gossip never
+// touches the disk, and routes around broken links.) Each node probes its own disk, and periodically polls all other
+// nodes for their api.Health. One poll is called a round. A round needs neither the disk nor the Raft log, so it works
+// even if the disk has stalled.
 
 const (
-	// cutRounds is the number of health polls after which the link to a peer counts as cut. A poll counts if the peer
-	// answers other nodes but not this node.
+	// The link to a peer is considered cut after cutRounds health polls in which the peer answers other nodes but not
+	// this node.
 	//
-	// The value must exceed 2, so that a crash does not look like a cut link. Other nodes can report a crashed peer as
-	// reachable for two more polls.
+	// The value must exceed 2, so that a crash does not look like a cut link. After a peer crashes, other nodes may
+	// still report it as reachable for two polls.
 	cutRounds = 4
-	// keptRounds is the number of health polls for which a silent peer's last report remains in use.
+	// If a peer stops answering, its last health report remains in use for keptRounds polls.
 	keptRounds = 2
 )
 
@@ -38,7 +38,7 @@ type peerHealth struct {
 	// suspicion is a score for detecting a cut link. It rises when the peer answers another node but not this node, and
 	// falls otherwise.
 	silentRounds, suspicion int
-	// inboundMisses counts the peer's consecutive reports that it cannot reach this node.
+	// inboundMisses counts how many times in a row the peer has reported that it cannot reach this node.
 	inboundMisses int
 }
 
@@ -88,11 +88,11 @@ func (all peersHealth) own() (h api.Health) {
 	return h
 }
 
-// unreachable reports whether a majority of the Raft voters cannot call this node, but could elect a leader among
-// themselves.
+// unreachable reports whether a majority of the Raft voters cannot call this node. That majority must also be able to
+// elect a leader on its own.
 //
-// To those voters, such a one-way failure looks like a crash. Only this node can detect it, because its outgoing calls
-// still return their health reports.
+// Only this node can detect such a one-way failure, because it can still call the voters and read their health reports.
+// To the voters, this node appears to have crashed.
 func (all peersHealth) unreachable(voters []string) bool {
 	missing := slices.DeleteFunc(slices.Clone(voters), func(name string) bool {
 		return all[name].inboundMisses < cutRounds || all[name].last.Disk == meta.DiskStalled
@@ -136,8 +136,9 @@ func (all peersHealth) impairments(self string, own api.Health) meta.Impairments
 
 // watchHealth keeps the impairments in the node's view (slow disks and cut links) up to date.
 //
-// It also suspends this node's conductor while the disk is stalled or the other voters cannot call this node. Raft
-// alone would not replace such a leader, because the leader's outgoing calls still succeed.
+// watchHealth also suspends this node's conductor while the disk is stalled or the other voters cannot call this node.
+// If the conductor is the leader, this lets another node take over. Raft alone would keep the leader, because its
+// outgoing calls still succeed.
 func (n *Node) watchHealth(ctx context.Context) {
 	diskChanged := make(chan struct{}, 1)
 	n.run(func(ctx context.Context) {

@@ -148,8 +148,8 @@ func TestConductorWithStalledDiskGivesWay(t *testing.T) {
 	suite.Eventually(t, "the conductor has caught up", func() bool { return stalled.conductor().State().Modules["todo"] != nil })
 }
 
-// TestLeadershipLeavesCutLink checks that the leadership moves if the leader cannot call one node, even though that
-// node can call the leader.
+// TestLeadershipLeavesCutLink breaks a link in one direction only: the leader cannot call one follower. It checks that
+// the third node becomes the leader.
 func TestLeadershipLeavesCutLink(t *testing.T) {
 	t.Parallel()
 	nodes := three(t, func(c *Config) { c.HTTP = "127.0.0.1:0" })

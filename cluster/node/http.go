@@ -21,7 +21,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/web/webui"
 )
 
-// serveHTTP starts the HTTP server. If the cluster uses TLS, every route except the two probes requires a token.
+// serveHTTP starts the HTTP server. If the cluster uses TLS, every route except /healthz and /readyz requires a token.
 //
 // /healthz is the liveness probe. /readyz succeeds while the cluster has a leader and can serve modules. /rest serves
 // module data, /api serves cluster information, and /metrics serves Prometheus metrics. All other paths belong to the
@@ -104,8 +104,8 @@ func (n *Node) serveHTTP(l net.Listener) {
 	})
 }
 
-// drainHTTP refuses new requests and waits for the running ones to finish. It is called before the workers are stopped,
-// because the requests may need them.
+// drainHTTP refuses new requests and waits for the running ones to finish. Call it before stopping the workers, which
+// the running requests may still need.
 func (n *Node) drainHTTP(s *webServer) {
 	if !s.drain() {
 		n.log.Warn("canceled HTTP requests that did not finish before shutdown", "waited", s.limit)
@@ -115,8 +115,8 @@ func (n *Node) drainHTTP(s *webServer) {
 // httpErrorLog adapts the HTTP server's error log to slog.
 type httpErrorLog struct{ log *slog.Logger }
 
-// Write implements io.Writer. It logs TLS handshake errors at debug level, because any browser that does not trust
-// the CA causes them.
+// Write implements io.Writer. It logs TLS handshake errors only at debug level, because they are routine: every browser
+// that does not trust the cluster's CA causes one.
 func (c httpErrorLog) Write(b []byte) (int, error) {
 	level := slog.LevelError
 	if bytes.HasPrefix(b, []byte("http: TLS handshake error")) {

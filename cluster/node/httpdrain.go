@@ -68,8 +68,8 @@ func (s *webServer) admit(next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 			return
 		}
-		// Send "Connection: close" only after the port has closed. The header makes the client reconnect, and that must
-		// not race with the closing of the port.
+		// "Connection: close" makes the client reconnect. Send the header only after the port has closed, so that the
+		// new connection cannot race with the closing of the port.
 		if s.portClosed.Load() != nil {
 			w.Header().Set("Connection", "close")
 		}

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// routeRoots are the first path segments of the HTTP routes. --http-prefix must not start with any of them. The prefix
-// is optional in requests, so a prefix such as /api would be ambiguous.
+// routeRoots are the first path segments of the HTTP routes. The value of --http-prefix must not start with one of
+// these. Requests may omit the prefix, so with a prefix such as /api, the path /api/modules would be ambiguous.
 var routeRoots = []string{
 	"api", "assets", "conductors", "healthz", "metrics", "modules", "nodes", "openapi.json", "operations", "readyz",
 	"rest", "sign-in", "sign-out", "workers",

@@ -70,7 +70,7 @@ func (p proxy) hasHost(host string) bool {
 // URL scheme.
 //
 // If --http-prefix is only a path, the public origin is unknown. hasOrigin then relies on the Sec-Fetch-Site and
-// X-Forwarded-* headers. A page of another origin cannot set those.
+// X-Forwarded-* headers, which a web page from another origin cannot forge.
 func (p proxy) hasOrigin(origin, scheme string, r *http.Request) bool {
 	if p.origin != "" || p.path == "" {
 		return origin == p.origin

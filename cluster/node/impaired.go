@@ -16,9 +16,9 @@ import (
 const (
 	slowLeaderPatience = 2 * time.Second // the leader's own disk is slow
 	stragglerPatience  = 2 * time.Second // some replicas are still running after the rest of their group has stopped
-	// scalingPatience and launchPatience limit how long an impaired node may block a scaling or a launch. After that
-	// time, the operation fails. The scaling limit is shorter, because a blocked scaling can stop a running module's
-	// writes.
+	// A scaling operation fails once an impaired node has blocked it for scalingPatience. launchPatience is the same
+	// limit for a launch. Scaling gets less time, because a running module may be unable to write while its scaling is
+	// blocked.
 	scalingPatience, launchPatience = 4 * time.Second, 30 * time.Second
 )
 
@@ -28,7 +28,8 @@ type conditionTimer struct{ before, now map[string]time.Time }
 // nextCheck starts a new check, and forgets the conditions that did not hold in the last one.
 func (l *conditionTimer) nextCheck() { l.before, l.now = l.now, map[string]time.Time{} }
 
-// holds records that a condition holds, and reports whether it has held for at least the given duration.
+// holds() records that the given condition is true now. It reports whether the condition has been true for at least the
+// "patience" duration.
 func (l *conditionTimer) holds(patience time.Duration, condition ...any) bool {
 	key := fmt.Sprintln(condition...)
 	since, ok := l.before[key]
@@ -39,8 +40,8 @@ func (l *conditionTimer) holds(patience time.Duration, condition ...any) bool {
 	return time.Since(since) >= patience
 }
 
-// handOverIfImpaired acts if this node has a slow disk or cut links. It transfers the Raft leadership to a healthier
-// voter, if there is one.
+// handOverIfImpaired transfers the Raft leadership to a healthier voter if this node has a slow disk or cut links. It
+// does nothing if no voter is healthier.
 func (t *maintainer) handOverIfImpaired(ctx context.Context, c *conductor.Conductor) error {
 	v, _ := t.views.get()
 	own := v.impaired[t.cfg.Name]
@@ -60,8 +61,8 @@ func (t *maintainer) handOverIfImpaired(ctx context.Context, c *conductor.Conduc
 	return nil
 }
 
-// unblockOperations keeps operations from waiting indefinitely for an impaired node. Updating or destroying a module
-// continues without the node. Launching or scaling a module fails if it needs the node.
+// unblockOperations keeps module operations from waiting indefinitely for an impaired node. An update or destroy
+// operation continues without that node. A launch or scaling operation that needs the node fails.
 func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, nodes []member) error {
 	v, _ := t.views.get()
 	working := func(m member) bool { return m.alive() && v.impaired[m.Name].Disk == "" }
@@ -73,8 +74,8 @@ func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, n
 				due = append(due, reports...)
 			}
 		}
-		// Fail the obstructed operation only if some node has a working disk. Without such a node, a retry would be
-		// obstructed too.
+		// Make an obstructed operation fail, so that the user can retry it. If no node has a working disk, keep waiting
+		// instead, because a retry would be obstructed too.
 		if r := m.Obstructed(v.impaired); r != nil && slices.ContainsFunc(nodes, working) {
 			patience := scalingPatience
 			if m.State == meta.Launching {

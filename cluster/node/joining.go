@@ -89,9 +89,9 @@ func (n *Node) seeds() []string {
 // while at least one other node is alive.
 const joinAlone, joinLater = 500 * time.Millisecond, 5 * time.Second
 
-// join keeps contacting the other nodes for as long as this node runs. A single successful join is not enough, for two
-// reasons. Serf reconnects only to members that it has met since this node started. Serf also reports success if it has
-// reached only this node's own address.
+// join keeps contacting the other nodes for as long as this node runs. One successful Serf join is not enough. First,
+// Serf reconnects only to members that it has met since this node started. Second, a join succeeds even if this node
+// has reached only itself.
 func (n *Node) join(ctx context.Context) {
 	accompanied := func() bool {
 		return slices.ContainsFunc(n.members.all(), func(m member) bool { return m.Name != n.cfg.Name && m.alive() })
@@ -100,9 +100,9 @@ func (n *Node) join(ctx context.Context) {
 	for joined := false; ; {
 		failures := map[string]error{}
 		for _, address := range n.seeds() {
-			// Once this node has joined, skip the live and failed members, which Serf contacts by itself. Before that,
-			// contact every address: a peer that has marked this node as "left" ignores gossip about this node's
-			// return.
+			// After this node has joined, skip the live and failed members, because Serf contacts those by itself.
+			// Until then, contact every address directly. A peer that saw this node leave would ignore mere gossip that
+			// the node is back.
 			known := joined && slices.ContainsFunc(n.members.all(), func(m member) bool {
 				return m.Gossip == address && m.State != "left"
 			})
@@ -180,8 +180,9 @@ func (m *members) join(address string) error {
 		"by default (%s)", address, cause)
 }
 
-// speaksOtherProtocol reports whether an HTTP or gRPC server listens at a supposed gossip address. It finds out by
-// sending an HTTP request. memberlist would misreport such a server as a node with unencrypted gossip.
+// speaksOtherProtocol reports whether the address belongs to an HTTP or gRPC server instead of a gossip port. It sends
+// an HTTP request to find out. The check is needed because memberlist mistakes such a server for a node with
+// unencrypted gossip.
 func speaksOtherProtocol(address string) bool {
 	conn, err := net.DialTimeout("tcp", address, time.Second)
 	if err != nil {

@@ -33,8 +33,8 @@ func (n *Node) wake() {
 	}
 }
 
-// conductor returns the node's conductor, or nil if the node lacks that role. The result is also nil while a node that
-// was restored from a backup updates its Raft log.
+// conductor returns the node's conductor, or nil if the node lacks that role. After a restore from a backup, the result
+// is also nil until the node's Raft log has caught up.
 func (n *Node) conductor() *conductor.Conductor { return n.localConductor.Load() }
 
 // openConductor opens the conductor, if the node has that role and its Raft state is safe to use.

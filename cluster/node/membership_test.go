@@ -46,8 +46,8 @@ func (m *machine) logged(text string) bool {
 	return strings.Contains(m.log.String(), text)
 }
 
-// ports is the counter from which freeAddress derives port numbers. The numbers are below the kernel's ephemeral range,
-// so that no other test takes the port of a stopped machine.
+// ports is a counter that freeAddress uses to choose port numbers. The chosen ports are below the kernel's ephemeral
+// range, so that another test cannot take a machine's port while the machine is stopped.
 var ports atomic.Int32
 
 func freeAddress() string {
@@ -242,8 +242,8 @@ func TestSwappedAddresses(t *testing.T) {
 	r.awaitStable().launch("words", r...)
 }
 
-// TestPlannedStopKeepsVoter checks that a gracefully stopped node stays a voter. While that node is down, a second node
-// is wiped. Restarting the first node must restore the quorum.
+// TestPlannedStopKeepsVoter checks that a gracefully stopped node stays a voter. The test stops r[0] and then wipes
+// r[1], which leaves no quorum. Restarting r[0] must restore the quorum.
 func TestPlannedStopKeepsVoter(t *testing.T) {
 	r := newRack(t, 3)
 	r[0].shutDown()
@@ -282,8 +282,8 @@ func TestRestoredNodeWaits(t *testing.T) {
 	suite.Eventually(t, "the old data is reported", func() bool { return r[0].logged(stale) })
 }
 
-// TestRemovedConductorFollows removes a conductor while it is partitioned, so it still considers itself a voter. The
-// test checks that the conductor learns the current state once the partition heals.
+// TestRemovedConductorFollows removes a conductor from the cluster during a partition. The conductor misses its own
+// removal and still considers itself a voter. It must nevertheless learn the current state once the partition heals.
 func TestRemovedConductorFollows(t *testing.T) {
 	r := newRack(t, 3)
 	c := dialed(t, r[0].Node)

@@ -87,8 +87,8 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 		return out
 	}
 	if err == nil {
-		// Prefer seen.State to the cached state. seen.State includes uncommitted worker failures, and stays current
-		// while the disk is stalled.
+		// Prefer the state that n.State just returned to the cached one. It includes uncommitted worker failures, and
+		// is current even while the disk is stalled.
 		s = seen.State
 	}
 	running := n.workers.Status()
@@ -117,7 +117,7 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 	return out
 }
 
-// replicationOf returns the replication metrics of a module on one node. The last argument holds the status of that
+// replicationOf returns the replication metrics of a module on one node. The "running" map holds the status of that
 // node's worker processes.
 func replicationOf(m *meta.Module, node string, running map[supervisor.Key]supervisor.Status) telemetry.Replication {
 	i := m.Now()
@@ -142,8 +142,8 @@ func replicationOf(m *meta.Module, node string, running map[supervisor.Key]super
 	return out
 }
 
-// withServingCounts sets each sample's Workers field to the number of serving workers in the sample's module. The
-// module's totals are extrapolated from that field. Counting stopped workers would inflate the totals.
+// withServingCounts sets the Workers field of each metrics sample in ws to the number of the module's workers that are
+// serving. A module's totals are extrapolated from this count, so including stopped workers would inflate them.
 func withServingCounts(s *meta.State, ws []telemetry.Worker) []telemetry.Worker {
 	for i := range ws {
 		if m := s.Modules[ws[i].Module]; m != nil && m.Now() != nil {

@@ -25,8 +25,8 @@ func (f *dataDir) store(store uint64) string {
 
 // workerDir returns the data directory of a worker or, if replica is not 0, of that replica.
 //
-// A replica's directory is named WORKER.REPLICA, to hide it from releases without replication. Such a release would
-// change the data without updating the replica's Raft log.
+// A replica's directory is named WORKER.REPLICA instead of WORKER, so that an old release without replication cannot
+// find it. Such a release would change the data without updating the replica's Raft log.
 func (f *dataDir) workerDir(store uint64, worker int, replica uint64) string {
 	name := strconv.Itoa(worker)
 	if replica != 0 {
@@ -52,8 +52,8 @@ var errForeignStore = errors.New("was written by another launch")
 
 // claim records o as the owner of a store. It returns errForeignStore if the store has a different owner.
 //
-// The owner file may be damaged, or missing because an earlier release created the store. claim then adopts the
-// existing data, unless the store is expected to be new.
+// If owner.json is damaged or missing (earlier releases did not write it), claim assumes that the existing data belongs
+// to o. The exception is a store that should have no data yet (isNew).
 func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 	dir := f.store(store)
 	file := filepath.Join(dir, "owner.json")
@@ -152,8 +152,8 @@ func (f *dataDir) stores() ([]uint64, error) {
 	return out, err
 }
 
-// stateKey is the key of the last cluster state that the node acted on. sourcePrefix starts the keys of the modules'
-// source code. The node needs both to start workers while there is no leader.
+// These keys let the node start workers while there is no leader. stateKey holds the last cluster state that the node
+// acted on. The keys that begin with sourcePrefix hold the modules' source code.
 var stateKey, sourcePrefix = storage.MetaKey("last state"), storage.MetaKey("last source ")
 
 func sourceKey(hash string) []byte { return storage.MetaKey("last source " + hash) }

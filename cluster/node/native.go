@@ -34,7 +34,8 @@ const platform = runtime.GOOS + "/" + runtime.GOARCH
 // secret in a file that only the file's owner can read.
 func (n *Node) createSecret() error {
 	file := filepath.Join(n.data.dir, api.SecretName)
-	// Delete any existing file instead of overwriting it, because a copied file may have looser permissions.
+	// Delete any existing file, so that the new one gets owner-only permissions. Overwriting would keep the old
+	// permissions, which may be looser if the file was copied.
 	if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -95,8 +96,8 @@ func unfit(node, why string) error {
 // admit validates an action that launches, updates or moves a module. It also filters the action's candidate nodes,
 // keeping those that can run the module. It runs on the leader.
 //
-// The denied argument is non-nil if the caller may not run native code. admit returns that error only if the action
-// involves a binary.
+// The "denied" argument is the caller's authorization error, or nil if the caller may run native code. admit returns
+// that error only if the action involves a binary.
 func admit(a meta.Action, s *meta.State, nodes []member, denied error) error {
 	name, candidates := meta.Placement(a)
 	d := meta.DeploymentOf(a)
@@ -147,7 +148,8 @@ func admit(a meta.Action, s *meta.State, nodes []member, denied error) error {
 	if first == nil {
 		return nil
 	}
-	// If too few nodes are left, explain why the others were excluded.
+	// Try the action on the remaining candidate nodes. If there are too few, report why the first unfit node was
+	// excluded.
 	if _, _, err := s.Apply(meta.Command{Do: a}); errors.Is(err, meta.ErrNodes) {
 		return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: fmt.Sprintf("too few nodes can run module %s: %v", name, first)}
 	}

@@ -212,8 +212,9 @@ func (n *Node) open() (err error) {
 
 func anyPort(address string) bool { return strings.HasSuffix(address, ":0") }
 
-// withPreviousPort keeps a node's port across restarts. If address has port 0, the result uses the port of the node's
-// previous address (before), provided that this port is free. Otherwise address is returned unchanged.
+// withPreviousPort lets a node keep its port across restarts. The "before" argument is the node's previous address. If
+// address has port 0 and the previous port is free, the result uses the previous port. Otherwise address is returned
+// unchanged.
 func withPreviousPort(address, before string) string {
 	host, _, _ := net.SplitHostPort(address)
 	_, port, err := net.SplitHostPort(before)

@@ -208,7 +208,7 @@ func leader(t *testing.T, nodes []*Node) int {
 }
 
 // TestThree checks that a three-node cluster keeps working when one node is killed or stopped gracefully. A killed node
-// must be reported as failed, and its workers as lost. The workers must restart with the node.
+// must be reported as failed, and its workers as lost. The workers must run again once the node is restarted.
 func TestThree(t *testing.T) {
 	t.Parallel()
 	nodes := three(t, nil)
@@ -403,8 +403,8 @@ func TestForeignNode(t *testing.T) {
 // awaitMaintenance waits until the node has run its periodic maintenance once, from start to end.
 func awaitMaintenance(t *testing.T, n *Node) {
 	t.Helper()
-	// Send three times, because the channel buffers one signal. The second send completes when a maintenance pass
-	// starts, and the third when that pass has ended.
+	// Wake the maintenance loop three times. The first signal only fills the channel's buffer. The second send
+	// completes when a maintenance pass starts. The third completes when that pass has ended.
 	for range 3 {
 		select {
 		case n.poke <- struct{}{}:

@@ -82,8 +82,9 @@ func (n *Node) conductorAddresses() []string {
 	return out
 }
 
-// peersToAsk returns the other nodes that might respond to a request. Gossip can lag, so the result includes failed
-// nodes, and voters that gossip has not discovered yet. It omits nodes that have left, and nodes behind a cut link.
+// peersToAsk returns the other nodes that might respond to a request. Gossip can be out of date, so the result includes
+// nodes that gossip considers failed, and voters that it has not discovered. The result omits nodes that have left, and
+// nodes whose link to this node is cut.
 func (n *Node) peersToAsk() []member {
 	all := n.members.all()
 	if c := n.conductor(); c != nil {

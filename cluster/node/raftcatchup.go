@@ -19,16 +19,17 @@ import (
 )
 
 // Raft is safe only if a member never loses its term, vote or log. Restoring a data directory from a backup rolls all
-// three back. A node that detects a restored directory therefore keeps its conductor closed until it has a log with
-// every committed entry. It uses the leader's log or, if there is no leader, the newest log among all voters.
+// three back. A restored node therefore does not open its conductor until it has obtained every committed entry. The
+// node copies the leader's log. If there is no leader, it takes the newest log among all voters.
 
 // markerPrefix begins the name of the marker file, which reveals whether the data directory was copied. At each start,
 // the node creates a marker and records the file's changeTime. A copy of the file has a different changeTime, which the
 // next start detects.
 const markerPrefix = "started-"
 
-// detectCopy sets identity.Restored if the directory is a copy, and creates a new marker file. A torn write-ahead log
-// counts as a copy too, because an acknowledged write may have been lost.
+// detectCopy sets identity.Restored if the data directory is a copy, such as a restored backup. It also sets the flag
+// if the write-ahead log is torn, because acknowledged writes may be missing in both cases. It then creates a new
+// marker file for the next start.
 func (f *dataDir) detectCopy() error {
 	who := f.identity()
 	copied := false
@@ -39,9 +40,9 @@ func (f *dataDir) detectCopy() error {
 		}
 		copied = err != nil || changeTime(st) != who.MarkerTime
 	} else if len(who.Others) > 0 {
-		// There is no marker, so an earlier release wrote this directory. In those releases, each node gave up its vote
-		// when it stopped, until only one voter was left. If this node is that voter, treat the directory as a copy.
-		// The node then waits for its peers instead of electing itself.
+		// The directory has no marker, so it comes from an earlier release. In those releases, a stopping node left the
+		// Raft group, so the last node to stop became the only voter. Such a node must wait for its peers instead of
+		// electing itself. Treating its directory as a copy has that effect.
 		p, err := conductor.PositionOf(f.db)
 		if err != nil {
 			return err
@@ -121,8 +122,9 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 	ask := func(c *api.Client, ctx context.Context, m member) (*api.Surveyed, error) {
 		a, err := c.Survey(ctx, api.SurveyQuery{Position: true})
 		if errors.Is(err, api.ErrUnsupported) {
-			// The peer runs an earlier release, so its Raft log cannot be copied. No copy is needed if the peer is not
-			// the leader and has no more entries than this node. Count such a peer as having responded.
+			// The peer runs an earlier release, from which no Raft log can be copied. That does not matter if the peer
+			// is not the leader and its log is no longer than this node's. In that case, count the peer as having
+			// responded.
 			if p, err := c.Conducts(ctx); err == nil && !p.Leads && p.Entries <= own.LastIndex {
 				return &api.Surveyed{ID: m.ID}, nil
 			}
@@ -158,8 +160,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 		if len(silent) > 0 {
 			return fmt.Errorf("there is no leader, and these voters have not responded: %s", strings.Join(silent, ", "))
 		}
-		// Fail if no node has a log. Also fail if a majority of the voters, including this node, have lost their logs.
-		// A committed entry may have been stored only on that majority.
+		// Fail if committed entries may be missing: either no node has a log, or a majority of the voters (including
+		// this node) have lost their logs. Those voters may have held the only copies of an entry.
 		lost := slices.DeleteFunc(slices.Clone(best.Voters), func(v meta.Member) bool { return hasLog[v.ID] })
 		switch {
 		case best.LastIndex == 0:
@@ -168,8 +170,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 			return fmt.Errorf("%d of %d voters have lost their logs, so the latest changes may be lost", len(lost),
 				len(best.Voters))
 		}
-		// Distrust a log with only one voter if this node knows of peers, and wait for more responses. Such a log may
-		// date from before the peers were added, or from after they had stopped.
+		// The best log may list only one voter even though this node has peers. Such a log may have been written before
+		// the peers were added, or after they had stopped. Do not trust it until enough nodes have responded.
 		if need := max(t.cfg.Expect, 2); len(best.Voters) <= 1 && len(t.seeds()) > 0 && len(heard) < need {
 			return fmt.Errorf("too few other nodes have responded: got %d, need at least %d", len(heard)-1, need-1)
 		}

@@ -23,8 +23,8 @@ func (n *Node) reconcile(ctx context.Context) {
 	var again <-chan time.Time
 	for due := false; ; {
 		v, changed := n.view()
-		// Act on the cluster state only if a leader has confirmed it, or if the node has resumed from its own saved
-		// copy. Any other state may be older than the workers' data.
+		// Act on the cluster state only if a leader has confirmed it (v.confirmed), or if the node loaded its own saved
+		// copy (v.resumed). Any other state may be older than the workers' data.
 		if v.ready() && (v.confirmed || v.resumed) && v.state.Cluster != "" {
 			n.known.Store(v.routingState)
 			if v.state != f.state {
@@ -70,8 +70,8 @@ type reconciler struct {
 	reported    map[supervisor.Key]report        // the last report sent for each worker
 	cannotStart map[supervisor.Key]string        // why a worker cannot start here
 	started     map[supervisor.Key]startedWorker // the workers that were passed to the supervisor
-	// The assigned field holds the workers that the cluster state assigns to this node. The stores and sources fields
-	// hold those workers' store numbers and source hashes. Cleanup must keep these stores and sources.
+	// These three sets tell cleanup what to keep: the workers that are assigned to this node, the numbers of their
+	// stores, and the hashes of their source code.
 	assigned map[supervisor.Key]bool
 	stores   map[uint64]bool
 	sources  map[string]bool
@@ -114,8 +114,9 @@ func (f *reconciler) updateSupervisor() {
 	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
 	f.each(func(_ *meta.Module, i *meta.Instance, number int, w meta.Replica) {
 		k := keyOf(i, number, w)
-		// Compare store IDs to verify that the started worker belongs to this launch. Instance numbers are not enough:
-		// two launches can share a number if the cluster was recovered separately on two nodes.
+		// If a worker was already started under key k, compare store IDs to check that it belongs to the same launch.
+		// The instance number in k is not enough. If two nodes each recovered the cluster, two launches can have the
+		// same number.
 		was := f.started[k].storeID
 		f.assigned[k] = was == "" || i.StoreID == "" || was == i.StoreID
 		f.stores[i.Store], f.sources[i.Source] = true, true
@@ -154,8 +155,8 @@ func (f *reconciler) updateSupervisor() {
 			want.Spec.Before = &supervisor.Before{Instance: now.Number, Threads: now.Threads, Workers: len(now.Workers)}
 		}
 		if !runs {
-			// The last argument allows the process to start without data. A replica (w.ID != 0) always may: it checks
-			// its own directory, and is replaced if the data is missing.
+			// The last argument (isNew) lets the process start without data. It is always true for a replica (w.ID !=
+			// 0), because a replica detects missing data by itself and is then replaced.
 			err := f.prepareStore(m, i, dir, w.ID != 0 || moves || w.Incarnation == 0 && i.Store == i.Number)
 			if err == nil {
 				want.Spec.Source, err = f.source(i.Source)
@@ -279,7 +280,8 @@ func (f *reconciler) report(ctx context.Context) (done bool) {
 		}
 		all = append(all, r)
 		if f.unreachable && w.State == meta.Lost {
-			// Do not report the worker. The leader cannot reach this node, and would mark the worker as lost again.
+			// Leave the worker in the state Lost. The leader cannot reach this node, so after a report it would only
+			// mark the worker as Lost again.
 			return
 		}
 		starts := st.State == meta.Starting

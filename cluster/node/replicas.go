@@ -59,9 +59,9 @@ func (f *reconciler) cleanReplicas() (err error) {
 			var id uint64
 			dir := filepath.Join(f.data.store(i.Store), e.Name())
 			_, other := fmt.Sscanf(e.Name(), "%d.%d", &worker, &id)
-			// Delete an unused directory only if its replica ID is below the group's Generation. A higher ID belongs to
-			// a replica that the cluster state does not know of. That can happen after the cluster was recovered from
-			// an older log.
+			// Delete an unused directory only if its replica ID is below the group's highest ID (meta.Generation). Keep
+			// a directory with a higher ID. The cluster may have forgotten that replica in a recovery from an older
+			// log.
 			if other == nil && !used[dir] && dir == f.data.workerDir(i.Store, worker, id) && worker >= 0 &&
 				worker < len(i.Replicas) && id < meta.Generation(i.Replicas[worker]) {
 				err = errors.Join(err, f.removeReplica(dir))

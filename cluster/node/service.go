@@ -31,8 +31,8 @@ func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) 
 	seen := &api.Seen{Leader: v.leader.Name}
 	var short meta.State
 	switch {
-	// The caller may be another node, which adopts the result. Return only the committed state, without this node's
-	// local observations.
+	// This request may come from another node, which will adopt the returned state. Return only the committed state,
+	// without uncommitted worker reports.
 	case q.Fresh || q.Hops > 0:
 		short = *v.state
 	case q.Observed != nil:
@@ -81,8 +81,8 @@ func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 	return forward(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) (meta.Answer, error) {
 		order := api.Order{Command: q.Command, Hops: q.Hops + 1}
 		if denied != nil {
-			// The caller is not authorized to run native code. Forward the command without this node's credentials,
-			// which would authorize it.
+			// The caller is not authorized to run native code. Forward the command without this node's credentials, so
+			// that the caller does not gain this node's privileges.
 			return p.Order(ctx, order)
 		}
 		return p.OrderAsOwner(ctx, order)

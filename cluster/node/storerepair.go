@@ -125,8 +125,8 @@ func (f *dataDir) irreparable(s identityBackup, why error) error {
 		"the node with --join: it keeps its modules' data. Otherwise, %s. Nothing was deleted", what, alone)
 }
 
-// watchStore stops the node when a read finds the node's store corrupt. The next start then replaces the store. A node
-// without peers keeps running, because it cannot rebuild its store and might not start again.
+// watchStore stops the node if its store turns out to be corrupt, so that the next start replaces the store. If the
+// node has no peers, watchStore only logs an error. Such a node cannot rebuild its store and might not start again.
 func (n *Node) watchStore(ctx context.Context) {
 	f := n.data
 	for f.db.Damage() == nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// tokens returns the valid tokens. It fails until the node has heard from a leader since startup, because the node may
-// have missed a revocation. After that, it works even without a leader.
+// tokens returns the valid access tokens. A node may have missed a revocation while it was down, so it must reach a
+// leader once after startup. Until then, the call fails. Later calls need no leader.
 func (n *Node) tokens(ctx context.Context) (map[string]meta.Token, error) {
 	if v, _ := n.view(); !v.confirmed {
 		if err := n.refresh(ctx, 0); err != nil {
@@ -43,8 +43,8 @@ func (n *Node) stamped(c meta.Command) meta.Command {
 	return c
 }
 
-// expire revokes expired tokens. The revocation is replicated, so a wrong clock on any node cannot make them valid
-// again.
+// expire revokes expired tokens. The revocation goes through Raft, so even a node with a wrong clock rejects these
+// tokens.
 func (t *maintainer) expire(ctx context.Context, state *meta.State) error {
 	now := t.clock.now()
 	for _, token := range state.Tokens {

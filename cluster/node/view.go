@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// view is a snapshot of the node's knowledge of the cluster. API responses, token checks and workers all use it. They
-// cannot rely on the local conductor's state, because that conductor may be lagging or may have been removed from the
-// Raft group.
+// A view is a snapshot of what the node knows about the cluster. The node uses it to answer API requests, check tokens
+// and run workers. The local conductor's state is not enough for that, because the conductor may be lagging or may have
+// been removed from the Raft group.
 type view struct {
 	// state is the newest committed state that the node has seen, or nil. Its version never decreases.
 	state *meta.State
@@ -38,8 +38,8 @@ type view struct {
 	unreachable bool
 	// routingState is used to locate workers. It is the committed state, with view.reports and view.impaired applied.
 	//
-	// displayState is like routingState, but also marks the workers of lost nodes as Lost. routingState leaves them
-	// unmarked, because a client may still be able to reach them.
+	// displayState is like routingState, but also marks the workers of lost nodes as Lost. They are not marked in
+	// routingState, because a client may still be able to reach them.
 	//
 	// digest is a hash of the differences between state and routingState, or 0 if there are none.
 	routingState, displayState *meta.State
@@ -110,8 +110,8 @@ func (vs *views) update(change func(*view)) {
 // view returns the current view, including all commands that the local conductor has applied.
 func (n *Node) view() (*view, <-chan struct{}) {
 	v, changed := n.views.get()
-	// Adopt the local conductor's state if it is newer than the view's. Never adopt it as the view's first state,
-	// because a restarted conductor passes through outdated states while it replays its log.
+	// Adopt the local conductor's state if the view already has a state and the conductor's is newer. An empty view
+	// must not start from the conductor's state, which is outdated while a restarted conductor replays its log.
 	if c := n.conductor(); c != nil && v.state != nil && c.State().Version > v.state.Version {
 		n.views.update(func(v *view) { v.learn(c.State()) })
 		return n.views.get()
@@ -119,8 +119,8 @@ func (n *Node) view() (*view, <-chan struct{}) {
 	return v, changed
 }
 
-// await waits until the node's view of the cluster is ready and satisfies the predicate. After the timeout, it ignores
-// the predicate and returns any ready view.
+// await waits for a view of the cluster that is ready and satisfies the "wanted" function. After the timeout, it
+// settles for any view that is ready.
 func (n *Node) await(ctx context.Context, timeout time.Duration, wanted func(*view) bool) (*view, error) {
 	late := time.NewTimer(timeout)
 	defer late.Stop()

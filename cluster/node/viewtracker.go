@@ -33,8 +33,8 @@ type viewTracker struct {
 	// initialized to startedAt.
 	startedAt, lastWithLeader, lastWithoutLeader time.Time
 	warned                                       bool // the warning that there is no leader has been logged
-	// endLogged maps an operation's number to whether this node has logged the operation's end. It is nil until the
-	// first state arrives.
+	// endLogged has an entry for each recent operation, keyed by number. The value is true once the operation's end has
+	// been logged. The map is nil until the first cluster state arrives.
 	endLogged map[uint64]bool
 }
 
@@ -54,8 +54,8 @@ func (n *Node) track(ctx context.Context) {
 	}
 }
 
-// followLocal updates the view from the local conductor. It returns false unless that conductor is the leader or is
-// keeping up with the leader.
+// followLocal updates the view from the local conductor. It succeeds only if that conductor is the leader or is keeping
+// up with the leader.
 func (t *viewTracker) followLocal(ctx context.Context) bool {
 	began := time.Now()
 	c := t.conductor()
@@ -216,8 +216,8 @@ func (t *viewTracker) survey(ctx context.Context) {
 	}
 }
 
-// downNodes returns the names of the worker hosts that are down. A host is down if it did not answer the survey and
-// gossip does not report it as running.
+// downNodes returns the names of the nodes that have workers but are down. A node is down if it is not in the
+// "answered" set and gossip does not report it as running.
 func (t *viewTracker) downNodes(s *meta.State, answered map[string]bool) (names []string) {
 	if s == nil {
 		return nil

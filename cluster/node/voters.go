@@ -117,8 +117,8 @@ func (n *Node) handOver() error {
 	return err
 }
 
-// Leave implements api.Service. Nodes of earlier releases call it when they stop, to be removed from the voters. It now
-// does nothing, because stopped nodes remain voters.
+// Leave implements api.Service, and does nothing. A stopping node of an earlier release calls Leave to be removed from
+// the voters, but stopped nodes now remain voters.
 func (n *Node) Leave(context.Context, *api.Leaver) (api.Empty, error) { return api.Empty{}, nil }
 
 // Remove implements api.Service.

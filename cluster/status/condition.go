@@ -109,8 +109,8 @@ type Row struct {
 	Workers     int    `json:"workers"`
 	Replication int    `json:"replication_factor"`
 	Instance    uint64 `json:"instance"`
-	// Down counts the workers that are not running, plus those that have restarted recently. Back counts only the
-	// restarted workers.
+	// Down counts the workers that are not running or have restarted recently. Back is how many of those have restarted
+	// and are running again.
 	Down int `json:"down"`
 	Back int `json:"back"`
 	// Unresponsive is the number of workers that are NotResponding. Down does not include them.
@@ -174,7 +174,8 @@ func (e Evidence) Row(m *meta.Module) Row {
 		case !serves(w):
 			r.Down++
 		case !i.Replicated() && damaged(meta.Replica{Worker: w}):
-			// Do not count this worker as restarted, as the next case would. Its Reason describes damaged data.
+			// The worker's Reason describes damaged data. This empty case keeps the next case from mistaking that
+			// Reason for a restart.
 		case w.Reason != "":
 			r.Down++
 			r.Back++
@@ -182,8 +183,8 @@ func (e Evidence) Row(m *meta.Module) Row {
 				restarts = append(restarts, Named(n, NodeOf(i, n))+" has restarted")
 			}
 		}
-		// A failed or damaged worker is always a fault. A stopped or starting worker is a fault only if the module is
-		// Running, because such workers are normal during an operation such as an update.
+		// Always list a failed or damaged worker as a fault. List a stopped or starting worker only if the module's
+		// state is Running. In other states, such as Updating, workers are expected to stop and start.
 		failed := c == NotResponding || c == Stalled || c == Partitioned || w.State == meta.Lost || w.State == meta.Down
 		if failed || c == Damaged || m.State == meta.Running && (!serves(w) || c == Unknown && e.Asked) {
 			faults = append(faults, Named(n, NodeOf(i, n))+" "+Predicate(c))

@@ -13,7 +13,8 @@ import (
 // Conductor is the status of a node that is a voter or has the conductor role.
 type Conductor struct {
 	api.Node
-	// Progress is the conductor's Raft status. It is nil if the node did not respond, and Silent then has the reason.
+	// Progress is the conductor's Raft status. If the node did not respond, Progress is nil and the Silent field holds
+	// the reason.
 	Progress *meta.Progress `json:"progress,omitempty"`
 	Silent   string         `json:"silent,omitempty"`
 	// Behind is the number of log entries by which the conductor trails the most advanced one.

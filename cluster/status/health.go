@@ -27,8 +27,8 @@ type Health struct {
 	Busy []task.Busy `json:"busy"`
 	// Silent explains why no worker responded. It is empty if at least one worker responded.
 	Silent string `json:"silent,omitempty"`
-	// Missing lists the workers that failed to respond for at least one task. If no worker responded at all, see
-	// Silent.
+	// Missing lists the workers that did not report the status of all their tasks. If no worker responded at all, the
+	// Silent field has the reason.
 	Missing []Missing `json:"missing"`
 
 	blocked map[int]bool // the workers that have a thread in Busy
@@ -38,7 +38,8 @@ type Health struct {
 	queriedWorkers []meta.Worker
 }
 
-// Outdated reports whether any worker of a replicated module has changed its leader since h was collected.
+// Outdated reports whether the workers of a replicated module have changed since h was collected, for example by
+// electing a new leader.
 func (h *Health) Outdated(m *meta.Module) bool {
 	return h.queriedWorkers != nil && (m.Now() == nil || !slices.Equal(h.queriedWorkers, m.Now().Workers))
 }
@@ -94,8 +95,8 @@ type Migration struct {
 	Error  string `json:"error,omitempty"`
 }
 
-// Answers is the timeout for the workers' answers to a status request. It can be short, because the cluster's metadata
-// usually explains a missing answer.
+// The constant Answers is how long a status request waits for the workers to answer. A short timeout is enough, because
+// the cluster's metadata usually shows why a worker is silent.
 const Answers = 2 * time.Second
 
 // HealthOf queries a module's running workers. It waits until ctx ends, but no longer than the Answers timeout.

@@ -24,7 +24,7 @@ type Lag struct {
 	Partial bool  `json:"partial,omitempty"`
 }
 
-// Depots returns the offsets of a depot's partitions. *client.Opened implements it.
+// Depots is an interface for looking up the offsets of a depot's partitions. *client.Opened implements it.
 type Depots interface {
 	Partitions(ctx context.Context, module, depot string) ([]engine.Partition, error)
 }

@@ -18,8 +18,8 @@ func (all Nodes) NoLeader() bool {
 	return !slices.ContainsFunc(all, func(n api.Node) bool { return n.Leader })
 }
 
-// votersKnown reports whether the nodes' Voter fields are filled in. They are all false if the reporting node lacks the
-// Raft configuration or runs an earlier release.
+// votersKnown reports whether the Voter fields in the list are filled in. They are not if the node that produced the
+// list has no Raft configuration or runs an earlier release.
 func (all Nodes) votersKnown() bool {
 	return slices.ContainsFunc(all, func(n api.Node) bool { return n.Voter })
 }

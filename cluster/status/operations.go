@@ -13,7 +13,7 @@ func Describe(o meta.Operation, module string) string {
 		if module != "" {
 			repair += " of " + module
 		}
-		// Label the repair as automatic, because nobody requested it. o.By only reported the damage.
+		// Label the repair as automatic instead of naming a user. Here o.By is only the node that reported the damage.
 		return repair + " on " + node + " (automatic)"
 	}
 	return strings.TrimSpace(o.What+" "+module) + " by " + o.By

@@ -7,8 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Ready returns nil if the named module has a worker that is available and not impaired. An empty name checks the whole
-// cluster. The cluster is ready if any module is ready, or if no module is expected to be running.
+// Ready returns nil if the named module is ready, which means that at least one of its workers is available and not
+// impaired. If the name is empty, Ready checks the whole cluster. The cluster is ready if any module is ready, or if no
+// module is expected to be running.
 //
 // The readiness check is served without authentication, so the error does not reveal module names or whether a module
 // exists.

@@ -50,8 +50,8 @@ func Records(
 		}
 		return out, nil
 	}
-	// Some records were dropped or failed to migrate. Bisect the range to find them, because c.Read does not return
-	// offsets.
+	// A migration dropped some records or failed on them. c.Read does not say which ones, so bisect the range to find
+	// their offsets.
 	half := from + (to-from)/2
 	a, err := Records(ctx, c, module, depot, partition, from, half)
 	if err != nil {

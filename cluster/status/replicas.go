@@ -70,7 +70,7 @@ type Replica struct {
 	Leaving bool `json:"leaving,omitempty"`
 
 	working bool
-	// movesAway is set if the replacement of a leaving replica is on another node.
+	// movesAway is set if this replica is being replaced by a replica on another node.
 	movesAway  bool
 	impairment meta.Impairment
 }
@@ -165,8 +165,8 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 
 // followerCondition returns the condition of a replica other than the leader.
 //
-// The seen argument is the leader's report about the replica, or nil. It is more current than the metadata in r: a
-// leader notices a failure within a second, but the conductors take several.
+// The "seen" argument is the leader's report about the replica, or nil. That report is more current than the
+// conductors' metadata in r. A leader notices a failure within a second, whereas the conductors take several seconds.
 func (e Evidence) followerCondition(r meta.Replica, seen *telemetry.Follower) Condition {
 	switch {
 	case r.Damaged:
@@ -177,8 +177,8 @@ func (e Evidence) followerCondition(r meta.Replica, seen *telemetry.Follower) Co
 		return Condition(r.State)
 	case seen == nil && r.Joining, seen != nil && !seen.Voter:
 		return Joining
-	// The group's leader has not reported on this replica, so only the metadata is left. The metadata may be stale if
-	// it lists this follower as leading, or if there is no lead conductor to update it.
+	// Without a report from the group's leader (seen == nil), the only source is the metadata in r. Do not trust the
+	// metadata if it claims that this follower leads, or if there is no lead conductor to keep it current.
 	case seen == nil && (r.Leads.Term > 0 || e.NoLeader):
 		return Unknown
 	case seen == nil || seen.InSync():
@@ -217,8 +217,9 @@ func (e Evidence) workerIn(i *meta.Instance, n int) Condition {
 	return e.Worker(n, i.Workers[n])
 }
 
-// ReplicaFaults describes the replicas that are not working, such as "3 replicas on node2 are lost". Replicas that
-// share a node and a condition are counted together. During an operation, set failedOnly to omit planned restarts.
+// ReplicaFaults describes the replicas that are not working, in phrases such as "3 replicas on node2 are lost".
+// Replicas with the same node and condition share a phrase. If failedOnly is set, planned restarts (as during an
+// update) are omitted.
 func ReplicaFaults(groups []Group, failedOnly bool) (out []string) {
 	type fault struct {
 		node      string
@@ -265,16 +266,16 @@ func Advice(groups []Group) (out []string) {
 		}
 		for _, r := range g.Replicas {
 			impaired[r.Node] = r.impairment
-			// Add the replica's advice. If it is about a replacement, omit it while the group is Unknown or Electing,
-			// because only a leader can confirm that the replacement is making progress.
+			// Add the advice for this replica. Advice about an ongoing replacement implies progress, which only a
+			// leader can confirm. Omit such advice while the group is Unknown or Electing.
 			if replacing := r.Condition == Joining || r.Condition == Damaged && r.Leaving; !replacing ||
 				g.Condition != Unknown && g.Condition != Electing && (stalled || g.irreparable == "") {
 				add(r.advice(stalled))
 			}
 		}
 		add(g.irreparable)
-		// A stalled group has no quorum. Explain what to do if its failed replicas never return, unless g.irreparable
-		// already covers all of them.
+		// If the group has no quorum (stalled), explain what to do if its failed replicas never return. Skip this if
+		// they are all damaged and g.irreparable has already given advice for them.
 		if stalled && (g.irreparable == "" || slices.ContainsFunc(g.Replicas, func(r Replica) bool {
 			return r.Failed() && r.Condition != Damaged
 		})) {

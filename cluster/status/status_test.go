@@ -140,8 +140,8 @@ func TestMissingConductors(t *testing.T) {
 	}
 }
 
-// TestMissing checks the descriptions of missing workers. A partly responsive worker is listed with its unresponsive
-// tasks. Any other missing worker is listed as a whole.
+// TestMissing checks the descriptions of missing workers. A description names individual tasks only if the worker
+// responded for its other tasks.
 func TestMissing(t *testing.T) {
 	p := &task.Program{Tasks: 8, Threads: 4}
 	serving := worker(meta.Serving, "")

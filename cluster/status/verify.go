@@ -159,7 +159,8 @@ func applyComparison(copies []VerifiedCopy, c client.Checked) {
 	}
 }
 
-// Lacks summarizes the copies that failed verification or could not be verified. It returns "" if all are intact.
+// Lacks returns a summary of the verification's failures, such as "1 of 3 replicas of module M did not pass". Copies
+// that could not be verified count as failures. It returns "" if all copies are intact.
 func (v Verification) Lacks() string {
 	bad := slices.DeleteFunc(slices.Clone(v.Copies), is(Intact))
 	if len(bad) == 0 {

@@ -11,8 +11,8 @@ const dirLevels = 3
 
 // makeDir creates a worker's directory and syncs the parent directories, so that the path survives a power loss.
 //
-// Unlike Pebble, makeDir also syncs parents that already exist. Another worker or a crashed node may have created them
-// without syncing.
+// The parents are synced even if they already exist, because another worker or a crashed node may have created them
+// without syncing. Pebble, the storage engine, would not do that.
 func makeDir(dir string, sync func(dir string) error) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err

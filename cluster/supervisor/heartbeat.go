@@ -13,7 +13,7 @@ const suspectAfter = 5
 
 // heartbeat is the state shared by the goroutines that send "ping" to a process and read its "pong".
 type heartbeat struct {
-	// pings asks the writeCommands goroutine to send "ping".
+	// A value on the pings channel asks the writeCommands goroutine to send "ping".
 	pings chan struct{}
 	// gotPong is set whenever the process prints "pong".
 	gotPong atomic.Bool
@@ -26,8 +26,9 @@ func newHeartbeat() *heartbeat { return &heartbeat{pings: make(chan struct{}, 1)
 
 // watch probes a process until it exits or is asked to stop, and returns true if the process has to be killed.
 //
-// Probing starts once the process has printed its first "pong", which shows that it supports heartbeats. watch counts
-// missed probes instead of elapsed time, so suspending the whole machine counts as only one miss.
+// Probing starts once the process has printed its first "pong", which shows that it supports heartbeats. The limit is a
+// number of missed probes, not a duration. If the whole machine is suspended, the pause therefore counts as only one
+// miss.
 func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (kill bool) {
 	cfg := &w.s.cfg
 	limit := max(2, int(cfg.FreezeLimit/cfg.Heartbeat))

@@ -36,7 +36,8 @@ type logFile struct {
 
 const tailLen = 2000
 
-// openLog opens a log for appending. After an error the log is still usable, but only keeps the last lines in memory.
+// openLog opens a log for appending. Even if it returns an error, the returned logFile is usable. That logFile writes
+// nothing to disk, and only keeps the last lines in memory.
 func openLog(path string, most int64) (*logFile, error) {
 	l := &logFile{path: path, maxSize: most}
 	return l, l.open()
@@ -142,8 +143,8 @@ func (l *logFile) scanForPanic(p []byte) {
 	}
 }
 
-// note writes a message from the supervisor to the worker's log. It first clears the buffered output, so that old
-// output is not reported as the reason for the next exit.
+// note writes a message from the supervisor to the worker's log. It also discards the worker's buffered output. That
+// buffer supplies the reason when a process exits, and must not keep the output of an earlier process.
 func (l *logFile) note(format string, args ...any) {
 	l.mu.Lock()
 	l.panicLine, l.tail, l.line = "", nil, nil

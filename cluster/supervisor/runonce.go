@@ -13,8 +13,8 @@ import (
 const longestResponse, longestOutput = 16 << 20, 64 << 10
 
 // RunOnce runs a command to completion in a worker's environment, with the given standard input. The command must print
-// a line that contains prefix, or RunOnce fails. The response is the rest of that line. The output is the command's
-// other output, with secrets removed.
+// a line that contains prefix. RunOnce returns the rest of that line as the response, and fails if there is no such
+// line. It also returns the command's other output, with secrets removed.
 func (s *Supervisor) RunOnce(
 	ctx context.Context, command []string, input []byte, prefix string,
 ) (response []byte, output string, err error) {
@@ -78,8 +78,8 @@ func (l *limited) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// commandLine returns the command of the worker's next process. Preparing the command may block, and is canceled if the
-// worker is asked to stop.
+// commandLine returns the command line for the worker's next process. It may block in Want.Command. That call is
+// canceled if the worker is asked to stop.
 func (w *worker) commandLine() ([]string, error) {
 	if w.want.Command == nil {
 		return w.s.cfg.Command, nil

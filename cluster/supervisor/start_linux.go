@@ -32,8 +32,8 @@ func stop(cmd *exec.Cmd) {
 	syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
 }
 
-// starter starts all processes from one locked OS thread, which lives as long as the supervisor. This is needed because
-// the kernel sends Pdeathsig to a child as soon as the thread that started it exits.
+// starter starts all processes from one locked OS thread, which lives as long as the supervisor. A short-lived thread
+// would not work: when a thread exits, the kernel kills the children that the thread started (see Pdeathsig).
 type starter struct{ calls chan func() }
 
 func newStarter() starter {

@@ -22,7 +22,7 @@ type Spec struct {
 	Instance    uint64 `json:"instance"`
 	Worker      int    `json:"worker"`      // the zero-based worker number
 	Incarnation uint64 `json:"incarnation"` // higher than that of any earlier process of this worker
-	// Replica is the ID of the worker's replica that the process runs, or 0 at replication factor 1.
+	// Replica is the ID of the replica that this process runs, or 0 at replication factor 1.
 	Replica uint64 `json:"replica,omitempty"`
 	// Source is the module's packed source code.
 	Source  []byte          `json:"source"`
@@ -98,8 +98,8 @@ type Status struct {
 	Reason  string
 	Refuses bool // the worker is Down because it reported that it cannot run
 	PID     int
-	// Led is the last Raft term in which this replica's process was the leader. Leads is the replica's last reported
-	// leadership status. Damaged is set if the replica has reported damaged data.
+	// These fields apply to replicas. Led is the last Raft term in which the process was the leader. Leads is the last
+	// leadership status that the process reported. Damaged is set if the process has reported damaged data.
 	Led     uint64
 	Leads   meta.Leadership
 	Damaged bool
@@ -142,9 +142,9 @@ type Config struct {
 	Patience time.Duration
 	// Heartbeat is the interval between probes of a worker (default 1 s).
 	//
-	// FreezeLimit is how long a worker may miss probes before it is killed and restarted (default 30 s). The limit is
-	// counted in probes, as FreezeLimit/Heartbeat. With a negative FreezeLimit, the worker is only reported as
-	// unresponsive.
+	// FreezeLimit is how long a worker may miss probes before it is killed and restarted (default 30 s). It is
+	// converted to a number of probes by dividing by Heartbeat. If FreezeLimit is negative, an unresponsive worker is
+	// reported but never killed.
 	Heartbeat, FreezeLimit time.Duration
 	// LogLen is the size at which a log is rotated. The default is 4 MB.
 	LogLen int64

@@ -32,8 +32,8 @@ type worker struct {
 	// recent of those runs.
 	starts    int
 	processes []Process
-	// exitKeyword is the first word of the last process's error report: "failed", "stopped" or "damaged". It is empty
-	// if the process reported no error.
+	// exitKeyword is the keyword with which the last process reported an error before it exited: "failed", "stopped" or
+	// "damaged". It is empty if the process reported no error.
 	exitKeyword string
 	// unresponsive is set while the current process is missing heartbeats. It is guarded by Supervisor.mu.
 	unresponsive bool
@@ -373,8 +373,8 @@ func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (faile
 func (w *worker) noteHealth(h meta.Health) {
 	switch h.Reason = w.s.secrets.String(h.Reason); {
 	case h.Damaged && w.want.Spec.Replica == 0:
-		// This worker is unreplicated, so report only the reason. Clear the Damaged flag, which requests a replacement
-		// from another copy.
+		// The Damaged flag asks for the data to be replaced from another replica. This worker has no replicas, so clear
+		// the flag and report only the reason.
 		w.logger().Error("the only copy of a worker's data is damaged", "reason", h.Reason, "hint", meta.NoUndamagedCopy)
 		h = meta.Health{Reason: fmt.Sprintf("%s: %s. %s", meta.DataDamaged, h.Reason, meta.NoUndamagedCopy)}
 	case h.Damaged:

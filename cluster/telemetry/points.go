@@ -9,8 +9,8 @@ import (
 )
 
 // A Point holds the metrics of one time interval. Points can be added together, both across workers and across
-// consecutive intervals. For that purpose, a gauge such as a backlog is multiplied by the interval's length in
-// milliseconds. Dividing the sum by the total time then gives the gauge's mean.
+// consecutive intervals. To make a gauge (such as a backlog) addable, a Point stores the gauge's value times the
+// interval's length in milliseconds. Dividing a sum of these products by the total time gives the gauge's mean.
 //
 // Points are persisted, so existing values must keep their positions. Add new values at the end.
 type Point []int64
@@ -135,8 +135,8 @@ func (p Point) Load() Load {
 
 // usage returns the mean memory and disk usage in bytes, for workers and follower replicas combined.
 //
-// It reads a second interval length for the followers. The two lengths can differ, because only the followers keep
-// reporting during an election.
+// The followers' values come with their own interval length. It can differ from the workers' interval length, because
+// only the followers keep reporting during an election.
 func (t *pointReader) usage() (memory, disk float64) {
 	memory, disk = t.mean(), t.mean()
 	t.time()
@@ -155,8 +155,8 @@ func (p Point) Summary() Summary {
 // for a Summary point.
 const loadFollowers, summaryFollowers = 8 + len(task.Histogram{}.Counts), 8
 
-// During converts a follower's usage into points for the series of its module and its node. The points cover an
-// interval of length d. inModule and onNode are the total numbers of followers in that module and on that node.
+// During converts a follower's usage over the duration d into points. The result has points for the follower's module
+// and for its node. inModule is the number of followers in that module, and onNode is the number on that node.
 func (u Usage) During(d time.Duration, inModule, onNode int) map[Key]Point {
 	ms := d.Milliseconds()
 	point := func(at, followers int) Point {
@@ -202,8 +202,8 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 	if ms <= 0 || w.Threads == nil {
 		return nil
 	}
-	// Divide the interval's length by the number of workers. The workers' points are later added up, which restores the
-	// true length.
+	// Each worker contributes only its part of the interval's length. When the points of all workers are added up, the
+	// parts sum to the true length.
 	part := max(1, ms/int64(max(1, w.Workers)))
 	now, was := w.Sum(), before.Sum()
 	load := func(ms int64, whole int64) Point {
@@ -247,8 +247,8 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 	return out
 }
 
-// tasks returns how much a counter has grown for each task since the earlier report. If that report is nil, it returns
-// the counter's values.
+// tasks returns, for each task, how much a counter has grown since the report "before". The "counted" function selects
+// the counter. If there is no earlier report, the growth is measured from 0.
 func (w *Worker) tasks(before *Worker, counted func(t task.TaskStats) int64) Point {
 	out := make(Point, w.NumTasks)
 	for sign, of := range map[int64]*Worker{1: w, -1: before} {

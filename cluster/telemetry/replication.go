@@ -37,8 +37,8 @@ type Follower struct {
 // InSync reports whether the follower votes and keeps up with the leader.
 func (f Follower) InSync() bool { return f.Voter && f.Current }
 
-// KnowsLag reports whether f.Lag is meaningful. A new leader reports its whole log as a follower's lag until that
-// follower first responds.
+// KnowsLag reports whether f.Lag is meaningful. Until a follower first responds to a new leader, its reported lag is
+// just the length of the leader's log.
 func (g *Group) KnowsLag(f Follower) bool { return f.Active || f.Lag < g.Commit }
 
 // Replication holds the metrics of a replicated module that a node can compute without querying the workers.
@@ -87,8 +87,8 @@ func gauges(out chan<- prometheus.Metric, module string) func(d *prometheus.Desc
 	}
 }
 
-// addLagging adds a worker to r.UnderReplicated if the worker's leader reports too few in-sync followers. The list
-// initially comes from the cluster's metadata, which does not show lag.
+// addLagging adds the workers that have too few in-sync followers to r.UnderReplicated. That list is first built from
+// the cluster's metadata, but only the leaders' reports show which followers lag.
 func (r *Replication) addLagging(leaders []Worker) {
 	for _, w := range leaders {
 		if w.Module == r.Module && w.Group != nil && w.Group.working() < r.Factor &&

@@ -62,16 +62,17 @@ func WayOf(told []Traced) Way {
 	return w
 }
 
-// correctSkew shifts the times of the steps to compensate for clock skew between machines. It relies on the rule that a
-// hop must end before the resulting event begins. Skew smaller than the message latency cannot be detected.
+// correctSkew shifts the times of the steps to compensate for clock skew between machines. A message (hop) must be sent
+// before the event that it causes begins, so the opposite order reveals skew. Skew smaller than the message latency
+// cannot be detected.
 func (w *Way) correctSkew(workers int) {
 	led := map[uint64]Step{}
 	for _, s := range w.Steps {
 		led[s.ID] = s
 	}
 	late := make([]int64, workers) // how far each worker's clock is behind
-	// One correction can require another, so repeat the pass. The number of passes is limited, because after a clock
-	// jump the corrections may never converge.
+	// Correcting one worker's clock can require a correction of another's, so make several passes. Limit their number,
+	// because the corrections may never converge if a clock has jumped.
 	for range workers {
 		for _, s := range w.Steps {
 			if hop, ok := led[s.Parent]; ok && hop.Kind == trace.Hop && hop.Worker != s.Worker {

@@ -56,15 +56,15 @@ func Uneven[N int64 | float64](parts []N) (at int, share float64) {
 // Change is a pair of consecutive reports from a worker. Before is nil for the first report.
 type Change struct{ Now, Before *Worker }
 
-// recentUptime is the maximum uptime of a process that counts as recently started. Such a process's counters contain
-// only recent activity, so they can be used without an earlier report.
+// A process counts as recently started if its uptime is at most recentUptime. Its cumulative counters then contain only
+// recent activity, so no earlier report has to be subtracted.
 const recentUptime = 20 * time.Second
 
 // withBaseline returns the pair of reports from which warnings are derived. Normally this is c itself.
 //
-// If a long-running worker has no previous report, a copy of the current report takes its place, so that old problems
-// cause no warnings. The second result is then false: rates are unknown, and only gauges such as the backlog are
-// meaningful.
+// The exception is the first report of a long-running worker, whose counters may include old problems. withBaseline
+// then uses a copy of c.Now as c.Before, so that the counters cancel out. In that case "known" is false: rates are
+// unknown, and only gauges such as the backlog are meaningful.
 func (c Change) withBaseline() (_ Change, known bool) {
 	if c.Before != nil || c.Now.Up <= recentUptime {
 		return c, true
@@ -161,7 +161,7 @@ func describeBlocked(t task.Stats) string {
 }
 
 // busiest returns a module's hot task and that task's share of the run time, or -1 if no task is hot. A hot task must
-// stand out in both run time and number of events. Run time alone could come from a single slow event.
+// stand out in both run time and number of events, so that one slow event does not make a task hot.
 func busiest(of []Change, ran Point) (at int, share float64) {
 	var events Point
 	for _, c := range of {
@@ -185,8 +185,8 @@ func (w Work) rate() float64 { return float64(w.Records) / max(1e-9, w.Time.Seco
 
 func (w Work) lagging() bool { return w.Behind >= 100 && w.Behind >= w.rate()*maxBacklogTime.Seconds() }
 
-// topologyProblem describes a topology's problems, or returns "". The last argument is false if w's throughput figures
-// are unknown.
+// topologyProblem describes a topology's problems, or returns "" if it has none. The "known" argument says whether the
+// throughput figures in w are valid.
 func topologyProblem(w Work, kind string, known bool) string {
 	var out []string
 	switch {

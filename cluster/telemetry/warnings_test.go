@@ -104,8 +104,9 @@ func TestTroublesOfLongAgo(t *testing.T) {
 	}
 }
 
-// TestUneven checks the thresholds for a hot spot. With few parts, the largest part must be at least half of the total.
-// With many parts, it must be far above the mean. With thousands, it must also reach minHotShare.
+// TestUneven checks when Uneven reports the largest of several values as a hot spot. Among a few values, the largest
+// must make up at least half of the total. Among many, it must be far above the mean. Among thousands, its share must
+// also reach minHotShare.
 func TestUneven(t *testing.T) {
 	for _, c := range []struct {
 		parts int

@@ -20,9 +20,9 @@ var (
 )
 
 var (
-	// firstField recognizes a CSV row. It matches the first field, the separator, and the start of the second field. A
-	// field in brackets or braces matches only if it looks like a name, such as [id], so that malformed JSON is not
-	// mistaken for CSV.
+	// firstField recognizes a CSV row by its first field, the separator, and the start of the second field. Malformed
+	// JSON must not match. A first field in brackets or braces is therefore accepted only if it looks like a column
+	// name, such as [id].
 	firstField = regexp.MustCompile(`^(?:"(?:[^"\\\r\n]|"")*"|[\[{]\pL[\pL\d _.-]*[\]}]|` +
 		`(?:[^"\[{,;\t|\r\n][^,;\t|\r\n]*)?) *([,;\t|])\s*\S`)
 	separators = map[byte]struct{ name, flags string }{
@@ -53,7 +53,7 @@ func (r *Reader) convertWith(flags string) string {
 		"keys. If it is not a header, add --implicit-csv-header before --ojsonl", strings.Join(commands, " | "))
 }
 
-// arrayKey finds the first key of a JSON object whose value is an array, such as "data" in {"n": 1, "data": [...]}.
+// arrayKey finds the first array-valued key in a JSON object, such as "data" in {"n": 1, "data": [...]}.
 var arrayKey = regexp.MustCompile(`^\{(?:[^{}\[\]]|\{[^{}\[\]]*\})*?"([A-Za-z_]\w*)"\s*:\s*\[`)
 
 // splitAdvice returns advice on how to split a record that is too large to import. The argument is the beginning of the

@@ -27,9 +27,9 @@ func encodeRecord(b []byte, v any) []byte {
 	return Encode(b, v)
 }
 
-// maxJSONDepth is the nesting depth at which a value is encoded as a single tagged string (see appendExact). The limit
-// keeps the JSON within value.MaxDepth. A valid value could otherwise exceed that depth, because each Set takes two
-// JSON levels.
+// maxJSONDepth limits the nesting of the generated JSON. Anything deeper is encoded as a single tagged string (see
+// appendExact). Without this limit, the JSON of a valid value could exceed value.MaxDepth, because each Set takes two
+// levels in JSON.
 const maxJSONDepth = value.MaxDepth - 8
 
 func encode(b []byte, v any, depth int) []byte {

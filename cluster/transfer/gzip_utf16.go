@@ -61,8 +61,8 @@ func (z gzipReader) Read(b []byte) (int, error) {
 // UTF8 returns a reader that converts JSON text from UTF-16 to UTF-8, if necessary. The subject argument names the
 // input in error messages.
 //
-// A byte order mark is converted, not removed. Without a mark, a zero byte in the first character reveals UTF-16,
-// because JSON always starts with an ASCII character.
+// A byte order mark is converted like any other character, and stays in the output. Input without a mark is recognized
+// as UTF-16 if its first character contains a zero byte. This works because JSON always starts with an ASCII character.
 func UTF8(in io.Reader, subject string) (io.Reader, error) {
 	r := bufio.NewReader(in)
 	b, err := r.Peek(2)

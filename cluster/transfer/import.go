@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Report is the result of an import. Its Ranges fields hold line numbers, and may span blank lines. If the input is an
-// array, they hold element numbers instead. Any record outside the Stored and Unknown ranges was not stored by this
-// import.
+// Report is the result of an import. The fields of type Ranges identify records by line number, or by element number if
+// the input is a JSON array. A range may include blank lines. A record that is in neither Stored nor Unknown was not
+// stored by this import.
 type Report struct {
 	// Records is the number of records in Stored.
 	Records int64  `json:"records"`
@@ -19,7 +19,7 @@ type Report struct {
 	// The Unknown ranges hold the records that may or may not be in the depot.
 	Unknown        Ranges `json:"unknown_ranges"`
 	UnknownRecords int64  `json:"unknown_records"`
-	// Unhandled counts the stored records whose type no topology handles. HandledTypes lists the types that the
+	// Unhandled counts the stored records of a type that no topology handles. HandledTypes lists the types that the
 	// topologies do handle.
 	Unhandled    int64    `json:"unhandled"`
 	HandledTypes []string `json:"-"`
@@ -38,9 +38,8 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 	d.KeepGoing = false
 	complete := d.Send(ctx, r.Next, func(o *Outcome) {
 		stored, known := o.Stored()
-		// note() adds the current record to a set of ranges if its second argument is true. The third argument tracks
-		// whether the previous record was added. If both records were added, they form one range, including any blank
-		// lines between them.
+		// note() adds the current record to the ranges "in" if the condition "is" holds. *was remembers whether the
+		// previous record was added. If so, the last range is extended to the current record, across any blank lines.
 		note := func(in *Ranges, is bool, was *bool) {
 			if is {
 				in.add(o.At, *was && !o.afterSkip)

@@ -41,8 +41,9 @@ type Feed struct {
 // Begun reports whether Report has been called.
 func (f *Feed) Begun() bool { return !f.at.IsZero() }
 
-// Wait returns the time until the next report. Reports are due in the middle of each wall-clock interval. Every
-// interval then gets exactly one report from each node, even if the nodes' clocks differ slightly.
+// Wait returns the time until the next report. Reports are due in the middle of each wall-clock interval, such as at
+// :05, :15 and :25 if f.Every is 10 seconds. Each interval then gets exactly one report per node, even if the nodes'
+// clocks differ slightly.
 func (f *Feed) Wait(now time.Time) time.Duration {
 	wait := f.Every - (time.Duration(now.UnixNano())+f.Every/2)%f.Every
 	// Do not report the same interval twice. That could happen if the last timer fired slightly early.
@@ -73,7 +74,7 @@ type lastReport struct {
 	silent int
 }
 
-// maxMissedReports limits how many times an unresponsive worker's last metrics are reused (see carryForward).
+// maxMissedReports is the number of reports for which carryForward reuses the last metrics of an unresponsive worker.
 const maxMissedReports = 3
 
 // carryForward reuses the last metrics of a worker that did not respond, so that the module's totals do not dip. The
@@ -95,8 +96,8 @@ const maxSeriesPerReport = 1_000
 // Report converts the workers' cumulative metrics into records for the monitoring module. The records hold the changes
 // since the last call.
 //
-// When Report first sees a worker, it skips that worker if it has been up for more than two intervals. Such a worker's
-// counters include older activity.
+// The first sample of a worker has no earlier sample to subtract. If that worker has been up for more than two
+// intervals, Report skips the sample, because its counters include older activity.
 func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Follower) []any {
 	since := f.Every
 	if f.Begun() {
@@ -134,8 +135,8 @@ func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Fo
 			sums[key] = sums[key].Plus(p)
 		}
 	}
-	// Fill in the node's interval length, p[0], which Worker.Since leaves at 0. The node's workers run concurrently, so
-	// use the longest of their intervals.
+	// p[0] is the time span that the node's point covers, which Worker.Since leaves at 0. The node's workers run
+	// concurrently, so use the longest of their time spans instead of the sum.
 	if p := sums[telemetry.OfNode(f.Node)]; p != nil {
 		p[0] = cmp.Or(took, since).Milliseconds()
 	}

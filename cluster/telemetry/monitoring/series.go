@@ -93,7 +93,8 @@ type Share struct {
 	Task int       `json:"task"` // the busiest task
 }
 
-// Shares is a module's Share series. Tasks holds each task's fraction of the total run time in the window.
+// Shares is a time series of Share values for one module. Tasks holds each task's fraction of the total run time in the
+// window.
 type Shares struct {
 	Series[Share]
 	Tasks []float64 `json:"tasks"`

@@ -19,8 +19,8 @@ var ErrNone = errors.New(`time series require the monitoring module: launch it w
 type Window struct {
 	// Name identifies the window in URLs ("5m"). Label describes it in text ("5 minutes").
 	Name, Label string
-	// width is the duration of one stored point. numPoints is the number of stored points in the window. mergeCount is
-	// the number of stored points that are merged into one result point.
+	// The window consists of numPoints stored points, each of which covers the duration "width". A query merges every
+	// mergeCount stored points into one result point.
 	width                 time.Duration
 	numPoints, mergeCount int64
 }

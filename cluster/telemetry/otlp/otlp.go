@@ -138,7 +138,7 @@ func spanID(n uint64) (id api.SpanID) {
 	return id
 }
 
-// idOf derives a record's trace ID, which is the same on all workers and unique across records and clusters. The first
+// idOf derives a record's trace ID, which is the same on all workers and unique across records and clusters. The module
 // argument is the Source.ID of the module that stores the record.
 func (of Source) idOf(module uint32, r trace.Record) (id api.TraceID) {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d %d %d %s", of.Cluster, module, r.Partition, r.Offset, r.Depot))
