@@ -14,8 +14,8 @@ import (
 type Config struct {
 	// Dir is the data directory. If it is empty, the data is kept in memory.
 	Dir string
-	// Store, if set, is used instead of Dir, and stays open after Close. It is usually a replicated store. In that
-	// case, Spill is the underlying local store.
+	// Store, if set, is used instead of Dir. Closing the cluster does not close Store. If Store is replicated, as it
+	// usually is, Spill is the local store underneath it.
 	Store, Spill *storage.DB
 	// Scheduler runs the threads; nil means sched.Real.
 	Scheduler sched.Scheduler
@@ -45,8 +45,8 @@ type Config struct {
 	Budget int64
 	// Restart is passed to storage.Options.Restart.
 	Restart string
-	// Forget reports whether to discard the topologies' writes to a PState. It is used to check a module's tests, which
-	// should fail when writes are lost.
+	// Forget reports whether to discard the topologies' writes to a PState. This deliberate fault checks that a
+	// module's tests notice lost writes.
 	Forget func(pstate string) bool
 	// Skip reports whether a failed record should be skipped instead of retried.
 	Skip func(w journal.Work) bool
@@ -55,7 +55,8 @@ type Config struct {
 	// Transport returns the transport to a module's threads in other processes. It is nil if all threads run in this
 	// one.
 	Transport func(p *task.Program) task.Transport
-	// First must be greater than every Thread.Start value that the previous process used; see task.Env.
+	// First is a lower bound for Start numbers, which identify each run of a thread. It must exceed every Start number
+	// that the previous process used; see task.Env.
 	First uint64
 }
 

@@ -47,8 +47,9 @@ func (c *Cluster) Launch(ctx context.Context, m *Module, l Launch) error {
 	return nil
 }
 
-// start starts the threads of a module. The last two arguments are used only in a replicated simulation, and may be
-// nil. "previous" is the thread pool being replaced. "changes" is the storage batch that r.env.Opened applies.
+// start starts the threads of a module. Only a replicated simulation uses the last two arguments, which may be nil.
+// "previous" is the thread pool being replaced. "changes" is the storage batch that commits the launch or update (see
+// Cluster.taken).
 func (c *Cluster) start(r *running, previous sched.Pool, changes *storage.Batch) (err error) {
 	if sim, ok := c.sched.(*sched.Sim); ok && r.replication.Factor > 1 {
 		replication := r.replication
@@ -63,7 +64,8 @@ func (c *Cluster) start(r *running, previous sched.Pool, changes *storage.Batch)
 	return err
 }
 
-// compiled() compiles a module for a launch. It adds any required changes to the stored data to b.
+// compiled() compiles a module for a launch. If the launch requires changes to the stored data, they are added to the
+// batch b.
 func (c *Cluster) compiled(m *Module, l Launch, b *storage.Batch) (*task.Program, *numbers, error) {
 	num, err := loadNumbers(c.db, m.Name)
 	if err != nil {

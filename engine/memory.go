@@ -13,8 +13,8 @@ const (
 	MinBudget     = 32 << 20
 )
 
-// divideBudget sizes the caches that all modules share. The store and the cache of encoded rows each get a quarter of
-// the budget. In practice, the encoded rows use twice that much, because the Go heap doubles between garbage
+// divideBudget sizes the caches that all modules share. The store gets a quarter of the budget, and so does the cache
+// of encoded rows. In practice that cache takes half of the budget, because the Go heap doubles between garbage
 // collections.
 func (cfg *Config) divideBudget() {
 	budget := cfg.Budget

@@ -67,8 +67,8 @@ func (c *Router) Invoke(ctx context.Context, module, query string, args []any) (
 	return v.(task.Answered).V, nil
 }
 
-// queryError wraps err so that it matches task.ErrUnanswered, if a crash interrupted the query. Callers thus get the
-// same error regardless of which task crashed.
+// queryError makes err match task.ErrUnanswered if a crash interrupted the query. Callers can then test for one error,
+// whichever task crashed.
 func queryError(err error) error {
 	var f *task.Failure
 	if errors.As(err, &f) && (f.Cause == task.CauseDied || f.Cause == task.CauseUnanswered) {

@@ -39,8 +39,8 @@ func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, er
 
 // pendingMigrations asks the tasks for the progress of any migrations that may be unfinished.
 //
-// If a task does not reply in time, the result is nil and all migrations count as unfinished. The timeout is needed
-// because the task may be stuck in the faulty user code that the update is meant to fix.
+// The request has a timeout, because a task may be stuck in the faulty user code that the update is meant to fix. On a
+// timeout, the result is nil, and all migrations count as unfinished.
 func (c *Cluster) pendingMigrations(ctx context.Context, module string, num *numbers) ([]Migrating, error) {
 	some := false
 	for _, shape := range num.shapes {
@@ -115,8 +115,8 @@ func (c *Cluster) Copy(module string, tasks []int) (*storage.Copy, error) {
 // succeeds() compiles m as an update of a running module. l.After holds the old module's metadata. The "local" argument
 // holds the numeric object IDs from this process's store.
 //
-// Deletions for the leftovers of an earlier failed update are added to the batch b. Deletions for the data that m no
-// longer uses are added to the batch "obsolete".
+// The method adds deletions to two batches. The batch b deletes data left by an earlier failed update. The batch
+// "obsolete" deletes data that m no longer uses.
 //
 // checkDependents, if not nil, verifies that m still provides the objects that other modules mirror. A starting worker
 // passes nil to avoid a deadlock: the check contacts the other modules' workers, which may be waiting for this worker.

@@ -17,8 +17,8 @@ func (a *countingElsewhere) Module(string) (*task.Program, task.Sender, error) {
 }
 
 // TestUpdatedWorkerDoesNotWaitForOtherModules checks that a worker does not contact other modules when it starts after
-// an update. Such contact could deadlock two modules that are updated at the same time. The client has already checked
-// the other modules' mirrors.
+// an update. Otherwise, two modules that are updated at the same time could deadlock. The worker need not validate
+// other modules' mirrors, because the client has already done so.
 func TestUpdatedWorkerDoesNotWaitForOtherModules(t *testing.T) {
 	open := func(others Elsewhere) *Cluster {
 		c, err := New(Config{Elsewhere: others})

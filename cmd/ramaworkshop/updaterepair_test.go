@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// TestUpdateRepairsModuleThatCannotStart uses a module that fails to start after its node restarts. An update must
-// repair the module and keep the data.
+// TestUpdateRepairsModuleThatCannotStart checks that an update repairs a module and keeps the module's data. The module
+// in this test fails to start after a node restart.
 func TestUpdateRepairsModuleThatCannotStart(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)

@@ -39,8 +39,8 @@ func (c *replicatedTally) damageFiles(dir, pattern string) {
 	}
 }
 
-// replaced() waits until a replica of worker 0 has been replaced and all dirs have been deleted. It detects the
-// replacement by comparing the current instance with the given, older instance.
+// replaced() waits until worker 0 has a new replica, compared with the instance "before". It also waits until all dirs
+// have been deleted.
 func (c *replicatedTally) replaced(before *meta.Instance, dirs ...string) *meta.Instance {
 	c.Helper()
 	i := c.await("the replica is replaced", func(i *meta.Instance) bool {

@@ -24,8 +24,8 @@ func (r *targetFlags) explainDelay(cmd *cobra.Command, c *client.Opened, module 
 	return whenSlow(cmd, func(ctx context.Context) string { return r.whyWait(ctx, c, module) })
 }
 
-// whenSlow starts a timer for explainAfter. When the timer fires, it calls explain and prints the result on standard
-// error. The returned function cancels the timer and the message.
+// whenSlow calls explain in the background once explainAfter has elapsed, and prints the explanation on standard error.
+// Call the returned function when the response arrives, to cancel the explanation.
 func whenSlow(cmd *cobra.Command, explain func(context.Context) string) (answered func()) {
 	ctx, cancel := context.WithCancel(cmd.Context())
 	over := make(chan struct{})

@@ -49,8 +49,8 @@ func TestDeploySaysWhyItWaits(t *testing.T) {
 	write("0")
 	l.sees("is running", "deploy", "--action", "launch", "--source", file, "--tasks", "4", "--threads", "3", "--workers", "3")
 
-	// The test must kill the node while the update's new workers are still starting. If it misses that window, retry
-	// with a module that takes twice as long to start.
+	// The node must be killed while the update's new workers are still starting. If the kill comes too late, double the
+	// module's startup time and retry.
 	for seconds := 3; ; seconds *= 2 {
 		write(fmt.Sprint(seconds, " * time.Second"))
 		update := exec.CommandContext(t.Context(), "ramaworkshop", "deploy", "--dir", l.dir, "--action", "update",

@@ -317,8 +317,8 @@ func (b *tab) awaitGone(text string) {
 	}
 }
 
-// click clicks the link or button with the given text. A page refresh can move the element, so that the click misses. A
-// guard script cancels any missed click, and the loop tries again.
+// click clicks the link or button with the given text. A page refresh can move the element and make the click miss. An
+// event listener (window.guard) cancels a missed click, and the loop retries.
 func (b *tab) click(text string) {
 	b.Helper()
 	for range 10 {
@@ -327,8 +327,8 @@ func (b *tab) click(text string) {
 			else window.wanted = ""
 		}; addEventListener("click", guard, true); 0`, text))
 		b.do(chromedp.Click(chromedp.Search(fmt.Sprintf("//*[self::a or self::button][contains(., '%s')]", text))))
-		// The guard clears window.wanted when the click hits. An error also counts as a hit, because scripts fail while
-		// the browser is loading the next page.
+		// Return if the click hit its target, in which case window.guard has cleared window.wanted. Also return on an
+		// error, because scripts fail while the browser is loading the next page.
 		if missed, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool]("!!window.wanted")); err != nil || !missed {
 			return
 		}
@@ -450,7 +450,7 @@ func TestBrowserWithToken(t *testing.T) {
 	signIn("rama_wrong")
 	b.sees("the token is not valid")
 	signIn(reads)
-	b.sees("This node has no workers") // the page that was originally requested
+	b.sees("This node has no workers") // signing in redirects back to /nodes/node1
 	b.awaitGone("Profiles")            // a read token cannot access profiles
 	b.do(chromedp.Navigate(site + "/nodes/node1/profile/heap"))
 	b.sees("your token has the read role")

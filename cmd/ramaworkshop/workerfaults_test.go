@@ -197,8 +197,8 @@ func TestClientFollowsMovedNodes(t *testing.T) {
 	}
 }
 
-// TestQueriesReturnAfterWorkerRestart restarts one worker while the node of a second worker is paused. The second
-// worker therefore learns of the restart late. No query may hang as a result.
+// TestQueriesReturnAfterWorkerRestart checks that no query hangs when worker A restarts and worker B learns of the
+// restart late. The test causes the delay by pausing B's node.
 func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 	c := newTallyCluster(t)
 	for round := range 4 {
@@ -213,8 +213,8 @@ func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 			}
 			return len(nodes) == 3 && len(followers) == 2
 		})
-		// Pause the second follower node, and kill the worker on the first. The client is connected to node n0, which
-		// is never the second follower and so is never paused.
+		// Choose one follower node to pause, and another whose worker is killed. The client's node, n0, is never
+		// paused, because it cannot be second in the list.
 		paused, killed := c.nodes[followers[1]].cmd.Process, followers[0]
 		was, pid := c.successor(killed, meta.Worker{})
 

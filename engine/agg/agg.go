@@ -30,8 +30,8 @@ type Agg struct {
 	Args int
 	// Grows is true if the state grows with the number of rows.
 	Grows bool
-	// AtEnd is true if the result is available only after the last row. Such an aggregator cannot
-	// update a PState incrementally.
+	// AtEnd is true if the result is available only after the last row, as for aggs.Avg. In that case, the aggregator
+	// cannot update a PState incrementally.
 	AtEnd bool
 	// Origin holds the options that the aggregator was created with. Tools use it to print the aggregator as source
 	// code. It is a dataflow.TopOrigin, a dataflow.LimitOrigin, a dataflow.CustomOrigin or nil.
@@ -43,14 +43,14 @@ type Agg struct {
 	finish  func(e *path.Env, acc any) (any, error)
 	// toStored converts the state to the value to store. If toStored is nil, the state is stored unchanged.
 	toStored func(acc any) any
-	// rowPath is an optional implementation of Agg.Path. Without it, Agg.Path replaces the whole stored value with the
-	// result of Step.
+	// rowPath, if set, builds the path that Agg.Path returns. If rowPath is nil, the path replaces the whole stored
+	// value with the result of Step.
 	rowPath func(args []any) []path.Nav
 	// join merges a partial result into a stored collection in place. It is nil if the state is not
 	// a collection.
 	join func(s path.Struct, part any) error
-	// rowIsPartial is true if a row's argument has the same form as a partial result, and so can be passed to join. For
-	// example, both are Maps in aggs.Merge.
+	// rowIsPartial is true if the join function also accepts a row's argument in place of a partial result. For
+	// example, in aggs.Merge the argument and the partial result are both Maps.
 	rowIsPartial bool
 }
 
@@ -108,8 +108,8 @@ func (a *Agg) Path(args []any) []path.Nav {
 	return []path.Nav{{Name: "Term", Fn: a.Func(), Args: args}}
 }
 
-// PartPath returns the transform path that merges a Combiner's partial result into a value in a PState. The path also
-// calls Finish on the merged state. This is safe because a Batch updates each value only once.
+// PartPath returns a transform path that merges part, a Combiner's partial result, into a value in a PState. The path
+// then calls Finish. No further merge can follow, because a Batch updates each value only once.
 func (a *Agg) PartPath(part any) []path.Nav {
 	f := a.term(1, func(e *path.Env, acc any, args []any) (any, error) {
 		if acc == nil {

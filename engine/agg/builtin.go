@@ -60,7 +60,7 @@ var count = &Agg{
 	combine: plain(named("aggs.Count", op.Plus)),
 }
 
-// The state of avg is the sum and the row count. The sum is a Double, so that it cannot overflow.
+// avg computes an average. Its state is the List [sum, row count]. The sum is a Double, so that it cannot overflow.
 var avg = &Agg{
 	Name: "aggs.Avg", Args: 1, AtEnd: true, start: always(value.NewList(0.0, int64(0))),
 	step: func(_ *path.Env, acc any, args []any) (any, error) {
@@ -116,8 +116,8 @@ func named(name string, f func(caller string, a, b any) (any, error)) func(a, b 
 
 // minOrMax returns the step function of aggs.Min or aggs.Max. f picks the smaller or larger of two values.
 //
-// For the first row, the state is nil. The row's value is then compared with itself, so that f still checks the type.
-// In a tie between a Long and a Double, the Long wins.
+// The first row has no previous value to be compared with. It is compared with itself, so that f still checks its type.
+// If a Long and a Double are equal, the result is the Long.
 func minOrMax(name string, f func(caller string, a, b any) (any, error)) func(a, b any) (any, error) {
 	return func(a, b any) (any, error) {
 		if a == nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// This file defines the aggregators that build collections. They update a stored collection one element at a time, both
-// for single rows and for partial results. They therefore never read the whole collection.
+// This file defines the aggregators that build collections. They update a stored collection one element at a time, so
+// they never read the whole collection.
 
 func setStep(f func(s *value.Set, args []any) (any, error)) stepFunc {
 	return collectionStep("aggs.SetAgg", "a Set", value.EmptySet, f)

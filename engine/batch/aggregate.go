@@ -71,8 +71,8 @@ func (b *body) dropOverriddenHops(br *branch) {
 	b.flushHops(br)
 }
 
-// aggregationKeys decides how rows are partitioned for aggregation. If it returns byGroupKeys = true, rows are hashed
-// by the returned GroupBy keys. Otherwise, the block's last partitioner routes the rows.
+// aggregationKeys decides how rows are partitioned for aggregation. It returns the GroupBy keys and true if rows must
+// be hashed by those keys. It returns false if the block's last partitioner routes the rows.
 //
 // The atOnce argument is true if the last partitioner directly precedes the aggregators.
 func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, byGroupKeys bool) {
@@ -118,8 +118,8 @@ func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, byGrou
 
 // colocates reports whether the partitioner s sends all rows with equal keys to the same task.
 //
-// atOnce is true if s directly precedes the aggregators. A broadcast (Reach == All) requires this, because a statement
-// after the broadcast could emit different rows on each task.
+// A broadcast (Reach == All) qualifies only if atOnce is true, meaning that s directly precedes the aggregators. A
+// statement in between could emit different rows on each task.
 func (s *Stmt) colocates(keys, outer []string, atOnce bool) bool {
 	return s.Reach == One || s.Reach == All && atOnce || s.Reach == Some && isSubset(without(s.Needs, outer), keys)
 }
@@ -152,12 +152,12 @@ func (b *body) collect(end *Node, buf *Buffer) {
 	}
 }
 
-// twoPhase plans a two-phase aggregation. First, each task aggregates its own rows in a Partial buffer. Then the
-// partial results are sent to the total buffer. The partitioner hop routes them; if hop is nil, they are hashed by
-// keys.
+// twoPhase plans a two-phase aggregation. First, each task aggregates its own rows in a Partial buffer. Then it sends
+// the partial results to the buffer "total". The hop argument is the partitioner that routes these results. If hop is
+// nil, the results are routed by a hash of keys.
 //
-// The keys of the Partial buffer include the variables that hop reads. Each partial result therefore has a single
-// destination.
+// The Partial buffer also groups rows by the partitioner's input variables. All rows of one partial result therefore
+// have the same destination task.
 func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 	for i, t := range total.Tables {
 		if hop != nil {
@@ -180,8 +180,8 @@ func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 func (b *body) continueFromTotal(br *branch, total *Buffer, aggs []*Stmt) {
 	b.agg = aggs[0]
 	out := &branch{place: place{end: total.rows}}
-	// Clear the old branches first. An aggregator's output may reuse the name of a ** variable from an old branch, and
-	// b.bind must not report that as a duplicate.
+	// Clear the old branches before calling b.bind, which rejects a nullable (**) variable that any branch already
+	// binds. An aggregator's output is allowed to reuse such a name.
 	b.branches, b.inactive = nil, nil
 	var has []string
 	for _, a := range aggs {

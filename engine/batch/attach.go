@@ -28,8 +28,8 @@ type body struct {
 	final    *Stmt // the partitioner at which all branches are joined (see finalHop)
 	agg      *Stmt // the first aggregator, once it has been planned
 	lost     map[string]string
-	// unground lists the variables that an outer join may set to nil although they lack the usual ** prefix. Their
-	// names start with *___ (see isDelayed).
+	// unground lists the *___ variables (see isDelayed) that an outer join may set to nil. Other nullable variables are
+	// recognized by their ** prefix.
 	unground          []string
 	reportedNoJoinKey bool // a missing join key has already been reported
 	hops              int
@@ -108,13 +108,13 @@ func (s *Stmt) switchesBranch() bool {
 }
 
 // finalHop returns the partitioner at which all branches are joined. Normally this is the last partitioner before the
-// first aggregator, ss[first]. That index is negative if there are no aggregators.
+// aggregators. The argument "first" is the index in ss of the first aggregator, or -1 if there is none.
 //
-// The result is nil if the partitioner directly follows a Gen, because it then applies only to the Gen's branch. The
-// result is also nil if a later statement switches to another branch or task.
+// finalHop returns nil if the partitioner directly follows a Gen, because that partitioner applies only to the Gen's
+// branch. It also returns nil if a later statement switches to another branch or task.
 //
-// A later statement that suspends (see Stmt.Suspends) may bind a join key, so it makes the result nil too. Blocks with
-// an Agg are exempt from this last rule, because an Agg requires a final partitioner.
+// Finally, it returns nil if a later statement suspends (see Stmt.Suspends), because that statement may bind a join
+// key. This rule does not apply to a block with an Agg, which requires a final partitioner.
 func finalHop(ss []*Stmt, first int) *Stmt {
 	required := slices.ContainsFunc(ss, func(s *Stmt) bool { return s.Kind == Agg })
 	if first >= 0 {
@@ -302,8 +302,8 @@ func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	return inScope
 }
 
-// markDelayedNullable is called when br becomes the optional side of an outer join. The join may set the branch's
-// delayed variables (see isDelayed) to nil, so this method adds them to b.unground.
+// markDelayedNullable adds the delayed variables of br (see isDelayed) to b.unground, because they can now be nil. It
+// is called when br becomes the optional side of an outer join.
 func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	for _, v := range without(inScope, b.unground) {
 		if !isDelayed(v) {
@@ -318,8 +318,8 @@ func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	}
 }
 
-// reportSharedDelayed records the error that two inputs both bind the delayed variable v (see isDelayed). Sharing v
-// would make it a join key. But v can be nil, and a join key cannot.
+// reportSharedDelayed records an error because two inputs bind the delayed variable v (see isDelayed). A shared
+// variable is a join key. Join keys must not be nullable, but v is.
 func (b *body) reportSharedDelayed(s *Stmt, v string) {
 	b.errorf(s, "%s is bound by two inputs, but it cannot be a join key because it can be nil in an outer join: give "+
 		"it a different name in one of the inputs, such as %s", v, b.unusedName(v))
@@ -350,8 +350,8 @@ func (b *body) reportUnbound(s *Stmt, v, why string) {
 	b.mistakes = append(b.mistakes, Mistake{At: s.At, Var: v, Nearest: near.Name(v, names), Text: why})
 }
 
-// needs filters vars, keeping the variables that are bound inside the block. It records an error for each variable that
-// is bound neither inside nor outside the block.
+// needs returns the subset of vars that is bound inside the block. It records an error for each variable that is not
+// bound anywhere.
 func (b *body) needs(s *Stmt, vars []string) []string {
 	vars = without(vars, b.outer)
 	known := slices.DeleteFunc(slices.Clone(vars), func(v string) bool { return !b.bound(v) })
@@ -386,9 +386,8 @@ func (b *body) hook(s *Stmt) {
 	b.branches = append(b.branches, b.current)
 }
 
-// leaveStep is called when planning continues from the anchor p. If p is nested in a Step, for example in one arm of an
-// If, leaveStep drops the branch of the Step's main output. Variables that the Step binds after the anchor thus go out
-// of scope.
+// leaveStep handles a jump to an anchor p that is nested in a Step, for example in one arm of an If. It drops the
+// branch that ends at that Step. As a result, variables that the Step binds after the anchor go out of scope.
 func (b *body) leaveStep(p place) {
 	if n := p.end; n.Kind == Out && n.Stmt.Streams[n.Stream].Nested {
 		b.drop(func(br *branch) bool { return br.end == n.From[0] && len(br.pendingHops) == 0 })

@@ -1,7 +1,6 @@
-// Package batch plans batch blocks, whose statements process many rows and are connected only by
-// the names of their variables. For each statement, the planner knows which variables it reads and
-// binds, and whether it is a source, a partitioner or an aggregator (stmt.go). Planning has two
-// phases:
+// Package batch plans batch blocks. The statements of a batch block process many rows, and are connected only by the
+// names of their variables. The planner knows which variables each statement reads and binds. It also knows the
+// statement's kind, such as source, partitioner or aggregator (stmt.go). Planning has two phases:
 //
 //  1. Each statement is attached to the branch that binds its inputs. If no single branch does,
 //     branches are joined (attach.go, join.go). All branches are joined before the aggregators

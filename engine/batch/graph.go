@@ -17,9 +17,9 @@ const (
 	Out
 	// Merge combines the rows of several nodes.
 	Merge
-	// Go hash-partitions rows by Vars.
+	// A Go node sends each row to the task that is chosen by a hash of Node.Vars.
 	Go
-	// Put puts Vars into a buffer of the task.
+	// A Put node stores the values of Node.Vars in a buffer on the current task.
 	Put
 	// Return leaves a SubBatch and binds its outputs in the enclosing block.
 	Return

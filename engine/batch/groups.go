@@ -10,10 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// index assigns consecutive numbers to lists of keys, in order of first appearance.
+// index numbers the groups of a buffer, in order of first appearance. A group is identified by its list of keys.
 type index struct {
-	// plain and encoded map a list of keys to its number. plain is the fast path for a list of one string: the string
-	// itself is the map key, so nothing is copied. encoded holds all other lists, encoded by keyOf.
+	// Both maps give the group number for a list of keys. A list of one string is stored in plain, under the string
+	// itself, which avoids a copy. Any other list is serialized by keyOf and stored in encoded.
 	plain, encoded map[string]int
 	buf            []byte
 }
@@ -88,9 +88,9 @@ type Groups struct {
 	// cells stores all groups in one flat slice, in order of first appearance. Each group consists of its keys,
 	// followed by one accumulator per aggregator.
 	cells []any
-	// nextIndex is the index of the group at which Next resumes if the groups are in memory.
+	// nextIndex is the number of the next group to emit. The Next method uses it if the groups are in memory.
 	nextIndex int
-	// nextKey is the key at which Next resumes if the groups are on disk.
+	// nextKey is the key of the next group to emit. The Next method uses it if the groups are on disk.
 	nextKey []byte
 	// readBack is true if the newest group in memory was read back from disk, and false if it started empty.
 	readBack bool
@@ -191,8 +191,8 @@ func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err erro
 			return nil, false, err
 		}
 	}
-	// Charge the group at most 1/64 of the memory budget. Otherwise, loading one large group from disk could exceed the
-	// budget, and the table would spill after every row.
+	// Count the group against the memory budget (g.room.Most), but as no more than 1/64 of it. Without this cap, one
+	// large group could exceed the budget, and the table would spill after every row.
 	return accs, g.charge(all, g.room.Most/64), nil
 }
 

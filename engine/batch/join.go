@@ -39,7 +39,8 @@ func (b *body) requiredBranches() []*branch {
 	return slices.DeleteFunc(slices.Clone(b.branches), func(br *branch) bool { return br.optional })
 }
 
-// joinFor performs one join as a step toward a branch that binds all of vars. It reports whether a join was possible.
+// joinFor performs one join, and reports whether a join was possible. Repeated calls build up a branch that binds all
+// of vars.
 func (b *body) joinFor(s *Stmt, vars []string) bool {
 	required := b.requiredBranches()
 	if len(required) == 0 {
@@ -78,7 +79,8 @@ func (b *body) joinFor(s *Stmt, vars []string) bool {
 	return true
 }
 
-// nextToJoin picks the next branch to join with the branch "from", in order to obtain one of vars.
+// nextToJoin returns the next branch to join with the branch "from". The goal is to bring one of vars into scope, which
+// may take several joins.
 //
 // It does a breadth-first search in which two branches are neighbors if they share a variable. The search stops at a
 // branch that binds one of vars. The result is the first step of the path to that branch, or nil if there is no path.
@@ -134,8 +136,8 @@ func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 		v := only[0]
 		name := "*" + v
 		if from := br.end.From; len(from) == 1 && slices.Contains(from[0].inScope, v) {
-			// Suggest the name *___x instead of **x. Only the last statement of a branch may bind a ** variable, and v
-			// is bound by an earlier statement.
+			// Suggest a delayed variable (*___x) instead of a nullable one (**x). Here v is bound before the branch's
+			// last statement, and only the last statement may bind a ** variable.
 			name = delayedPrefix + v[1:]
 		}
 		b.errorf(s, "%s is bound only by the input that binds %s, so it can be nil when the outer join finds no match: "+
@@ -210,8 +212,8 @@ func (br *branch) canExtendJoin(keys []string) bool {
 		slices.Equal(buf.Keys, keys) && slices.ContainsFunc(buf.Sides, func(s Side) bool { return !s.Optional })
 }
 
-// joinAll joins all branches into one, for a statement that consumes all rows. If some branches have variables, it
-// first drops the others. Otherwise, it keeps only the current branch.
+// joinAll joins all branches into one, for a statement that consumes all rows. Branches without variables are dropped.
+// If no branch has variables, only the current branch is kept.
 func (b *body) joinAll(s *Stmt) *branch {
 	if slices.ContainsFunc(b.branches, (*branch).hasVars) {
 		b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return !br.hasVars() })

@@ -12,9 +12,9 @@ type Joined struct {
 	buf    *Buffer
 	index  index
 	groups []joinGroup
-	// nextIndex is the index of the group at which Next resumes if the rows are in memory.
+	// nextIndex is the index of the next group to emit. The Next method uses it if the rows are in memory.
 	nextIndex int
-	// nextKey is the key at which Next resumes if the rows are on disk.
+	// nextKey is the key of the next row to emit. The Next method uses it if the rows are on disk.
 	nextKey []byte
 	// n counts the spilled rows.
 	n uint64
@@ -62,8 +62,8 @@ func (j *Joined) Some(limit int) (n int, rows []any) {
 	return len(j.groups), rows
 }
 
-// keySuffixLen is the number of bytes after the join keys in the disk key of a spilled row: 1 for the side, and 8 for a
-// sequence number.
+// keySuffixLen is the length of the suffix in a spilled row's disk key. The suffix follows the join keys. It has 1 byte
+// for the join side and 8 bytes for a sequence number.
 const keySuffixLen = 1 + 8
 
 // spill writes the rows to the disk.

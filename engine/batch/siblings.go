@@ -26,8 +26,8 @@ func (b *body) deactivateSiblings(from *Node) {
 // origins returns the given node and all nodes upstream of it. Callers compare these sets to find branches that share
 // an input.
 //
-// Only nodes with variables or output streams are included. This excludes the start of the block, which all branches
-// share.
+// A node is included only if it has variables in scope or output streams. Otherwise, all branches would appear to share
+// an input, namely the start of the block.
 func (p *planner) origins(end *Node) map[*Node]bool {
 	origins, seen := map[*Node]bool{}, map[*Node]bool{}
 	for queue := []*Node{end}; len(queue) > 0; queue = queue[1:] {
@@ -81,9 +81,9 @@ func (b *body) drop(match func(*branch) bool) {
 	b.branches, b.inactive = slices.DeleteFunc(b.branches, match), slices.DeleteFunc(b.inactive, match)
 }
 
-// neededBy returns the variables that must be bound before ss runs. The output variables in outs count as read after
-// the last statement. Everything after the aggregators is ignored, because only the aggregators' results are in scope
-// there.
+// neededBy returns the variables that must be bound before the statements ss run. outs lists additional variables that
+// are read after the last statement. Reads after an aggregator do not count, because they can see only the results of
+// aggregation.
 func neededBy(ss []*Stmt, outs []string) []string {
 	var needs, binds []string
 	aggregated := false

@@ -6,7 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Room is the approximate memory budget for buffered rows. All tasks of a thread share it. Most is the limit in bytes.
+// Room is the approximate memory budget for buffered rows. All tasks of a thread share one Room. The Most field is the
+// limit in bytes.
 type Room struct {
 	Most int
 	// Disk creates storage for rows that exceed the budget. If it is nil, all rows stay in memory.

@@ -57,8 +57,8 @@ type Stmt struct {
 	// Suspends is true if the statement may end the current event by moving to another task, yielding or waiting for a
 	// reply. Later statements then run in a new event.
 	Suspends bool
-	// Pure is true if the statement behaves the same on every task. The planner may then reorder "partitioner,
-	// statement" to "statement, partitioner". This can enable two-phase aggregation, which needs the partitioner
+	// Pure is true if the statement behaves the same on every task. The planner may then postpone a preceding
+	// partitioner until after the statement. This helps two-phase aggregation, which requires the partitioner to come
 	// directly before the aggregators.
 	Pure bool
 
@@ -115,8 +115,8 @@ func nullable(name string) bool { return strings.HasPrefix(name, "**") }
 
 // isDelayed reports whether a variable's name starts with *___. Rama calls this a delayed unground variable.
 //
-// A delayed variable starts out as an ordinary one. If its branch later requests an outer join by binding a **
-// variable, both variables are nil where the join finds no match.
+// A delayed variable behaves like an ordinary one until its branch binds a ** variable, which requests an outer join.
+// If that join finds no match for a row, the delayed variable is nil, like the ** variable.
 func isDelayed(name string) bool { return strings.HasPrefix(name, delayedPrefix) }
 
 const delayedPrefix = "*___"

@@ -13,7 +13,7 @@ type Event struct {
 	lines             map[site]*tally
 	statement         *statement
 	arrivals, records int
-	// rowsAndHops is the number of rows and hops that have been counted so far.
+	// rowsAndHops counts the event's row accesses and hops so far; see Overtime.
 	rowsAndHops int
 	packets     map[int]bool
 }
@@ -61,21 +61,21 @@ func (e *Event) SetEntry(id int64) { e.entry = id }
 // End passes the counts to the meter.
 func (e *Event) End() { e.meter.add(e) }
 
-// Arrive records that the event has received n records, messages or rows. Each counts as one unit of work for the
-// event's task.
+// Arrive counts n inputs (records, messages or rows) that the event has received. Each input is one unit of work for
+// the event's task.
 func (e *Event) Arrive(n int) { e.arrivals += n }
 
-// Records adds n microbatch records to the event. Each record counts as one operation.
+// Records counts n depot records that the event processes for a microbatch. Each record counts as one operation.
 func (e *Event) Records(n int) {
 	e.arrivals += n
 	e.records += n
 }
 
-// Enter starts charging row accesses to the statement at the given source position. Call leave when the statement ends.
-// Calls can nest, because the statements after a select run inside the select, once for each selected value.
+// Enter starts charging row accesses to the statement at the given source position. Call the returned function when the
+// statement ends. Calls can nest: a select is still running while later statements process each selected value.
 //
-// A statement can return a reference to a subindexed structure, whose rows are read after the statement has ended.
-// Those reads are charged to the enclosing statement, if one is running, or else to the statement that ended last.
+// Rows can also be read after their statement has ended, through a reference to a subindexed structure. These late
+// reads are charged to the enclosing statement. If there is none, they are charged to the statement that ended last.
 func (e *Event) Enter(at string) (leave func()) {
 	outer, s := e.statement, &statement{at: at, open: true}
 	e.statement = s
@@ -139,8 +139,8 @@ func (e *Event) Hop(at string, values ...any) {
 	e.rowsAndHops++
 }
 
-// Send counts a row that a batch block sends to another task. An event's rows for the same task share one message. The
-// first row therefore counts as a hop, and later rows only add bytes.
+// Send counts a row that a batch block sends to another task. Within one event, all rows for the same destination
+// travel in one message. So only the first row counts as a hop, and later rows just add bytes.
 func (e *Event) Send(at string, task int, values []any) {
 	if e.packets[task] {
 		e.line(at, "").bytesSent += Size(values...)
@@ -153,16 +153,16 @@ func (e *Event) Send(at string, task int, values []any) {
 	e.Hop(at, values...)
 }
 
-// Invoke records that the event has invoked a nested query with the given ID. The query later calls Meter.Claim with
-// this ID to find the operation that it is charged to.
+// Invoke records that the event has invoked a nested query, so that the query's costs are charged to the event's
+// operation. The query finds that operation by passing the same ID to Meter.Claim.
 func (e *Event) Invoke(id any) {
 	e.meter.mu.Lock()
 	defer e.meter.mu.Unlock()
 	e.meter.queryCallers[id] = append(e.meter.queryCallers[id], e.op)
 }
 
-// YieldAfter is an event's budget of rows plus hops. While costs are being counted, YieldIfOvertime uses this budget
-// instead of a time limit.
+// YieldAfter is the number of row accesses and hops after which an event should yield. While costs are being counted,
+// this limit replaces the time limit of YieldIfOvertime.
 const YieldAfter = 100
 
 // Overtime reports whether the event has done enough work to yield. YieldIfOvertime uses it instead of the clock, so

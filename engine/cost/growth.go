@@ -61,8 +61,8 @@ func (c Counter) grows(from, to Counts) bool {
 	return c.Of(to) >= 2*c.Of(from) && c.Of(to)-c.Of(from) >= c.noise
 }
 
-// Combine makes one report of the three runs of a workload, which must have the same operations. The result takes its
-// Balance from moreTasks.
+// Combine merges the reports of a workload's three runs into one. All three reports must list the same operations. The
+// merged report's Balance is copied from moreTasks.
 func Combine(s Scale, base, moreData, moreTasks *Report) *Report {
 	r := &Report{Operations: moreData.Operations, Balance: moreTasks.Balance, Notes: []Note{}, Scale: &s}
 	for i := range r.Operations {

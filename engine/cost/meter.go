@@ -11,8 +11,8 @@ type Meter struct {
 	groups []*group
 	// operations holds the operations that may still receive events. The keys are the IDs passed to Meter.Name.
 	operations map[any]*Instance
-	// queryCallers maps the ID of a nested query to the operations that have invoked it. An operation is removed when
-	// its query starts; see Claim.
+	// queryCallers maps the ID of a nested query to the operations that have invoked the query. When the query starts,
+	// Claim removes the oldest of these operations.
 	queryCallers map[any][]*Instance
 	pinned       *Instance
 	load         map[origin]originLoad
@@ -36,8 +36,8 @@ type tally struct {
 	hops, bytesSent           int
 	rowsRead, bytesRead       int
 	rowsWritten, bytesWritten int
-	// longest and mostWork are maxima over single events: longest is the maximum of rows(), and mostWork is based on
-	// work().
+	// longest is the highest rows() value of any single event. mostWork is the highest work() value of any single
+	// event, plus 1.
 	longest, mostWork int
 	// event is the journal entry ID of the event that set mostWork.
 	event int64
@@ -65,8 +65,8 @@ type origin struct {
 	at     string
 }
 
-// originLoad sums the work of all events with the same origin. The event field is the journal entry ID of the latest
-// one.
+// originLoad sums the work of all events with the same origin. It also holds the journal entry ID of the latest of
+// these events.
 type originLoad struct{ work, event int64 }
 
 // Instance is one operation in progress.
@@ -99,7 +99,7 @@ func (m *Meter) Spent() int64 {
 	return m.spent
 }
 
-// Start begins counting the costs of an operation. It adds n to the number of operations with this name in the report.
+// Start begins counting the costs of an operation. In the report, it counts as n operations with the given name.
 func (m *Meter) Start(module, name string, n int) *Instance {
 	m.mu.Lock()
 	defer m.mu.Unlock()

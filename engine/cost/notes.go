@@ -29,7 +29,8 @@ const (
 	TooExpensive   = "too-expensive"
 )
 
-// noteThreshold is the ratio of a design's cost to the reference solution's cost at which a Note is added.
+// noteThreshold is a cost ratio. A design gets a Note if it costs at least this many times as much as the reference
+// solution.
 const noteThreshold = 3
 
 // Event returns the journal entry ID of the expensive event that the note describes, or 0 if there is none. The
@@ -101,8 +102,8 @@ func (c Counter) exceeds(op *Operation, run Run) bool {
 // and one about messages.
 func (r *Report) dataNotes(op *Operation) (notes []Note) {
 	wasteful := func(c Counter) bool { return c.grows(op.In(Base).Counts, op.Counts) && c.exceeds(op, MoreData) }
-	// rows reports whether the row counter c deserves a note. A high row count alone is not enough, because the
-	// reference solution may access just as many bytes in one large row.
+	// rows reports whether the row counter c deserves a note. It also checks the matching byte counter. Many small rows
+	// are not wasteful if the reference solution accesses as many bytes in one large row.
 	rows := func(c, bytes Counter) bool {
 		return wasteful(c) && (wasteful(bytes) || !bytes.grows(op.ReferenceIn(Base), *op.Reference))
 	}
@@ -140,7 +141,8 @@ func (r *Report) taskNotes(op *Operation) []Note {
 	// Report extra hops if there are at least twice as many as in the reference solution. The usual ratio,
 	// noteThreshold, is too lenient for hops.
 	//
-	// The margin of 2.5 tolerates two extra partitioners. With many tasks, each costs almost one hop.
+	// Also require a difference of 2.5 hops, so that two extra partitioners are tolerated. With many tasks, a
+	// partitioner averages almost one hop.
 	case own.Hops >= 2*ref.Hops && own.Hops >= ref.Hops+2.5 && !Hops.grows(op.In(Base).Counts, op.Counts):
 		return []Note{r.Note(op, ExtraHops, Hops, MoreTasks, versus)}
 	}

@@ -43,7 +43,7 @@ type Operation struct {
 	Counts
 	Lines []Line `json:"lines"`
 
-	// Noun is what messages call one such operation, for example "record". This field and the following ones are set
+	// Noun is the word for this operation in messages, for example "record". This field and the following ones are set
 	// only for an exercise.
 	Noun   string  `json:"noun,omitempty"`
 	Growth *Growth `json:"growth,omitempty"`
@@ -58,14 +58,14 @@ type Balance struct {
 	TaskLoad         []int64 `json:"task_load"`
 	BusiestTask      int     `json:"busiest_task"`
 	BusiestTaskShare float64 `json:"busiest_task_share"`
-	// BusiestAt is the source position of the statement (a Source or a partitioner) that sends the most work to the
-	// busiest task. BusiestEvent is the journal entry ID of an event that this statement started.
+	// BusiestAt is the position in the code of the Source or partitioner that sends the most work to the busiest task.
+	// BusiestEvent is the journal entry ID of an event that started at this position.
 	BusiestAt    string `json:"busiest_at,omitempty"`
 	BusiestEvent int64  `json:"busiest_event,omitempty"`
 }
 
-// Speedup returns the total work divided by the work of the busiest task. This is how many times faster the tasks can
-// be than a single task.
+// Speedup returns the maximum speedup over running on a single task. It is the total work divided by the work of the
+// busiest task.
 func (b Balance) Speedup() float64 {
 	if b.BusiestTaskShare == 0 {
 		return 0

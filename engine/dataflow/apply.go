@@ -10,8 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// This file implements calls of function values from paths, expressions and Go code. These callers need exactly one
-// result.
+// This file lets paths, expressions and Go code call function values. These callers need exactly one result.
 
 // IsFragmentVar reports whether s names a fragment variable: a variable, such as "%f", that holds a function or an
 // operation.
@@ -36,11 +35,11 @@ func init() {
 	invokeOp.Here = func(c op.Context, args []any) (any, error) { return c.(*Exec).apply1(args[0], args[1:]) }
 }
 
-// asFunctionCall turns a call of a fragment variable, such as "%f", into a call of invokeOp, which is valid in an
-// expression. Other calls are returned unchanged.
+// asFunctionCall makes a call of a fragment variable usable in an expression. It rewrites %f(args) to Invoke(%f, args).
+// Other calls are returned unchanged.
 //
-// An expression needs exactly one result. The new call therefore fails at run time if the variable holds an operation
-// rather than a function.
+// The rewritten call fails at run time if %f holds an operation instead of a function, because an expression needs
+// exactly one result.
 func asFunctionCall(a *Call) *Call {
 	f, ok := a.Op.(Frag)
 	if !ok {
@@ -160,10 +159,11 @@ func (detachedHost) Bound(Pos, []string, []any)                                 
 func (detachedHost) TaskGlobal(Object) any { panic(errDetached) }
 func (detachedHost) Temp(uint64) State     { panic(errDetached) }
 
-// stateAccess returns an error if h forbids access to PStates. The write argument selects write access rather than read
-// access.
+// stateAccess returns an error if the host h forbids access to PStates. It checks write access if the write argument is
+// true, and read access otherwise.
 //
-// This check is for State values, such as test PStates. Access to them bypasses the host, so the host cannot reject it.
+// State values, such as test PStates, need this explicit check, because they are accessed directly and not through the
+// host.
 func stateAccess(h Host, write bool) error {
 	switch h := h.(type) {
 	case detachedHost:

@@ -112,8 +112,8 @@ func (b *Block) piece(i int) *piece {
 	return nil
 }
 
-// piece is a section of a Block through which rows flow without being buffered. prog runs once for each row of the
-// input buffer, piece.from. If there is no input buffer, prog runs once.
+// piece is a section of a Block through which rows flow without being buffered. The "from" field is the piece's input
+// buffer, and prog runs once for each row in it. If there is no input buffer, prog runs once.
 type piece struct {
 	from *buffer
 	prog *prog
@@ -152,7 +152,7 @@ type table struct {
 	calls []batch.Call
 	// writes lists the programs that store the aggregated values in PStates.
 	writes []*write
-	// emitsKeys is true if the output rows include the group's keys.
+	// emitsKeys is true if each output row includes the grouping keys.
 	emitsKeys bool
 	// vals selects the aggregator results that the output rows include. Its elements are indexes into calls.
 	vals []int
@@ -169,7 +169,7 @@ type table struct {
 // write is a compiled program that stores aggregation results in a PState.
 //
 // If raw is true, prog runs once per buffered row. Otherwise, prog runs once per group, and receives the group's keys
-// followed by aggregator states. The parts field holds the indexes of those states.
+// and aggregator states. The parts field selects those aggregators by their indexes in table.calls.
 type write struct {
 	prog  *prog
 	parts []int

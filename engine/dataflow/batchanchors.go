@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
 )
 
-// This file lets a Batch use anchors that are defined inside a conditional. The planner treats a conditional as a
-// single step, so it cannot see those anchors. When a later statement uses one, the anchor is presented to the planner
-// as an output stream of the conditional.
+// This file lets a Batch use an anchor that is defined inside a conditional. The planner treats the conditional as a
+// single step, and cannot see the anchor. So if a later statement uses the anchor, the compiler declares it as an
+// output stream of that step.
 
 // batchAnchors holds the anchors that are defined so far in a Batch or a SubBatch.
 type batchAnchors struct {
@@ -93,8 +93,8 @@ func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	}
 }
 
-// streamAnchor returns the name of the anchor for n, a batch.Out node. A Nested stream keeps the name from the user's
-// program. The output stream of a call has a generated name.
+// streamAnchor returns the anchor name of the output stream n, a batch.Out node. For an anchor nested in a conditional,
+// this is the name that the user wrote. For the output stream of a call, it is a generated name.
 func (w *pieceWriter) streamAnchor(n *batch.Node) string {
 	if st := n.Stmt.Streams[n.Stream]; st.Nested {
 		return st.Place

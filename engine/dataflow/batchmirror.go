@@ -1,11 +1,11 @@
 package dataflow
 
-// This file handles mirror partitioners in a Batch. Such a partitioner chooses the mirror partition for the selects and
-// appends that follow. The choice would be lost if the planner repartitioned the rows in between. These statements are
-// therefore grouped into one, which the planner cannot split.
+// This file handles mirror partitioners in a Batch. A mirror partitioner chooses a partition of another module, for use
+// by the selects and appends that follow. Repartitioning the rows would lose that choice. The partitioner, selects and
+// appends are therefore wrapped in one statement, which the planner cannot split.
 
-// groupMirrorHops wraps each partitioner to a mirror in a Do, together with the selects and appends
-// that depend on it.
+// groupMirrorHops wraps each mirror partitioner in a Do statement. The Do also includes the following selects and
+// appends that use the chosen partition.
 func (r *rowsOf) groupMirrorHops(ss []Stmt) []Stmt {
 	var out []Stmt
 	for i := 0; i < len(ss); i++ {
@@ -38,8 +38,8 @@ func (r *rowsOf) mirrorTarget(s Stmt) string {
 	return of.Mirror
 }
 
-// usesPartition reports whether s is a select or an append that depends on the currently chosen partition of the given
-// mirrored module.
+// usesPartition reports whether s depends on a preceding partitioner to the given mirrored module. Only selects and
+// appends can do so.
 func (r *rowsOf) usesPartition(s Stmt, module string) bool {
 	name := ""
 	switch o := s.(*Call).Op.(type) {

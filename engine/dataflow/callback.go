@@ -35,7 +35,7 @@ type goFrame struct {
 	mu    sync.Mutex
 	host  Host // nil if the call runs outside an event or has already returned
 	stack int
-	// err records the first failure of a callback that has no error result to report it with.
+	// err is the first error from a callback whose Go signature cannot return an error.
 	err error
 }
 
@@ -92,7 +92,8 @@ func (c Callback) call(args []any) (first any, rest []any, err error) {
 }
 
 // mayPassFunction reports whether a call of g may pass a function value to a parameter of interface type. Such a call
-// cannot use the fast paths. To keep ordinary calls fast, variables that start with * are assumed to hold data.
+// cannot use the fast paths for calling Go code. A variable such as *x is assumed not to hold a function, so that
+// ordinary calls stay fast.
 func (c *checker) mayPassFunction(g *GoFunc, args []expr) bool {
 	var may func(x expr) bool
 	may = func(x expr) bool {
@@ -176,7 +177,8 @@ func withFunctions(x *Exec, g *GoFunc, skip int, args []any, call func(args []an
 		from.mu.Lock()
 		defer from.mu.Unlock()
 		if from.host = nil; from.err != nil {
-			// Recover from the panic that callAs raised to abort the Go function.
+			// A callback has failed, and callAs has panicked to abort the Go function. Recover, and return the
+			// callback's error.
 			_ = recover()
 			err = from.err
 		}

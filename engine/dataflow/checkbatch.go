@@ -41,8 +41,8 @@ type rowPart struct {
 	// toMirror is true if stmt is a partitioner to a mirror. Such a partitioner may have to ask the mirrored module
 	// which partition to use.
 	toMirror bool
-	// early is true if stmt computes an argument of an aggregator. Aggregators must be consecutive, so stmt is moved in
-	// front of the whole run of aggregators.
+	// early is true if stmt computes an argument of an aggregator. Such a statement is moved before the first
+	// aggregator, because no statement may come between two aggregators.
 	early bool
 }
 
@@ -58,10 +58,11 @@ type rowCall struct {
 
 // pstateAggregation describes an aggregation into a PState.
 //
-// The leaves field normally has one Leaf per aggregator call, all with the same keys. If leaves is nil, each row is
-// buffered and written individually. The raw field then lists the variables to buffer.
+// Normally, leaves has one Leaf per aggregator call, and all leaves have the same keys. If leaves is nil, the rows are
+// buffered and then written one at a time. In that case, raw lists the variables to buffer.
 //
-// newVals lists the leaves that have a NewVal variable. Their values are read back after the writes.
+// newVals lists the leaves that have a NewVal variable. After the writes, each of these variables is read from the
+// PState.
 type pstateAggregation struct {
 	at      Pos
 	op      TransformOp
@@ -85,8 +86,8 @@ func (c *checker) batch(s *Batch) {
 	body := r.stmts(s.Body)
 	body = append(body, r.stmts(r.tempWrites)...)
 	plan, more := batch.New(batch.Block{At: string(s.At), Body: body, Outer: r.outer, Alone: alone})
-	// If the checker has found no new errors, report the planner's first error. Further errors are usually spurious,
-	// because the first one leaves the planner's graph incomplete.
+	// Report a planner error only if the checker found no errors in this Batch. Report only the first, because it
+	// leaves the planner's graph incomplete, and later errors are usually spurious.
 	if len(c.errs) == mistakes && len(more) > 0 {
 		if m := more[0]; m.Var != "" {
 			c.fail(&UnboundVarError{m.Var, m.Nearest, m.At, m.Text})

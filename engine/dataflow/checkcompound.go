@@ -13,9 +13,9 @@ import (
 
 // This file plans Into, Compound and CompoundOf inside a Batch.
 
-// planInto plans an aggregation into a PState. If any aggregator is not a combiner, the rows are written one at a time.
-// Otherwise, they are combined first, and each location is written once. Combiners with the same keys share one planner
-// statement.
+// planInto plans an aggregation into a PState. If all aggregators are combiners, the rows are combined first, and each
+// location in the PState is written once. Otherwise, the rows are written one at a time. Combiners with the same keys
+// share one planner statement.
 func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 	name := "Into " + o.PState
 	if len(o.Leaves[0].Way) > 0 {
@@ -42,8 +42,8 @@ func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 				continue
 			}
 			if p, _, _, _ := r.checkAlone(&Call{At: s.At, Op: putOp{}, Args: l.Args}); p.async {
-				// These arguments may suspend the event, so evaluate them in a separate statement before the write. If
-				// the write itself suspended, NewVal could read the location too early.
+				// Evaluate the arguments in a separate, earlier statement, because they may suspend the event. The
+				// write must not suspend, or a NewVal variable could be read before the write has happened.
 				l.Args = operands.bind(l.Args)
 			}
 			ways = append(ways, slices.Concat(l.Way, l.Agg.Path(l.Args)))
@@ -82,8 +82,8 @@ func hasNewVal(l Leaf) bool { return l.NewVal != "" }
 
 // needsFinish reports whether any aggregator of a Compound template needs a call of Finish after the last row.
 //
-// The result is always false if the template contains a Remover. A removal can affect any other aggregator's data, so
-// such a template processes its rows one at a time, in order.
+// The result is always false if the template contains a Remover. A Remover can delete another aggregator's data, so the
+// template must process its rows one at a time, in order.
 func needsFinish(leaves []Leaf) bool {
 	return slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.NeedsFinish() }) &&
 		!slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.Kind == agg.Remover })
@@ -103,9 +103,9 @@ func (r *rowsOf) keysOf(l Leaf) []string {
 	return keys
 }
 
-// deepestKeys returns the key variables that are emitted with the NewVal variable of l. It starts with the keys of l.
-// If another NewVal leaf extends those keys, the longer list is used. For example, leaves with the keys [*a] and [*a
-// *b] both get [*a *b].
+// deepestKeys returns the key variables to emit together with l.NewVal. These are the keys of l, unless they are a
+// prefix of the keys of another leaf with a NewVal. In that case, the longer list is returned. For example, leaves with
+// the keys [*a] and [*a *b] both get [*a *b].
 func (r *rowsOf) deepestKeys(l Leaf, leaves []Leaf) []string {
 	keys := r.keysOf(l)
 	for _, other := range leaves {
@@ -211,8 +211,8 @@ func transformWith(e *path.Env, p *path.Compiled, args []any, v any) (any, error
 // finishedCompoundOf is the variant of compoundOf for a template whose aggregators need a call of agg.Agg.Finish after
 // the last row.
 //
-// Finish must be called at every key that such an aggregator has updated, so the keys are tracked. The state is a List:
-// the value so far, followed by one Set of keys for each of these aggregators.
+// Each of these aggregators must be finished at every key that it has updated. The aggregation state is therefore a
+// List. Its first element is the value so far, and each further element is one aggregator's Set of updated keys.
 func (r *rowsOf) finishedCompoundOf(s *Call, o CompoundOp) []*batch.Stmt {
 	operands := &operands{r: r, at: s.At}
 	leaves := operands.bindKeys(o.Leaves)

@@ -29,8 +29,8 @@ func buildTemp(n *nTemp) step {
 	return func(f *frame) error { return failAt(n.at, f.bind(n.out, Temp{n.name, f.x.host.TempID()})) }
 }
 
-// singleValue is a sentinel in the checker.temps map, used in place of a row width. It marks a temporary PState that
-// holds one value instead of rows.
+// singleValue marks a temporary PState that holds one value instead of rows. It appears in the checker.temps map, which
+// otherwise gives the number of values per row.
 const singleValue = -1
 
 // tempName returns the name of the Temp that receives a call's result, or "" if the result is bound

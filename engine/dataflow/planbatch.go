@@ -237,7 +237,7 @@ type pieceWriter struct {
 	nodes  []*batch.Node
 	places map[*batch.Node]string
 	out    []Stmt
-	// at is the most recently written node. Continuing from any other node requires a Hook.
+	// "at" is the node that was most recently converted to statements. Continuing from any other node requires a Hook.
 	at *batch.Node
 }
 
@@ -304,8 +304,8 @@ func (w *pieceWriter) write() []Stmt {
 	return w.out
 }
 
-// addAnchor adds an anchor after w.nodes[i] if a later statement needs one to continue from that node. No anchor is
-// needed if the node's only successor is written next.
+// addAnchor adds an Anchor statement after w.nodes[i], so that later statements can continue from that node. It omits
+// the Anchor if the node's only successor comes next.
 func (w *pieceWriter) addAnchor(i int) {
 	n := w.nodes[i]
 	if w.places[n] != "" { // an output stream already has an anchor
@@ -335,8 +335,8 @@ func (w *pieceWriter) node(n *batch.Node) {
 	case batch.Merge:
 		var names []string
 		for _, f := range n.From {
-			// A Merge can have inputs from several pieces, and each piece gets its own Unify. Use only this piece's
-			// inputs.
+			// Use only the inputs that belong to this piece. A Merge node can also have inputs from other pieces, and
+			// each of those pieces generates its own Unify.
 			if slices.Contains(w.nodes, f) {
 				names = append(names, w.places[f])
 			}
@@ -432,8 +432,8 @@ func (w *pieceWriter) hopOf(n *batch.Node) *Call {
 	return w.parts[n.Stmt].stmt.(*Call)
 }
 
-// put checks a statement that adds rows to a buffer. o.put is nil if the statement is a dummy that was built only to
-// analyze its arguments.
+// put checks a statement that adds rows to a buffer. o.put is nil in a dummy statement, such as the one that
+// analyzeArgs builds.
 func (c *checker) put(a *Call, o putOp) {
 	n := &nPut{at: a.At, put: o.put, args: c.exprs(a.At, a.Args)}
 	if o.partitioner != nil {

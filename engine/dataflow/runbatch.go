@@ -97,8 +97,8 @@ func (b *Block) Rounds() int { return len(b.rounds) }
 
 // Places calls f for each piece of a round, passing the tasks on which the piece runs.
 //
-// needsRows is true if the piece can be skipped on tasks without buffered rows. An aggregator without keys cannot be
-// skipped, because it emits its initial value for empty input.
+// needsRows is true if the piece can be skipped on tasks without buffered rows. needsRows is false for an aggregation
+// without keys, which emits its initial value even for empty input.
 func (b *Block) Places(round int, f func(at Place, needsRows bool)) {
 	grouped := func(t *table) bool { return t.emitsKeys && t.keys > 0 }
 	for _, p := range b.rounds[round] {
@@ -157,7 +157,8 @@ func (r *Rows) Tell(f func(where string, n int, first []any)) {
 // At returns the block's source position.
 func (r *Rows) At() Pos { return r.b.at }
 
-// Waits returns the name of the buffer that the statement b.puts[put] writes to.
+// Waits returns the name of the buffer in which the rows of a put statement wait. The argument is the statement's index
+// in b.puts.
 func (b *Block) Waits(put int) string { return b.puts[put].into.Name() }
 
 // Over returns the names of the buffers that the given round iterates over.
@@ -346,7 +347,8 @@ func (r *Rows) total(x *Exec, buf *buffer, outer []any, emit func(row []any) err
 		return false, emit(row)
 	}
 	row = row[:len(row):len(row)]
-	// A multi-row table that emits no keys is an ungrouped Limit. It always has exactly one group.
+	// "many" is the table that produces multiple rows. If it emits no keys, it is a Limit without a GroupBy, and has
+	// exactly one group.
 	if !many.emitsKeys {
 		vals, err := of.One(e)
 		if err != nil {
@@ -355,7 +357,7 @@ func (r *Rows) total(x *Exec, buf *buffer, outer []any, emit func(row []any) err
 		return false, r.emit(many, row, nil, vals, emit)
 	}
 	return of.Next(maxGroupsPerEvent, func(keys, accs []any) error {
-		if len(many.vals) == 0 { // emit only the keys of the updated locations
+		if len(many.vals) == 0 { // the results were written to a PState, so emit only the keys
 			return emit(append(row, keys...))
 		}
 		vals, err := of.Finish(e, accs)

@@ -24,8 +24,8 @@ func Warnf(at Pos, format string, args ...any) {
 
 // slips() warns about a likely typo in arg: a string literal such as "k1" when the variable "*k1" is in scope.
 //
-// There is no warning for key names or for Lit("k1"). There is also none if the statement uses the variable too, as in
-// M{"name": "*name"}.
+// Three cases get no warning: a key name, an explicit Lit("k1"), and a statement that also uses the variable, as in
+// M{"k1": "*k1"}.
 func (c *checker) slips(at Pos, arg any, outs []Bind) {
 	if Warn == nil || c.dry {
 		return
@@ -172,8 +172,8 @@ func isLabelArg(o Callee, args []any, i int) bool {
 		return len(args) > 1
 	case "Get", "GetIn", "Assoc", "AssocIn", "Dissoc", "SelectKeys", "Contains":
 		return i == 1
-	// The literal in a Switch's Case counts as a label. A Case compiles to a comparison with a generated variable, so
-	// look for the "__" that marks generated names.
+	// A Switch is compiled to comparisons: Case("a") becomes Eq(v, "a"), where v is a generated variable. Treat "a" as
+	// a label. Generated variables have "__" in their names.
 	case "Eq", "NotEq":
 		v, ok := args[0].(Var)
 		return ok && strings.Contains(string(v), "__")

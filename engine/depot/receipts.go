@@ -40,7 +40,8 @@ type receipts struct {
 type clientReceipts struct {
 	id, floor uint64
 	offsets   map[uint64]int64 // maps an append's Seq to the offset of its record
-	// rows[i] lists the sequence numbers whose receipts are in the client's i-th storage row, oldest row first.
+	// rows has one element for each of the client's storage rows, oldest first. An element lists the Seq numbers of the
+	// receipts in that row.
 	rows [][]uint64
 	// unsaved lists the sequence numbers that were added in the current turn.
 	unsaved []uint64
@@ -93,8 +94,8 @@ func (p *Partition) loadReceipts() error {
 	return it.Close()
 }
 
-// Receipt reports whether the append with the given ID has already been stored, and at which offset. If the error is
-// ErrExpired, the answer is unknown.
+// Receipt reports whether the append with the given ID has already been stored, and at which offset. It returns
+// ErrExpired if the append is too old to tell.
 func (p *Partition) Receipt(id AppendID) (offset int64, stored bool, err error) {
 	c := p.receipts.clients[id.Client]
 	if c == nil {

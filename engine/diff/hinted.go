@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// places() is a shortcut for diffing two collections. The hints in hs tell which elements a path has written, and only
-// those elements are compared. If the hints are not exact enough, the method records nothing and returns false.
+// places() diffs two collections by comparing only the elements that a path has written. The hints in hs identify those
+// elements. If the hints are too imprecise, places() records nothing and returns false.
 func (w *walker) places(old, new any, hs []hint) (ok bool) {
 	switch x := old.(type) {
 	case *value.Map:

@@ -7,9 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// appendDetector recognizes appends to a list without the allocations of a full diff. Appends are the most common
-// change to a large list. The detector caches the elements of the last list that it saw, because that list is usually
-// the next one to change.
+// appendDetector recognizes appends, the most common change to a large list. It avoids the allocations of a full diff.
+// It caches the elements of the most recent list, because the next change usually affects the same list.
 type appendDetector struct {
 	list         *value.List
 	elems, spare []any

@@ -43,10 +43,10 @@ const (
 	cacheBytes = 32 << 20
 	// largeValue is the size in bytes above which a value is cached.
 	largeValue = 1 << 10
-	// maxCompared limits the total number of elements that an Encoder compares to compute diffs. That is a few seconds
-	// of work. It is enough to diff a list after each of 20,000 appends.
+	// maxCompared limits the total number of elements that an Encoder compares while computing diffs. Reaching the
+	// limit takes a few seconds. The limit is high enough to diff a list after each of 20,000 appends.
 	maxCompared = 200_000_000
-	// fewSteps is the size of a small diff. A diff with at most this many steps is always preferred to the full value.
+	// fewSteps is the maximum number of steps in a small diff. A small diff is always preferred to the full value.
 	fewSteps = 8
 )
 
@@ -88,8 +88,8 @@ func (c *Encoder) Encode(b []byte, e *Entry) []byte {
 	))
 }
 
-// steps encodes e.Steps, the trace of a path, in two parts. The sample values (Step.First) are appended to b. The
-// remaining fields are returned as a List, which the caller encodes.
+// steps encodes e.Steps, which records the values that each navigator of a path visited. It appends the sample values
+// (Step.First) to b. It returns the other fields of the steps as a List, for the caller to encode.
 func (c *Encoder) steps(b []byte, e *Entry) ([]byte, any) {
 	n := 0
 	var rest []any

@@ -59,8 +59,8 @@ func (r *Room) value(e *Entry, v any) any {
 	if r.take(estimateSize(v, left)) {
 		return v
 	}
-	// The value is too large, so truncate it. Also halve the remaining budget. estimateSize walks a value until it
-	// exceeds that budget, so halving makes each later oversized value cheaper to reject.
+	// The value is too large, so truncate it. Also halve the remaining budget, to reject later oversized values faster:
+	// estimateSize stops as soon as a value exceeds the budget.
 	r.used = max(r.used, MaxValues-left/2)
 	e.Cut = true
 	r.cut++
@@ -155,8 +155,8 @@ func parts(v any) iter.Seq2[any, any] {
 	}
 }
 
-// truncateValue truncates v and replaces the omitted parts with a placeholder string. *kept is the remaining allowance
-// of elements, which the recursive calls share.
+// truncateValue truncates v and replaces the omitted parts with a placeholder string. *kept is the number of elements
+// that may still be kept. Each recursive call decrements it.
 func truncateValue(v any, kept *int) any {
 	*kept--
 	switch v := v.(type) {

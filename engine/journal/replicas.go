@@ -107,8 +107,8 @@ func (f *fields) replicas() (out []ReplicaState) {
 	return out
 }
 
-// Subject returns the state of the replica that the entry is about. The state includes the entry's effect. e.Kind must
-// be Replica.
+// Subject returns the state of the replica that performed the action in e, as of just after that action. e.Kind must be
+// Replica.
 func (e *Entry) Subject() ReplicaState {
 	for _, s := range e.Replicas {
 		if s.Module == e.Module && s.Worker == e.Partition && s.ID == e.To {

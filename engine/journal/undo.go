@@ -1,11 +1,12 @@
 package journal
 
-// past is the undo log of a Fold. It lists the changes that each journal entry made, so undoing or redoing an entry
-// touches only those changes.
+// past is the undo log of a Fold. For each journal entry, it lists the changes made to the Fold's state. An entry can
+// thus be undone or redone without rebuilding the state.
 //
-// Every change to the Fold's state must be recorded by calling put, drop, keep or past.add. A nil log records nothing.
+// Every change to the Fold's state must be recorded with one of the functions put, drop, keep or past.add. A nil *past
+// records nothing.
 type past struct {
-	before  *Entry // the entry that precedes the log
+	before  *Entry // the last journal entry before the undo log was started
 	applied int    // number of applied entries; the rest are undone
 	entries []*Entry
 	changes []change

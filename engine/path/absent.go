@@ -8,9 +8,9 @@ import "slices"
 
 type build = func(a at, n *Nav, next *chain) (*chain, error)
 
-// nilUnless wraps the navigator builder b to handle stored structures that do not exist yet. A structure with one of
-// the given shapes is passed through, so that the navigator can create it by writing. An absent structure of any other
-// shape is replaced with nil.
+// nilUnless wraps the navigator builder b, so that the navigator sees nil in place of a stored structure that does not
+// exist yet. Structures with one of the given shapes are exempt. The navigator receives them unchanged, and can create
+// them by writing.
 func nilUnless(b build, shapes ...Shape) build {
 	return func(a at, n *Nav, next *chain) (*chain, error) {
 		ch, err := b(a, n, next)

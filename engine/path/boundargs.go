@@ -11,8 +11,8 @@ func withArgs(f *Func, args []arg) *Func {
 
 // withBoundArgs returns a copy of the navigator in which n.Fn is a closure over n.Args.
 //
-// Some navigators, such as SRangeDynamic, have two functions. In that case, each Indirect function takes the next
-// argument from n.Args.
+// Some navigators, such as SRangeDynamic, have two functions. Either function may be Indirect, meaning that it is
+// supplied as an argument at run time. Each Indirect function consumes one element of n.Args.
 func (n Nav) withBoundArgs() Nav {
 	if n.Fn2 == nil {
 		n.Fn, n.Args = withArgs(n.Fn, argsOf(n.Args)), nil
@@ -26,9 +26,8 @@ func (n Nav) withBoundArgs() Nav {
 	return n
 }
 
-// BindArgs returns a copy of a path, prepared for sending to another process. The local function reports whether an
-// argument cannot be encoded. In each navigator with such an argument, the function and its arguments are replaced with
-// one closure.
+// BindArgs returns a copy of a path, prepared for sending to another process. local(arg) reports whether an argument
+// cannot be encoded. If a navigator has such an argument, its Fn and Args are replaced with one closure.
 func BindArgs(p []Nav, local func(arg any) bool) []Nav {
 	p = slices.Clone(p)
 	for i := range p {
@@ -44,7 +43,8 @@ func BindArgs(p []Nav, local func(arg any) bool) []Nav {
 	return p
 }
 
-// buildSRangeIndirect is buildSRangeDynamic for functions that may be Indirect.
+// buildSRangeIndirect is like buildSRangeDynamic, but also accepts functions that are known only at run time (see
+// Func.Indirect).
 func buildSRangeIndirect(a at, n *Nav, next *chain) (*chain, error) {
 	b := n.withBoundArgs()
 	if len(b.Args) > 0 {

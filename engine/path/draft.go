@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// A draft is a mutable in-memory Struct that is never stored. It has two uses. With a base, it is an overlay of
-// tentative changes to that stored structure. Without a base, it is a temporary collection that can hold stored
-// structures as elements.
+// A draft is a mutable in-memory Struct that is never stored. If its base field is set, the draft holds tentative
+// changes to that stored structure. If base is nil, the draft is a temporary collection whose elements may be stored
+// structures.
 type draft struct {
 	shape    Shape
 	base     Struct     // the existing structure that the draft overlays, or nil
@@ -22,9 +22,9 @@ var _ Struct = (*draft)(nil)
 // tombstone marks an element that was deleted from a draft.
 var tombstone any = &struct{ name string }{"gone"}
 
-// draftOf returns a version of v that can be changed without affecting v. A draft is cloned, so that drafts never
-// stack. A plain value is returned as is. A stored structure gets a new draft on top, or becomes nil if it does not
-// exist.
+// draftOf returns a version of v that can be changed without affecting v. If v is a draft, the result is a clone, so a
+// draft is never the base of another. A plain value is returned unchanged. For a stored structure, the result is a new
+// draft, or nil if the structure does not exist.
 func draftOf(v any) (any, error) {
 	if d, ok := v.(*draft); ok {
 		return d.clone()
@@ -235,8 +235,8 @@ func (d *draft) Scan(b Bounds, backward bool, visit func(k, v any) (bool, error)
 		return err
 	}
 	more := true
-	// step visits the draft's own entries up to and including key k. If "all" is true, it visits every remaining entry.
-	// The result is true if the draft overrides k, so that the caller must skip the base's element.
+	// step visits the draft's own entries up to and including key k, or all remaining entries if "all" is true. It
+	// reports whether the draft has an entry for k. If so, the caller must skip key k of d.base.
 	step := func(k any, all bool) (at bool, err error) {
 		for len(own) > 0 && more && !at {
 			c := -1
@@ -353,9 +353,8 @@ func (d *draft) settle(v any) (any, error) {
 	return d, nil
 }
 
-// dealtTo returns the value to store when a Subselect replaces the old value v with this draft. If v is a compatible
-// draft, it calls settle. Otherwise it converts d to a plain value, because the parent of v may be a plain collection,
-// which cannot hold a Struct.
+// dealtTo returns the value to store when a Subselect replaces the old value v with d. The parent of v may be a plain
+// collection, which cannot hold a draft. So d is converted to a plain value, unless v is a compatible draft.
 func (d *draft) dealtTo(v any) (any, error) {
 	if place, ok := v.(*draft); ok && (place.base != nil || d.base == nil) {
 		return d.settle(v)

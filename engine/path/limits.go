@@ -7,8 +7,9 @@ import (
 )
 
 // MaxWay is the maximum number of navigator steps to reach one location, including every iteration of a recursive path.
-// The limit prevents a stack overflow, which would kill the process: each step uses up to 1,300 bytes of stack. Only
-// infinite recursion should reach the limit, because values nest at most value.MaxDepth levels deep.
+// Each step uses up to 1,300 bytes of stack, and a stack overflow would kill the process.
+//
+// Only infinite recursion should reach the limit, because values nest at most value.MaxDepth levels deep.
 const MaxWay = 50_000
 
 // MaxNesting is the maximum nesting depth of paths. It keeps an encoded path within value.MaxDepth: each nested path
@@ -21,8 +22,8 @@ const maxQuoted = 300
 var errEndless = fmt.Errorf("more than %d navigator steps were taken to reach one value: check for infinite "+
 	"recursion. To stop at a missing key, use the navigator Must instead of Key", MaxWay)
 
-// customLength is the weight of a custom navigator in the MaxWay limit, in steps. A custom navigator uses more stack
-// than a built-in one: it may be interpreted, and it calls the rest of the path.
+// customLength is the number of steps that one custom navigator counts toward MaxWay. A custom navigator uses more
+// stack than a built-in one: it may be interpreted, and it calls the rest of the path.
 const customLength = 20
 
 // lengthOf returns an upper bound on the number of steps in the longest branch of a path.

@@ -37,8 +37,8 @@ func AsValue(v any) (any, error) {
 	}
 	if d, ok := s.(*draft); ok && subindexed(d.base) {
 		if d.elems.Len() > 0 {
-			// The draft has changes, which a reference to d.base would not show. Fail instead: d.Value returns the
-			// error that a subindexed structure cannot be read as a single value.
+			// Return an error, because a reference to d.base would miss the draft's changes. d.Value supplies the
+			// error: a subindexed structure cannot be read as a single value.
 			return d.Value()
 		}
 		s = d.base
@@ -164,9 +164,10 @@ func Equal(a, b any) (equal bool, err error) {
 	return err == nil && value.Equal(a, b), err
 }
 
-// Refill replaces the elements of s with those of the plain collection v. v may contain references to stored
-// structures. A structure that keeps its location is not rewritten. The ok result is false if v and s are different
-// kinds of collection, or if s is a set.
+// Refill replaces the elements of s with those of the plain collection v. Elements of v may refer to stored structures.
+// A structure that is already at the right location is not rewritten.
+//
+// ok is false if v and s are different kinds of collection, or if s is a set.
 func Refill(s Struct, v any) (ok bool, err error) {
 	if value.KindOf(v) != kinds[s.Shape()] || s.Shape() == ShapeSet {
 		return false, nil
@@ -196,10 +197,11 @@ func Refill(s Struct, v any) (ok bool, err error) {
 	return true, err
 }
 
-// relocated prepares x for assignment to index i of s. Stored structures cannot be moved, so if x contains one from
-// another location, the result is an in-memory copy of x.
+// relocated prepares x for assignment to index i of s. If x contains a structure that is stored at another location,
+// relocated returns an in-memory copy of x, because stored structures cannot be moved.
 //
-// The copy is made only if s is a list that is not subindexed. A subindexed list rejects such a write.
+// The copy is made only if s is a list that is not subindexed. A subindexed list rejects a structure from another
+// location.
 func relocated(s Struct, i, x any) (any, error) {
 	if !declaredPlain(s) || s.Shape() != ShapeList {
 		return x, nil

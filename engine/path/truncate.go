@@ -8,7 +8,7 @@ type Tracker interface {
 	TracksLen() bool
 }
 
-// Beginning is like value.Beginning, but also accepts stored structures.
+// Beginning returns a truncated copy of v, like value.Beginning. It also accepts stored structures.
 func Beginning(v any, left *int) (any, error) {
 	s, stored := v.(Struct)
 	if !stored {

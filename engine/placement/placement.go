@@ -9,8 +9,8 @@ package placement
 
 import "iter"
 
-// Layout is the parallelism of a module. A method uses only the fields that its result depends on, so a caller may
-// leave the other fields zero.
+// Layout holds a module's numbers of tasks, threads and workers. Fields that a method does not need may be zero. For
+// example, ThreadOf needs only Threads.
 type Layout struct {
 	Tasks, Threads, Workers int
 }

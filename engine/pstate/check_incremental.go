@@ -17,8 +17,9 @@ type edit struct {
 // changed elements.
 var smallElems = 32
 
-// onlyEdited is a fast check that a new value v matches the schema s. It examines only the parts of v that the running
-// transform changed, because earlier writes validated the rest. The "at" argument lists the keys that lead to v.
+// onlyEdited is a fast check that the new value v matches the schema s. It examines only the parts of v that the
+// running transform changed. The other parts were validated when they were written. The "at" argument lists the keys
+// that lead to v.
 //
 // A true result means that v is valid. A false result is inconclusive.
 func (p *Partition) onlyEdited(s *Schema, v any, at []any) bool {
@@ -39,7 +40,8 @@ func (s *Schema) checkEdited(t steps, args []any, v any, at []any, fork bool) bo
 				return false
 			}
 			if !value.Equal(filled(k, args), at[0]) {
-				// This path does not lead to v. That is acceptable only in a MultiPath, where another branch wrote v.
+				// This path does not lead to v. If it is one branch of a MultiPath (fork is true), another branch wrote
+				// v, so there is nothing to check here.
 				return fork
 			}
 			at = at[1:]
@@ -92,8 +94,8 @@ func (s *Schema) elementAt(v, k any) (in *Schema, e any, known bool) {
 	return nil, nil, false
 }
 
-// checkPathEnd checks the data written by nav, the last navigators of a transform path. They have replaced all of v, or
-// have added or removed one element. The result is true if the data is known to match the schema.
+// checkPathEnd reports whether the data written by nav is known to match the schema. nav holds the last navigators of a
+// transform path. These navigators have either replaced all of v, or added or removed one element.
 func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, fork bool) bool {
 	switch nav[0].Name {
 	case "None":
@@ -120,7 +122,7 @@ func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, fork bool) bool
 			return false
 		case end.Name == "TermVal":
 			return s.Elem.check(filled(end.Args[0], args)) == nil
-		case end.Name != "Term" || fork: // another branch may also have added an element
+		case end.Name != "Term" || fork: // in a MultiPath, another branch may also have added an element
 			return false
 		case nav[0].Name == "AfterElem":
 			return s.Elem.check(l.At(l.Len()-1)) == nil

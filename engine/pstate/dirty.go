@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// dirtyRows holds the rows that the running batch has changed. New rows go into an unsorted slice, and move to the tree
-// only when a scan needs them in key order. Most batches can therefore sort their rows just once, at the end.
+// dirtyRows holds the rows that the running batch has changed. A row is first added to "recent", which is unsorted. It
+// moves to the tree only when a scan needs the rows in key order. Most batches therefore sort their rows just once, at
+// the end.
 type dirtyRows struct {
 	tree   tree[*row]
 	recent []*row // rows not yet added to the tree

@@ -10,11 +10,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// EncodedCache holds committed rows that partitions have evicted from their caches of decoded rows. All threads share
-// the cache. Its memory is allocated as it fills, and contains no pointers for the garbage collector to scan.
+// EncodedCache is a second-level cache of committed rows, shared by all threads. It receives the rows that partitions
+// evict from their own caches of decoded rows. Its memory is allocated on demand, and contains no pointers for the
+// garbage collector to scan.
 //
-// A partition looks at its decoded rows first, so an entry here may be stale while the decoded row exists. When the
-// partition evicts a changed row, it must replace or remove the stale entry.
+// An entry may be stale while a partition also caches the decoded row. This is harmless, because the partition reads
+// the decoded row first. When the partition evicts a changed row, it must replace or remove the stale entry.
 type EncodedCache struct {
 	shards     [cacheShards]cacheShard
 	namespaces atomic.Uint64
@@ -68,8 +69,8 @@ func (c *EncodedCache) lock(key []byte) (*cacheShard, uint64) {
 	return s, h | 1<<63
 }
 
-// find returns the index slot and the value of a key. If the key is missing, it returns the slot to overwrite: the
-// oldest one in the key's set.
+// find returns the index slot and the value of a key. The hash h selects a set of candidate slots. If the key is
+// missing, find returns an empty slot or the oldest slot of that set, for the caller to overwrite.
 func (s *cacheShard) find(key []byte, h uint64) (slot *uint64, val []byte, ok bool) {
 	set := &s.index[h/cacheShards%uint64(len(s.index))]
 	slot = &set[0]
@@ -137,7 +138,8 @@ func (r *rows) encodedKey(key string) []byte {
 	return r.buf
 }
 
-// loadEncoded fills in a new row from the EncodedCache. An empty value means that the row does not exist.
+// loadEncoded loads the row w from the EncodedCache, and reports whether there was an entry. An entry with an empty
+// value means that the row does not exist.
 func (r *rows) loadEncoded(w *row) (ok bool, err error) {
 	if r.namespace == 0 {
 		return false, nil
@@ -150,7 +152,7 @@ func (r *rows) loadEncoded(w *row) (ok bool, err error) {
 	return ok, err
 }
 
-// largestEncoded is the maximum size of a row that is moved to the EncodedCache. It applies to the decoded size, in
+// largestEncoded is the size limit for moving a row to the EncodedCache. It is compared with the row's decoded size, in
 // bytes.
 const largestEncoded = 128 << 10
 

@@ -2,12 +2,13 @@ package pstate
 
 import "github.com/ramaworkshop/ramaworkshop/storage"
 
-// A gap is a key range that is known to contain no live rows. Scans use gaps to skip dead entries: tombstones and
-// overwritten values, which stay in storage until compaction. An iterator steps over dead entries one at a time. To
-// find the head of a queue, for example, it would step over every removed element.
+// This file speeds up scans over dead entries: tombstones and overwritten values, which stay in storage until
+// compaction. An iterator steps over dead entries one at a time. To find the head of a queue, for example, it would
+// step over every removed element.
 //
-// A scan that crosses a long run of dead entries records the run as a gap, and later scans seek past the gap. Writes
-// keep the gaps accurate. Gaps are only an optimization, so dropping one is always safe.
+// A gap is a key range that is known to contain no live rows. A scan records a gap when it crosses a long run of dead
+// entries. Later scans seek past the gap. Writes keep the gaps accurate. Gaps are only an optimization, so dropping one
+// is always safe.
 
 // maxGaps is the maximum number of gaps per view.
 const maxGaps = 4096
@@ -41,8 +42,8 @@ func (t *spans) addGap(g span) {
 	t.add(g)
 }
 
-// chargeSeek deducts the cost of one seek from g.worth, and drops the gap g when its worth is used up. Gaps expire in
-// this way because a compaction may have removed their dead entries, which makes the seek pointless.
+// chargeSeek makes the gap g expire with use. Each seek past the gap reduces g.worth, and the gap is dropped at 0. Gaps
+// must expire because a compaction may have removed their dead entries, making the seek pointless.
 func (r *rows) chargeSeek(g *span) {
 	if g.worth -= longGap / 2; g.worth > 0 {
 		return
@@ -55,8 +56,7 @@ func (r *rows) chargeSeek(g *span) {
 	}
 }
 
-// settleGaps is called at the end of a batch. If keep is true, it commits the batch's changes to the gaps. Otherwise it
-// rolls them back.
+// settleGaps commits the gap changes of a finished batch if keep is true, and otherwise rolls them back.
 func (r *rows) settleGaps(keep bool) {
 	r.writes++
 	from, to := &r.gaps[0], &r.gaps[1]
@@ -68,11 +68,12 @@ func (r *rows) settleGaps(keep bool) {
 	}
 }
 
-// maxPointDeletes is the maximum number of rows in a range that is deleted row by row. Larger ranges use a range
-// deletion. That is expensive, because storage then re-sorts all range tombstones in its memtable.
+// maxPointDeletes is the maximum number of rows that are deleted one by one when a key range is cleared. A larger range
+// uses a range deletion. Range deletions are expensive, because each makes storage re-sort all range tombstones in its
+// memtable.
 const maxPointDeletes = 1000
 
-// erase writes deletions to b for the key ranges in r.gone, which the batch has cleared.
+// erase adds deletions to b for every key range that has been cleared (r.gone).
 func (r *rows) erase(b *storage.Batch) {
 	for _, g := range r.gone {
 		keys, all := r.smallRangeKeys(g)

@@ -8,18 +8,19 @@ import "slices"
 
 // tail tracks the last key of a collection, so that inserts after that key can skip the existence check.
 //
-// A tail is correct only if it has seen every insert. Every insert also writes the row that holds the collection's
-// size. The tail is therefore dropped if that row is evicted, rolled back, or written outside coll.resize.
+// A tail is correct only if coll.resize has updated it for every insert. Missed updates are detected through the row
+// that holds the collection's size, which every insert writes. The tail is dropped if that row is evicted, rolled back,
+// or written outside coll.resize.
 type tail struct {
-	// last is the row key of the latest insert while run < tailRun. Once run reaches tailRun, last is an upper bound on
-	// all row keys of the collection.
+	// "last" is a row key. While run < tailRun, it is the key of the latest insert. Once run reaches tailRun, it is an
+	// upper bound on all keys of the collection.
 	last []byte
 	// run counts the consecutive inserts with ascending keys.
 	run int
 }
 
-// tailRun is a threshold for consecutive inserts with ascending keys. On reaching it, a collection scans for its
-// greatest key. Later inserts above that key can skip the existence check.
+// After tailRun consecutive inserts with ascending keys, a collection looks up its greatest key. Later inserts above
+// that key can skip the existence check.
 const tailRun = 8
 
 // maxScanned is the maximum length of rows.scanned, the list of recently scanned keys. These keys are known to exist,
@@ -36,8 +37,8 @@ func (r *rows) dropTail(key string) {
 // is the element's row key.
 func (c *coll) exists(k any, key []byte) (bool, error) {
 	r := rowsOf(c.p)
-	// Try the shortcuts that avoid a read. They are disabled with a cost meter, because the counts must not depend on
-	// the cache. They are also disabled during a migration, which writes rows of its own.
+	// Try to answer without a read. Skip these shortcuts when costs are metered, because the counts must not depend on
+	// the cache. Also skip them during a migration (c.p.mig), which writes rows of its own.
 	if r.meter == nil && c.p.mig == nil && r.cached(key) == nil {
 		if len(r.gone) == 0 && slices.Contains(r.scanned, string(key)) {
 			return true, nil

@@ -34,8 +34,8 @@ func (u *unmoved) Is(s path.Struct) bool { return u.spot().holds(s) }
 // putBack avoids rewriting rows when a transform assigns a stored structure to its current location. It is called
 // before v is written to key k of s.
 //
-// If v is the structure already at k, there is nothing to write. If v is a collection with references, the structure at
-// k is updated in place. If done is false, the caller must write v itself.
+// If v is the structure that is already at k, nothing needs to be written. If v is a collection with references to
+// stored structures, putBack updates the structure at k in place. If done is false, the caller must perform the write.
 func putBack(s path.Struct, k, v any) (done bool, err error) {
 	in, isStruct := v.(path.Struct)
 	if !isStruct && value.ReferenceIn(v) == nil {

@@ -26,8 +26,8 @@ var (
 // refer returns a reference to the structure at loc, for reading in the view v. "at" lists the keys that lead to the
 // structure.
 func (p *Partition) refer(v View, at []any, loc spot) *reference {
-	// After Show, the Committed view includes this batch's writes, so use that view. The reference may outlive the
-	// batch, and the Pending view would then expose a later batch's uncommitted writes.
+	// If Show has been called, use the Committed view, which now includes this batch's writes. The Pending view is
+	// unsafe, because the reference may outlive this batch and see a later batch's uncommitted writes.
 	if p.shown {
 		v = Committed
 	}

@@ -302,8 +302,8 @@ func (s *scan) afterMove(g *span, limited bool) {
 
 // seekBefore tries to move to the last row before a gap, given the gap's lower bound. It reports whether it succeeded.
 //
-// If the bound is keyAfter(k), the row is k, and a forward seek finds it. A backward seek would be slower, because it
-// steps over all older versions of the row.
+// If the bound equals keyAfter(k), the wanted row has the key k, and a forward seek to k finds it. A backward seek
+// would be slower, because it steps over all older versions of the row.
 func (s *scan) seekBefore(gap string) bool {
 	k := gap[:len(gap)-1]
 	if keyAfter(k) != gap || k < s.lo {

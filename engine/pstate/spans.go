@@ -43,7 +43,8 @@ func ceil[V any](m *btree.Map[string, V], k string) (key string, v V, ok bool) {
 // span is a range of keys.
 type span struct {
 	lo, hi string
-	// The worth field is set only for a gap. It is the number of iterator steps that a seek past the gap saves.
+	// The worth field is set only if the span is a gap (see gaps.go). It is the number of iterator steps saved by
+	// seeking past the gap.
 	worth int
 }
 

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// partOf holds the range navigator, such as SortedMapRange, at the end of a watched path. A watch on a range can be
-// updated from the written rows alone, because a row's key shows whether the row is in the range.
+// partOf holds a range navigator, such as SortedMapRange, that ends a watched path. After a write, the watch need not
+// reread the whole range. It only checks whether the written keys are in the range.
 type partOf struct{ take *path.Compiled }
 
 // apply returns the part of the collection elems that the navigator selects.
@@ -39,8 +39,8 @@ func partFor(nav []path.Nav) *partOf {
 	return &partOf{c}
 }
 
-// noted lists the keys of the rows written since the watches were last notified. Beyond maxNotedRows keys, the "many"
-// flag is set, and all rows count as changed.
+// noted lists the keys of the rows written since the watches were last notified. If more than maxNotedRows rows are
+// written, the "many" flag is set instead, and all rows count as changed.
 type noted struct {
 	keys []string
 	many bool
@@ -59,8 +59,8 @@ func (n *noted) note(k string) {
 	}
 }
 
-// partChanged computes the new value and the diff of a watched range from the written rows alone.
-// ok is false if that is not possible.
+// partChanged computes the new value and the diff of a watched range by reading only the rows that were written. ok is
+// false if this shortcut does not apply.
 func (p *Partition) partChanged(w *Watch) (v any, d diff.Diff, changed, ok bool) {
 	if w.part == nil || rowsOf(p).noted.many || p.cell() || p.mig != nil {
 		return nil, d, false, false

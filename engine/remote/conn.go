@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Conn exchanges a module's messages with one peer process. Both sides must use the same task.Program, either the
-// original or a copy built from its catalog.
+// Conn exchanges a module's messages with one peer process. Both sides must use the same task.Program. A copy of the
+// Program that was rebuilt from its catalog counts as the same.
 type Conn struct {
 	prog    *task.Program
 	send    func(b []byte) error
@@ -30,8 +30,8 @@ type Conn struct {
 	closeErr    error
 	quiet       bool
 
-	// sendMu is read-locked during a send. It is write-locked to change c.held or c.closeErr, and to fail the pending
-	// calls.
+	// sendMu is read-locked during a send. It is write-locked while c.held or c.closeErr changes, and while Lost
+	// removes the pending calls.
 	sendMu sync.RWMutex
 	held   bool
 	// peerStopped is closed when the peer has stopped sending.
@@ -42,8 +42,7 @@ type Conn struct {
 // call is a request that is awaiting a reply.
 type call struct {
 	to task.Reply
-	// watch is the watch ID if the request is a task.Watch, which gets many replies. It is 0 for a request with a
-	// single reply.
+	// "watch" is the ID of a task.Watch request, which gets many replies. It is 0 for a request with a single reply.
 	watch uint64
 }
 
@@ -93,8 +92,8 @@ func named(name string) (*path.Func, error) {
 
 // Send sends a message to the peer. The peer's answer is passed to the message's Reply.
 //
-// If the peer no longer accepts messages, nothing is sent and the Reply receives task.ErrMoved. If Conn.Gone is called
-// before the answer arrives, the Reply receives the error passed to that call.
+// If the peer no longer accepts messages, nothing is sent and the Reply receives task.ErrMoved. If c.Gone(err) is
+// called before the answer arrives, the Reply receives err.
 func (c *Conn) Send(m task.Message) {
 	reply := task.ReplyOf(m)
 	err := c.trySend(m, reply)
@@ -185,7 +184,7 @@ func (c *Conn) IsQuiet() bool {
 
 // Hold asks the peer, a client, to stop sending. The Held channel is closed when the client
 // confirms.
-func (c *Conn) Hold() { _ = c.send([]byte{frameHold}) } // a disconnected peer sends nothing anyway
+func (c *Conn) Hold() { _ = c.send([]byte{frameHold}) } // ignore errors: a lost peer has stopped anyway
 
 // Held returns a channel that is closed when the peer has stopped sending.
 func (c *Conn) Held() <-chan struct{} { return c.peerStopped }
@@ -262,8 +261,8 @@ func (c *Conn) Receive(b []byte) error {
 	return ErrMalformed
 }
 
-// trackWatch updates c.peerWatches for an incoming message. The map is used to cancel the watches when the peer
-// disconnects. trackWatch returns false if the Conn is closed.
+// trackWatch records an incoming Watch or Unwatch in c.peerWatches, so that the peer's watches can be canceled when it
+// disconnects. The result is false if the Conn is closed.
 func (c *Conn) trackWatch(m task.Message) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

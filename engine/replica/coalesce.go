@@ -4,17 +4,18 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// With Config.Coalesce, a replica does not send Raft append messages that contain no entries, and skips some heartbeat
-// responses. Later messages carry the same information. This is safe because Raft tolerates lost messages.
+// This file reduces Raft traffic when Config.Coalesce is set. A replica then omits empty append messages and some
+// heartbeat responses, because later messages carry the same information. This is safe because Raft tolerates lost
+// messages.
 
 // answerEvery is how often an idle follower answers heartbeats, in milliseconds. It must be well below the interval in
 // which a leader checks its quorum.
 const answerEvery = 250
 
 type coalescing struct {
-	// probing is set while the leader handles a heartbeat response or a rejection. Raft may then send an empty append
-	// as a probe, to find out whether the follower lacks entries. Unlike other empty appends, a probe must not be
-	// dropped.
+	// The probing flag is set while the leader handles a heartbeat response or a rejection. An empty append that Raft
+	// sends at this point is a probe, which checks whether the follower lacks entries. shouldOmit drops other empty
+	// appends, but must not drop a probe.
 	probing bool
 	// redundantHeartbeat is set while a follower handles a heartbeat that it need not answer.
 	redundantHeartbeat bool

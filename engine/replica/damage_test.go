@@ -71,9 +71,9 @@ func TestAllReplicasInDoubtElectLeader(t *testing.T) {
 	}
 }
 
-// TestDivergedReplicaStops checks that a replica stops when the leader's log contradicts its own. A follower's disk is
-// rolled back undetectably, so that only the old leader has some acknowledged writes. The followers then elect a new
-// leader that lacks those writes, and the old leader must stop.
+// TestDivergedReplicaStops checks that a replica stops when its log contradicts the leader's. First, only the old
+// leader keeps some acknowledged writes. Then the other two replicas elect a new leader, which lacks those writes. When
+// the old leader returns, it must stop.
 func TestDivergedReplicaStops(t *testing.T) {
 	for _, later := range []int{0, 3, 10} {
 		g := newGroup(t, 1, 3)

@@ -33,8 +33,8 @@ func (n *Node) checkEntry(index, term uint64) {
 	if index > n.applied.index || term == 0 {
 		return
 	}
-	// If the entry has been truncated from the log, use the term of the last truncated entry. Terms never decrease
-	// along a log, so that term is an upper bound.
+	// Look up this replica's term for the entry. If the entry has been truncated from the log, use the term of the last
+	// truncated entry (n.log.base). That term is an upper bound, because terms never decrease along a log.
 	ours, _ := n.log.Term(max(index, n.log.base.index)) // cannot fail: the index is in range
 	if term > ours || term < ours && index >= n.log.base.index {
 		check(fmt.Errorf("%w: the leader has a different entry at position %d of the log, which this replica had "+

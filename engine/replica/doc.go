@@ -1,14 +1,16 @@
 // Package replica is the state machine of one replica of a worker's store. The replicas of a worker form a Raft group
 // (go.etcd.io/raft/v3), whose log entries are storage batches.
 //
-// A [Node] has no goroutine, lock, clock or network. Its driver passes it messages ([Node.Step]) and the time
-// ([Node.Tick]), sends the messages from [Node.Outbox], and runs its disk [Job]s. There are two queues of jobs, called
-// lanes: one appends to the log, and the other applies committed entries. The lanes may run concurrently with each
-// other and with the Node, so a leader writes its log in parallel with its followers.
+// A [Node] has no goroutine, lock, clock or network. The caller supplies incoming messages ([Node.Step]) and the time
+// ([Node.Tick]). The caller also sends the messages from [Node.Outbox], and runs the disk [Job]s.
 //
-// The log and the data share one store. The log is synced. Data is applied without a sync, together with the applied
-// index, and is recovered from the log after a crash. A replica that is behind the start of the leader's log receives a
-// snapshot of the whole store.
+// There are two queues of jobs, called lanes. One lane appends to the log, and the other applies committed entries. The
+// lanes may run concurrently with each other and with the Node. A leader can therefore write its log while the
+// followers write theirs.
+//
+// The log and the data share one store. Writes to the log are synced. Writes to the data include the applied index, and
+// are not synced. After a crash, the data is recovered from the log. If a replica needs entries that the leader no
+// longer has, it receives a snapshot of the whole store.
 //
 // Invariants:
 //   - A batch is applied entirely or not at all, although it may span several entries.

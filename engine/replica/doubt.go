@@ -11,12 +11,13 @@ import (
 // store is incomplete (storage.DB.Torn). A crash may simply have interrupted that write. But the write may also have
 // been acknowledged and then damaged. The doubt lasts until a leader confirms that the log is complete.
 //
-// A voter normally uses its own log to reject a candidate that lacks a committed entry. A replica in doubt cannot trust
-// its log. It must still vote, because a power loss can put all replicas in doubt at once.
+// Normally, a voter rejects a candidate whose log is behind the voter's own. A replica in doubt cannot rely on this
+// check, because its own log may be incomplete. It cannot abstain either, because a power loss can put all replicas in
+// doubt at once.
 //
-// The replica therefore relies on the other voters, since each committed entry is on at least one of them. It waits for
-// a vote request from every other voter; a request shows where the sender's log ends. A candidate must be at least as
-// up to date as all of these logs.
+// Instead, the replica compares the candidate with all other voters, because each committed entry is on at least one of
+// them. It waits for a vote request from each voter, which shows where that voter's log ends. The candidate must be at
+// least as up to date as all of these logs.
 type doubt struct {
 	inDoubt bool
 	// voteRequests holds the latest vote request from each replica.
@@ -43,11 +44,11 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 	case pb.MsgPreVote, pb.MsgVote:
 		c := voteRequest{position{m.GetIndex(), m.GetLogTerm()}, m.GetTerm()}
 		n.voteRequests[m.GetFrom()] = c
-		// Withhold the vote only if the candidate's term is current. A request with an older term must reach Raft,
-		// whose rejection tells the candidate the current term.
+		// Never ignore a request with an outdated term. Raft must reject that request, so that the candidate learns the
+		// current term.
 		return c.term >= n.hard.term && !n.isMostUpToDate(c)
-	// After a successful pre-vote, this replica would vote for itself. Check its own log like that of any other
-	// candidate.
+	// This replica is the candidate, and would vote for itself after winning the pre-vote. Apply the same check to its
+	// own log.
 	case pb.MsgPreVoteResp:
 		last := n.log.last()
 		term, _ := n.log.Term(last) // cannot fail: the index is in range
@@ -74,9 +75,9 @@ func (n *Node) isMostUpToDate(c voteRequest) bool {
 // resolveDoubt clears n.inDoubt once it is certain that the replica has not lost any committed entries. It is called
 // after Raft has handled a message.
 //
-// First, the log must be confirmed: the replica has accepted a heartbeat of the current term, or is the leader. A
-// heartbeat carries the highest committed index that this replica has acknowledged. Raft would have stopped the replica
-// if that entry were missing.
+// There are two conditions. First, the replica is the leader, or has accepted a heartbeat of the current term. A
+// heartbeat names the last committed entry that this replica has acknowledged. If that entry were missing, Raft would
+// have stopped the replica.
 //
 // Second, the replica must have applied an entry of the current term. It then has all committed entries of earlier
 // terms.

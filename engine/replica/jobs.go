@@ -35,7 +35,8 @@ func (j *Job) Run() { j.err = j.run() }
 type lanes struct {
 	appends []logWrite
 	commits []committedEntry
-	// applyResponses holds the messages to pass to Raft after the entries in the commits field have been applied.
+	// applyResponses holds the messages that tell Raft that the entries in "commits" have been applied. They are
+	// delivered after the apply job.
 	applyResponses []*pb.Message
 	running        [2]bool
 	// unappliedChanges counts the membership changes that have been passed to Raft but not yet written to the store.
@@ -46,7 +47,7 @@ type lanes struct {
 	// clearTorn is set if the store's torn-write marker should be removed, because the replica's log has turned out to
 	// be complete (see doubt.go).
 	clearTorn bool
-	// parts reassembles a batch that spans several log entries. It holds the data of the entries seen so far. partsTerm
+	// "parts" collects the data of a batch that spans several log entries, until the last entry is applied. partsTerm
 	// is the term of those entries.
 	parts     []byte
 	partsTerm uint64
@@ -78,8 +79,8 @@ func (n *Node) queueAppend(m *pb.Message) {
 	n.appends = append(n.appends, logWrite{m, n.hard})
 }
 
-// queueApply queues committed entries for the apply job. Membership changes are also passed to Raft immediately. They
-// cannot wait for the job: a snapshot might arrive first, and the late change would overwrite the snapshot's newer
+// queueApply queues committed entries for the apply job. It passes membership changes to Raft immediately. If a change
+// waited for the job, a snapshot could arrive in the meantime. The change would then overwrite the snapshot's newer
 // membership.
 func (n *Node) queueApply(m *pb.Message) {
 	for _, e := range m.GetEntries() {
@@ -88,8 +89,8 @@ func (n *Node) queueApply(m *pb.Message) {
 			change := &pb.ConfChangeV2{}
 			check(wrapDamaged(proto.Unmarshal(e.GetData(), change)))
 			n.members.conf = n.raw.ApplyConfChange(change)
-			// The change's context holds the new generation number. The context is empty when Raft leaves a joint
-			// configuration, and the generation then stays the same.
+			// Read the membership's new generation number from the change's Context field. That field is empty when
+			// Raft leaves a joint configuration, so the generation stays the same.
 			readNumbers(change.GetContext(), &n.members.generation)
 			c.members = new(n.members)
 			n.unappliedChanges++
@@ -109,8 +110,8 @@ func (n *Node) HasJob(lane Lane) bool {
 	case len(n.appends) == 0:
 		return false
 	}
-	// An ordinary log write can run now. A snapshot must wait until the apply lane has finished all earlier entries.
-	// That wait ends, because Raft commits nothing more until the snapshot is installed.
+	// An ordinary log write can run now. A snapshot must wait until the apply lane is idle. The snapshot cannot starve,
+	// because Raft commits no further entries until it is installed.
 	return raft.IsEmptySnap(n.appends[0].GetSnapshot()) || len(n.commits) == 0 && !n.running[ApplyLane]
 }
 
@@ -215,9 +216,9 @@ func (n *Node) logJob() *Job {
 	}}
 }
 
-// applyJob returns a job that applies the committed entries in one unsynced batch. A proposal may span several entries,
-// and the applied index advances only at the last one. A restart or a snapshot therefore never begins in the middle of
-// a proposal.
+// applyJob returns a job that applies the committed entries in one unsynced batch. If a proposal spans several entries,
+// the applied index advances only at the proposal's last entry. A restart or a snapshot therefore never begins in the
+// middle of a proposal.
 func (n *Node) applyJob() *Job {
 	db, entries, responses := n.cfg.DB, n.commits, n.applyResponses
 	state, parts, partsTerm := n.applied, n.parts, n.partsTerm

@@ -13,7 +13,7 @@ type leadership struct {
 	// leadingTerm is the term in which this replica serves as the leader, or 0 if it is not serving. lastLedTerm is the
 	// latest term in which it has been the leader.
 	leadingTerm, lastLedTerm uint64
-	// proposals are the callbacks of the proposals that have not been applied, in log order.
+	// proposals holds the "done" callback of each Propose call whose batch has not been applied yet, in log order.
 	proposals []func()
 	// These fields hold the pending callbacks of Node.Confirm. Those in "confirming" wait for the current ReadIndex
 	// request, whose ID is n.round. Those in "unconfirmed" wait for the next request.
@@ -62,9 +62,9 @@ const (
 // Proposal is a batch, divided into log entries.
 type Proposal struct{ entries []*pb.Entry }
 
-// Split copies an encoded batch into a Proposal, in parts of at most Config.PartSize bytes. A huge log entry could
-// delay heartbeats until the followers elect another leader. Unlike the other methods of Node, Split may be called
-// concurrently.
+// Split copies an encoded batch into a Proposal, in parts of at most Config.PartSize bytes. The limit is needed because
+// a huge log entry could delay heartbeats and trigger an election. Unlike the other methods of Node, Split may be
+// called concurrently.
 func (n *Node) Split(batch []byte) Proposal {
 	var p Proposal
 	for part := range slices.Chunk(batch, n.cfg.PartSize) {
@@ -97,8 +97,9 @@ func (n *Node) Propose(now int64, term uint64, p Proposal, done func()) {
 	})
 }
 
-// proposalApplied is called after each batch is applied, with the batch's term. A batch from n.leadingTerm was proposed
-// by this replica. Batches are applied in order, so its callback is n.proposals[0].
+// proposalApplied is called after a batch of the given term has been applied. If this replica leads in that term, it
+// proposed the batch, so the method runs the batch's callback. Batches are applied in order, so the callback is
+// n.proposals[0].
 func (n *Node) proposalApplied(term uint64) {
 	if term == n.leadingTerm {
 		done := n.proposals[0]
@@ -134,7 +135,8 @@ func (n *Node) beginRound() {
 // retryRound resends a ReadIndex request that has timed out. Raft can drop such a request, for example when the group
 // shrinks to one voter.
 //
-// Slow followers do not trigger the timeout. A leader that hears from no quorum for this long has already stepped down.
+// A request that is merely slow is not resent. If no quorum responds, the leader steps down before this timeout
+// expires.
 func (n *Node) retryRound() {
 	if len(n.confirming) > 0 && n.now-n.roundBegan > 2*quorumCheck {
 		n.beginRound()
@@ -182,8 +184,8 @@ func (n *Node) successor() uint64 {
 	return best.ID
 }
 
-// resign makes a leader step down. RawNode has no method for that, so resign passes it a fabricated message with a
-// higher term. This is safe because Raft allows a replica to increase its term at any time.
+// resign makes a leader step down. The Raft library has no method for that, so resign fabricates an incoming message
+// with a higher term. This is safe because Raft allows a replica to increase its term at any time.
 func (n *Node) resign() {
 	// The error can be ignored: Step rejects only a sender that is not a member, and a leader is always a member.
 	_ = n.raw.Step(&pb.Message{

@@ -88,8 +88,8 @@ func (l *logStore) add(e *pb.Entry) {
 	l.size += int64(entrySize(e))
 }
 
-// recordAppend adds newly written entries to l. It first drops any existing entries from the log position of es[0]
-// onward.
+// recordAppend adds the newly written entries es to the in-memory log. They replace any existing entries at or after
+// the index of es[0].
 func (l *logStore) recordAppend(es []*pb.Entry) {
 	if keep := es[0].GetIndex() - l.base.index - 1; keep < uint64(len(l.entries)) {
 		for _, e := range l.entries[keep:] {
@@ -192,8 +192,8 @@ func (s raftStorage) InitialState() (*pb.HardState, *pb.ConfState, error) {
 	return &pb.HardState{Term: &h.term, Vote: &h.vote, Commit: &h.commit}, s.n.applied.conf, nil
 }
 
-// Snapshot implements raft.Storage. It returns a placeholder without data, which makes Raft request a transfer to the
-// follower. The transfer then exports the store, which may have reached a later log position by then.
+// Snapshot implements raft.Storage. It returns a placeholder without data. When Raft tries to send the placeholder to a
+// follower, the Node transfers the store instead. By then, the store may have reached a later log position.
 func (s raftStorage) Snapshot() (*pb.Snapshot, error) {
 	// Refuse while a membership change is not yet in the store. The snapshot takes its member list from the store, so
 	// it would omit a newly added member.
@@ -210,8 +210,8 @@ func (a appliedState) snapshot() *pb.Snapshot {
 // truncateLog drops the oldest entries once the log exceeds Config.KeepLog by 25%. The next log write deletes them from
 // the store.
 //
-// The deletion is safe even though entries are applied without a sync. The applied data precedes the deletion in the
-// store's write-ahead log, so if the deletion survives a crash, the data does too.
+// A crash cannot lose both a log entry and the data that the entry wrote, although that data is not synced. The store
+// persists writes in order, so if the entry's deletion survives, the earlier data does too.
 func (n *Node) truncateLog() {
 	n.log.trimCache(n.applied.index)
 	keep := n.cfg.KeepLog

@@ -36,7 +36,8 @@ func main() {
 	}
 }
 
-// recorder holds the state of a recording. The first error cancels ctx, after which the remaining steps do nothing.
+// recorder holds the state for recording the pictures. The first error cancels ctx, so that the remaining steps do
+// nothing.
 type recorder struct {
 	ctx      context.Context
 	cancel   context.CancelCauseFunc

@@ -84,7 +84,7 @@ func drawRow(b *bytes.Buffer, row []vt10x.Glyph, y int) {
 		first, text := row[from], ""
 		for ; to < len(row) && continuesRun(first, row[to]); to++ {
 			if text += string(max(' ', row[to].Char)); strings.HasSuffix(text, "  ") && first.Char > ' ' {
-				break // end the run here, because SVG collapses consecutive spaces
+				break // end the run at a double space, which SVG would collapse
 			}
 		}
 		x := margin + from*cellWidth
