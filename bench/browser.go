@@ -173,7 +173,7 @@ func (b *browser) call(method string, params map[string]any, result any) error {
 type pageLoad struct {
 	// After is the time from navigation to the first contentful paint, in milliseconds.
 	After float64
-	// Bytes is the number of bytes transferred before the first paint, for the page and its resources.
+	// Bytes is the transferred size of the page and of the resources that were loaded before the first paint.
 	Bytes float64
 }
 

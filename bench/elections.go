@@ -56,8 +56,8 @@ func (s replicationSize) falseElections(ctx context.Context) (Figure, error) {
 	return f, err
 }
 
-// termsAfterKill forces an election by killing a leader, to show that the benchmark can detect elections. It returns
-// the number of new Raft terms. The before argument is the result of c.terms before the kill.
+// termsAfterKill kills a leader to force an election, which shows that the benchmark can detect elections. It returns
+// the increase of c.terms, whose initial value the caller passes in.
 func (c *nodeCluster) termsAfterKill(ctx context.Context, before uint64) (float64, error) {
 	all, err := c.replicas(ctx, "Words", 0)
 	if err != nil {

@@ -21,8 +21,8 @@ var waitingTimes = []string{
 // Check that every figure has a baseline, and that only the figures in waitingTimes have an absolute target. Running
 // the benchmarks takes many minutes, so the test inspects the Figure literals in the source instead.
 func TestEveryFigureHasABaseline(t *testing.T) {
-	// The seen slice collects the names of all figures. Some names are computed at run time and do not appear in the
-	// source, so they are listed here.
+	// Collect the names of all figures. Start with the names that are computed at run time, because the search of the
+	// source cannot find them.
 	seen := []string{"cluster-1", "cluster-2", "tpcc", "tpcc-tcp", "tpcc-40"}
 	for _, b := range growths {
 		seen = append(seen, b.Name)

@@ -66,7 +66,8 @@ func wide(topologies int) func(ctx context.Context, c *Cluster, n int) (func(), 
 	}
 }
 
-// counted declares depot number i, and makes the topology s count the depot's records.
+// counted declares a depot and a PState whose names end in i. It makes the stream topology count the depot's records in
+// the PState.
 func counted(setup *Setup, s *StreamTopology, i int, before ...Stmt) {
 	depot, counts := fmt.Sprint("*in", i), fmt.Sprint("$$counts", i)
 	setup.DeclareDepot(depot, HashBy("k"))
@@ -118,8 +119,8 @@ func manyFailing(ctx context.Context, c *Cluster, n int) (func(), error) {
 	}))
 }
 
-// between appends n records. It alternates between calling the callback, which appends a special record, and appending
-// an ordinary record.
+// between appends n records, of two alternating kinds. The callback appends the first record of each pair. The second
+// is an ordinary record.
 func between(ctx context.Context, c *Cluster, n int, other func(d *Depot) error) error {
 	d := c.Depot("M", "*in0")
 	for range n / 2 {

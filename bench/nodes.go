@@ -65,7 +65,7 @@ func (c *nodeCluster) start(ctx context.Context, dir string, cfg node.Config, co
 	return err
 }
 
-// launch deploys a module from source code. The variable argument names the Go variable that holds the module.
+// launch deploys a module from source code. The module is identified by the name of the Go variable that holds it.
 func (c *nodeCluster) launch(ctx context.Context, source, variable string, l deploy.Launched) error {
 	to := &deploy.Cluster{Opened: c.admin, Stdout: io.Discard}
 	_, err := to.Launch(ctx, &bundle.Source{Files: []bundle.File{{Name: "module.go", Text: source}}}, variable, l)
@@ -95,11 +95,11 @@ type replicaProcess struct {
 	term uint64
 }
 
-// replicas returns the replica processes of a module. It first waits until all replicas are serving and every worker
-// has a leader.
+// replicas waits until all replicas of a module are serving and every worker has a leader. It returns the replicas'
+// processes.
 //
-// It also waits for each worker's preferred replica to become the leader, because a later change of leader would
-// disturb the measurement. The balance argument limits this second wait.
+// Leadership eventually moves to each worker's preferred replica, which would disturb a measurement. The method
+// therefore waits for that move too, with the balance argument as the timeout.
 func (c *nodeCluster) replicas(
 	ctx context.Context, module string, balance time.Duration,
 ) (all []replicaProcess, err error) {

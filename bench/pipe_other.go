@@ -7,6 +7,6 @@ import (
 	"os"
 )
 
-// waits always fails, because only on Unix can a child process inherit extra pipes. See pipe_unix.go for the real
-// implementation.
+// waits() is a stub for the function in pipe_unix.go. It always fails, because a child process can inherit extra pipes
+// only on Unix.
 func waits(*os.File) error { return errors.ErrUnsupported }

@@ -82,8 +82,8 @@ func (s replicationSize) replicatedAppends(ctx context.Context) (Figure, error) 
 	return f, err
 }
 
-// todoCluster runs todoApp at replication factor 3. The module has one worker, because the PostgreSQL baseline has one
-// primary. The worker has one thread, because the replicas and the clients share the machine's cores.
+// todoCluster runs todoApp at replication factor 3. It uses one worker, to match the single primary of the PostgreSQL
+// baseline. The worker gets only one thread, because the replicas and the clients compete for the same cores.
 type todoCluster struct{ nodeCluster }
 
 func (c *todoCluster) start(ctx context.Context, dir string) error {

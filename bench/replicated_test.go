@@ -23,7 +23,7 @@ func tinySize(period time.Duration) replicationSize {
 
 // leavesNothing registers a cleanup that fails the test if any child process or temporary file is left behind.
 func leavesNothing(t *testing.T) {
-	// PostgreSQL may run as another user, who could not access a directory from t.TempDir.
+	// Avoid t.TempDir, because PostgreSQL may run as another user, who has no access to that directory.
 	dir, err := os.MkdirTemp("", "bench-")
 	if err == nil {
 		err = os.Chmod(dir, 0o755)

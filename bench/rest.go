@@ -52,7 +52,7 @@ func restAppend(ctx context.Context) (f Figure, err error) {
 	return f, err
 }
 
-// sequentialRate calls do n times in sequence, and returns the calls per second.
+// sequentialRate runs the callback n times in sequence, and returns the calls per second.
 func sequentialRate(n int, do func() error) (float64, error) {
 	start := time.Now()
 	for range n {

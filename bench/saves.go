@@ -64,8 +64,8 @@ func timeSaves(ctx context.Context, g *program.Grader, all []*exercises.Exercise
 				return nil, err
 			}
 			saved, ok := <-saves
-			// Skip events until the one for this save arrives. There are other events because passing an exercise
-			// changes the next exercise's file.
+			// Wait for the watcher to report this save. The watcher also reports other changes, because the workshop
+			// updates the next exercise's file when an exercise passes.
 			for ok && (saved.Exercise.ID != e.ID || !bytes.Equal(saved.Text, text)) {
 				saved, ok = <-saves
 			}

@@ -15,8 +15,8 @@ var standbyNames = []string{"standby1", "standby2"}
 
 var errNotSynchronous = errors.New("a commit succeeded without any standby, so the replication is not synchronous")
 
-// postgresQuorum is a PostgreSQL primary with two streaming standbys. A commit waits until the primary and one of the
-// standbys have synced it.
+// postgresQuorum is a PostgreSQL primary with two streaming standbys. A transaction commits once the primary and one
+// standby have flushed it to disk.
 type postgresQuorum struct {
 	*postgres
 	standbys []*postgres

@@ -73,8 +73,8 @@ func appendDocuments(ctx context.Context, d *Depot, shelf string, from, to int) 
 	})
 }
 
-// memorySize configures the benchmark "worker-memory". The documents field is the number of documents stored under the
-// PState key "first". Nine times as many are stored under the key "rest".
+// memorySize configures the benchmark "worker-memory". With documents = N, the benchmark stores N documents under the
+// PState key "first" and 9*N under the key "rest".
 type memorySize struct {
 	documents int
 	budget    worker.Budget

@@ -12,9 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// This file transfers the binaries of compiled modules. Each transfer uses one gRPC stream. The client sends a
-// BinaryQuery, and the node replies whether to proceed. The binary then follows in chunks. After an upload, the node
-// replies again to confirm that the binary is stored durably.
+// This file transfers the binaries of compiled modules. Each transfer uses one gRPC stream, on which the client first
+// sends a BinaryQuery. If the node agrees to the transfer, the binary follows in chunks. After an upload, the node
+// confirms that the binary is stored durably.
 
 // chunkSize is the maximum size of one chunk of a binary, in bytes.
 const chunkSize = 1 << 20

@@ -25,8 +25,8 @@ import (
 type Client struct {
 	// Conn is the gRPC connection. It can also be used for the node's other services.
 	Conn *grpc.ClientConn
-	// By is the user name to record in the cluster's operation log for this client's commands. The default is the user
-	// who runs this process.
+	// By is the user name under which the cluster logs this client's commands. The default is the user who runs this
+	// process.
 	By       string
 	address  string
 	secure   bool
@@ -113,7 +113,7 @@ func (c *Client) StateNow(ctx context.Context, q StateQuery) (*Seen, error) {
 	return call[*Seen](ctx, c, "State", &q)
 }
 
-// withRetry calls the ask function, and retries it after each temporary error until the deadline expires.
+// withRetry runs the callback, and retries it after each temporary error until the deadline expires.
 func withRetry[A any](ctx context.Context, ask func(ctx context.Context) (A, error)) (A, error) {
 	if _, ok := ctx.Deadline(); !ok {
 		var cancel context.CancelFunc
@@ -202,8 +202,8 @@ func (c *Client) Profile(ctx context.Context, q ProfileQuery) ([]byte, error) {
 	return call[[]byte](ctx, c, "Profile", &q)
 }
 
-// Vouch asks the connected node to promise that it will join only the cluster of the founder q. A founder is a node
-// that wants to bootstrap a new cluster.
+// Vouch asks the connected node to vouch for the founder q, a node that wants to bootstrap a new cluster. By vouching,
+// the connected node promises not to join any other founder's cluster.
 func (c *Client) Vouch(ctx context.Context, q Founder) (Vouched, error) {
 	return call[Vouched](ctx, c, "Vouch", &q)
 }
@@ -239,8 +239,9 @@ func (c *Client) Order(ctx context.Context, q Order) (meta.Answer, error) {
 	return call[meta.Answer](ctx, c, "Do", &q)
 }
 
-// OrderAsOwner is like Order, but also handles privileged commands, such as deploying a compiled module. If a node
-// without TLS refuses the command as unauthorized, OrderAsOwner sends the command again with a Proof.
+// OrderAsOwner is like Order, but also handles commands that only the node's owner may give, such as deploying a
+// compiled module. If the command is refused as unauthorized and c does not use TLS, OrderAsOwner resends the command
+// with a Proof of ownership.
 func (c *Client) OrderAsOwner(ctx context.Context, q Order) (meta.Answer, error) {
 	a, err := c.Order(ctx, q)
 	if !errors.Is(err, meta.ErrUnauthorized) || c.secure {

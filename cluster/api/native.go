@@ -18,8 +18,8 @@ import (
 // Increase the number before the dot when a change breaks binaries built with the previous release.
 var Protocol = fmt.Sprintf("1.%d", task.WireVersion)
 
-// Unfit returns the reason why n cannot run the deployment, or "" if n can run it. The reason is worded to follow the
-// node's name in a sentence.
+// Unfit explains why the node cannot run the deployment, or returns "" if it can. The explanation is meant to follow
+// the node's name, as in "NODE does not accept compiled modules".
 func (n Node) Unfit(d meta.Deployment) string {
 	switch b := d.Binary; {
 	case d.Plain():

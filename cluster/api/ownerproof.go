@@ -23,8 +23,8 @@ const SecretName = "native-secret"
 
 // Proof returns a token with which a caller proves that it can read a node's secret file.
 //
-// The token is valid only for the given node address. This prevents a fake server from collecting a token and replaying
-// it to the real node.
+// The token is valid only for the node at the given address. If a caller connects to a malicious server, that server
+// therefore cannot reuse the token elsewhere.
 func Proof(secret []byte, node net.Addr) string {
 	address, _ := netip.ParseAddrPort(node.String()) // a TCP address always parses
 	mac := hmac.New(sha256.New, secret)
@@ -32,8 +32,8 @@ func Proof(secret []byte, node net.Addr) string {
 	return hex.EncodeToString(mac.Sum(nil))
 }
 
-// Prove returns the token that authorizes this process to manage compiled modules on the node (see Proof). A client
-// that uses TLS is authorized by its certificate, so it gets an empty token.
+// Prove returns the token that authorizes this process to manage compiled modules on the node (see Proof). With TLS it
+// returns "", because the client's certificate is sufficient.
 func (c *Client) Prove(ctx context.Context) (string, error) {
 	if c.secure {
 		return "", nil

@@ -35,8 +35,8 @@ type Service interface {
 	Conducts(ctx context.Context, q *ConductsQuery) (meta.Progress, error)
 	// Profile returns a profile of this node's process.
 	Profile(ctx context.Context, q *ProfileQuery) ([]byte, error)
-	// Vouch is called by a node that wants to bootstrap a new cluster. It asks this node for a promise to join only
-	// that cluster.
+	// Vouch asks this node to promise that it will join only the caller's cluster. The caller is a node that wants to
+	// bootstrap a new cluster.
 	Vouch(ctx context.Context, q *Founder) (Vouched, error)
 	// Survey returns this node's local view of the cluster. Peers call it when they cannot find a leader, or after they
 	// have been restored.
@@ -69,19 +69,21 @@ type StateQuery struct {
 	After uint64 `json:"after,omitempty"`
 	// Fresh requests a state that includes all acknowledged commands. Otherwise the state may be slightly stale.
 	Fresh bool `json:"fresh,omitempty"`
-	// Log includes the operation log in the response.
+	// Log requests the operation log along with the state.
 	Log bool `json:"log,omitempty"`
-	// Tokens includes the access tokens in the response.
+	// Tokens requests the access tokens along with the state.
 	Tokens bool `json:"tokens,omitempty"`
-	// Observed is the Seen.Observed digest from the caller's previous response. Callers that route messages to workers
-	// set this field, which has two effects. First, the node also responds when the digest changes. Second, while the
-	// cluster has no leader, the response still has the addresses of workers on unreachable nodes.
+	// Observed is the value of Seen.Observed in the previous response. Callers that send messages to workers set this
+	// field.
+	//
+	// If Observed is set, the long poll also ends when Seen.Observed changes. In addition, the response keeps the
+	// addresses of workers on unreachable nodes while the cluster has no leader.
 	Observed *uint32 `json:"observed,omitempty"`
 	Hops     int     `json:"hops,omitempty"` // how many times the request has been forwarded
 }
 
-// AnsweredBy reports whether a state is new to the sender of q, so that the long poll can end. The arguments are the
-// state's version and its Seen.Observed digest.
+// AnsweredBy reports whether the long poll q can end because the cluster state has changed. The arguments are the
+// current state's version and its Seen.Observed digest.
 func (q StateQuery) AnsweredBy(version uint64, observed uint32) bool {
 	return version > q.After || version == q.After && q.Observed != nil && *q.Observed != observed
 }
@@ -96,8 +98,8 @@ type Seen struct {
 	// Leader is the name of the node that is the Raft leader, or "" if there is none. Without a leader, the state
 	// cannot change.
 	Leader string `json:"leader,omitempty"`
-	// Observed is a digest of the uncommitted changes in State, or 0 if there are none. The node adds such changes from
-	// its own observations, for example that a node is impaired, or that a worker restarted while there was no leader.
+	// Observed is a digest of the node's own additions to State, or 0 if there are none. A node adds observations that
+	// Raft has not committed, such as a worker restart while there was no leader.
 	Observed uint32 `json:"observed,omitempty"`
 }
 
@@ -225,9 +227,8 @@ type Drainage struct {
 	Drained bool   `json:"drained"`
 }
 
-// SurveyQuery is the request of Service.Survey. By default, the node returns its cluster state if the state's version
-// is greater than the After field. If Position or Health is set, the node returns its Raft position or its health
-// instead.
+// SurveyQuery is the request of Service.Survey. The Position field requests the node's Raft position, and the Health
+// field requests its health. Without either field, the node returns its cluster state if State.Version > After.
 type SurveyQuery struct {
 	After    uint64 `json:"after,omitempty"`
 	Position bool   `json:"position,omitempty"`
@@ -252,8 +253,8 @@ type Surveyed struct {
 	Version uint64        `json:"version"`
 	State   *meta.State   `json:"state,omitempty"`
 	Workers []meta.Report `json:"workers,omitempty"`
-	// Position is the node's Raft position, and Leads is true if a quorum has just confirmed the node as leader. Both
-	// are filled in only if SurveyQuery.Position was set.
+	// Position is the node's Raft position. Leads is true if a quorum has just confirmed the node as leader. The node
+	// fills in both fields only on request (SurveyQuery.Position).
 	Position meta.Position `json:"position,omitzero"`
 	Leads    bool          `json:"leads,omitempty"`
 	// Health is set only if SurveyQuery.Health was set.

@@ -30,8 +30,8 @@ var (
 // ErrUnsupported means that the node runs an earlier release that does not implement the method.
 var ErrUnsupported = errors.New("this request is not supported by the node's release of ramaworkshop: upgrade the node")
 
-// unreachableError describes a failure to connect to a node. It always matches ErrUnreachable. It also matches the
-// sentinel field, an optional error such as ErrNoTLS.
+// unreachableError describes a failure to connect to a node. For errors.Is, it matches ErrUnreachable and, optionally,
+// a more specific sentinel error such as ErrNoTLS.
 type unreachableError struct {
 	text     string
 	sentinel error

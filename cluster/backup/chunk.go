@@ -33,8 +33,8 @@ func (h *Hash) UnmarshalText(text []byte) error {
 	return err
 }
 
-// These constants are uncompressed sizes in bytes. Changing them, or isBoundary, moves the chunk boundaries. Existing
-// backups stay valid, but the next backup can reuse few of their chunks.
+// These constants are uncompressed sizes in bytes. Together with isBoundary, they determine where chunks end. If they
+// change, existing backups stay valid, but the next backup must write most chunks again.
 const (
 	minChunk     = 16 << 10
 	typicalChunk = 256 << 10
@@ -76,8 +76,8 @@ func (c *Chunker) Add(key, val []byte) error {
 	return nil
 }
 
-// isBoundary reports whether an entry should start a new chunk. The choice is pseudo-random, based on the key's hash.
-// The probability is size/typicalChunk, so chunks have about the same size for small and for large entries.
+// isBoundary reports whether an entry should start a new chunk. The key's hash decides, with a probability of
+// size/typicalChunk. On average, there is thus one boundary per typicalChunk bytes.
 func isBoundary(key []byte, size int) bool {
 	f := fnv.New64a()
 	f.Write(key)

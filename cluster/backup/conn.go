@@ -123,8 +123,8 @@ func (c *Conn) Expect(ctx context.Context, want Kind) error {
 	return err
 }
 
-// Each calls visit with the body of every message until a Done message arrives. It returns the body of the Done
-// message. Any other message must have the wanted kind.
+// Each reads messages of the wanted kind, and passes each body to the callback. It stops at a Done message, and returns
+// that message's body. A message of any other kind is an error.
 func (c *Conn) Each(ctx context.Context, want Kind, visit func(body []byte) error) ([]byte, error) {
 	for {
 		kind, body, err := c.Next(ctx)
@@ -154,7 +154,7 @@ func (c *Conn) send(ctx context.Context, message []byte, inFlight int) error {
 	if err == nil {
 		err = c.link.Room(ctx, inFlight)
 	}
-	if c.open.Err() != nil { // prefer the error that the peer may have reported
+	if c.open.Err() != nil { // the Conn has ended; the cause may be an error from the peer
 		return context.Cause(c.open)
 	} else if ctx.Err() != nil {
 		return context.Cause(ctx)

@@ -87,8 +87,8 @@ func (d *Dir) Manifest(id string) (*Manifest, error) {
 	return d.read(id)
 }
 
-// fileInPath checks d.path and its ancestors for a file where a directory is expected. It returns the path of that
-// file, or "" if there is none.
+// fileInPath looks for a component of d.path that exists but is not a directory. It returns the path of that file, or
+// "" if there is none.
 func (d *Dir) fileInPath() string {
 	for path := d.path; path != filepath.Dir(path); path = filepath.Dir(path) {
 		if info, err := os.Stat(path); err == nil && !info.IsDir() {

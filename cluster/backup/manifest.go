@@ -26,8 +26,8 @@ type Manifest struct {
 	ID     string    `json:"id"`
 	Time   time.Time `json:"time"`
 	Module string    `json:"module"`
-	// Instance is the number of the module instance (deployment) that was backed up. Module IDs are instance numbers
-	// too, and this module's ID is at most Instance.
+	// Instance is the number of the module instance (deployment) that was backed up. It is also an upper bound for the
+	// module's ID, because IDs are taken from instance numbers.
 	Instance uint64 `json:"instance"`
 	Origin
 

@@ -32,8 +32,8 @@ func (d *Dir) manifestsWithOrigin(yield func(*Manifest) bool) {
 	}
 }
 
-// CheckWriter prevents two clusters from sharing a backup directory by accident. It succeeds if the directory has a
-// backup from o.Cluster or o.RestoredFrom. Otherwise, a backup from any other cluster is an error.
+// CheckWriter prevents two clusters from sharing a backup directory by accident. It fails if the directory has backups
+// from other clusters, but none from o.Cluster or o.RestoredFrom.
 func (d *Dir) CheckWriter(o Origin) error {
 	var other *Manifest
 	for m := range d.manifestsWithOrigin {
@@ -51,13 +51,14 @@ func (d *Dir) CheckWriter(o Origin) error {
 		d.root, d.module, other.Describe(), o.Describe())
 }
 
-// CheckLatest checks that it is safe to restore the latest backup by default. If several clusters have written to the
-// directory, it returns an error that asks the user to choose a backup. The argument is the ID of the target cluster,
-// or "" if the ID is unknown.
+// CheckLatest checks that a restore can safely default to the latest backup. The argument is the ID of the target
+// cluster, or "" if the ID is unknown.
 //
-// Several clusters are allowed if the module has moved from each cluster to the next by a restore, and never moves
-// back. A latest backup without an Origin could be from any cluster, so it causes an error if an older backup has an
-// Origin.
+// If several clusters have written backups, CheckLatest returns an error that asks the user to choose one. If the
+// latest backup has no Origin, it counts as a backup from a separate cluster.
+//
+// There is no error if the module has only moved forward from cluster to cluster. For example, the module was restored
+// from cluster A into B, and is now being restored into C.
 func (d *Dir) CheckLatest(into string) error {
 	var latest []*Manifest // the latest backup of each cluster
 	ambiguous := false

@@ -9,10 +9,10 @@ import (
 )
 
 // Send restores a backup. It sends the data to the workers of a new module instance, and then tells the workers to
-// start. The threads argument is the new instance's number of task threads.
+// start. The last argument is the number of task threads in the new instance.
 //
-// If the transfer fails, the workers fail too. Success does not mean that the workers have started: the caller must ask
-// the conductors.
+// If the transfer fails, the workers fail too. Send does not wait for the workers to start. The caller must get their
+// status from the conductors.
 func Send(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest, to *client.Place, threads int) error {
 	all, err := dial(ctx, cluster, to, client.Greeting{Module: m.Module, Restore: true})
 	defer all.close()

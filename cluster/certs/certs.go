@@ -54,8 +54,8 @@ func permissionError(err error) error {
 
 // Node returns a node's TLS configurations for incoming and outgoing connections.
 //
-// server.Certificates[0] is the node certificate, which is used in handshakes. If dir has a usable browser certificate,
-// it becomes server.Certificates[1]. Only [Web] uses that entry.
+// server.Certificates[0] is the node certificate. If dir also has a usable certificate for browsers, Node adds it as
+// server.Certificates[1], for use by [Web] only.
 func Node(dir string) (server, out *tls.Config, err error) {
 	pair, pool, err := load(dir, node, time.Now())
 	if err != nil {
@@ -75,8 +75,8 @@ func Node(dir string) (server, out *tls.Config, err error) {
 // Web returns the TLS configuration for HTTPS, given the server configuration from [Node]. HTTPS clients need no
 // certificate.
 //
-// The server presents the browser certificate. If that is missing or expired, the server presents the node certificate,
-// whose lifetime is too long for Apple's systems to accept.
+// The server presents the browser certificate (web.pem). If that is missing or expired, the server falls back to the
+// node certificate. Apple's systems reject the node certificate because of its long lifetime.
 func Web(server *tls.Config) *tls.Config {
 	presenting := func(pair tls.Certificate) *tls.Config {
 		return &tls.Config{

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// Gossip returns the gossip encryption key. It decodes the second argument, which is the value of the --encrypt flag.
-// If the flag is empty, Gossip reads the key from dir.
+// Gossip returns the gossip encryption key. The second argument is the base64 key from the --encrypt flag. If it is
+// empty, Gossip reads the key from dir.
 func Gossip(dir, given string) ([]byte, error) {
 	from := "the --encrypt key"
 	if given == "" && dir != "" {

@@ -34,8 +34,8 @@ type appendCall struct {
 	lost error
 }
 
-// identify returns the ID by which a task detects duplicates of an append. For the first attempt, the call argument is
-// nil, and identify creates an appendCall. Pass that appendCall again for each retry.
+// identify returns the ID of an append, which tasks use to detect duplicates. For the first attempt, pass a nil
+// *appendCall. For each retry, pass the *appendCall that identify returned the first time.
 func (ids *appendIDs) identify(a *task.Append, call *appendCall) (depot.AppendID, *appendCall) {
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
@@ -69,8 +69,8 @@ func (c *appendCall) retry(why error) bool {
 	return true
 }
 
-// Answer implements task.Reply. If an earlier attempt got no response (c.lost), that attempt may have stored the
-// record. In that case, Answer turns a "not stored" error into an "outcome unknown" error.
+// Answer implements task.Reply. If a retry fails with "not stored", Answer reports "outcome unknown" instead. The
+// reason is that the earlier attempt, whose response was lost (c.lost), may have stored the record.
 func (c *appendCall) Answer(v any, err error) {
 	c.done.Store(true)
 	if err == nil || c.lost == nil {
@@ -86,8 +86,8 @@ func (c *appendCall) Answer(v any, err error) {
 // GivenUp reports whether the caller has stopped waiting.
 func (c *appendCall) GivenUp() bool { return task.Abandoned(c.to) }
 
-// identify sets the deduplication ID of w's message, if the message is an append from a client. If the workers cannot
-// deduplicate, the append gets no ID, and identify refuses a retry with an error.
+// identify gives a client's append an ID, so that the workers can detect duplicates. It ignores other messages. If the
+// workers do not support these IDs, a first attempt is sent without an ID, and a retry fails.
 func (v *routeTable) identify(w *queuedMessage, to *workerConn) error {
 	m, recognized := w.m, to.prog != nil && to.prog.Deduplicates
 	if route, ok := m.(*task.Route); ok {
@@ -109,9 +109,9 @@ func (v *routeTable) identify(w *queuedMessage, to *workerConn) error {
 // allDeduplicate reports whether all workers can deduplicate retried appends. During a rolling upgrade, workers of an
 // earlier release may lack that feature.
 func (v *routeTable) allDeduplicate(before *routeTable) bool {
-	// An unavailable worker (w == nil) cannot report whether it deduplicates. Assume that it does if the module is
-	// replicated, because every release with replication deduplicates. Also assume so if all workers in the previous
-	// route table deduplicated.
+	// An unavailable worker (w == nil) cannot report whether it deduplicates. Assume that it does in two cases. The
+	// first is a replicated module, because every release with replication deduplicates. The second is that all workers
+	// in the previous route table deduplicated.
 	assumed := v.place.Replicas != nil || before != nil && before.deduplicates
 	for _, w := range v.conns {
 		if w == nil && !assumed || w != nil && !w.prog.Deduplicates {

@@ -98,9 +98,9 @@ func (c *Cluster) Module(name string) (*task.Program, task.Sender, error) {
 	return v.prog, v, nil
 }
 
-// Assume registers a saved catalog (the description of a module's objects) for use while the module is unavailable.
-// Cluster.Module then returns this catalog instead of blocking. The returned Sender queues messages until the module is
-// available.
+// Assume registers a fallback catalog, which describes a module's objects. While the module is unavailable,
+// Cluster.Module returns the fallback instead of blocking. Assume returns a Sender that queues messages until the
+// module is available.
 func (c *Cluster) Assume(name string, catalog *task.Program) task.Sender {
 	m := c.module(name)
 	v := &routeTable{m: m, place: &Place{}, prog: catalog}
@@ -124,7 +124,7 @@ func (c *Cluster) Modules() []string {
 	ctx, cancel := context.WithTimeout(c.alive, unavailableTimeout)
 	defer cancel()
 	names, err := c.locator.Modules(ctx)
-	// This method cannot return an error. The caller sees the failure when it next calls Cluster.Module.
+	// Drop the error, because Modules has no error result. The next lookup of a module reports the failure.
 	if err != nil {
 		return nil
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// connect connects to a module's workers and returns a new route table. The before argument is the previous route
-// table, or nil. If a worker process has not changed, connect reuses the existing connection.
+// connect connects to a module's workers and returns a new route table. The last argument is the previous table, or
+// nil. Its connections are reused for the workers whose process has not changed.
 func (m *module) connect(ctx context.Context, place *Place, before *routeTable) (*routeTable, error) {
 	v := &routeTable{m: m, place: place}
 	// The goroutine below cancels this attempt if the module's list of workers changes, because the old workers may
@@ -97,8 +97,8 @@ func (m *module) connTo(place *Place, i int, before *routeTable) *workerConn {
 // stragglerTimeout is how long to wait for the remaining workers after the first one has responded.
 const stragglerTimeout = time.Second
 
-// awaitGreetings waits for the first message from each worker. If only some workers respond, the others may have
-// crashed, so their connections move from v.conns to v.silent. If a silent worker responds later, the route table is
+// awaitGreetings waits for the first message from each worker. If only some workers respond in time, the rest may have
+// crashed. Their connections then move from v.conns to v.silent. If one of them responds later, the route table is
 // rebuilt.
 func (m *module) awaitGreetings(ctx context.Context, v *routeTable) {
 	ctx, cancel := context.WithCancel(ctx)

@@ -23,18 +23,20 @@ import (
 type failoverTiming struct {
 	// refresh is the interval at which the current node is asked for the list of nodes.
 	refresh time.Duration
-	// stalled is how long the client waits for a response before it looks for another node.
+	// The stalled field is the response timeout, after which the client looks for another node.
 	stalled time.Duration
-	// remember is how long the client keeps a node's address after the node disappears from the node list. A node can
-	// be missing from the list only temporarily, because a newly started node reports few of its peers.
+	// The remember field is how long the client keeps the address of a node that is no longer listed. The node may
+	// still exist, because a list from a newly started peer is incomplete.
 	remember time.Duration
 }
 
 var defaultTiming = failoverTiming{refresh: 2 * time.Second, stalled: 3 * time.Second, remember: 10 * time.Minute}
 
 // failover routes a client's API calls to a working node. It prefers the home node, whose address was passed to Open.
-// It switches nodes if the current node is unreachable or stalls. It also switches from a node that knows no leader to
-// a node that knows one, because the first node may be partitioned and have stale worker addresses.
+// It switches nodes if the current node is unreachable or stalls.
+//
+// It also tries to switch if the current node knows no Raft leader. Such a node may be partitioned, and its worker
+// addresses may be stale.
 //
 // failover is a gRPC interceptor, so it applies to every method of api.Client. Repeating a call on another node is
 // safe, because the conductors deduplicate commands by ID.
@@ -43,8 +45,8 @@ type failover struct {
 	security *tls.Config
 	timing   failoverTiming
 	cluster  string // the cluster's ID; set by start
-	// declined is set when the current node answers "retry later". The watch method then probes the node, because a
-	// node that was removed from the cluster may give this answer forever.
+	// The declined flag is set when the current node answers "retry later". The flag makes failover.watch probe that
+	// node, because a node that was removed from the cluster may give this answer forever.
 	declined atomic.Bool
 
 	alive    context.Context
@@ -55,7 +57,7 @@ type failover struct {
 	clients map[string]*api.Client // keyed by address
 	known   map[string]knownNode   // keyed by node name
 	current *selectedNode
-	// tried lists the probed addresses if no node has answered. It is nil while some node is reachable.
+	// The tried field is nil while some node is reachable. During an outage, it lists the addresses that were probed.
 	tried []string
 }
 
@@ -120,8 +122,8 @@ func (a *failover) currentNode() *selectedNode {
 	return a.current
 }
 
-// choose switches from the given node to the node at address. Calls in flight are repeated on the new node. If another
-// goroutine has already switched nodes, choose does nothing.
+// choose makes the node at address the current node. Calls in flight are repeated there. The first argument is the node
+// to replace. If that node is no longer current, choose does nothing.
 func (a *failover) choose(was *selectedNode, address string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 )
 
-// Identity uniquely identifies a module instance, so that a worker can refuse a caller that wants a different instance.
-// The module name, instance number and address are not unique enough. They can all repeat in another cluster, or in the
-// same cluster after a recovery.
+// Identity uniquely identifies a module instance, so that a worker can refuse connections that are meant for another
+// instance. The module name, instance number and address are not sufficient, because the same values can occur in
+// another cluster or after a recovery.
 //
 // An empty field matches any value, because callers of earlier releases send no Identity.
 type Identity struct {
@@ -30,8 +30,8 @@ func (id Identity) Admit(c link.Caller) error {
 		return fmt.Errorf("invalid worker handshake: %w", err)
 	}
 	differ := func(a, b string) bool { return a != "" && b != "" && a != b }
-	// An internal caller (a worker or a replica) must present a node certificate. Any caller with a worker's or
-	// replica's peer ID counts as internal, because its connection could displace the real process's connection.
+	// Workers and replicas are internal callers, and must present a node certificate. Check the peer ID as well as the
+	// greeting. Otherwise, a client could claim a worker's peer ID and displace that worker's connection.
 	internal := hi.Worker != nil || hi.Replica != 0 || hi.Copy != nil ||
 		strings.HasPrefix(c.ID, workerPrefix) || strings.HasPrefix(c.ID, replicaPrefix)
 	switch {

@@ -17,8 +17,8 @@ import (
 // This file finds the leader among the replicas of each worker. The client subscribes to all replicas, and each replica
 // announces when it starts or stops serving as leader.
 //
-// The conductors mainly supply the replicas' addresses. Asking the conductors for the leader would not be enough: they
-// learn of a new leader late, and only while they have a quorum.
+// The client mainly uses the conductors to look up the replicas' addresses. The conductors record the leaders too, but
+// only after a delay, and only while a quorum of conductors is running.
 
 // Announcement is the JSON message in which a replica tells subscribed clients whether it is serving as leader.
 type Announcement struct {
@@ -52,7 +52,7 @@ type leaderMap struct {
 // trackedModule holds the state of one replicated module. Its fields are guarded by leaderMap.mu.
 type trackedModule struct {
 	name string
-	// reported is the latest Place from the conductors. The place field is the same Place, updated with the leaders
+	// The reported field is the latest Place from the conductors. The place field is a copy, updated with the leaders
 	// that the replicas have announced.
 	reported, place *Place
 	subscriptions   map[replicaAt]*subscription
@@ -218,8 +218,8 @@ func (s *subscription) dial() {
 	s.link = s.l.host.Dial(s.at.Address, ReplicaID(s.at.instance, s.at.worker, s.at.ID), hello, s)
 }
 
-// change calls f with the lock held, and then recomputes the module's leaders. It does nothing if the subscription has
-// ended.
+// change runs the callback with the lock held, and then recomputes the module's leaders. It does nothing if the
+// subscription has ended.
 func (s *subscription) change(f func()) {
 	s.l.mu.Lock()
 	defer s.l.mu.Unlock()

@@ -27,8 +27,8 @@ type module struct {
 	// retried with the next table.
 	parked []queuedMessage
 	latest *routeTable // the newest table, whether or not it is active
-	// assumed is a fallback table with a saved catalog but no connections (see Cluster.Assume). While there is no
-	// active table, awaitTable returns the fallback instead of blocking.
+	// The assumed table is a fallback that Cluster.Assume registers. It describes the module's objects, but has no
+	// connections. While there is no active table, awaitTable returns the fallback instead of blocking.
 	assumed *routeTable
 	// expiryScheduled is set while the timer that expires queued messages is running.
 	expiryScheduled bool
@@ -72,16 +72,16 @@ func (m *module) notify() {
 	m.changed = make(chan struct{})
 }
 
-// send sends a message, or queues it while the module is unavailable. The message refers to depots and PStates by
-// number. The given route table defines those numbers.
+// send sends a message, or queues it while the module is unavailable. Pass the route table for which the message was
+// built, because the message uses that table's numbering of depots and PStates.
 func (m *module) send(of *routeTable, msg task.Message) {
 	m.mu.Lock()
 	m.sent++
 	m.dispatch(&m.waiting, queuedMessage{table: of, m: msg, seq: m.sent}, m.active)
 }
 
-// resend retries a message after sending it through the route table v has failed. It invalidates v. The message is sent
-// as soon as a newer table is active.
+// resend retries a message that could not be delivered through the route table v. It invalidates v, and sends the
+// message as soon as a newer table is active.
 func (m *module) resend(v *routeTable, w queuedMessage) {
 	if w.since = (time.Time{}); w.call != nil && w.call.lost != nil {
 		w.since = w.call.began

@@ -19,7 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Dial returns a function that dials workers. It uses TLS unless security is nil.
+// Dial returns a function that dials workers. Pass a nil configuration to connect without TLS.
 func Dial(security *tls.Config) func(ctx context.Context, addr string) (link.Conn, error) {
 	return link.Network(security)
 }
@@ -37,7 +37,7 @@ var _ engine.Client = (*Opened)(nil)
 // bootstrapTimeout is how long Open waits for a cluster that is still bootstrapping.
 const bootstrapTimeout = 10 * time.Second
 
-// Open connects to a cluster through the node at address. security is nil if the nodes do not use TLS.
+// Open connects to a cluster through the node at address. Pass a nil TLS configuration if the nodes do not use TLS.
 func Open(ctx context.Context, address string, security *tls.Config) (*Opened, error) {
 	return open(ctx, address, security, defaultTiming)
 }
@@ -50,8 +50,8 @@ func open(ctx context.Context, address string, security *tls.Config, p failoverT
 	founded, cancel := context.WithTimeout(ctx, bootstrapTimeout)
 	defer cancel()
 	if err := nodes.start(founded); err != nil {
-		// Ignore the error from close instead of joining it with err. The CLI prints joined errors separately, and
-		// would lose the context that callers add.
+		// Do not join the close error with err. The CLI would print each joined error on its own, without the text that
+		// callers have wrapped around it.
 		_ = nodes.close()
 		return nil, err
 	}
@@ -167,7 +167,8 @@ func (o *Opened) ModuleMetadata(ctx context.Context, module string) ([]byte, err
 	return o.modules.ModuleMetadata(ctx, module)
 }
 
-// Busy returns the module's task threads that have been busy with a single turn for longer than LongTurn.
+// Busy returns the module's blocked task threads. A thread counts as blocked if its current turn (one round of message
+// handling) has lasted longer than LongTurn.
 func (o *Opened) Busy(ctx context.Context, module string) ([]task.Busy, error) {
 	return o.modules.Busy(ctx, module)
 }

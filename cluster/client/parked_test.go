@@ -131,9 +131,8 @@ func TestFailureAfterTheNextView(t *testing.T) {
 	})
 }
 
-// TestParkedAfterTheNextView sends a call through an old route table just after the client has switched to a new one
-// (the "next view"). The old table has no connection to the worker, so it parks the call. The call must still be
-// delivered.
+// TestParkedAfterTheNextView checks that a call is delivered even if it is sent through an outdated route table. The
+// outdated table has no connection to the worker, but its replacement (the "next view") has one.
 func TestParkedAfterTheNextView(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
@@ -209,8 +208,8 @@ func TestAppendWithoutWorkers(t *testing.T) {
 	}
 }
 
-// TestSilentWorkerOutlivesFailedConnect starts with a link to a silent worker, which has not responded yet. The link
-// must stay open when a later call to connect fails.
+// TestSilentWorkerOutlivesFailedConnect checks that a failure of module.connect does not close an existing link to a
+// silent worker. A worker is silent until it sends its first message.
 func TestSilentWorkerOutlivesFailedConnect(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// queuedMessage is a message that waits to be sent. The message refers to depots and PStates by number, and a module
-// update can change those numbers. The table field therefore records which route table the numbers come from.
+// queuedMessage is a message that waits to be sent. It records the route table for which the message was built, because
+// a module update can renumber the depots and PStates that the message refers to.
 type queuedMessage struct {
 	table *routeTable
 	m     task.Message
@@ -45,8 +45,8 @@ func (m *module) expireQueued() {
 			return false
 		}
 		if feed, ok := reply.(engine.RemoteFeed); ok && feed.Established() {
-			// This request is a watch that has already delivered a value. Keep it queued, so that the watch survives a
-			// long outage.
+			// This request subscribes to a value, and the subscription was already working. Keep the request queued, so
+			// that the subscription survives a long outage.
 			return false
 		}
 		late = append(late, w)
@@ -68,7 +68,7 @@ func (m *module) expireQueued() {
 }
 
 // unavailableError returns the error for a call that has timed out waiting for workers. If no node is reachable, the
-// error blames the nodes, because the workers may still be running.
+// error reports that outage instead, because the workers themselves may be healthy.
 func (m *module) unavailableError(symptom string) error {
 	if err := m.c.outage(); err != nil {
 		return fmt.Errorf("module %s: cannot locate its workers: %w", m.name, err)

@@ -95,12 +95,11 @@ func (v *routeTable) follow() {
 	}
 }
 
-// drain runs before the next route table replaces v. It waits up to a second for pending responses from the workers
-// that are being replaced. Any messages that those workers reject can then be resent in their original order.
+// drain waits up to a second for pending responses on the connections that the next route table does not reuse. The old
+// workers may reject requests, and waiting lets the client resend those requests in their original order.
 //
-// If the wait times out and the module is replicated, drain closes the connections to the old instance, so that the
-// pending requests are retried. This is necessary because an update can replace a frozen or unreachable leader, which
-// would never respond.
+// In a replicated module, an old leader may be frozen or unreachable, and never respond. After the timeout, drain
+// therefore closes such a module's connections to the old instance, so that the pending requests are retried.
 func (v *routeTable) drain(next *routeTable) {
 	waits := func(w *workerConn) bool { return w != nil && !slices.Contains(next.conns, w) && w.conn.Load().Waits() }
 	for end := time.Now().Add(time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {

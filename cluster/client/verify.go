@@ -18,8 +18,8 @@ type Check struct {
 	Files bool `json:"files,omitempty"`
 	// Compare asks a leader to compare all data with that of its followers.
 	Compare bool `json:"compare,omitempty"`
-	// Digest asks a replica to hash its data in one key range. The range is specified by an entry in the replica's log,
-	// and Digest is the ID of that entry.
+	// Digest asks a replica to hash its data in one key range. The value is the ID of the log entry that specifies the
+	// range.
 	Digest uint64 `json:"digest,omitempty"`
 }
 
@@ -52,8 +52,8 @@ type Checked struct {
 // checkStallTimeout is how long a check may go without progress.
 const checkStallTimeout = 30 * time.Second
 
-// AskCheck asks a worker process to verify its data as hi.Check specifies, and waits for the result. The process is
-// identified by its address and peer ID.
+// AskCheck asks a worker process to verify its data, and waits for the result. Greeting.Check selects the kind of
+// verification. The process is identified by its address and peer ID.
 func AskCheck(ctx context.Context, host *link.Host, address, id string, hi Greeting) Checked {
 	hi.Wire, hi.Telemetry = task.WireVersion, true
 	hello, _ := json.Marshal(hi) // cannot fail

@@ -73,7 +73,8 @@ const responseTimeout = 5 * time.Second
 // LongTurn is how long one turn of a task thread may run before the thread is reported as blocked.
 const LongTurn = 500 * time.Millisecond
 
-// Busy returns the module's blocked task threads: those whose current turn has exceeded LongTurn.
+// Busy returns the module's blocked task threads. A thread counts as blocked if its current turn (one round of message
+// handling) has lasted longer than LongTurn.
 func (c *Cluster) Busy(ctx context.Context, module string) ([]task.Busy, error) {
 	place, err := c.locator.Place(ctx, module, 0)
 	if err != nil {

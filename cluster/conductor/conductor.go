@@ -55,8 +55,8 @@ type Conductor struct {
 	done    chan struct{} // closed when Close has begun
 	ended   raft.Future   // completes once Raft has shut down
 
-	// barrier is the latest term in which a call to raft.Barrier has succeeded. Such a call ensures that all earlier
-	// log entries have been applied.
+	// The barrier field is the latest Raft term in which raft.Barrier has succeeded. A successful barrier ensures that
+	// all earlier log entries have been applied.
 	barrier atomic.Uint64
 
 	mu      sync.Mutex
@@ -113,8 +113,8 @@ func Open(cfg Config) (*Conductor, error) {
 	return c, nil
 }
 
-// watch runs in the background, and stops the conductor if the disk fails. Once a leader is known, it also raises the
-// election timeout to the given value.
+// watch stops the conductor if the disk fails. It also raises the election timeout to the given value once a leader is
+// known. It runs in its own goroutine.
 func (c *Conductor) watch(election time.Duration) {
 	look := time.NewTicker(election / 20)
 	defer look.Stop()
@@ -259,7 +259,8 @@ func enqueueTimeout(ctx context.Context) time.Duration {
 }
 
 // lazyFuture is a raft.Future that submits its operation only when Error is called. Submitting can block on a slow
-// disk. Conductor.wait calls Error in a separate goroutine, so the caller can still give up.
+// disk. Deferring it moves the blocking call to the background goroutine of Conductor.wait, so the wait can be
+// canceled.
 type lazyFuture func() raft.Future
 
 // Error implements raft.Future.

@@ -42,7 +42,8 @@ type testNode struct {
 	dir  string
 	db   *storage.DB
 	full atomic.Bool // simulates a full disk
-	// writes counts the disk writes. Locking the hung mutex blocks all writes, which simulates a hung disk.
+	// The writes field counts the disk writes. To simulate a hung disk, a test locks the mutex below, which blocks all
+	// writes.
 	writes atomic.Int64
 	hung   sync.RWMutex
 }
@@ -101,7 +102,7 @@ func threeNodes(t *testing.T) []*testNode {
 	return nodes
 }
 
-// do retries a command on the current leader until its outcome is known.
+// do submits an action to the current leader, and retries until the outcome is known.
 func do(t *testing.T, nodes []*testNode, a meta.Action) (meta.Answer, error) {
 	cmd := meta.Command{ID: uuid.NewString(), By: "test", At: time.Now(), Do: a}
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
@@ -267,7 +268,7 @@ func encoded(t *testing.T, c meta.Command) []byte {
 }
 
 // TestFullDisk fills one conductor's disk at a time. That conductor must stop with an error while the others continue.
-// It must recover after a restart with free space.
+// The conductor must recover when space is freed and it is restarted.
 func TestFullDisk(t *testing.T) {
 	nodes := threeNodes(t)
 	if _, err := do(t, nodes, launched(1)); err != nil {

@@ -18,8 +18,8 @@ type result struct {
 }
 
 // Apply applies the command in a log entry. If the command cannot be decoded, Apply stops the conductor, because
-// skipping a command could make the conductors' states diverge. Once upgraded to a release that knows the command, the
-// conductor replays the log and continues.
+// skipping a command could make the conductors' states diverge. A command from a newer release is applied after an
+// upgrade, when the conductor replays the log.
 func (m *stateMachine) Apply(entry *raft.Log) any {
 	m.mu.Lock()
 	state, stopped := m.state, m.err != nil

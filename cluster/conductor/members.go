@@ -89,8 +89,8 @@ type resolver struct{ c *Conductor }
 // ServerAddr implements raft.ServerAddressProvider. The result always includes the member's ID, which Dial needs to
 // verify the peer.
 //
-// ServerAddr must not return an error. Raft would then fall back to its stored address, which lacks the ID if an
-// earlier release wrote it.
+// ServerAddr never returns an error, because Raft would then fall back to the address in its configuration. Addresses
+// that earlier releases stored there do not include the ID.
 func (r resolver) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	m := meta.Member{ID: string(id)}
 	if r.c.cfg.AddressOf != nil {

@@ -69,9 +69,10 @@ func Export(db *storage.DB, send func([]byte) error) error {
 	return errors.Join(err, it.Close())
 }
 
-// Import atomically replaces the stored Raft state with the output of another node's Export. The receive function
-// returns the exported keys and values, followed by io.EOF. If receive is nil, Import only clears the state. Call
-// Abstain before opening a Conductor on the imported state.
+// Import atomically replaces the stored Raft state with the output of another node's Export. The callback must return
+// keys and values alternately, and then io.EOF. With a nil callback, Import only clears the state.
+//
+// Call Abstain before opening a Conductor on the imported state.
 func Import(db *storage.DB, receive func() ([]byte, error)) error {
 	b := db.NewBatch()
 	defer b.Close()
@@ -162,8 +163,8 @@ func Recover(db *storage.DB, self meta.Member, by string, at time.Time) error {
 	return raft.RecoverCluster(rc, fsm, logStore{db}, stableStore{db: db}, newSnapshots(db), nil, configurationOf(self))
 }
 
-// recoveryFSM is the state machine that Recover uses. Its Snapshot method first applies one extra command (the last
-// field), which records the recovery in the cluster state.
+// recoveryFSM is the state machine that Recover uses. Before it takes a snapshot, it applies one last command, which
+// records the recovery in the cluster state.
 type recoveryFSM struct {
 	*stateMachine
 	last meta.Command

@@ -105,9 +105,9 @@ func (l logStore) DeleteRange(first, last uint64) error {
 
 // stableStore stores Raft's current term and vote.
 //
-// The Raft library panics if a write returns an error. After a failed write, Set therefore waits until the conductor
-// has closed its transport, and then returns nil. This is safe, because the conductor can no longer send the unsaved
-// vote to anyone.
+// Set never returns an error, because the Raft library would panic. After a failed write, Set blocks until the
+// conductor has closed its transport. Reporting success is then safe, because the unsaved vote can no longer be sent to
+// anyone.
 type stableStore struct {
 	db              *storage.DB
 	transportClosed <-chan struct{}

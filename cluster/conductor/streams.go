@@ -104,9 +104,9 @@ func (v *Service) Streams() Streams { return v.current.Load() }
 
 // serveRaft serves a connection from another conductor. The connection closes when serveRaft returns.
 func (v *Service) serveRaft(stream grpc.ServerStream) error {
-	// Load the transport before authorizing the caller, because a cluster recovery may replace the Conductor between
-	// the two steps. A caller that was authorized before the recovery then gets the old, closed transport, and cannot
-	// reach the new Conductor.
+	// Load the transport first, and authorize the caller second. A cluster recovery may replace the Conductor and its
+	// transport at any time. This order keeps a caller that was authorized before the recovery from reaching the new
+	// Conductor.
 	s := v.current.Load()
 	if err := v.Authorize(stream.Context(), ServiceName); err != nil {
 		return err

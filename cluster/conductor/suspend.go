@@ -8,9 +8,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file suspends a conductor by disconnecting it from the other conductors. This is the only way to replace a
-// leader whose disk has stalled. The leader cannot hand over, because its main Raft loop is blocked. The followers
-// start no election, because the leader still sends heartbeats.
+// This file suspends a conductor by disconnecting it from the other conductors. Suspension is the only way to replace a
+// leader whose disk has stalled. Such a leader cannot step down, because its main Raft loop is blocked. It still sends
+// heartbeats, so the followers do not start an election.
 
 var errSuspended = errors.New("this conductor is suspended because its node is impaired")
 

@@ -11,8 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Drain marks node n so that it gets no new workers. It then moves n's workers and replicas to other nodes, and calls
-// the callback after each module. The direct argument must be a client connected to n. A failed drain can be repeated.
+// Drain stops a node from taking new workers, and moves its workers and replicas to other nodes. The api.Client must be
+// connected to the node that is being drained. The callback runs after each module has moved. A failed drain can be
+// repeated.
 func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, moved func(*meta.Module)) error {
 	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
 	if err != nil {

@@ -145,8 +145,8 @@ func (s *stagedBinary) ask(ctx context.Context, q inspect.Request) (*inspect.Res
 	if why := node.Unfit(meta.Deployment{Binary: &s.binary}); why != "" {
 		return nil, fmt.Errorf("node %s %s", node.Name, why)
 	}
-	// The binary runs twice: first to describe the module, and then with q.Check. Print its output only for the second
-	// run or after an error. Otherwise the output of init functions would appear twice.
+	// Print the binary's output only for a Check request or after an error. A deployment runs the binary twice, first
+	// to describe the module and then to check it. Printing both times would repeat the output of init functions.
 	if q.Check != nil || r.Error != "" {
 		fmt.Fprint(s.output, ran.Output)
 	}
@@ -161,8 +161,9 @@ func (s *stagedBinary) ask(ctx context.Context, q inspect.Request) (*inspect.Res
 	return &r, nil
 }
 
-// spread copies the binary from s.nodes[0] to the rest of s.nodes, and returns the nodes that have it. A majority of
-// s.nodes must have a copy, so that the binary survives the loss of a node. The other nodes fetch the binary on demand.
+// spread copies the binary from s.nodes[0] to the rest of s.nodes, and returns the nodes that have a copy. It requires
+// copies on a majority of s.nodes, so that the binary survives the loss of a node. A node whose copy failed fetches the
+// binary on demand.
 func (s *stagedBinary) spread(ctx context.Context) (holders []string, err error) {
 	errs := make([]error, len(s.nodes))
 	var copying sync.WaitGroup

@@ -75,8 +75,8 @@ func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
 	return nil
 }
 
-// checkOffsets checks the backup's read offsets in other modules' depots (b.Mirrors). An offset beyond the current end
-// of the depot is an error, because the restored module would skip new records.
+// checkOffsets checks how far the backed-up module had read in other modules' depots (b.Mirrors). It fails if such a
+// depot now ends before that offset, because the restored module would skip new records.
 func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err error) {
 	partitions := map[[2]string][]engine.Partition{}
 	for _, read := range b.Mirrors {

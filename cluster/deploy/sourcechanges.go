@@ -26,8 +26,8 @@ type Reading struct {
 // backlogPollInterval is the interval at which workers are polled for the backlog of a topology that is being removed.
 const backlogPollInterval = 100 * time.Millisecond
 
-// pollBacklog starts to poll a module's workers for each topology's backlog of unprocessed records. The old workers
-// exit during an update, so they cannot be asked afterwards.
+// pollBacklog starts to poll a module's workers for each topology's number of unprocessed records. An update needs the
+// final numbers of the old workers, and must collect them before those workers exit.
 //
 // The returned function stops the polling. It returns the last known backlogs, keyed by topology, or nil if some worker
 // never responded.

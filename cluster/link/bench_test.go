@@ -22,8 +22,8 @@ func (echo) Receive(l *Link, messages [][]byte) {
 }
 func (echo) Gone(*Link, error) {}
 
-// callers is a Handler that wakes the goroutine that is waiting for a reply. The first four bytes of a reply are the
-// index of that goroutine's channel.
+// The callers type is a Handler with one channel for each goroutine that waits for a reply. The first four bytes of a
+// reply are the index of the channel to signal.
 type callers []chan struct{}
 
 func (c callers) Receive(_ *Link, messages [][]byte) {

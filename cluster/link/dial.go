@@ -53,8 +53,8 @@ func (l *Link) connect() bool {
 
 // greet performs the handshake on a new connection and attaches the connection to the link.
 func (l *Link) greet(c Conn) error {
-	// If the link is closed during the handshake, close c too. Wait for closeTimeout first, so that there is time to
-	// notify the peer.
+	// If the link is closed during the handshake, close the connection too. Delay this by closeTimeout, so that there
+	// is time to notify the peer.
 	defer context.AfterFunc(l.alive, func() { l.host.o.After(closeTimeout, c.Close) })()
 	late := l.host.o.After(handshakeTimeout, c.Close)
 

@@ -1,8 +1,8 @@
 package link
 
-// This file implements a fast path for lightly loaded links. The fast path sends and delivers a message without handing
-// it to another goroutine. A handoff wakes an OS thread, which takes about as long as a loopback network hop. That
-// delay matters for a single request or response.
+// This file implements a fast path for single requests and responses. It sends and delivers a message without handing
+// the message to another goroutine. Such a handoff wakes an OS thread, which takes about as long as a loopback network
+// hop.
 
 // Immediate is an optional interface for a Handler. It lets the goroutine that reads the connection deliver a message
 // itself, which saves a goroutine switch.
@@ -12,15 +12,15 @@ type Immediate interface {
 	TryReceive(from *Link, message []byte) bool
 }
 
-// directBytes is the most unacknowledged data with which Link.Send may still write to the connection directly. This
-// amount always fits in the connection's buffer, so the write cannot block.
+// Link.Send writes directly to the connection only if at most directBytes of data are unacknowledged. This amount
+// always fits in the connection's buffer, so the write cannot block.
 const directBytes = 4 << 10
 
 // An alternation detects request-response traffic, in which a link alternately sends one message and receives one. Such
 // traffic gains nothing from batching.
 type alternation struct {
-	// The run field counts the latest consecutive messages in one direction. It is positive for sent messages and
-	// negative for received ones. The before field is the value that run had when the direction last changed.
+	// These fields are the lengths of the current and the previous run. A run is a series of consecutive messages in
+	// one direction. The length is positive for sent messages and negative for received ones.
 	run, before int
 }
 

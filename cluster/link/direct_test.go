@@ -31,8 +31,8 @@ func (k *immediate) TryReceive(l *Link, message []byte) bool {
 // client's handler. If batched is true, the worker uses Options.Batched and does not echo.
 func echoing(t *testing.T, net *Memory, batched bool) (l *Link, there, back *immediate) {
 	there, back = &immediate{}, &immediate{}
-	// Echo only in unbatched mode. The test of batched mode measures how long acknowledgments are delayed, and an echo
-	// would deliver the acknowledgment at once.
+	// Do not echo in batched mode. The test of that mode checks that acknowledgments are delayed, and an echoed message
+	// would carry the acknowledgment at once.
 	if !batched {
 		there.each = func(l *Link, m []byte) { _ = l.Send(m) }
 	}

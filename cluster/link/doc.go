@@ -22,6 +22,7 @@
 //	confirmed  3 ack
 //	end        4 code reason
 //
-// Numbers are varints. Two parts of the format must never change: the refusal message, and the start of a handshake
-// message up to the sender's identity ("self"). They are needed to report a version mismatch.
+// Numbers are varints. Any two releases must be able to report a version mismatch to each other. The format of a
+// refusal must therefore never change. The same applies to the start of a greeting or answer, up to the sender's
+// identity ("self").
 package link

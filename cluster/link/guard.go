@@ -20,8 +20,9 @@ type Caller struct {
 
 // A Guard authorizes every incoming connection before passing it to a Host.
 //
-// Options.Accept cannot do this job, because it is called only for new links. An impostor with a known peer's ID could
-// still resume that peer's links, or end them by faking a restart.
+// Authorizing in Options.Accept would not be enough, because that callback runs only for new links. An unauthorized
+// caller could claim the ID of a connected peer. It could then take over that peer's existing links, or end them by
+// faking a restart.
 type Guard struct {
 	Server Server
 	// Check returns an error to refuse a connection. If the error matches ErrWrongPeer, the dialer gets ErrWrongPeer.

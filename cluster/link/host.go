@@ -15,12 +15,16 @@ import (
 // backpressure. The link still processes acknowledgments, so a handler can call Link.Room without deadlocking.
 type Handler interface {
 	// Receive is called with messages in the order in which they were sent. The handler may keep each message, but not
-	// the outer slice, which is reused. The messages of one call share a buffer. To keep a short message for a long
-	// time, copy it so that the buffer can be freed.
+	// the outer slice, which is reused.
+	//
+	// The messages of one call share a buffer, so keeping one message keeps the whole buffer in memory. Copy a short
+	// message to avoid this.
 	Receive(from *Link, messages [][]byte)
-	// Gone is called when a link ends, unless this process closed the link itself. For example, the peer may have
-	// exited, restarted, refused the link, or been unreachable for too long. No further calls follow. Unacknowledged
-	// messages may or may not have arrived, and none will arrive later.
+	// Gone is called when a link ends, for example because the peer has exited, restarted, refused the link, or been
+	// unreachable for too long. It is not called if this process closed the link.
+	//
+	// Gone is the last call for the link. Unacknowledged messages may or may not have arrived, and none will arrive
+	// later.
 	Gone(from *Link, why error)
 }
 
@@ -239,8 +243,8 @@ func sendRefusal(c Conn, no *closeError, after func(time.Duration, func()) func(
 	}
 }
 
-// admit finds or creates the link for an incoming handshake. If the host is closing, admit returns (nil, nil) instead
-// of a refusal. A refusal would stop the dialer from retrying, although this process may be restarted.
+// admit finds or creates the link for an incoming handshake. If the host is closing, admit returns (nil, nil). It does
+// not return a refusal in that case, because the dialer should keep retrying in case this process restarts.
 func (h *Host) admit(c Conn, hi *hello) (*Link, *closeError) {
 	self := h.o.Self
 	if hi.want != "" && hi.want != self.ID {

@@ -15,8 +15,8 @@ const (
 // An arrival is a received frame that has not been passed to the handler yet.
 type arrival struct {
 	size int
-	// messages holds the frame's messages, still encoded. They are split only on delivery to save memory, because a
-	// slice header can be larger than a short message.
+	// The messages field holds the frame's messages in one encoded buffer. Splitting the buffer before delivery would
+	// waste memory, because a slice header can be larger than a short message.
 	messages []byte
 	long     []byte // the reassembled message, if this frame was its last part
 }

@@ -7,8 +7,8 @@ import (
 	"sync"
 )
 
-// yields is how many times the writer goroutine calls runtime.Gosched before it sends a frame. Other goroutines can
-// meanwhile add more messages to the frame.
+// The yields variable is the number of times that the writer goroutine calls runtime.Gosched before it sends a frame.
+// Yielding lets other goroutines add more messages to the frame.
 var yields = 2
 
 // runConn sends and receives the link's frames on c until c fails. It reports whether any frame was received.

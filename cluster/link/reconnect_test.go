@@ -208,8 +208,8 @@ func (h *randomRun) run() error {
 	return h.now.wrong
 }
 
-// restart restarts the client (side 0) or the worker (side 1). It checks that the other side gets exactly one call to
-// Gone. That side may miss only the last messages that were sent to it.
+// restart restarts the client (side 0) or the worker (side 1). It checks that the surviving side gets exactly one call
+// to Gone. The survivor may miss the final messages, but there must be no gap before them.
 func (h *randomRun) restart(side int) error {
 	before := h.now
 	h.start(side)

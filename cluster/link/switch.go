@@ -11,9 +11,9 @@ type Server interface {
 	Serve(c Conn)
 }
 
-// A Switch lets two Hosts share an address. The main host is permanent, and the guest host can be set or removed at any
-// time. While no guest is set, the Switch closes connections that ask for the guest. It sends no refusal, so the
-// dialers keep retrying.
+// A Switch lets two Hosts share an address: a permanent main host, and a guest host that can be set or removed at any
+// time. While no guest is set, connections for the guest are closed without a refusal, so that their dialers keep
+// retrying.
 type Switch struct {
 	// Main is the permanent host. Guest is the peer ID of the guest host. Connections that ask for any other ID go to
 	// Main.

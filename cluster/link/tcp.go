@@ -34,7 +34,8 @@ type tcpConn struct {
 	out     *bufio.Writer
 
 	sent atomic.Bool // data was sent in the current keepalive interval
-	// silent counts the keepalive intervals since the current Read call began. It is negative between calls.
+	// The silent field counts the keepalive intervals for which the current Read call has been waiting. It is negative
+	// while no Read is in progress.
 	silent atomic.Int32
 	closed atomic.Bool
 }

@@ -58,8 +58,8 @@ type Cluster struct {
 type Network interface {
 	// Host returns the node's IP address.
 	Host(node string) string
-	// Enter returns a wrapper command that runs a program inside the node's network. The program's command line is
-	// appended to it. The wrapper must exec the program, not start a child process.
+	// Enter returns a command prefix that runs a program inside the node's network. The caller appends the program's
+	// command line. The command must replace itself with the program (exec) instead of starting a child process.
 	Enter(node string) []string
 }
 

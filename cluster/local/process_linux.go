@@ -21,8 +21,8 @@ func processes() (table, error) {
 		}
 		args, err := os.ReadFile("/proc/" + e.Name() + "/cmdline")
 		if err != nil {
-			// A read error means that the process is gone. A process with an empty command line is still listed,
-			// because it may be exiting and have files open.
+			// The process has exited. Only a read error shows this: a process with an empty command line may still be
+			// exiting and have files open.
 			continue
 		}
 		stat, err := os.ReadFile("/proc/" + e.Name() + "/stat")

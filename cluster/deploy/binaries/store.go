@@ -80,7 +80,8 @@ func (s Store) Verify(b meta.Binary) error {
 	return nil
 }
 
-// Renew verifies a binary, and also updates its modification time so that Collect does not delete it as old.
+// Renew verifies a binary and resets its modification time. This protects the binary from Collect, which deletes old
+// files.
 func (s Store) Renew(b meta.Binary) error {
 	now := time.Now()
 	_ = os.Chtimes(s.Path(b), now, now) // if the file is missing, the Verify call below reports it

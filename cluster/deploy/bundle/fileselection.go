@@ -16,9 +16,8 @@ import (
 // LoadNeeded is like Load, but can omit files that the module does not need. It returns the module and the source to
 // deploy.
 //
-// A package main may contain both a module and a command-line program, and the program may have imports that the
-// interpreter does not support. If the whole package fails to load, LoadNeeded therefore retries with only the module's
-// files, and prints a notice.
+// A module may share package main with a command-line program whose imports the interpreter does not support. If
+// loading the whole package fails, LoadNeeded retries with only the module's files, and prints a notice.
 func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Source, error) {
 	m, err := s.Load(name, stdout)
 	if !errors.As(err, new(Problems)) {
@@ -56,8 +55,8 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 	return m, less, err
 }
 
-// checkCgo returns an error if the source needs cgo. Callers prefer this error to type errors, because the missing cgo
-// support may be their real cause.
+// checkCgo returns an error if the source needs cgo, which the interpreter does not support. Callers report this error
+// instead of the type errors that an import of "C" may cause.
 func (s *Source) checkCgo() error {
 	names := s.cgoFiles()
 	if names == nil {
@@ -73,7 +72,8 @@ type selection struct {
 	source *Source
 	files  []*fileSummary
 	taken  []bool
-	// reasons explains to the user why takeEffects added each of its files.
+	// The reasons field has a message for each file that takeEffects selected. The message tells the user why the file
+	// is needed.
 	reasons []string
 }
 
@@ -144,8 +144,8 @@ func (c *selection) usesEffects(in initializer) bool {
 	})
 }
 
-// reaches follows the given references transitively, and looks for one that may modify a variable in a selected file.
-// It returns the variable's name, or "" if there is none.
+// reaches checks whether code that uses the given names may modify a variable in a selected file, directly or through
+// other declarations. It returns the name of that variable, or "" if there is none.
 func (c *selection) reaches(refers []string, seen set) string {
 	for _, name := range refers {
 		if seen[name] {

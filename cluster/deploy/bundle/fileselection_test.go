@@ -17,9 +17,9 @@ var Counts = Module("Counts", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// TestCommandsAreLeftOut checks which files are deployed when a module shares its package with a command-line program.
-// The program's files have unsupported imports, and should be omitted. However, a file must be kept if the module
-// refers to it, if it declares a method on one of the module's types, or if it has an init function.
+// TestCommandsAreLeftOut checks that a module is deployed without the command-line program in the same package. A file
+// must still be deployed if the module refers to it, or if it declares an init function or a method on one of the
+// module's types.
 func TestCommandsAreLeftOut(t *testing.T) {
 	const main = "package main\n\nimport \"os\"\n\nfunc main() { os.Exit(size(\"\")) }\n"
 	const size = "package main\n\nfunc size(s string) int { return len(s) }\n"

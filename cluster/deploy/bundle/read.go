@@ -29,8 +29,8 @@ func Read(path string) (*Source, error) { return ReadFor(path, runtime.GOOS+"/"+
 // platform (GOOS/GOARCH), with cgo disabled and with the tags in GOFLAGS. Like the go command, it ignores build
 // constraints if path names a single file.
 //
-// Files that import "C" are an exception: ReadFor includes them, so that LoadNeeded can report that cgo is unsupported.
-// It skips them only if CGO_ENABLED=0 is set, or if the package has a fallback file with a !cgo constraint.
+// ReadFor normally keeps files that import "C", so that LoadNeeded can report that cgo is unsupported. It skips those
+// files if CGO_ENABLED=0 is set, or if the package has a fallback file with a !cgo constraint.
 func ReadFor(path, platform string) (*Source, error) {
 	info, err := os.Stat(path)
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 // may import packages whose types are not available.
 type fileSummary struct {
 	names, uses set
-	// effects names the file's functions that probably have side effects. A function counts if it contains a call whose
-	// results are unused.
+	// The effects set holds the names of the functions that probably have side effects, because they make a call
+	// without using its results.
 	effects set
 	// receiverTypes holds the receiver types of the file's methods.
 	receiverTypes set
@@ -20,8 +20,8 @@ type fileSummary struct {
 	hasInit, module bool
 	// The refers field maps each of the file's functions, methods and variables to the names that its declaration uses.
 	refers map[string][]string
-	// state holds the references that could modify one of this file's variables. For a variable x, it contains "=x" (an
-	// assignment to x). If x may be a map or a pointer, for example, it also contains "x" (any use of x).
+	// The state set lists the ways in which other code could modify this file's variables. The entry "=x" means that
+	// assigning to x modifies it. The entry "x" means that any use may modify x, as with a map or a pointer.
 	state set
 	// initializers lists the variable initializers that call a function.
 	initializers []initializer

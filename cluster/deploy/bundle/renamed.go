@@ -29,8 +29,8 @@ func (s *Source) Local(expression string) string {
 	})
 }
 
-// Original returns v with the generated names of its record types replaced by the original names. For example,
-// model_User becomes model.User. The receiver may be nil.
+// Original restores the original names of the record types in v. For example, the generated name model_User becomes
+// model.User. The receiver may be nil.
 func (s *Source) Original(v any) any {
 	if s == nil || len(s.Renamed) == 0 {
 		return v

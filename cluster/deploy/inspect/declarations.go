@@ -15,8 +15,8 @@ import (
 )
 
 // Declarations is a generated Go file that declares the types and constants of a compiled module. The CLI interprets
-// this file in order to parse records that the user types, such as Follow{From: "ann"}. The file has no functions and
-// imports only the DSL.
+// this file to parse records entered by the user, such as Follow{From: "ann"}. The file has no functions and imports
+// only the DSL.
 type Declarations struct {
 	Text string `json:"text"`
 	// Renamed maps the substitute names in Text, such as model_User, to the original names, such as model.User.
@@ -24,8 +24,8 @@ type Declarations struct {
 }
 
 // Declare generates Go declarations for the given types and constants, and for every type that they refer to. The
-// constants are keyed by qualified name. A name from package pkg stays unchanged, unless it is in the reserved list.
-// All other names get a package prefix, as in model_User.
+// constants are keyed by qualified name. Names from outside pkg get a package prefix, as in model_User. So do names
+// that are in the reserved list.
 func Declare(pkg string, types []reflect.Type, constants map[string]any, reserved []string) *Declarations {
 	d := &declarer{pkg: pkg, names: map[reflect.Type]string{}, taken: map[string]bool{}, renamed: map[string]string{}}
 	for _, name := range append([]string{"rama", "ops", "any"}, reserved...) {
@@ -43,8 +43,8 @@ func Declare(pkg string, types []reflect.Type, constants map[string]any, reserve
 			continue
 		}
 		typ := ""
-		// Declare the constant's type, unless the type is plain string. A string constant may have been untyped in the
-		// original.
+		// Omit the type of a plain string constant, because the original constant may have been untyped. Declare the
+		// type of all other constants.
 		if v.Type() != reflect.TypeFor[string]() {
 			typ = d.refer(v.Type()) + " "
 		}
@@ -112,8 +112,8 @@ func (d *declarer) refer(t reflect.Type) string {
 	return name
 }
 
-// opaque reports whether t must be declared as "any", because a generated copy of t would not convert to the same Rama
-// value. Examples are interfaces, and structs with only unexported fields.
+// opaque reports whether the generated file must use "any" in place of t. This applies to types that cannot be
+// redeclared faithfully, such as interfaces and structs with only unexported fields.
 func opaque(t reflect.Type) bool {
 	switch t.Kind() {
 	case reflect.Interface, reflect.Func, reflect.Chan, reflect.UnsafePointer:

@@ -1,8 +1,8 @@
 // Package inspect checks a module against a cluster before the module is deployed.
 //
 // The CLI checks an interpreted module in its own process, with [Check.Run]. A compiled module may be built for another
-// platform, so a node checks it instead: the node runs the binary with the command-line argument [Argument], writes an
-// [Input] to it, and reads a [Response].
+// platform, so a node checks it instead. The node runs the binary with [Argument] on the command line. The binary reads
+// an [Input] and writes a [Response].
 //
 // The JSON encodings of these types are versioned by api.Protocol. [ResponsePrefix] and the [Response.Protocol] field
 // must never change, so that the version of any binary can be determined.
@@ -61,8 +61,9 @@ type Check struct {
 	Tasks    int               `json:"tasks"`
 	Threads  int               `json:"threads"`
 	Workers  int               `json:"workers"`
-	// The After field holds the metadata of the module's running version, or of the backup if Restore is set. The
-	// Delete field lists the depots and PStates to delete. See engine.Launch.
+	// The After field holds the metadata with which the new module must be compatible. It comes from the running
+	// version, or from the backup if Restore is set. The Delete field lists the depots and PStates to delete. See
+	// engine.Launch.
 	After   []byte   `json:"after,omitempty"`
 	Delete  []string `json:"delete,omitempty"`
 	Restore bool     `json:"restore,omitempty"`

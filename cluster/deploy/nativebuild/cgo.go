@@ -12,7 +12,7 @@ const enableCgo = "set the environment variable CGO_ENABLED=1; the nodes then ne
 
 // cgoUse lists the files that are omitted when cgo is disabled. It covers the user's packages and their dependencies.
 type cgoUse struct {
-	// files lists all files that import "C".
+	// The files field lists all files that import "C".
 	files []string
 	// unreplaced lists the user's own cgo files for which there is no pure Go fallback.
 	unreplaced []string

@@ -85,8 +85,8 @@ func (b *builder) addOverlay(file string, content []byte) (err error) {
 	return err
 }
 
-// partOf reports whether p is one of the application's own packages, as opposed to a dependency. It returns false for
-// an internal package that the root package may not import.
+// partOf reports whether p belongs to the same application as the root package. It excludes third-party dependencies,
+// and internal packages that the root package may not import.
 func partOf(p, root listedPackage) bool {
 	below := func(path, parent string) bool { return strings.HasPrefix(path+"/", parent+"/") }
 	if p.Module == nil || !p.Module.Main || p.Module.Path == library && !below(p.ImportPath, root.ImportPath) {
@@ -167,9 +167,9 @@ func isString(e ast.Expr) bool {
 	return ok && literal.Kind == token.STRING
 }
 
-// concrete reports whether the named type is certainly neither generic nor an interface. Generated code avoids
-// interfaces because some are valid only as type constraints. For "type A B", concrete examines B, up to the given
-// recursion depth.
+// concrete reports whether the named type is known to be a non-generic, non-interface type. Interfaces are excluded
+// because some of them are valid only as type constraints. The depth argument limits how many definitions of the form
+// "type A B" are followed.
 func concrete(name string, specs map[string]*ast.TypeSpec, depth int) bool {
 	spec := specs[name]
 	if spec == nil {

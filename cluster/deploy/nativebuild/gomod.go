@@ -110,9 +110,8 @@ func (b *builder) resolve(ctx context.Context, s settings) ([]listedPackage, err
 	return packages, b.copyModule(mod, root)
 }
 
-// checkVersions returns an error if the generated code would change the version of one of the application's
-// dependencies. Call it after b.generate. Until then, nothing imports rama/native, so the go command ignores that
-// package's requirements.
+// checkVersions returns an error if importing rama/native would change the version of one of the application's
+// dependencies. Call it after b.generate, which adds that import.
 func (b *builder) checkVersions(ctx context.Context, own []listedPackage, target string) error {
 	all, err := b.list(ctx, "-e", target) // with -e, broken packages are left for "go build" to report
 	if err != nil {
@@ -162,9 +161,9 @@ func (b *builder) replaceStubs(mod *modfile.File) error {
 	return b.copyModule(mod, root)
 }
 
-// copyModule makes the build use temporary copies of go.mod and go.sum. It adds the requirements and checksums of the
-// ramaworkshop library, whose directory is root. Without these entries, the go command would download unrelated modules
-// and query the checksum database.
+// copyModule makes the build use temporary copies of go.mod and go.sum. It extends the copies with the entries of the
+// ramaworkshop library, which is in the given directory. Without these entries, the go command would download unrelated
+// modules and query the checksum database.
 func (b *builder) copyModule(mod *modfile.File, root string) error {
 	text, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	if err != nil {
