@@ -28,8 +28,8 @@ func (c *Router) CheckRestore(m *Module, l Launch) error {
 		sources = append(sources, mb.Sources...)
 	}
 	for _, s := range sources {
-		// Reject a mirror source that the backup does not know. A source's stored name includes the ID of the mirrored
-		// module. A relaunch changes that ID, so the source gets a new object number.
+		// Reject the source if the module that it mirrors was relaunched after the backup. A relaunch changes the
+		// source's stored name, so compile has assigned a new object number (s.Object >= known).
 		if of := prog.Depots[s.Depot].Mirror; of != nil && s.Object >= known {
 			return fmt.Errorf("module %s has been launched again since the backup, so the saved offsets do not apply to its "+
 				"depot %s: restore %[1]s from its backup first", of.Module, of.Object)

@@ -13,8 +13,8 @@ type Reading struct{ Topology, Depot string }
 // topologies and sources. The New field lists the added sources that will skip the existing records.
 type Readings struct{ Gone, New []Reading }
 
-// removedSources returns the topologies and sources that an update removes. It does not list the sources of a removed
-// topology. The receiver describes the old module, and the argument describes the new one.
+// removedSources returns the topologies and sources that an update removes. If a whole topology is removed, its sources
+// are not listed separately. The receiver describes the old module, and the argument describes the new one.
 func (n *numbers) removedSources(now *numbers) []Reading {
 	var out []Reading
 	for _, name := range n.names() {
@@ -28,7 +28,7 @@ func (n *numbers) removedSources(now *numbers) []Reading {
 			if !is {
 				continue
 			}
-			// Strip the suffixes that hold the source's ID and the target of a mirror.
+			// Keep only the depot's name. The stored name can also end in a source ID and a mirror's target.
 			source, _, _ = strings.Cut(source, " id ")
 			source, _, _ = strings.Cut(source, "*")
 			r = Reading{strings.TrimPrefix(of, kind+" "), "*" + source}

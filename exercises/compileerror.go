@@ -23,8 +23,8 @@ func (e *CompileError) Error() string {
 // of() selects the compiler errors to show to the learner. These are the errors in the learner's own files: main.go and
 // the given files.
 //
-// Errors in the grader mean that a declaration is missing or mismatched. They are reported at the top of main.go, but
-// only if the learner's files have no errors.
+// A compiler error in the grader means that the learner's code lacks a declaration, or declares it differently. Such
+// errors are shown at the top of main.go, but only if the learner's files have no errors.
 func (e *CompileError) of(beside []File) []dataflow.Mistake {
 	var own, missing []dataflow.Mistake
 	for _, m := range e.Mistakes {

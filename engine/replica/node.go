@@ -30,9 +30,8 @@ type Config struct {
 	// Coalesce roughly halves the number of messages. Heartbeats are then less frequent, and followers learn of a commit
 	// up to one heartbeat later. The simulator leaves it off, so that the stepper shows each commit at once.
 	Coalesce bool
-	// Observe is an optional callback for proposals that have Proposal.Observed set. The apply job calls it after
-	// applying such a proposal, and before applying the next one. It is not called for proposals that arrive in a
-	// snapshot.
+	// Observe is an optional callback. It is called after a proposal with Proposal.Observed has been applied, and
+	// before the next proposal is applied. It is not called for proposals that arrive in a snapshot.
 	Observe func()
 }
 

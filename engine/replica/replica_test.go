@@ -17,8 +17,8 @@ var (
 	firstSeed = flag.Uint64("first-seed", 1, "seed of the first run")
 )
 
-// torment runs a workload under random faults. The unsynced arguments are percentages. Each crash picks one of them,
-// and keeps that much of the replica's unsynced data.
+// torment runs a workload under random faults. A crash keeps only a percentage of the data that the replica has not
+// synced to disk. The percentage is picked at random from the unsynced arguments.
 func torment(g *group, unsynced ...int) {
 	g.loss = 0.02
 	for range 6000 {

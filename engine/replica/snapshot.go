@@ -195,8 +195,8 @@ func (n *Node) acceptChunk(c chunk) bool {
 		n.step(&pb.Message{
 			Type: pb.MsgSnap.Enum(), From: &c.from, To: new(n.id), Term: &c.term, Snapshot: in.state.snapshot(),
 		})
-		// Discard a snapshot that Raft has rejected. An accepted snapshot is not affected, because queueAppend has
-		// already moved it from n.incoming to n.installing.
+		// Discard n.incoming, which is still set if Raft has rejected the snapshot. If Raft has accepted it,
+		// queueAppend has moved it to n.installing.
 		n.discardIncoming()
 	}
 	return true

@@ -72,8 +72,9 @@ type hardState struct{ term, vote, commit uint64 }
 
 func (h hardState) encode() []byte { return numbers(nil, h.term, h.vote, h.commit) }
 
-// bootstrapAt is the log position at which a new group starts. An index above 0 makes the log look truncated, so Raft
-// sends a snapshot to each new member. The snapshot is needed because the store may hold data that predates the log.
+// bootstrapAt is the log position at which a new group starts. The store may hold data that predates the log, so every
+// member that joins later needs a snapshot. Starting above index 0 makes the log look truncated, which forces Raft to
+// send that snapshot.
 var bootstrapAt = position{index: 10, term: 1}
 
 // Init prepares db as the store of the replica with the given ID, which must not be 0.

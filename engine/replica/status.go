@@ -32,8 +32,8 @@ type Status struct {
 	// Followers and the fields below are set only on a leader.
 
 	Followers []Follower
-	// Settled is the Generation that was passed to SetMembers, once the group consists of exactly the requested voters.
-	// Until then, Settled is 0.
+	// Settled is 0 until the group consists of exactly the voters requested with SetMembers. It is then the Generation
+	// of that request.
 	Settled uint64
 	// Unwanted means that the caller should now call HandOver. It is set when all members requested with SetMembers
 	// have become voters, and this leader is not one of them.

@@ -34,8 +34,8 @@ const (
 	// A leader resigns if a log write takes longer than slowWrite milliseconds, plus one second per slowBytes bytes
 	// written.
 	slowWrite, slowBytes = 2000, 4 << 20
-	// A leader hands over its leadership when timers.diskDelay reaches slowDisk. Such a delay means that the followers
-	// have faster disks.
+	// slowDisk is the limit for timers.diskDelay, which measures how far the leader's disk lags behind the followers'
+	// disks. A leader that reaches the limit hands over to a follower.
 	slowDisk = 3000
 
 	never = math.MaxInt64
@@ -51,8 +51,8 @@ type timers struct {
 	// writeLast is the index of the last entry that is being written to disk. tickLast is the index of the log's last
 	// entry at the previous tick.
 	writeLast, tickLast uint64
-	// overtaken is set if, at the previous tick, the leader was still writing entries that were already committed. The
-	// followers had thus stored those entries first.
+	// overtaken is set if the followers' disks were ahead at the previous tick: they had already stored the entries
+	// that the leader was still writing.
 	overtaken bool
 	// diskDelay measures how far the leader's disk lags behind the followers' disks. It grows while the leader is
 	// writing entries that the followers have already stored. See slowDisk.

@@ -10,9 +10,9 @@ import (
 // commitTurn applies a turn's batch and finishes the turn. It passes the turn's answers to the out callback, and
 // returns the messages to send.
 //
-// On a replicated store, a deposed leader may unknowingly read stale data. Committing a batch proves that the replica
-// still leads. An empty batch proves nothing, so commitTurn then asks a quorum to confirm the leader. It skips the
-// confirmation if no result leaves the process.
+// On a replicated store, this replica may have lost its leadership unknowingly, and the turn may have read stale data.
+// A successful commit rules that out. If there is nothing to commit, commitTurn asks a quorum to confirm the leadership
+// before any result leaves the process.
 func commitTurn(env *task.Env, th *task.Thread, b *storage.Batch, out func(task.Reply, any, error)) []task.Message {
 	if !b.Empty() || !env.DB.Replicated() {
 		return th.Finish(env.DB.Apply(b), out)

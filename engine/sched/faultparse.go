@@ -118,9 +118,9 @@ func FaultSummary(faults []Fault) string {
 	return fmt.Sprintf("%s and %d more", FaultWords(faults[:maxListedFaults]), len(faults)-maxListedFaults)
 }
 
-// ReproducingFaults returns the faults to print in a command that reproduces a run. The needed faults are exact, such
-// as "lose hop 5". If there are too many of them, it returns the user's requested faults instead, such as "lose". With
-// the same seed, the requested faults also reproduce the run.
+// ReproducingFaults returns the faults to print in a command that reproduces a run. Normally it returns the first list,
+// which holds exact faults such as "lose hop 5". If that list is too long, it returns the faults that the user
+// requested, such as "lose". With the same seed, either list reproduces the run.
 func ReproducingFaults(needed, requested []Fault) []Fault {
 	if len(needed) > max(maxListedFaults, len(requested)) {
 		return requested

@@ -20,7 +20,7 @@ type Chance struct {
 	From, To int64
 	// Replicated is set for a write of a replicated module.
 	Replicated bool
-	// Records is the number of records available to a Rerun fault at this write.
+	// Records is the number of depot records that a Rerun fault could reprocess after this write.
 	Records int
 }
 
@@ -187,8 +187,8 @@ func (p *Plan) writeCount(task int) int {
 	return most
 }
 
-// wrote counts the writes in b, the batch of th's latest turn, and returns the faults to inject now. It counts one
-// write for each task whose data changes.
+// wrote is called after a turn of thread th, and returns the faults to inject now. It counts one write for each task
+// whose data is changed by the turn's batch, b.
 //
 // taskCount is the module's number of tasks. c is a template for the Chance of each write.
 func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, c Chance) (faults []Fault) {

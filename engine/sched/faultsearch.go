@@ -20,8 +20,8 @@ import (
 type Search struct {
 	// Seed is the seed of every Plan.
 	Seed uint64
-	// Faults lists the kinds of faults to place. A fault that has a position, such as "lose hop 2", is instead injected
-	// into every run, and does not count towards Depth.
+	// Faults lists the kinds of faults to try at each site, such as "lose". It may also hold exact faults, such as
+	// "lose hop 2". Exact faults are injected into every run, and do not count towards Depth.
 	Faults []Fault
 	Depth  int
 	// MaxRuns limits the number of runs; 0 means DefaultMaxRuns.
@@ -146,8 +146,8 @@ func (s Search) Validate() error {
 	return nil
 }
 
-// pendingPlacements is a group of queued runs, one for each of the sites. Every run injects the common faults, plus one
-// more fault at its own site. An earlier run has passed with the common faults alone.
+// pendingPlacements is a group of queued runs. The faults field holds the faults of an earlier run that passed. Each
+// queued run injects the same faults, plus one element of sites.
 type pendingPlacements struct {
 	faults []Fault
 	sites  []site
@@ -201,8 +201,8 @@ type searcher struct {
 	runsLeft int                 // the number of runs that can still be queued
 }
 
-// try runs the program with the given faults. The argument last is the site of the final fault, or nil in the search's
-// first run.
+// try runs the program with the given faults. The *site argument locates the last of those faults. It is nil in the
+// search's first run.
 //
 // If the run fails, try sets the search's result and returns nil. If the run passes, try queues the runs with one more
 // fault and returns the run's plan.

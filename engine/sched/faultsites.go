@@ -16,8 +16,7 @@ type siteLog struct {
 	sites  []site
 	trace  uint64
 	paused int
-	// injected has one element for each fault in Plan.happened. The element holds the value of trace and the length of
-	// sites when the fault occurred.
+	// injected[i] records the state of this log (trace and len(sites)) when the fault Plan.happened[i] occurred.
 	injected []injection
 }
 
@@ -95,8 +94,9 @@ func (p *Plan) addSites(to int, at ...Chance) {
 	}
 }
 
-// addReruns records a turn's sites for the Rerun fault f. If f.Records is 0, it records one site for each possible
-// number of records, because each number can give a different result. The turn's sites start at l.sites[first].
+// addReruns records the sites at which the Rerun fault f could follow a turn. If f.Records is 0, each possible record
+// count gets its own site, because the count can affect the result. Sites that are already in l.sites[first:] are
+// skipped.
 func (l *siteLog) addReruns(f Fault, at []Chance, first int) {
 	for _, c := range at {
 		if !c.Allows(Rerun) || f.Task != AnyTask && f.Task != c.Task {
@@ -119,8 +119,9 @@ func sameEffect(a, b FaultKind) bool {
 	return a == b || crashes(a) && crashes(b)
 }
 
-// sitesAfter returns this run's sites after last, a site that an earlier run recorded. If last is nil, it returns all
-// sites. The boolean reports whether both runs had the same hops and writes up to that site.
+// sitesAfter returns the sites of this run that follow the given site, or all sites if the argument is nil. The given
+// site was recorded by an earlier run. If the two runs differ in their hops or writes up to that site, sitesAfter
+// returns false.
 func (p *Plan) sitesAfter(last *site) (sites []site, same bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

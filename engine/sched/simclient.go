@@ -58,8 +58,8 @@ func (c *simClient) send(m task.Message) {
 	for lost, ok := reply.(lostAnswer); ok; lost, ok = reply.(lostAnswer) {
 		reply = lost.to
 	}
-	// Drop an attempt that a module update has abandoned. Sending the attempt would create a duplicate, because
-	// simClient.handOver has already passed the request to the new version.
+	// Drop m if it is a leftover attempt from before a module update. simClient.handOver has already passed the same
+	// request to the new version of the module, so m would be a duplicate.
 	if _, abandoned := reply.(*simAttempt); abandoned {
 		return
 	}
@@ -120,8 +120,8 @@ func (a *simAttempt) Answer(v any, err error) {
 	}
 }
 
-// isInterrupted reports whether a request failed for a transient reason, such as a crashed worker or a lost connection.
-// A retry also counts as interrupted if a delayed earlier attempt supersedes it.
+// isInterrupted reports whether a request failed for a transient reason. Examples are a crashed worker, a lost
+// connection, and a retry that was superseded by a delayed copy of the same request.
 func isInterrupted(err error) bool {
 	if f := (*task.Failure)(nil); errors.As(err, &f) {
 		return f.Cause == task.CauseDied

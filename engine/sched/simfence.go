@@ -14,8 +14,9 @@ import (
 // When worker A first hears from a new term of worker B, A commits that term number to A's log. Only then does A accept
 // the message. From then on, every leader of A drops messages from B's earlier terms.
 
-// fence tracks the newest Raft term of another worker. This worker's leader stores that term number in its own log: the
-// number is first proposed, then committed. Messages from terms below the committed number are dropped.
+// fence blocks messages from the deposed leaders of another worker. It holds that worker's newest known Raft term. The
+// term is first proposed to this worker's log, and then committed. Messages from terms below the committed one are
+// dropped.
 type fence struct {
 	committed, proposed uint64
 	// journaledTerm is the latest term whose dropped messages have been reported in the journal.
@@ -62,9 +63,9 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	return to.threads[g.env.Program.ThreadOf(m.Dest())]
 }
 
-// ensureFence prepares the leader t to accept messages from another worker. If the sender's term number (from.n) is
-// new, t proposes a log entry that stores the number. The result reports whether that number, or a higher one, is
-// committed. Until then, the sender's messages must wait.
+// ensureFence reports whether the leader t has committed a fence at or above the sender's Raft term (from.n). Until
+// then, the sender's messages must wait. If the term is new to t, ensureFence proposes a log entry that raises the
+// fence.
 func (t *simTerm) ensureFence(from *simTerm) bool {
 	sender := from.replica.w
 	f := &t.fences[sender.id]

@@ -100,8 +100,8 @@ func (r *simReplica) start(preferred bool) (err error) {
 	return err
 }
 
-// stop simulates a power failure of the replica. It discards all unsynced data to stay deterministic, because the
-// amount that reaches the disk depends on the timing of Pebble's goroutines.
+// stop simulates a power failure of the replica. All unsynced data is lost. Keeping some of it would be
+// nondeterministic, because Pebble writes from background goroutines.
 func (r *simReplica) stop() {
 	if r.node != nil {
 		r.node.Close()

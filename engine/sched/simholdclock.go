@@ -38,8 +38,8 @@ func (s *Sim) readWall() {
 	}
 }
 
-// stallLimit limits the number of stalls in a row. A stall is a call of Sim.skipWaits after which no microbatch
-// commits. Without a limit, a failing topology would be retried forever, and the client's call would never return.
+// stallLimit limits how many times in a row Sim.skipWaits may fire timers early without any microbatch committing.
+// Without the limit, a failing topology would be retried forever, and the client's call would never return.
 type stallLimit struct {
 	max, used int
 	committed int64 // the total number of committed microbatches at the last skip
@@ -53,8 +53,8 @@ const (
 )
 
 // catchUp lets the microbatch topologies process their backlog, so that a polling program sees the results. It has an
-// effect only after HoldAt or Release. It returns false if work remains after lastTurns turns. The recovering flag is
-// passed to skipWaits.
+// effect only after HoldAt or Release. It returns false if it reaches its turn limit (lastTurns). See skipWaits for the
+// recovering flag.
 func (s *Sim) catchUp(ctx context.Context, recovering bool) bool {
 	// inCall > 0 means that this is a nested client call, made from a topology's Async function. Leave the catching up
 	// to the outermost call.
@@ -71,10 +71,10 @@ func (s *Sim) catchUp(ctx context.Context, recovering bool) bool {
 }
 
 // skipWaits fires the timers of microbatch topologies early, without moving the clock. It is called when no thread has
-// work, and reports whether it skipped a wait.
+// work, and reports whether there was anything to skip.
 //
-// With the recovering flag, it also skips the waits that failures cause: elections, message delays, retry backoffs, and
-// the timeout after a lost message.
+// If the recovering flag is set, skipWaits also skips the delays that follow a failure: elections, late messages, retry
+// backoffs, and the timeout after a lost message.
 func (s *Sim) skipWaits(stalls *stallLimit, recovering bool) bool {
 	if recovering && s.skipReplicaWaits() {
 		return true

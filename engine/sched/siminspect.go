@@ -75,8 +75,8 @@ func (s *Sim) betweenTurns(until time.Time, f func()) {
 	}
 }
 
-// shows runs an inspection function from s.looks, if one is waiting. Other goroutines submit these functions through
-// betweenTurns. The caller must hold s.mu.
+// shows runs one function that another goroutine has submitted through betweenTurns, if any is waiting. The caller must
+// hold s.mu.
 func (s *Sim) shows() {
 	select {
 	case f := <-s.looks:

@@ -46,7 +46,8 @@ type simReplication struct {
 	suspendFaults bool
 	// The starting flag is set until the journal has recorded the module's launch.
 	starting bool
-	// startupEntries buffers journal entries while the pool starts. The journal must record the module's launch first.
+	// startupEntries buffers the replicas' journal entries during startup, so that they appear after the entry for the
+	// module's launch.
 	startupEntries []journal.Entry
 }
 

@@ -46,8 +46,9 @@ func (s *Sim) Finish() {
 }
 
 // AwaitRetries advances the time until every record has been processed, and reports whether it succeeded. It gives up
-// three simulated minutes after the last fault. If HoldAt has frozen the clock, it ends waits early (see skipWaits)
-// instead of advancing the time.
+// three simulated minutes after the last fault.
+//
+// A clock that HoldAt has frozen does not move. AwaitRetries then uses skipWaits to fire timers early.
 func (s *Sim) AwaitRetries() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// goesOn reports whether simulated time advances automatically. This requires a fault Plan. With Sim.Ordered, a fault
-// must also have been injected, so that the run matches the fault-free run until the first fault.
+// goesOn reports whether simulated time advances automatically, which happens only with a fault Plan. An Ordered
+// simulation starts advancing only at its first fault, because until then it must match the fault-free run.
 func (s *Sim) goesOn() bool {
 	return s.Plan != nil && (!s.Ordered || s.InjectedFault())
 }

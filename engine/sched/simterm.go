@@ -85,8 +85,8 @@ func (r *simReplica) takeOver() error {
 	return nil
 }
 
-// resolveProposals determines which of the previous leader's unsettled proposals were committed. The committed ones are
-// those in the store of r, the new leader.
+// resolveProposals determines the outcome of the proposals that the previous leader left unsettled. A proposal was
+// committed if the new leader, r, has it in its store.
 func (r *simReplica) resolveProposals() error {
 	w := r.w
 	last, err := loadNumber(r.db, proposalKey)
@@ -110,8 +110,8 @@ func (t *simTerm) open() (threads []*task.Thread, err error) {
 	env := *g.env
 	env.DB, env.Spill, env.Transport, env.Opened = t.replica.db.Through(t), t.replica.db, t, nil
 	env.First, env.Seed = t.n<<13, topology.Mix(g.env.Seed+uint64(w.id)<<32+t.n)
-	// Set the start time to at least 1, because no timer fires at time 0. With a clock frozen at 0, the threads would
-	// otherwise never resume their unfinished records.
+	// Use a start time of at least 1. The threads resume their unfinished records on a timer, and a timer set for time
+	// 0 never fires. This matters if the clock is frozen at 0.
 	env.Began = max(1, g.sim.now+g.sim.ahead)
 	env.Post = func(m task.Message) {
 		if !t.over && !g.over && !g.sim.ended {

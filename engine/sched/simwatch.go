@@ -53,8 +53,8 @@ func (g *simPool) trackWatch(m task.Message) task.Message {
 	return m
 }
 
-// rewatch registers the watches that th lost in a crash. It calls th directly, because a message would need a turn. No
-// turn runs while the program only reads its proxy.
+// rewatch restores the watches that thread th lost in a crash. It calls th directly instead of sending a message. A
+// message might never be handled, because the simulation does not run while the program only reads a proxy.
 func (g *simPool) rewatch(th *task.Thread) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if w := g.watches[id]; w.lost && g.env.Program.ThreadOf(w.watch.Task) == th.ID {

@@ -16,9 +16,9 @@ const stuck = 10 * time.Second
 // process can stop such a function.
 var ErrEndless = errors.New("a Go function in dataflow has not returned")
 
-// lookForStuck warns once about each turn that has exceeded the time limit (the constant stuck). It then schedules
-// itself for the earliest time at which another turn can exceed the limit. It keeps running during shutdown, until all
-// threads have stopped.
+// lookForStuck prints one warning for each turn that has run too long (see the stuck constant). It then schedules its
+// next check for the earliest time at which another warning could be due. The checks continue during shutdown, until
+// all threads have stopped.
 func (g *realPool) lookForStuck() {
 	alive, next := false, stuck
 	for _, w := range g.here {

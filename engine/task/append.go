@@ -68,8 +68,8 @@ func (t *Task) isRetry(d *depot.Partition, m *Append) bool {
 		return false
 	case m.Level != FullAck:
 		t.th.answer(m.Reply, Acks{}, nil)
-	// The record is stored, but may not have been processed. A NoRetry source cannot tell, because it marks a record as
-	// done before processing it.
+	// The record is stored, but whether it was processed is unknown. A NoRetry source marks each record as done before
+	// processing it, so the mark proves nothing.
 	case t.runsAtMostOnce(m.Depot):
 		t.th.answer(m.Reply, nil, fmt.Errorf("%w, but it may not have been processed: the first response was lost, and a "+
 			"source of the depot uses NoRetry", ErrStored))

@@ -14,8 +14,8 @@ import (
 // module's code.
 
 // CatalogVersion is the latest version of the catalog format. Version 2 added schemas, and version 3 added
-// Source.Types. Later versions add no fields, but announce a capability of the worker. Version 4 implies
-// Program.Deduplicates, and version 5 implies Program.Exports.
+// Source.Types. Versions 4 and 5 add no fields. They only announce worker features: Program.Deduplicates in version 4,
+// and Program.Exports in version 5.
 const CatalogVersion = 5
 
 // StoredCatalogVersion is the format version of the catalogs that a worker stores. It is lower than CatalogVersion, so

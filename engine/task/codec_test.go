@@ -50,8 +50,8 @@ func hashing(t testing.TB) *Program {
 // In each entry, the field named "does" lists the properties that the message should have, such as whether it can be
 // encoded, expects a reply, or may store data.
 //
-// The breaksAt field lists the senders whose message the network may lose: "outside" is a client, and "far" is a task
-// on another thread.
+// The breaksAt field lists the cases in which the network may lose the message: "outside" if a client sends it, and
+// "far" if a task on another thread sends it.
 func everyKind(t testing.TB, p *Program) []struct {
 	m              Message
 	does, breaksAt string
@@ -186,8 +186,8 @@ func TestTracedThroughEarlierReleases(t *testing.T) {
 	}
 }
 
-// TestAppenderTravels checks the encoding of Append.after, the trace link to the appending event. The link must be
-// encoded only if it names another module.
+// TestAppenderTravels checks the encoding of Append.after, which links an append to the trace of the event that made
+// it. The link must be encoded only if that event ran in another module.
 func TestAppenderTravels(t *testing.T) {
 	p := hashing(t)
 	of := trace.Record{Depot: "*theirs", Partition: 3, Offset: 8}

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// coordinator tracks dataflow that runs on several tasks in rounds: one attempt of a microbatch, or one query. A round
-// is an event tree, and the next round starts when that tree is complete.
+// coordinator runs one query or one microbatch attempt across several tasks. The work is divided into rounds. Each
+// round starts when all events of the previous round have finished.
 type coordinator struct {
 	t *Task
 	p *topologyBase
@@ -42,8 +42,8 @@ func (l *coordinator) begin(root Root) {
 	l.trees, l.last = map[int]*tree{}, map[int]*Done{}
 }
 
-// In microbatches and queries, Root.Key.Source identifies a round. The bits below blockShift hold the round's number.
-// The higher bits hold the number of the round's Batch block, or 0 outside a Batch.
+// blockShift splits Root.Key.Source into two numbers, in microbatches and queries. The low bits hold the number of the
+// round. The high bits hold the number of the Batch block, or 0 outside a Batch.
 const blockShift = 32
 
 func blockOf(r Root) int { return r.Key.Source >> blockShift }
@@ -133,8 +133,8 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 			tasks = append(tasks, l.root.Task)
 		case p == dataflow.AtZero:
 			tasks = append(tasks, 0)
-		// Include only the tasks that can have buffered rows. These are the query's root task and the tasks in l.last,
-		// which have run events of the query. l.last is complete, because the earlier rounds have finished.
+		// A query has buffered rows only on the tasks where it has run, so skip all other tasks. It has run on its root
+		// task and on the tasks in l.last. That map is complete, because the earlier rounds have finished.
 		case needsRows && isQuery:
 			tasks = slices.AppendSeq(append(tasks, l.root.Task), maps.Keys(l.last))
 		default:
@@ -147,7 +147,7 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 	return slices.Compact(tasks)
 }
 
-// runsOnTask reports whether the given task is one of those that p selects. For example, AtZero selects only task 0.
+// runsOnTask reports whether the Place p includes the given task. For example, AtZero includes only task 0.
 func runsOnTask(p dataflow.Place, task int, root Root) bool {
 	switch p {
 	case dataflow.AtCall:

@@ -15,7 +15,7 @@ import (
 // compute the same key.
 type (
 	// recordID identifies a depot record to the cost meter. All stream topologies that read the record share this ID.
-	// The source field is set only for a mirror, because one task can read several partitions of a mirror.
+	// The source field is set only for a mirrored depot, where it distinguishes the partitions that one task reads.
 	recordID struct {
 		module              string
 		depot, task, source int
@@ -47,8 +47,8 @@ func (p *topologyBase) treeID(root Root) treeID {
 	return treeID{p.t.th.env.Program.Name, root}
 }
 
-// startRecord charges the cost of root's event tree to the record r. A record has one total across all topologies and
-// retries.
+// startRecord starts measuring the cost of processing record r. The events under root are charged to r, which has a
+// single total for all topologies and retries.
 func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env := s.t.th.env
 	id := recordID{module: env.Program.Name, depot: src.Depot, task: s.t.ID, offset: r.Offset}

@@ -14,8 +14,8 @@ const (
 	exportBytes = 512 << 10
 )
 
-// ExportDepot requests the first page of the records with From ≤ offset < To. The answer has type Followed. Send it
-// only if Program.Exports is set, because older workers do not support it.
+// ExportDepot requests a depot's records with From ≤ offset < To. The answer has type Followed, and holds only the
+// first page of that range. Older workers do not support this message, so check Program.Exports before sending it.
 type ExportDepot struct {
 	Task, Depot int
 	From, To    int64

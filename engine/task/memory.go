@@ -14,7 +14,7 @@ type Memory struct {
 	// Encoded, if not nil, is a second-level cache for rows evicted from the row caches. It is shared with other
 	// threads.
 	Encoded *pstate.EncodedCache
-	// Input limits the total size of the records that one microbatch reads on this thread.
+	// Input limits the total size of the depot records that one microbatch reads on this thread.
 	Input int
 }
 

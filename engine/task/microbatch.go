@@ -50,8 +50,10 @@ type microbatch struct {
 	primeReply Ready
 	// staged tracks the writes that are stored but not yet applied.
 	staged staged
-	// allApplied is set in the turn that applies the last staged row. needsRefresh is set if the rows were staged
-	// before a restart. The PStates' in-memory state then lacks those writes, and must be refreshed.
+	// allApplied is set in the turn that applies the last staged row.
+	//
+	// needsRefresh is set if the PStates' in-memory state lacks the applied writes. This happens if the task restarted
+	// between staging the writes and applying them.
 	allApplied, needsRefresh bool
 	// deferredPrime is a priming request that is waiting for records from a mirror.
 	deferredPrime *Phase
@@ -117,8 +119,8 @@ func (m *microbatch) touch() {
 	}
 }
 
-// came is called when a record arrives in a source depot. It calls touch, so that this turn stores any unsaved start
-// offset. It then notifies the runner of the new work.
+// came notifies the runner that a record has arrived in a source depot. It also calls touch, so that a new source's
+// start offset is stored in this turn.
 func (m *microbatch) came() {
 	m.touch()
 	if !m.notified {
@@ -126,8 +128,8 @@ func (m *microbatch) came() {
 	}
 }
 
-// notifyTimer makes a task notify the runner. With begun set, it announces that the task has started. Otherwise it
-// repeats an unacknowledged notification.
+// notifyTimer is a timer that makes a task notify the microbatch runner. If the begun flag is set, the task announces
+// its own startup. Otherwise, the task resends its last notification if the runner has not acknowledged it.
 type notifyTimer struct {
 	task, topology int
 	begun          bool
@@ -165,7 +167,8 @@ func (m *microbatch) hasBacklog() bool {
 	return false
 }
 
-// isDuplicate reports whether the sending task's previous event had the same ID. It remembers id for the next call.
+// isDuplicate reports whether an event has the same ID as the previous event from the same task. It remembers the ID
+// for the next call.
 func (m *microbatch) isDuplicate(from int, id uint64) bool {
 	if m.last[from] == id {
 		return true
@@ -308,8 +311,8 @@ func (m *microbatch) injectedFailure() error {
 	return nil
 }
 
-// report records that an event has finished. A turn sends one Done message per event tree, so report merges xor into
-// the message for root.
+// report records that an event has finished. A turn sends only one Done message per event tree, so the xor values of
+// the tree's events are combined.
 func (m *microbatch) report(root Root, xor uint64) {
 	for _, d := range m.reports {
 		if d.Root == root {

@@ -16,7 +16,7 @@ import (
 type bisection struct {
 	on   bool
 	over bool // the search has finished for this microbatch
-	// These are indexes of records. The failing record is known to be in the range [from, to), and the current attempt
+	// These fields hold record numbers. The failing record is known to be in the range [from, to). The current attempt
 	// tests the subrange [from, upto).
 	from, to, upto int64
 	only           string // a description of the record, if the attempt covers exactly one
@@ -54,8 +54,8 @@ func (h *bisection) recordOutcome(failed bool) {
 	}
 }
 
-// setTaskRange converts the attempt's range of records to indexes that are local to p.Task. It stores them in p.From
-// and p.To. counts[i] is the number of records on task i.
+// setTaskRange sets p.From and p.To to the records that task p.Task must process in this attempt. The two indexes are
+// relative to the task's first record. counts[i] is the number of records on task i.
 func (h *bisection) setTaskRange(p *Phase, counts []int64) {
 	base := int64(0)
 	for _, n := range counts[:p.Task] {

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// sourceCursor is a microbatch topology's position in one depot partition. The id field identifies the last microbatch
-// that took records from the partition. That microbatch covers the offsets [from, to) in all of its attempts.
+// sourceCursor is a microbatch topology's position in one depot partition. It holds the ID and the offset range [from,
+// to) of the last microbatch that took records from the partition. Retries of that microbatch use the same range.
 type sourceCursor struct {
 	*Source
 	depot recordSource // nil if the depot has no partition on this task
@@ -131,9 +131,9 @@ func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
 	if s.mirror != nil && records > 0 {
 		rs, _ := s.mirror.Records(from, to)
 		records = int64(len(rs))
-		// If fetching has paused, report more records to make the runner start another microbatch. Otherwise fetching
-		// might never resume. The task frees its buffer only when it learns of a commit, which may not happen until the
-		// next microbatch starts.
+		// If fetching has paused, claim that more records are waiting, so that the runner starts another microbatch.
+		// Without another microbatch, this task might never learn that the current one has committed. Its full buffer
+		// would then never be freed.
 		more = !s.mirror.asking
 	}
 	return records, more || s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()

@@ -143,8 +143,8 @@ func (m *microbatch) apply(p *Phase) {
 		return
 	}
 	if m.root.Key != p.Root.Key && !(m.staged.any() && m.staged.of == attemptOf(p.Root)) {
-		// Abandon the task's current attempt, which is newer than p. The runner has restarted and has forgotten the
-		// newer attempt.
+		// The runner has restarted, and is applying its last commit again. Abandon the newer attempt that this task has
+		// started, because the runner has forgotten it.
 		m.abandon()
 	}
 	m.root = p.Root // adopt the runner's Root, which changes if the runner restarts
@@ -172,8 +172,8 @@ func (m *microbatch) applyStaged(p *Phase) {
 			m.answer(p, Ready{Fail: failureOf(m.Name, err)})
 			return
 		}
-		// If the writes are still in memory (m.wrote), one row per turn is enough, because readers already see the
-		// whole microbatch. If a restart has cleared the memory, apply all rows in this turn.
+		// Normally, apply only one row per turn, because readers already see all the writes in memory. After a restart,
+		// the writes are not in memory (m.wrote is empty), so apply all rows in this turn.
 		if m.needsRefresh = len(m.wrote) == 0; !m.needsRefresh {
 			break
 		}

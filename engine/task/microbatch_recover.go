@@ -24,9 +24,9 @@ func recoverMicrobatch(db *storage.DB, b *storage.Batch, module uint32, task, ob
 		return err
 	}
 	s := staged{prefix: storage.ObjectPrefix(module, task, storage.SpaceStaged, object)}
-	// Skip the staged rows unless their attempt is known to be committed. Either of two facts proves a commit. First,
-	// the stored decision (done) names the attempt; only task 0's worker has this decision. Second, the task has
-	// already applied some rows (s.first > 0).
+	// Skip the staged rows if there is no proof that their attempt committed. One proof is the runner's stored decision
+	// (done.attempt), which only task 0's worker has. The other proof is that some rows have already been applied
+	// (s.first > 0).
 	if err := s.load(db); err != nil || s.of != done.attempt && s.first == 0 {
 		return err
 	}

@@ -31,8 +31,8 @@ type runner struct {
 	answered []bool
 	// pendingTasks is the number of tasks that have not yet completed the current phase.
 	pendingTasks int
-	// starts[i] is the Ready.Start that task i reported when the attempt began. A different value later means that the
-	// task has restarted.
+	// starts detects tasks that restart during an attempt. starts[i] is the Ready.Start that task i reported when the
+	// attempt began. A restart changes that value.
 	starts []uint64
 	// wrote[i] is true if task i has writes to apply.
 	wrote []bool
@@ -263,8 +263,8 @@ func (r *runner) handleReady(m *Ready) {
 	}
 }
 
-// handleNotification handles a task's notification that it has started or has new records. A restart fails any
-// uncommitted attempt, because the restarted task has lost its state.
+// handleNotification handles a task's notification that it has started or has new records. If the task has restarted,
+// it has lost its state, so any uncommitted attempt fails.
 func (r *runner) handleNotification(m *Ready) {
 	th := r.m.t.th
 	th.sends = append(th.sends, &Phase{Task: m.From, Root: m.Root, Step: resting})
@@ -321,8 +321,8 @@ func (r *runner) report(d *Done) {
 	}
 }
 
-// handleWorkerCrash handles the crash of another worker. In the applying phase, it repeats the unanswered requests. If
-// the attempt has not reached the deciding phase, the attempt fails.
+// handleWorkerCrash handles the crash of another worker. If the attempt is being applied, the runner resends its
+// unanswered requests. If the attempt has not started to commit, it fails.
 func (r *runner) handleWorkerCrash() {
 	switch r.step {
 	case resting, deciding:

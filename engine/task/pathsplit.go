@@ -16,8 +16,8 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 		return c, nil, nil
 	}
 	a, b := path.Divide(c.Nav(), func(f *path.Func) bool { return dataflow.BuiltinFunc(f.Name) == nil })
-	// There is no suffix, so send the whole path. If the path still contains a client-defined function, the send will
-	// fail.
+	// Send the whole path, because no suffix could be split off. Sending fails if the path contains a client-defined
+	// function.
 	if b == nil {
 		return c, nil, nil
 	}

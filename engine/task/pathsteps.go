@@ -57,8 +57,8 @@ func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func()
 	return err
 }
 
-// reading starts recording a select's navigation steps for the journal. Call the returned function when the select has
-// finished. The steps are then attached to the next variables that the statement binds.
+// reading() starts recording a select's navigation steps. Call the returned function when the select has finished. The
+// journal shows the steps with the variables that the select binds.
 func (h *host) reading(e *path.Env) (through func()) {
 	steps := h.th.follow(e)
 	if steps == nil {

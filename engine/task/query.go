@@ -20,8 +20,8 @@ type Query struct {
 	Topology
 	Program *dataflow.Query
 	Options QueryOptions
-	// Inputs and Routed describe the query to remote clients, for which Program is nil. Inputs is the number of
-	// arguments. Routed is true if only the module's code can choose the starting task.
+	// Inputs and Routed are for remote clients, which do not have the compiled Program. Inputs is the number of
+	// arguments. Routed is true if choosing the query's starting task requires running the module's code.
 	Inputs int
 	Routed bool
 }
@@ -65,8 +65,8 @@ type originQuery struct {
 	nanos   int64 // start time in nanoseconds, for statistics
 	results int
 	v       any
-	// threads detects restarts. For each participating task, it holds Thread.start, a number that changes when the
-	// task's thread restarts.
+	// The threads map detects tasks that restart during the query. It holds each participating task's Thread.start,
+	// which changes with every restart.
 	threads map[int]uint64
 }
 
@@ -138,8 +138,8 @@ func (q *query) answer(a *originQuery, v any, fail *Failure) {
 	q.t.th.answer(a.m.Reply, Answered{v}, nil)
 }
 
-// flowOf returns a query's state on this task. If the query started here, flowOf also returns the coordinator, or two
-// nils if the query has ended.
+// flowOf returns a query's state on this task. Only the task that started the query has a coordinator. On that task,
+// both results are nil once the query has ended.
 func (q *query) flowOf(root Root) (*flow, *coordinator) {
 	if root.Task == q.t.ID {
 		if a := q.asked[root.Key.Offset]; a != nil && root.Start == q.t.th.start {
@@ -223,7 +223,7 @@ func (q *query) event(
 	}
 }
 
-// maxInlineEvents limits the number of inline query events. An inline event runs in the turn that created it.
+// maxInlineEvents limits how many query events may run inline, that is, in the same turn that created them.
 const maxInlineEvents = 1_000
 
 // send sends m to its task. If the task is on this thread, m may instead run later in the current turn.
@@ -339,7 +339,8 @@ func (p *Program) QueryTask(i int, args []any, anyOf func(n int) int) (int, erro
 	return task, err
 }
 
-// startHost is the host that evaluates a query's leading partitioner.
+// startHost is the dataflow.Host for choosing a query's starting task. It evaluates the partitioner at the beginning of
+// the query.
 type startHost struct {
 	dataflow.Host
 	p *Program

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Clients enforce query timeouts as a fallback. The query's starting thread normally enforces the timeout, but cannot
-// do so while it is blocked in a Go function.
+// A query's timeout is normally enforced by the thread on which the query started. That thread may be blocked in a Go
+// function, so clients enforce the timeout too.
 
 // Configured updates the query timeouts that clients enforce. Call it after setting a dynamic option on all tasks.
 func (p *Program) Configured(target, name string, v any) {

@@ -1,7 +1,7 @@
 package task
 
-// Heir translates indexes during a module update. Each function takes an index into a list of the old Program, such as
-// Depots, and returns the index in the new Program.
+// Heir translates the indexes in a message after a module update. For example, the Depot function maps a depot's index
+// in the old Program.Depots to its index in the new Program.Depots.
 type Heir struct {
 	Depot  func(depot int) (int, error)
 	PState func(pstate int) (int, error)

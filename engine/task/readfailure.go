@@ -56,7 +56,8 @@ func (src *source) readAgain() {
 	}
 }
 
-// passHoles unblocks each source whose hole has been skipped. A hole is an unreadable record.
+// passHoles unblocks each source that was stuck at an unreadable record (src.hole), if that record has since been
+// skipped.
 func (s *stream) passHoles() {
 	for i := range s.sources {
 		src := &s.sources[i]
@@ -70,7 +71,8 @@ func (s *stream) passHoles() {
 			continue
 		}
 		src.away.next = f.offset + 1
-		// A source that has given up has no retry timer to resume the fetching, so resume it here.
+		// Resume fetching from the mirror. A retry timer would normally do this, but no timer is set once the retries
+		// have been abandoned.
 		if f.givenUp {
 			s.pull(i)
 		}

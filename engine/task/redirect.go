@@ -27,8 +27,8 @@ func (s *Stored) Error() string {
 		s.Depot)
 }
 
-// Succeeded returns the error that redirects the sender of m to this worker's successor. If m is an append whose record
-// is already stored, the error is a *Stored. Otherwise it is ErrMoved.
+// Succeeded returns the error with which a worker answers m while a successor replaces the worker. The error is a
+// *Stored if m is an append whose record is already stored, and ErrMoved otherwise.
 func Succeeded(m Message) error {
 	if o, ok := m.(*owed); ok {
 		return &Stored{o.depot, o.w.task.ID, o.w.offset}
@@ -45,8 +45,7 @@ func Stores(m Message) bool {
 	return stores
 }
 
-// Redirect replaces m's Reply with a new one, which the callback derives from the old Reply. It does nothing if m has
-// no Reply.
+// Redirect replaces m's Reply with to(oldReply). It does nothing if m has no Reply.
 func Redirect(m Message, to func(was Reply) Reply) {
 	if a, ok := m.(asking); ok && *a.reply() != nil {
 		*a.reply() = to(*a.reply())

@@ -113,14 +113,14 @@ func (t *Task) rerun() {
 	}
 }
 
-// moveBack rewinds the source's progress (s.books) to the given offset. If a crash interrupts the rerun, the records
-// are then retried.
+// moveBack rewinds the source's progress (s.books) to the given offset. The records of a rerun then count as
+// unprocessed, so they are retried after a crash.
 func (s *stream) moveBack(src *source, from int64) {
 	end, _ := s.books.Progress(src.index)
 	s.books.Rewind(src.index, from)
 	for offset := from; offset < end; offset++ {
-		// Do not rerun a record that is missing from the recent list. Such a record was skipped, or dropped by a
-		// migration.
+		// Mark a record as complete again if it is not in the list of recent records. Such a record was skipped, or
+		// dropped by a migration, and must not run now.
 		if s.recentIndex(src, offset) < 0 {
 			s.books.Complete(src.index, offset)
 		}

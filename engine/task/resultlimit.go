@@ -41,8 +41,8 @@ type SendParts func(parts [][]byte, sent func())
 // Limit applies the memory limits to the answer to m. It affects only the requests whose answers can be large: scanning
 // selects and depot reads.
 //
-// A large answer bypasses m's Reply. The sender callback converts that Reply to a SendParts function, which sends the
-// answer.
+// A large answer is sent in parts, instead of through m's Reply. The sender argument returns the function that sends
+// the parts for a given Reply.
 func (p *Results) Limit(m Message, sender func(Reply) SendParts) {
 	switch m := m.(type) {
 	case *Route:
@@ -108,8 +108,8 @@ func (r *result) watch(read *pstate.Paged, p []path.Nav) {
 // gathering reports whether a path buffers all of its rows in memory before returning them. Subselect and the range
 // navigators do so.
 //
-// The keys result is true if the path's output is certain to include the rows' keys. The values result means the same
-// for the rows' values.
+// The other two results report whether the path's output is certain to contain the rows' keys and the rows' values,
+// respectively.
 func gathering(p []path.Nav) (gathers, keys, values bool) {
 	for len(p) > 0 && p[0].Name == "Key" {
 		p = p[1:]
@@ -141,7 +141,8 @@ func (r *result) read(d *depot.Partition, from, to int64) error {
 	}
 	for from < to {
 		next, err := d.Upto(from, to, resultPart)
-		if err != nil || next <= from { // on a failure, read the whole range, so that Read returns the error
+		// If Upto fails, read the whole range, so that Read reports the error.
+		if err != nil || next <= from {
 			next = to
 		}
 		records, err := d.Read(from, next)
@@ -212,7 +213,7 @@ func (r *result) Answer(v any, err error) {
 	}
 	if rest, _ := v.([]any); err == nil {
 		r.count += len(rest)
-		// Drain two levels deep to reach a large Map inside a List, which is the result of a Subselect of a range.
+		// Use depth 2, because a Subselect of a range returns a large Map nested in a List.
 		err = r.drain(rest, 2)
 	}
 	parts, last := r.parts, r.w.b

@@ -59,7 +59,7 @@ func TestThreadScripts(t *testing.T) {
 	}
 }
 
-// script is a scheduler that runs turns as a test script commands. It runs the module under test and any mirrored
+// script is a scheduler whose turns are controlled by a test script. It runs the module under test and any mirrored
 // modules.
 type script struct {
 	t   *testing.T
@@ -150,7 +150,7 @@ type named struct {
 func (n named) Answer(v any, err error) {
 	var f *task.Failure
 	if errors.As(err, &f) {
-		err = errors.New(f.Text) // omit the position
+		err = errors.New(f.Text) // omit the source position
 	}
 	if err != nil {
 		n.s.say("answer %s: error: %v", n.name, err)

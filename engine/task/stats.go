@@ -24,8 +24,8 @@ type Stats struct {
 	// Storing is meaningful only if Late is set. It is true if the thread is waiting for storage, and false if the
 	// thread is running an event.
 	Storing bool `json:"storing,omitempty"`
-	// The For field is the duration of a late thread's current phase: running events, or waiting for storage. It is 0
-	// unless Late is set. The duration is also included in Stats.Ran or Stats.Stored.
+	// The For field is 0 unless Late is set. It is how long the thread has been running its current events, or waiting
+	// for storage. This time is also included in Stats.Ran or Stats.Stored.
 	For time.Duration `json:"for,omitempty"`
 	// Doing is the event that kept the thread from responding in time. It is nil if the thread responded, or is waiting
 	// for storage.
@@ -47,8 +47,8 @@ type SourceLag struct {
 	Partition int `json:"partition"`
 	// Behind is the number of unprocessed records in a partition of the module's own depot.
 	Behind int64 `json:"behind,omitempty"`
-	// Mirror is set if the depot belongs to another module. Processed is then set instead of Behind, because only the
-	// other module knows the partition's end offset. The lag is that end offset minus Processed.
+	// Mirror is set if the depot belongs to another module. Behind is then unset, because only that module knows the
+	// partition's end offset. To get the lag, subtract Processed from the end offset.
 	Mirror    bool  `json:"mirror,omitempty"`
 	Processed int64 `json:"processed,omitempty"`
 }
@@ -295,8 +295,8 @@ func (m *microbatch) count(to *TopologyStats, lag func(SourceLag)) {
 		}
 	}
 	over := m.over
-	// If this task wrote nothing, treat the microbatch as committed once it reaches the preparing phase. The runner
-	// does not notify such a task of the commit.
+	// The runner announces a commit only to the tasks that wrote something. If this task wrote nothing, assume that a
+	// microbatch in the preparing phase has committed.
 	if m.step == preparing && len(m.wrote) == 0 {
 		over = m.root.Key.Offset
 	}

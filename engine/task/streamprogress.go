@@ -14,8 +14,8 @@ import (
 // A checkpoint row holds the full progress: the first unprocessed offset, and the ranges of processed offsets after it.
 // A delta row holds only the offsets that one turn completed.
 //
-// Delta rows avoid rewriting many ranges in every turn. A new checkpoint replaces the delta rows when their offsets
-// outnumber the ranges.
+// Delta rows avoid rewriting many ranges in every turn. Once the delta rows hold more offsets than the progress has
+// ranges, a new checkpoint replaces them.
 
 // saved counts a source's delta rows and the offsets in them. A delta row is an incremental update to the source's
 // stored progress.
@@ -37,8 +37,8 @@ func (s *stream) saveProgress(b *storage.Batch) {
 	s.books.Saved()
 }
 
-// save stores a source's progress, which it reads from books. It writes either the full progress (a checkpoint), or
-// only the newly completed offsets (a delta row).
+// save writes a source's in-memory progress (books) to b. It either calls checkpoint to rewrite the full progress, or
+// adds one row with the offsets completed since the last save.
 func (w *saved) save(b *storage.Batch, key []byte, books *topology.Books, source int, mode Retry) {
 	since, ok := books.Since(source)
 	_, done := books.Progress(source)
@@ -79,7 +79,7 @@ func (w *saved) load(db *storage.DB, key []byte, books *topology.Books, source i
 		return false, err
 	}
 	books.Start(source, next, done...)
-	// With so few ranges in done, the progress is always stored in a single row, so there are no more rows to read.
+	// Skip the search for incremental rows. They are written only for progress that has at least ManySpans ranges.
 	if len(done) < topology.ManySpans {
 		return true, nil
 	}

@@ -6,10 +6,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 )
 
-// holdBack leaves r in the depot for later processing. w is the append that is waiting for r.
+// holdBack leaves the record r in the depot for later processing. w is the client's append request, which is waiting
+// for r to be processed.
 //
-// If the topology was already at capacity before this turn, the append receives a throttling error. If only this turn's
-// records filled the topology, the append may keep waiting.
+// The request receives a throttling error if the topology was already at capacity when this turn began. If the topology
+// reached capacity during this turn, the request may keep waiting.
 func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
 	s.touch()
 	full := s.carried >= s.opt.MaxExecuting

@@ -50,7 +50,7 @@ type topologyBase struct {
 	*Topology
 	t     *Task
 	index int    // index among all topologies
-	kind  string // as reported by op.Context
+	kind  string // "stream", "microbatch" or "query"
 	owned []*pstate.Partition
 	hops  []Message
 	// The wrote slice lists the PStates that may have changed.

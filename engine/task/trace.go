@@ -19,7 +19,7 @@ type traced struct {
 	of trace.Record
 	trace.Span
 	caused []trace.Span
-	// writesBefore is the topology's write count at the start of an event's span. A higher count at the end shows that
+	// writesBefore is the topology's write count when the event started. If the count has grown when the event ends,
 	// the event wrote to a PState.
 	writesBefore int64
 	// p is the event's topology on this task.
@@ -140,7 +140,8 @@ func (s *stream) recordOf(root Root) trace.Record {
 	if n >= 0 && n < len(sources) {
 		return s.t.recordAt(sources[n].Depot, root.Task, root.Key.Offset)
 	}
-	n -= len(sources) // each additional partition of a mirror is an extra source; see openSources
+	// The indexes after the declared sources refer to additional partitions of mirrors; see openSources.
+	n -= len(sources)
 	tasks := s.t.th.env.Program.Tasks
 	for _, src := range sources {
 		more := max(0, len(s.t.th.env.Offsets[src.Depot])-1-root.Task) / tasks

@@ -14,8 +14,8 @@ import (
 // The trace context travels inside existing fields (Append.By and a record's Millis), so that the wire format stays
 // compatible. This is safe because earlier releases use those fields only for display and for measuring delays.
 
-// unknownOffset is the placeholder offset in a trace link to another module's depot. That module has not assigned the
-// real offset yet.
+// unknownOffset is a placeholder in the trace link for an append to another module's depot. The link is created before
+// that module assigns the record's offset.
 const unknownOffset = -1
 
 // leaves adds a span for an append to another module's depot. It returns the trace link to send with the record.
@@ -43,7 +43,7 @@ func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 		out = append(out, r.Offset)
 	}
 	oneIn := t.options[depot].TraceOneIn
-	// Also recompute which records were sampled, because the ring buffer may have evicted their traces.
+	// Env.Traces keeps only recent traces. Find the evicted ones by repeating the sampling decision for each offset.
 	for ; oneIn > 0 && of.Offset < to; of.Offset++ {
 		if of.Picked(oneIn) && !slices.Contains(out, of.Offset) {
 			out = append(out, of.Offset)
@@ -53,8 +53,8 @@ func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 	return out
 }
 
-// traceFrom starts local traces for the mirror records at the given offsets. The depot's own module is already tracing
-// these records.
+// traceFrom continues another module's traces in this module. It opens a local trace for each mirrored record at the
+// given offsets.
 func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	env := t.th.env
 	for _, offset := range offsets {

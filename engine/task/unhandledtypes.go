@@ -27,7 +27,7 @@ func (p *Program) Unhandled(depot string, record any) []string {
 		}
 		for _, t := range s.Types {
 			name := (&value.RecordType{Name: t}).Short()
-			// Use the full name if the record's type has the same short name but another package.
+			// Use the package-qualified name if the accepted type and the record's type have the same short name.
 			if isRecord && r.TypeName() == name {
 				name = t
 			}

@@ -150,7 +150,7 @@ func (r *Ring) All() []Trace {
 		t.Spans = slices.DeleteFunc(slices.Clone(t.Spans), func(s Span) bool {
 			return s.Kind != Append && s.Kind != Attempt && s.Kind != Answer
 		})
-		// Keep the trace only if some spans remain. If none remain, the trace started in another process.
+		// Skip a trace that has none of these spans, because it started in another process.
 		if len(t.Spans) > 0 {
 			out = append(out, t)
 		}

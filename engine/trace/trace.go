@@ -81,8 +81,8 @@ type Span struct {
 	Other *Link `json:"other,omitempty"`
 }
 
-// HopTo returns the ID of the Hop span that leads to the given Event span. The Hop's ID is derived, so a message needs
-// to carry only the Event's ID.
+// HopTo returns the ID of the Hop span that leads to the given Event span. Because one ID can be computed from the
+// other, a message needs to carry only the Event's ID.
 func HopTo(event uint64) uint64 { return topology.Mix(event) }
 
 // StoreOf derives the ID of a Store span from the ID of its Event.
@@ -96,8 +96,8 @@ type Link struct {
 	// Module is the name of the linked record's module, or "" for the current module. The field named Of holds that
 	// module's storage ID.
 	//
-	// If the record was appended to another module, the link is incomplete: Offset is negative and Span is unset. The
-	// trace in the other module links back to the sending span.
+	// A link to a record that this module appended to another module is incomplete: Offset is negative and Span is
+	// unset. The other module's trace has a complete link in the opposite direction.
 	Module string `json:"module,omitempty"`
 	Of     uint32 `json:"of,omitempty"`
 	Record
@@ -125,8 +125,8 @@ func (t *Trace) Took() (began, ended int64, goesOn bool) {
 	return began, ended, goesOn
 }
 
-// Failed checks each topology's latest attempt to process the record. It returns the error message of one that failed,
-// or "" if none failed.
+// Failed returns the error message if a topology's latest attempt to process the record has failed. Otherwise it
+// returns "".
 func (t *Trace) Failed() string {
 	last := map[string]Span{}
 	for _, s := range t.Spans {

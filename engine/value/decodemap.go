@@ -7,8 +7,8 @@ import (
 	"github.com/tinylib/msgp/msgp"
 )
 
-// rowMax is the size of the largest map whose keys the decoder interns. A small map is probably a row with named
-// fields, so its keys recur.
+// rowMax is the largest number of entries for which readMap interns a map's keys. Small maps usually represent rows
+// with named fields, so many of them have the same keys.
 const rowMax = 32
 
 // readMap reads the n entries of a map.

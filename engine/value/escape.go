@@ -45,6 +45,6 @@ func Printable(v any) string {
 	if s, ok := v.(string); ok && Escape(s) == s {
 		return s
 	}
-	// Escape is still needed for type and field names, which String does not quote.
+	// Escape the result of String, because String leaves control characters in type and field names.
 	return Escape(String(v))
 }

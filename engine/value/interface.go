@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// registered maps the type name of a record to the Go types of that name, the most recent first.
+// registered maps a record's type name to all registered Go types that have this name, newest first.
 var registered = struct {
 	sync.RWMutex
 	types map[string][]reflect.Type
@@ -44,14 +44,14 @@ type Interface struct {
 
 var declaredInterfaces sync.Map // reflect.Type → []*Interface
 
-// DeclareInterfaces records where the type t uses interfaces of an interpreted program. Reflection cannot see those
-// interfaces. parts[i] is the interface of t's ith part, or nil if that part has another type.
+// DeclareInterfaces records which parts of the type t are interfaces declared by an interpreted program. Reflection
+// cannot see such interfaces. parts[i] describes the ith part, and is nil if the part is not such an interface.
 //
 // The parts of a struct are its fields. The parts of a function are its parameters, followed by its results. The parts
 // of a map are its key and element. Any other type has its element as the only part.
 //
-// A repeated call for t keeps the earlier implementations of each interface, and lists the new ones first. The programs
-// of a session share types, but each program may declare only some of the implementations.
+// A repeated call for t adds the new implementations of each interface in front of the earlier ones. This is needed
+// because several programs can share t, and each may declare only some of the implementations.
 func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 	parts = slices.Clone(parts)
 	for i, p := range parts {
@@ -73,16 +73,16 @@ func declaredInterface(t reflect.Type, i int) *Interface {
 	return nil
 }
 
-// accepts reports whether the interface may hold g, a result of ToGo.
+// accepts reports whether the Go value g can be assigned to the interface. g must be a result of ToGo.
 func (in *Interface) accepts(g any) bool {
 	t := reflect.TypeOf(g)
-	// Accept a value that still has one of the program's own Go types, such as a task global.
+	// Accept g if its type is a known implementation of the interface.
 	if slices.Contains(in.Types, t) || slices.Contains(in.Types, derefType(t)) {
 		return true
 	}
 	if _, isRecord := g.(*Record); !isRecord {
-		// g is not a record, so its original type name is lost: only structs are stored with their names. Accept g if
-		// any non-struct type implements the interface.
+		// Only structs keep their type name when they are stored (as records). Any other g may originally have had any
+		// non-struct type, so accept g if such a type implements the interface.
 		if slices.ContainsFunc(in.Types, func(i reflect.Type) bool { return derefType(i).Kind() != reflect.Struct }) {
 			return true
 		}
@@ -90,8 +90,8 @@ func (in *Interface) accepts(g any) bool {
 	return in.ImplementedBy(t)
 }
 
-// storeInterface assigns v to dst, an interface variable. The last argument is nil unless an interpreted program
-// declares the interface.
+// storeInterface assigns v to dst, an interface variable. The *Interface argument describes dst's type if an
+// interpreted program declares that type, and is nil otherwise.
 //
 // If the interface has methods, a record is converted back to its Go type. Otherwise the record remains a *Record.
 func storeInterface(dst reflect.Value, v any, in *Interface) error {
@@ -131,8 +131,9 @@ func storeInterface(dst reflect.Value, v any, in *Interface) error {
 	return &ConvertError{"", reason}
 }
 
-// implementation finds a Go type that has the name of the record type rt and implements the interface. It returns nil
-// if there is none. If there are several, it prefers one with rt's fields.
+// implementation finds the Go type to use when a record of type rt is assigned to an interface. The Go type must have
+// rt's name and implement the interface. A type that also has rt's fields is preferred. The result is nil if no type
+// qualifies.
 func implementation(rt *RecordType, iface reflect.Type, in *Interface) reflect.Type {
 	var found []reflect.Type
 	if in != nil {

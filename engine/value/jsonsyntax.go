@@ -156,7 +156,7 @@ func checkUnicode(b []byte) error {
 			}
 			i += 2 * long
 		case c == '\\':
-			i += 2 // the digits after \u are read as ordinary characters
+			i += 2 // skip the backslash and the character after it
 		case c < utf8.RuneSelf:
 			i++
 		default:

@@ -97,8 +97,8 @@ func binaryInstead(r reflect.Value, failure error) (any, error) {
 // marshal calls MarshalBinary on a copy of r.
 //
 // It returns ok == false if the method is promoted from an embedded field, because such a method encodes just that
-// field. The second argument is the index of one field that is exempt from this rule, or -1. Use the exemption when no
-// other field needs encoding.
+// field. That is sufficient if no other field needs encoding. In that case, pass the field's index as the second
+// argument to allow the method. Otherwise pass -1.
 //
 // Reflection does not reveal whether a method is promoted, so marshal guesses. It assumes promotion if an embedded
 // field is nil, or has the same encoding as the whole struct.
@@ -170,8 +170,8 @@ func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 	return true, nil
 }
 
-// storeChanged updates the exported fields of dst to match the record r, after UnmarshalBinary has filled dst. The two
-// can differ for two reasons: MarshalBinary may omit fields, and a transform may have changed the record since it was
+// storeChanged overwrites the exported fields of dst that differ from the record r. It is called after UnmarshalBinary
+// has filled dst. A field can differ if MarshalBinary omits it, or if a transform changed it after the record was
 // marshaled.
 func storeChanged(dst reflect.Value, r *Record) error {
 	p := planOf(dst.Type())

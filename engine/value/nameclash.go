@@ -27,8 +27,8 @@ var (
 // process that runs only one module.
 func RefuseNamesakes() { refusesNamesakes.Store(true) }
 
-// FirstNameClash returns the first clash between the record names of two Go types, or nil. It also covers the clashes
-// found by RecordTypeFor, which has no error result.
+// FirstNameClash returns an error for the first pair of Go types found to have the same record name, or nil. This
+// includes clashes found by RecordTypeFor, which cannot return an error itself.
 func FirstNameClash() error {
 	if err := firstClash.Load(); err != nil {
 		return *err
@@ -59,8 +59,8 @@ func claimName(t reflect.Type) error {
 		return nil
 	}
 	firstClash.CompareAndSwap(nil, &err)
-	// Warn only if both types are compiled, because an interpreted package may just be a copy of the compiled one. The
-	// path of an interpreted package has no slash.
+	// Warn only if both types come from compiled packages. An interpreted package, whose path has no slash, may just be
+	// a copy of the compiled one.
 	compiled := strings.Contains(t.PkgPath(), "/") && strings.Contains(owner.(reflect.Type).PkgPath(), "/")
 	if compiled && !refusesNamesakes.Load() && firstWarning(t) {
 		Warn(err.Error())

@@ -2,7 +2,7 @@ package value
 
 // These constants are the memory overhead of each part of a decoded value, in bytes.
 const (
-	slotBytes       = 16 // an interface in a collection
+	slotBytes       = 16 // one element of a collection, stored as an interface value
 	collectionBytes = 64
 )
 

@@ -15,8 +15,8 @@ type Reference interface {
 	Unreadable() error
 }
 
-// referenceLevels is the nesting depth that levelsOf reports for a Reference. The value is artificial, and far above
-// any real depth. A collection with a lower depth therefore contains no Reference, and need not be searched.
+// referenceLevels is an artificial nesting depth that marks a Reference. It is far above any real depth. A collection's
+// depth therefore shows, without a search, whether the collection may contain a Reference.
 const referenceLevels = 1 << 20
 
 // ReferenceIn returns the first Reference in v, which may be v itself, or nil if there is none.

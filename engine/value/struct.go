@@ -123,8 +123,8 @@ func isImported(t *RecordType) bool {
 	return strings.Contains(t.Name, ".") && !strings.HasPrefix(t.Name, "main.")
 }
 
-// suggestFix returns the advice for an error about the struct type t. The change argument describes how to edit the
-// type. If t is imported, the user may be unable to edit it, so the advice starts with a workaround.
+// suggestFix returns advice for fixing an error about the struct type t. The change argument describes an edit to the
+// type. For an imported type, which the user may be unable to edit, a workaround is suggested first.
 func suggestFix(t *RecordType, change string) string {
 	if !isImported(t) {
 		return change

@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 )
 
-// shortenedType is the record type that marks a truncated string or collection. The mark is a record so that every
-// encoding supports it. The parentheses keep its name from clashing with a Go type.
+// shortenedType is the type of the record that wraps a truncated string or collection. A record is used because every
+// encoding supports records. The parentheses keep the name from clashing with a Go type.
 var shortenedType = RecordTypeOf("(shortened)", "beginning", "omitted")
 
 // Uncounted tells Shortened that the number of omitted entries is unknown. Use it when counting would be too expensive.
@@ -136,9 +136,9 @@ func Beginning(v any, left *int) any {
 	return v
 }
 
-// An Excerpt collects the first entries of a collection, up to a size budget. An entry that exceeds the budget is
-// normally omitted. The entry is truncated instead if it is the first one, or if at least minTruncatedSpace bytes
-// remain for its value.
+// An Excerpt collects the first entries of a collection, up to a size budget. An entry that does not fit is truncated
+// if it is the first entry, or if at least minTruncatedSpace bytes remain for its value. Otherwise the entry is
+// omitted.
 type Excerpt struct {
 	Left       *int // the remaining budget in bytes; see Beginning
 	keys, vals []any

@@ -11,8 +11,8 @@ import (
 )
 
 // rerunOutcomes runs the commands once for each possible placement of a rerun fault, which processes records twice.
-// After each run, it reads the given path from the to-do list. It returns the distinct results. It also checks that the
-// list's owners match the users' profiles.
+// After each run, it selects the given path from the to-do list, and checks that the list's owners match the users'
+// profiles. It returns the distinct results of the selects.
 func rerunOutcomes(t *testing.T, faults string, list UUIDValue, commands []any, path ...Nav) []string {
 	t.Helper()
 	outcomes := map[string]bool{}

@@ -127,9 +127,9 @@ func add(column string, n any) []Nav { return Path(Key(column), Term(ops.Plus, n
 // lastStep is the number of a transaction's final step, which produces the transaction's result.
 const lastStep = linesStride
 
-// once makes a step of a transaction idempotent. $$terminals holds each terminal's latest step, and is updated
-// atomically with that step's writes. The body runs only if the step is new. The body must bind *result, which is
-// stored so that a retry of the final step can return it.
+// once() makes a step of a transaction idempotent. It runs the body only if $$terminals shows that the client has not
+// completed this step yet. $$terminals is updated atomically with the body's writes. The body must bind *result, which
+// is stored so that a retry of the final step can return it.
 func once(step any, body ...Stmt) Stmt {
 	return Do(
 		ops.Plus(ops.Times("*sequence", lastStep), step).Out("*step"),
@@ -143,7 +143,7 @@ func once(step any, body ...Stmt) Stmt {
 	)
 }
 
-// findCustomer binds *id to *customer. If *customer is 0, it picks the median *lastName match, ordered by first name.
+// findCustomer binds *id: to *customer if nonzero, or else to the middle customer of those named *lastName.
 func findCustomer(district string) Stmt {
 	return If(ops.IsZero("*customer"),
 		LocalSelect("$$byName", Key(district, "*lastName")).Out("*ids"),

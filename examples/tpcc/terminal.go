@@ -61,7 +61,7 @@ func (t *Terminal) customer() (id int64, name string) {
 	return t.customerID(), ""
 }
 
-// lines generates an order's lines. Sorting them prevents deadlocks in a database that locks one row per line.
+// lines generates an order's lines. They are sorted so that a database with row locks cannot deadlock on them.
 func (t *Terminal) lines() []Line {
 	lines := make([]Line, t.r.between(5, 15))
 	for i := range lines {

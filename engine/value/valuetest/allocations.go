@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// InProportion checks that the decoder f allocates memory in proportion to its input, whose size is given in bytes.
-// This catches a decoder that allocates memory for a corrupt length.
+// InProportion checks that the decoder f allocates memory in proportion to the size of its input, given in bytes. This
+// catches a decoder that trusts a corrupt length field and allocates a huge buffer.
 func InProportion(t *testing.T, bytes int, f func()) {
 	t.Helper()
 	before := allocated() // the metric is coarse, so allow a few megabytes of noise
