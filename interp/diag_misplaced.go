@@ -225,8 +225,8 @@ func isMisfit(msg string) bool {
 		strings.HasSuffix(msg, "(no value) used as value") || strings.HasSuffix(msg, "(type) is not an expression")
 }
 
-// isList reports whether t is a slice with the given element type. The string argument names a DSL type, such as "Nav".
-// The empty string matches every interface type outside the DSL, as in []any.
+// isList reports whether t is a slice of the DSL type named by the "of" argument, such as "Nav". If that name is empty,
+// isList instead accepts a slice of any non-DSL interface type, such as []any.
 func isList(t types.Type, of string) bool {
 	s, ok := t.(*types.Slice)
 	if !ok {
@@ -303,7 +303,8 @@ func (c *checker) explainNonStatement(e ast.Expr, text, to string) string {
 	return fmt.Sprintf("%s is a value, but %s expects a statement here", text, to)
 }
 
-// callOf formats a call of fn, which has type t: "fn()", or "fn(...)" if it has parameters.
+// callOf formats a call of fn for a message. It returns "fn()" if the function's type t has no parameters, and
+// "fn(...)" otherwise.
 func callOf(fn string, t types.Type) string {
 	if s, ok := t.Underlying().(*types.Signature); ok && s.Params().Len() == 0 {
 		return fn + "()"

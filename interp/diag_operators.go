@@ -55,8 +55,8 @@ func (c *checker) explainOperator(n *ast.BinaryExpr) string {
 	return fmt.Sprintf("%s: %s%s(%s, %s)%s", c.text(n), evaluatedOnce, op, c.text(n.X), c.text(n.Y), rest)
 }
 
-// calculated() explains a type error caused by calculating with dataflow values in plain Go. Examples are a Go operator
-// or an if statement that is applied to a dataflow variable. The result is "" for other errors.
+// calculated() explains the type error that occurs when a Go operator or if statement is applied to a dataflow value,
+// as in "*n" + 1. It returns "" for other errors.
 func (c *checker) calculated(e types.Error) string {
 	nodes := c.around(e.Pos)
 	slices.Reverse(nodes)

@@ -42,8 +42,8 @@ var synonyms = map[string]map[string]string{
 	DSL + ".PState": {"Find": "SelectOne", "Get": "SelectOne", "Query": "Select"},
 }
 
-// usualIn returns the DSL's name for a name that is usual in other languages, such as Plus for Add. The path argument
-// is the package or type to search. The lookup ignores case. The result is "" if there is no equivalent.
+// usualIn translates a name from other languages to the DSL, such as Add to Plus. It searches synonyms[path], ignoring
+// case, and returns "" if the name is not listed.
 func usualIn(path, name string) string {
 	if like := synonyms[path][name]; like != "" {
 		return like
@@ -77,8 +77,8 @@ func (c *checker) declaredBelow(name string, pos token.Pos) string {
 	return ""
 }
 
-// owners returns suggestions of the form "x.Method" for calling a DSL method. Each x is a variable that is in scope at
-// pos and has the method. If there is no such variable, each x is a DSL type that has the method.
+// owners suggests receivers for a DSL method, in the form "receiver.Method". It lists the variables in scope at pos
+// that have the method. If there are none, it lists the DSL types that have the method.
 func (c *checker) owners(method string, pos token.Pos) (out []string) {
 	dsl, err := symbols.Types.Import(DSL)
 	if err != nil || c.pkg == nil {

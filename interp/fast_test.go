@@ -189,8 +189,8 @@ func compareWithYaegi(t *testing.T, name, text string) []string {
 
 func TestFastPathAgreesWithYaegi(t *testing.T) {
 	for i := range uint64(suite.Size(12, 300)) {
-		// Cut off the generated Main, because it calls recover. The remaining program never calls recover, like a
-		// typical module.
+		// Remove the generated Main function, because it calls recover. The test program should resemble a typical
+		// module, which never calls recover.
 		text, _, _ := strings.Cut(progen.Functions("main", *seed+i), "func Main()")
 		compareWithYaegi(t, fmt.Sprint("seed ", *seed+i), text)
 	}

@@ -76,8 +76,8 @@ func (s *funcSources) describe(n ast.Node) FuncSource {
 	}
 	out.At, out.Text = s.fset.Position(shown.Pos()).String(), s.text(shown)
 	if _, isCall := n.(*ast.CallExpr); isCall && shown != n {
-		// A factory function returned the function value. Show the call above the factory's source, because each call
-		// can return a different function.
+		// The function was created by a call, such as makeAdder(2). Show the call as well as the source of makeAdder,
+		// because each call can return a different function.
 		out.At, out.Text = s.fset.Position(n.Pos()).String(), s.text(n)+"\n\n"+out.Text
 	}
 	return out
@@ -123,7 +123,7 @@ func (s *funcSources) declaration(o types.Object) (found ast.Node) {
 	return found
 }
 
-// text returns the source of a node. It removes the indentation of the first line from all lines.
+// text returns the source of a node, dedented by the indentation of the line on which the node starts.
 func (s *funcSources) text(n ast.Node) string {
 	file := s.fset.File(n.Pos())
 	i := slices.IndexFunc(s.files, func(f File) bool { return f.Name == file.Name() })

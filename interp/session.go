@@ -21,9 +21,11 @@ import (
 // Session runs the input of a REPL in this process, one piece (declaration or statement) at a time.
 //
 // Each piece is compiled as a separate program, together with the earlier declarations. The prompt therefore accepts
-// the same code as a file, and gives the same diagnostics. A new declaration can replace an older one. Values persist,
-// because the programs share their types and variables (see link.Kept). A launched module or a function value keeps the
-// code with which it was created.
+// the same code as a file, and gives the same diagnostics. Values persist, because the programs share their types and
+// variables (see link.Kept).
+//
+// A new declaration can replace an older one. Existing function values and launched modules continue to use the old
+// code.
 //
 // Two simpler designs do not work. Rerunning the whole program for each line would repeat its appends. Feeding lines
 // directly to one interpreter would bypass package lower, which corrects the interpreter's deviations from Go.

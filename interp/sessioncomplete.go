@@ -16,8 +16,8 @@ type Candidate struct {
 	Name string
 	// Shape is the type of a value, the signature of a function, or the word "type" or "package".
 	Shape string
-	// Package is the import path of the declaring package. It is "" for a name that was declared at the prompt. For a
-	// field or method, the Of field is the name of the owning type.
+	// Package is the import path of the declaring package, or "" for a name declared at the prompt. The "Of" field is
+	// set only for fields and methods, and names the type that they belong to.
 	Package, Of string
 }
 

@@ -32,8 +32,8 @@ type def struct {
 	// to rama.Run.
 	dataflow bool
 
-	// types maps the name of each initialized variable to its type, as source text. The session's later programs
-	// declare the variable as "var x T". They cannot repeat the initializer, because the names in it may have been
+	// types maps each initialized variable's name to its type, as source text. Later inputs are compiled with "var x T"
+	// in place of the original declaration, because the original initializer may use names that have since been
 	// redeclared or removed.
 	types map[string]string
 	paths map[string]string // the packages that def.types refers to: name → path
@@ -52,8 +52,8 @@ const (
 // generatedPrefix is the prefix of the identifiers that the session generates.
 const generatedPrefix = "whatWasTyped"
 
-// source returns the Go source for d, and the imports that it needs (package name → path). The "taken" set holds the
-// names that the program declares. These names shadow packages, so they never cause an import.
+// source returns the Go source for d, and the imports that the source needs (package name → path). A package is not
+// imported if its name is in the "taken" set, which holds the program's own names.
 func (d *def) source(taken map[string]bool) (text string, paths map[string]string) {
 	if d.types != nil {
 		return d.typedSource(), d.paths
@@ -232,9 +232,9 @@ func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 
 func offered(path string) bool { return slices.Contains(Packages(), path) }
 
-// fixResultCount updates d after type checking, and reports whether d changed. An expression typed at the prompt is
-// first assumed to have one value. If it has several, fixResultCount sets d.results. If it has none, d becomes a
-// statement.
+// fixResultCount corrects the initial assumption that the expression d has exactly one value. If the type checker found
+// several values, it sets d.results. If the checker found none, it turns d into a statement. It reports whether d
+// changed.
 func (d *def) fixResultCount(c *checker) bool {
 	last := c.parsed[len(c.parsed)-1]
 	spec := last.Decls[len(last.Decls)-1].(*ast.GenDecl).Specs[0].(*ast.ValueSpec)
@@ -320,7 +320,8 @@ func (p piece) syntax(shown string) []Problem {
 		return nil
 	}
 	c.syntax(f, list)
-	// The closing brace comes from the generated wrapper, not from the user. Remove it from the messages.
+	// A statement is parsed inside a generated function. The user did not type that function's closing brace, so
+	// messages must not mention the brace.
 	for i := range c.problems {
 		c.problems[i].Message = strings.Replace(c.problems[i].Message, "before '}'", "at the end", 1)
 	}

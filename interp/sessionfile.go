@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// sessionFile is a generated source file that holds declarations of a REPL session. The session generates as few files
-// as possible. Each file dot-imports hundreds of DSL names, which slows down type checking.
+// sessionFile is a generated source file that holds declarations of a REPL session. Declarations share a file where
+// possible, because each extra file dot-imports hundreds of DSL names and slows down type checking.
 type sessionFile struct {
 	text  strings.Builder
 	paths map[string]string

@@ -8,17 +8,16 @@ import (
 	"strings"
 )
 
-// defs indexes a REPL session's declarations by the names that they declare and use. The index finds the dependencies
-// of an input. Only those are compiled, so compile time does not grow with the session.
+// defs indexes a REPL session's declarations by the names that they declare and use. With this index, an input is
+// compiled with only its dependencies, so compile time does not grow with the session.
 type defs struct {
 	list  []*def // sorted by sequence number
 	by    map[string]*def
 	uses  map[int][]string // sequence number → the names that the declaration uses
 	users map[string][]int // name → sequence numbers of the declarations that use it; may be stale
 	types map[int]*def     // the type and method declarations
-	// varsByType lists the variable declarations of each type. The key is the type's source text, and the values are
-	// sequence numbers, which may be stale. The map covers only the session's own types, and types built from them,
-	// such as []T.
+	// varsByType maps a type, as source text, to the sequence numbers of the variable declarations with that type.
+	// Entries may be stale. Only types that involve a session-declared type T are included, such as T or []T.
 	varsByType map[string][]int
 
 	// changed holds the declarations that were added, replaced or removed since the last call of Changes. The key is
@@ -135,8 +134,8 @@ func (ds *defs) dependents(names []declaredName) (out []*def) {
 	return out
 }
 
-// dependencies returns the declarations in ds that are needed to compile news and olds, directly or indirectly. The
-// declarations in olds are already part of ds, and those in news are not.
+// dependencies returns the declarations in ds that the given declarations need, directly or indirectly. The "news"
+// argument lists declarations that are not yet in ds. The "olds" argument lists declarations that are.
 //
 // The result includes every type declaration, because an interface can hold a value of any type.
 func (ds *defs) dependencies(news, olds []*def) []*def {

@@ -20,7 +20,8 @@ func (s *Session) marked() int64 {
 	return last.before + int64(len(last.at))
 }
 
-// mark records the source positions of the marks in program c. A mark is a number that identifies a statement.
+// mark records the source positions of the statements in program c, so that Session.position can look up a statement by
+// its number.
 func (s *Session) mark(c *Checked) {
 	p := markTable{before: s.marked()}
 	for _, pos := range c.unit.Marks {

@@ -72,9 +72,9 @@ func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed 
 		}
 	}
 	slices.Sort(r.Removed)
-	// Mark a variable as changed if it depends on a changed name. The dependency may go through a function: in "var v =
-	// f()", v must be initialized again if f uses a changed name. The function itself is added only to the "through"
-	// set, because compiling it picks up the new declaration anyway.
+	// Find the declarations that depend on a changed name, directly or indirectly. For example, "var v = f()" must run
+	// again if f uses a changed name. The "through" set collects the names of all these dependents. Only the variables
+	// among them are marked as changed.
 	through := maps.Clone(changed)
 	for again := true; again; {
 		again = false

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
-// Definition is a saved declaration of a REPL session. [Session.Restore] can load it into another session, unless the
-// Value field is true.
+// Definition is a saved declaration of a REPL session. [Session.Restore] can load it into another session, unless it
+// declares an ordinary variable.
 type Definition struct {
 	N           int // sequence number
 	Shown, Text string
@@ -66,9 +66,9 @@ func shadowsDSL(defs []*def) bool {
 	})
 }
 
-// Changes returns the changes since its last call. The news result lists the added and changed definitions. The gone
-// result lists the sequence numbers of the removed definitions. If "all" is true, news replaces all earlier
-// definitions.
+// Changes reports how the session's definitions have changed since the previous call. It returns the added or changed
+// definitions, and the sequence numbers of the removed ones. If "all" is true, the returned definitions are a full
+// snapshot instead.
 func (s *Session) Changes() (news []Definition, gone []int, all bool) {
 	for _, n := range slices.Sorted(maps.Keys(s.defs.changed)) {
 		d := s.defs.changed[n]
@@ -107,8 +107,9 @@ func (d *def) restorable() bool {
 	return true
 }
 
-// Restore loads the definitions of an earlier session into this one. Ordinary variables do not survive a session, so
-// definitions that refer to them are dropped. Restore returns a message for each dropped definition.
+// Restore loads the definitions of an earlier session into this one. Most variables cannot be restored (see
+// def.restorable), so any definition that refers to such a variable is dropped. Restore returns a message for each
+// dropped definition.
 func (s *Session) Restore(ds []Definition) (gone []string, err error) {
 	if len(ds) == 0 {
 		return nil, nil

@@ -39,8 +39,8 @@ func ExerciseDirs(fsys fs.FS, chapter string) ([]string, error) {
 
 // contentDirs returns the subdirectories of parent that contain the marker file, such as chapter.md.
 //
-// A numbered subdirectory, such as 01-intro, is returned even without the marker, so that the caller can report the
-// missing file. The exception is a directory that holds only assets, such as images.
+// It also returns numbered subdirectories, such as 01-intro, that lack the marker file, so that the caller can report
+// the mistake. A directory that holds only assets, such as images, is never returned.
 func contentDirs(fsys fs.FS, parent, marker string) ([]string, error) {
 	entries, err := ordered(fsys, parent)
 	var dirs []string

@@ -63,8 +63,8 @@ func TestRoutesReferToNothingThatTheyOmit(t *testing.T) {
 		omitsChapter := func(i int) bool { return i >= 0 && i < len(All()) && !r.HasChapter(All()[i].ID) }
 		omitsLesson := func(i int) bool { return i >= 0 && i < len(all) && !r.HasLesson(all[i].Chapter, all[i].ID) }
 		omitsExercise := func(i int) bool { return i >= 0 && len(all[i].On(r).Exercises) < len(all[i].Exercises) }
-		// check fails the test if text refers to a part of the course that the route omits. It searches for the names
-		// of the omitted parts. It also searches for each pattern whose map value is true.
+		// check fails the test if text mentions a part of the course that the route omits, either by name or by one of
+		// the patterns. A pattern maps to true if it refers to an omitted part.
 		check := func(id, text string, patterns map[string]bool) {
 			text = strings.Join(strings.Fields(text), " ")
 			found := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.Contains(text, name) })

@@ -73,8 +73,8 @@ func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Re
 	return result
 }
 
-// launchError returns the launch error that caused a failed result, or nil. It tries to launch each module in the file.
-// An error counts as the cause if its text appears in one of the result's findings.
+// launchError checks whether grading failed because a module cannot be launched. It launches each module in the file,
+// and returns a launch error if the error's text also appears in the grading result. Otherwise it returns nil.
 func launchError(ctx context.Context, p *interp.Program, file exercises.File, result grade.Result) error {
 	parsed, err := parser.ParseFile(token.NewFileSet(), file.Name, file.Text, parser.SkipObjectResolution)
 	if err != nil {

@@ -10,12 +10,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// A variant is a modified solution of an exercise. The fields "code" and "says" are the code and the message of the
-// expected finding. If both are empty, the variant must pass.
+// A variant is a modified solution of an exercise. The "code" and "says" fields are the error code and the message that
+// the grader should report. If both are empty, the variant must pass.
 type variant struct {
 	exercise, name string
 	imports        string   // import paths, separated by spaces
-	setup, decls   string   // source code to add to the module's function and to the file
+	setup, decls   string   // source code: setup goes into the module function, decls into the file
 	replace        []string // pairs of old and new text
 	code, says     string
 	line           string // text on the line that the finding points to

@@ -18,8 +18,8 @@ func CodeMistakes(e *exercises.Exercise) (solution, grader []dataflow.Mistake) {
 		Own: []exercises.File{{Name: ownFile, Text: e.Solution}}, Grader: e.GraderFor(e.Solution),
 	}
 	files, o := r.files()
-	// Clear o.Required, so that an undefined name in the grader is reported as the grader's error. Otherwise, the name
-	// would be reported as missing from the solution.
+	// Normally, a name that the grader uses but nobody declares is reported as missing from the solution. Clear
+	// o.Required to report it as an error in the grader instead.
 	o.Required = nil
 	_, problems := interp.Check(files, o)
 	own, syntax := ownFiles(r.Own), isSyntax(problems)

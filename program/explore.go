@@ -18,7 +18,8 @@ import (
 type Search struct {
 	Verdict sched.Verdict
 	Covered sched.Coverage
-	// Faults lists the faults that reproduce the last run of the search. It is valid only if HasRun is set.
+	// Faults lists the faults to inject in order to reproduce the search's last run. It is valid only if HasRun is
+	// true.
 	Faults string
 	HasRun bool
 }
@@ -101,8 +102,8 @@ func (s *Search) timedOut() string {
 	return s.incomplete("it reached the time limit (--timeout) during the run " + run)
 }
 
-// endedBy records in out that the child process exited during the fault search. A timeout leaves the search incomplete.
-// Any other exit counts as a counterexample.
+// endedBy updates the outcome when the child process exits in the middle of a fault search. If the child timed out, the
+// search is incomplete. Otherwise, the faults of the last run count as a counterexample.
 func (s *Search) endedBy(end sandbox.Outcome, out *Outcome) {
 	if out.Search = s; end.Kind == sandbox.Deadline {
 		out.Note = s.timedOut()

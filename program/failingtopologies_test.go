@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// pages is a program that counts visits in a PState. KEY is a placeholder for the PState's key type. The appended keys
-// are always strings.
+// pages is a test program that counts page visits in a PState. Tests replace KEY with the PState's key type. The
+// program always appends string keys, so using Long makes its topologies fail.
 const pages = `package main
 
 import (
@@ -81,7 +81,7 @@ var runModes = []struct {
 func TestHindered(t *testing.T) {
 	for _, c := range []struct {
 		name, key, depot, end string
-		at, want              string // "" for a program in which nothing fails
+		at, want              string // the expected position and message; "" if nothing fails
 		late                  bool
 	}{
 		{"microbatch", "Long", "*batched", "info.Failed > 0", "main.go:20:3",

@@ -15,7 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// runMain generates and runs a program. It puts statement into the program's topology, and body into Main.
+// runMain generates and runs a test program. The "statement" argument is the source code for its topology, and "body"
+// is the source code for its Main function.
 func runMain(t *testing.T, statement, body string, timeout time.Duration) (*program.Outcome, string) {
 	t.Helper()
 	text := fmt.Sprintf(`package main

@@ -58,8 +58,8 @@ func (s *simulator) reproduce(
 ) (note string, _ error) {
 	needed := sched.ReproducingFaults(s.minimizeFaults(ctx, seed, happened), requested)
 	if len(needed) == len(happened) && s.simulate(ctx, seed, sched.NewPlan(seed, needed), false) == nil {
-		// The run passed when its faults were replayed, so fall back to the faults that the user requested. A replay
-		// can differ from the original run, because the length of a delay depends on earlier random choices.
+		// Replaying only the faults that occurred did not reproduce the failure, so use the user's original fault list
+		// instead. The two can behave differently, because the length of a delay depends on earlier random choices.
 		needed = requested
 	}
 	nth := fmt.Sprintf("Simulated run %d of %d", s.Past.Done+1, s.Histories)
@@ -70,7 +70,8 @@ func (s *simulator) reproduce(
 		"run only if a single goroutine uses the cluster.", err
 }
 
-// again() returns the command-line flags that reproduce a simulated run. It includes --faults only if "some" is true.
+// again() returns the command-line flags that reproduce a simulated run. The "some" argument is true if there are
+// faults to inject.
 func again(seed uint64, faults string, some bool) string {
 	if !some {
 		return fmt.Sprintf("--seed %d", seed)
@@ -92,8 +93,8 @@ func (p *past) add(faults, happened []sched.Fault, plan *sched.Plan) {
 	}
 }
 
-// summary returns the note for a series of runs that all passed. The note lists the requested faults that never
-// occurred. The plan argument belongs to the last run.
+// summary returns the message for a series of simulated runs that all passed. If a requested fault never occurred, the
+// message explains why, using the fault plan of the last run.
 func (p *past) summary(faults []sched.Fault, plan *sched.Plan) string {
 	s := fmt.Sprintf("All %d simulated runs passed, with %s injected.", p.Done, plural.Count(p.Faults, "fault"))
 	if p.Again != "" {

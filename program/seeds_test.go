@@ -86,8 +86,8 @@ func Main(context.Context) error {
 	}
 }
 
-// TestHistoryThatDoesNotRepeat checks that an error is reported even if a second run with the same seed passes. The
-// test program fails only until a fixed time, so its second run passes.
+// TestHistoryThatDoesNotRepeat checks that a failed run is reported even if it passes when repeated with the same seed.
+// The test program uses the real clock to fail on its first run only.
 func TestHistoryThatDoesNotRepeat(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")

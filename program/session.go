@@ -57,8 +57,8 @@ type Answer struct {
 	Warnings []dataflow.Mistake
 	// Notes are other messages, mainly about declarations that were removed.
 	Notes []string
-	// After the session's files are reloaded, Changed lists the new and redefined names, and Removed lists the deleted
-	// names.
+	// Changed and Removed are set when the session's files are reloaded. They list the names that were added or
+	// redefined, and the names that were deleted.
 	Changed, Removed []string
 }
 
@@ -132,8 +132,8 @@ func (s *Session) Reopen(ctx context.Context, files []exercises.File) (*Answer, 
 // filesRun is the name of a request that reloads the files.
 const filesRun = "files"
 
-// request sends a request to the child process and waits for the answer. An interrupt refers to the request by the
-// given name.
+// request sends a request to the child process and waits for the answer. The name identifies the request in case it has
+// to be interrupted.
 func (s *Session) request(ctx context.Context, name string, kind byte, what any) (*Answer, error) {
 	b, err := json.Marshal(what)
 	if err != nil {
@@ -235,9 +235,9 @@ func (s *Session) applyChanges(c *sessionChanges) {
 	}
 }
 
-// restorable determines what would survive a restart of the child process. The ds result lists the definitions that can
-// be restored, in order. The variables result names the variables declared at the prompt, which are lost. The
-// changeable result is true if the session's files also have variables that lose their values.
+// restorable returns the definitions that can be restored after the child process restarts, in order. It also returns
+// the names of the prompt's variables that a restart would lose. The "changeable" result is true if a restart would
+// also reset variables in the session's files.
 func (s *Session) restorable() (ds []interp.Definition, variables []string, changeable bool) {
 	for _, n := range slices.Sorted(maps.Keys(s.definitions)) {
 		switch d := s.definitions[n]; {

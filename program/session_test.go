@@ -142,8 +142,8 @@ func TestSessionBeginsAgain(t *testing.T) {
 	p.wants("T{1}.Next()", "T{n: 2}")
 }
 
-// TestSessionSteps checks the journal that a REPL session provides to the stepper. The journal must cover the last
-// input that ran events on tasks, and include the state before that input.
+// TestSessionSteps checks the journal that a REPL session provides to the stepper. The journal must describe the most
+// recent input that ran dataflow, and include the state before that input.
 func TestSessionSteps(t *testing.T) {
 	file := exercises.File{Name: "own.go", Text: []byte(`package main
 

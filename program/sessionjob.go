@@ -62,8 +62,8 @@ type sessionResult struct {
 	Warnings []dataflow.Mistake
 	Notes    []string
 	Changes  *sessionChanges // nil if no definition changed
-	// After the session's files are reloaded, Changed lists the new and redefined names, and Removed lists the deleted
-	// names.
+	// Changed and Removed are set when the session's files are reloaded. They list the names that were added or
+	// redefined, and the names that were deleted.
 	Changed, Removed []string
 }
 

@@ -107,8 +107,8 @@ type journalHeader struct {
 	More            int
 }
 
-// send sends the journal to the parent process. It renumbers the entries to start at 1. A reference to an entry of an
-// earlier REPL input gets a negative ID.
+// send sends the journal to the parent process. It shifts all entry IDs so that the recorded input's first entry is 1.
+// IDs from earlier REPL inputs become negative.
 func (s *sessionJournal) send(l *sandbox.Link) error {
 	s.mu.Lock()
 	head := journalHeader{Name: s.name, Entries: len(s.entries), More: s.omitted}
@@ -124,8 +124,8 @@ func (s *sessionJournal) send(l *sandbox.Link) error {
 		return err
 	}
 	shifted := make([]*journal.Entry, 0, len(es)+len(before))
-	// Put the input's own entries (es) first. If the size limit is reached, they then have priority over the entries
-	// that describe the earlier state.
+	// Send the recorded entries (es) ahead of the entries that describe the earlier state. Later entries are the ones
+	// affected if the journal reaches its size limit.
 	for _, e := range append(es, before...) {
 		other := *e
 		for _, id := range []*int64{&other.ID, &other.Event, &other.Cause} {

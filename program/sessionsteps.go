@@ -14,7 +14,8 @@ import (
 type Steps struct {
 	// Text is the source text of the input.
 	Text string
-	// The entries in Before rebuild the state as it was before the input. Entries is the journal from the input onward.
+	// Entries is the journal of the input. The "Before" list is replayed first, to rebuild the state in which the input
+	// started.
 	Before, Entries []*journal.Entry
 	// Source is the file or input that most entries refer to.
 	Source exercises.File

@@ -18,8 +18,8 @@ type simulator struct {
 	env     runenv.Settings
 	stdout  io.Writer
 	fails   *runenv.Hindered // the failing topologies of the last run
-	// The told callback is notified of each opportunity to inject a fault. Only the run that the user sees calls it. It
-	// is nil if no journal is recorded.
+	// The "told" callback is called at each point where a fault could be injected, but only during the run whose output
+	// is shown. It is nil if no journal is recorded.
 	told func(sched.Chance)
 	// silent is the loaded program for the runs whose output is discarded. It is cached, because restarting a program
 	// is faster than loading it again.

@@ -27,8 +27,9 @@ func whatItWaitsFor(end sandbox.Outcome) string {
 // topologyFails is appended to the timeout message if a topology was failing.
 const topologyFails = "; a topology is failing, so the program may be waiting for a result that will never arrive"
 
-// whereTopologiesFail returns the message for a program that timed out while a topology was failing. The program was
-// probably waiting for that topology. The message therefore omits the usual advice to look for an infinite loop.
+// whereTopologiesFail returns the message for a program that timed out while a topology was failing. The default
+// timeout message advises looking for an infinite loop. This one blames the topology instead, because the program was
+// probably waiting for it.
 func whereTopologiesFail(end sandbox.Outcome) string {
 	said, _, _ := strings.Cut(end.Message, "; look for ")
 	return said + topologyFails

@@ -12,9 +12,8 @@ import (
 // memory limit, for example if it lists a million numbers.
 const largeFile = 1 << 20
 
-// whileLoading corrects the message for a program that ran out of time or memory while loading. The usual message
-// suggests looking for a loop, but the new one blames the file's size. The outcome is unchanged if a statement has run
-// and the file is small.
+// whileLoading rewrites the message of a timeout or out-of-memory outcome to say that the file is too large to load. It
+// does so only if no statement has run yet (o.Pos is empty), or if the file has at least largeFile bytes.
 func whileLoading(o sandbox.Outcome, name string, size int, limit time.Duration) sandbox.Outcome {
 	if o.Pos != "" && size < largeFile {
 		return o

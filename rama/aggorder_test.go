@@ -31,8 +31,8 @@ type orderFreeCase struct {
 	forms map[string]func(string) Stmt
 }
 
-// scatter distributes the query's input across the tasks. Each row is a list [task k v]. scatter hops to the row's
-// task, with *k and *v bound.
+// scatter distributes the query's input across the tasks. For each input row [task k v], it binds *k and *v and hops to
+// that task.
 func scatter() Stmt {
 	return Do(ops.Explode("*rows").Out(Elems("*task", "*k", "*v")),
 		// Read the task ID, so that the planner cannot optimize the hop away.

@@ -120,9 +120,8 @@ func pathFunc(fn any) (*path.Func, error) {
 
 // NewAggregator returns a custom aggregator. It implements aggs.Combiner and aggs.Accumulator.
 //
-// The start argument is the initial state, or a function that returns the initial state. If combiner is true, fn merges
-// a partial result with another partial result or with a record's value. Otherwise, fn takes the current state and a
-// record's values.
+// The start argument is the initial state, or a function that returns it. For a combiner, fn merges two values, each of
+// which is a partial result or a record's value. For an accumulator, fn takes the current state and a record's values.
 func NewAggregator(start, fn any, combiner, grows bool) func(vs ...any) *Expr {
 	bad := func(reason string) func(vs ...any) *Expr {
 		return func(...any) *Expr { return newExpr(dataflow.InvalidOp{Reason: reason}) }
@@ -198,8 +197,8 @@ func (e *Expr) isInvalidExpr() bool {
 // NewVal binds the variable v to an aggregator's updated value. Use it on any aggregator in a Compound template inside
 // a Batch. The statements that follow run once for each updated location, with the location's keys bound.
 //
-// Several aggregators in a template may have a NewVal. The keys that lead to the most deeply nested one must then
-// include the keys that lead to the others.
+// A template may contain several NewVal calls. In that case, the path to the most deeply nested call must include every
+// key on the paths to the other calls.
 //
 //	Compound("$$counts", M{"*word": aggs.Count().NewVal("*count")})
 func (e *Expr) NewVal(v string) *Expr {
@@ -211,8 +210,8 @@ func (e *Expr) NewVal(v string) *Expr {
 	return e
 }
 
-// leaf compiles one aggregator of a template. The "way" argument is the path to the aggregator's location. leaf returns
-// a path that aggregates one record, and a Leaf that describes the aggregator for use in a Batch.
+// leaf compiles one aggregator of a Compound template. It returns a path that aggregates a single record, and a Leaf
+// for aggregating in a Batch. The "way" argument is the aggregator's location within the template.
 func (e *Expr) leaf(way []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 	args := e.call.Args
 	if err := e.agg.CheckArity(len(args)); err != nil {

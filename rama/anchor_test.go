@@ -94,8 +94,8 @@ func TestAnchorsInBranchesMistakes(t *testing.T) {
 	wantFailure(t, "<a> is not defined", LocalOp("%f", In(), Anchor("<a>")), Hook("<a>"))
 }
 
-// TestAnchorsInBranchesCrossTasks tests an If branch that hops to another task and then defines an anchor. The code at
-// the anchor's Hook uses *tag. The hop must therefore carry *tag, although the branch itself does not use it.
+// TestAnchorsInBranchesCrossTasks checks that a hop inside an If branch carries the variables that a later Hook needs.
+// Here, the branch never uses *tag, but the code hooked to its anchor does.
 func TestAnchorsInBranchesCrossTasks(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 4, Random, counts, Keys("*k", "*tag"),

@@ -24,10 +24,10 @@ func Batch(body ...Stmt) Stmt {
 // Gen starts a new source of rows in a Batch, independent of the statements before it.
 //
 // To request an outer join, bind a variable whose name starts with **. In rows without a match, that variable is nil.
-// The statement that binds it is the last one to run on the source before the join.
+// Any later statements of that source run after the join.
 //
-// If such a source needs intermediate variables, start their names with *___, as in "*___entry". These variables are
-// not join keys, and are also nil in rows without a match.
+// If an outer-joined source needs intermediate variables, start their names with *___, as in "*___entry". These
+// variables are not join keys, and are nil in rows without a match.
 //
 //	Batch(
 //		Invoke("%orders").Out("*user", "*cents"),

@@ -148,8 +148,8 @@ func (q *batchCase) step() {
 	})
 }
 
-// addAggregators adds aggregators to the Batch, and returns the expected result. If the aggregators are not in a
-// GroupBy, the partitioner hop is put before them.
+// addAggregators adds aggregators to the Batch, and returns the expected result. The "hop" argument is the partitioner
+// to put before aggregators that are not in a GroupBy.
 func (q *batchCase) addAggregators(result func(v any) Stmt, hop Stmt) any {
 	var cols []any
 	for _, c := range append(slices.Clone(q.all.cols), q.cols...) {

@@ -41,8 +41,8 @@ func TestWallClockJumps(t *testing.T) {
 			inc("*n"),
 			AckReturn(ops.NowMillis()))
 	}), 1)
-	// pass advances the monotonic clock by d, and returns the number of ticks processed. The first read only wakes the
-	// thread, which then processes the due ticks. The second read sees the result.
+	// pass advances the monotonic clock by d, and returns the number of ticks processed. It reads the count twice,
+	// because the first read only wakes the thread so that it processes the due ticks.
 	pass := func(d time.Duration) int64 {
 		nanos.Add(int64(d))
 		total(t, c, 1, "ticks")

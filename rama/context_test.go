@@ -28,8 +28,8 @@ func TestCanceledContextPreventsEveryCall(t *testing.T) {
 	cancel()
 	in, n := c.Depot("M", "*in"), c.PState("M", "$$n")
 	errorOf := func(_ any, err error) error { return err }
-	// Repeat the calls to cover both read paths. If the task thread happens to be asleep, a read runs on the caller's
-	// goroutine instead of on the thread.
+	// Repeat the calls, because a read takes one of two code paths, depending on timing. It runs on the caller's
+	// goroutine if the task thread is asleep, and on the task thread otherwise.
 	for range 100 {
 		for name, err := range map[string]error{
 			"Select":            errorOf(n.Select(ctx, Key("a"))),

@@ -15,8 +15,8 @@ type countCost struct{}
 // String returns the option's name for use in error messages.
 func (countCost) String() string { return "CountCost" }
 
-// CountCost makes the cluster a simulation that counts what its operations cost. Events run in the order in which they
-// were created, as in the stepper, so the counts are the same in every run. Read the counts with Cluster.Cost and
+// CountCost runs the cluster as a simulation that measures the cost of each operation. The results are the same in
+// every run, because events run in the order in which they were created. Read the results with Cluster.Cost and
 // Cluster.TaskLoad.
 //
 //	cluster := NewCluster(CountCost)

@@ -62,8 +62,8 @@ func TestCostOfCollections(t *testing.T) {
 	if got := cost("*plain costedItem"); got != want {
 		t.Errorf("a plain list: got %+v, want %+v", got, want)
 	}
-	// The write touches two rows: the new element and the collection's size. The element does not exist yet, so reading
-	// it costs 0 bytes. The stored size is 3 bytes long.
+	// A write to the subindexed map reads and then writes two rows: the new element and the map's size. Reading the
+	// element costs 0 bytes, because it does not exist yet. The size row has a 3-byte key and a 3-byte value.
 	want = OperationCost{
 		Count: 1, Tasks: 1, RowsRead: 2, BytesRead: 3 + 3, RowsWritten: 2, BytesWritten: 3 + 10 + 1 + 3 + 3, LongestEvent: 4,
 	}

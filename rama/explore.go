@@ -101,8 +101,8 @@ type FaultRun struct {
 	uuids    runenv.UUIDs
 }
 
-// NewUUID is like the package-level NewUUID, but returns the same sequence in every run. Use it for keys. A random key
-// could hash to a different task in each run.
+// NewUUID is like the package-level NewUUID, but returns the same sequence in every run. Use it for keys, because a
+// truly random key could hash to a different task in each run.
 func (r *FaultRun) NewUUID() UUIDValue { return r.uuids.Next(1, 0) }
 
 // NewCluster returns a simulated cluster into which the run's faults are injected. It is closed after the run.

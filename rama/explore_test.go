@@ -67,8 +67,8 @@ func TestExploreFindsABugThatNeedsTwoFaults(t *testing.T) {
 	}
 }
 
-// TestExploreAgreesWithBruteForce checks that the search tries the same sets of faults as a brute-force enumeration.
-// The enumeration skips a set if any of its faults never triggers.
+// TestExploreAgreesWithBruteForce checks that ExploreFaults tries the same fault combinations as a brute-force
+// enumeration. Only combinations in which every fault actually occurs are compared.
 func TestExploreAgreesWithBruteForce(t *testing.T) {
 	canonical := func(faults string) string {
 		return strings.Join(slices.Sorted(strings.SplitSeq(faults, "; ")), "; ")

@@ -25,8 +25,8 @@ func timeoutContext(t testing.TB) context.Context {
 	return ctx
 }
 
-// TestStorageStops checks that a fatal storage error reaches appends, reads, and the proxies of an idle module. Closing
-// the cluster and reopening its directory must still work.
+// TestStorageStops checks that after a fatal storage error, appends and reads fail, and proxies are notified even if
+// their module is idle. Closing the cluster and reopening its directory must still work.
 func TestStorageStops(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	c := start(t, dir, counting(), 2)
@@ -200,8 +200,9 @@ func TestUnreadableRecords(t *testing.T) {
 	}
 }
 
-// firstUnreadable waits until the topology "late" is blocked by an unreadable record with an offset >= from, and
-// returns that record. If from is positive and the topology has counted more records than that, the result is nil.
+// firstUnreadable waits until the topology "late" is blocked by an unreadable record, and returns that record. It
+// ignores records before the given offset. If that offset is positive and the topology's record count exceeds it,
+// firstUnreadable stops waiting and returns nil.
 func firstUnreadable(t *testing.T, c *Cluster, module string, from int64) *task.FailingRecord {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); time.Now().Before(end); time.Sleep(time.Millisecond) {

@@ -126,8 +126,8 @@ func TestFailoverAfterEachWrite(t *testing.T) {
 	}
 }
 
-// TestFenceDropsLateHop checks that a worker drops a hop from a deposed leader. The leader sends the hop, but a network
-// partition delays the hop until another replica has taken over.
+// TestFenceDropsLateHop checks that a worker drops a message from a deposed leader. In the test, a network partition
+// delays the leader's hop message until another replica has become leader.
 func TestFenceDropsLateHop(t *testing.T) {
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random, Global)

@@ -96,8 +96,8 @@ func TestFaultsOfSeeds(t *testing.T) {
 	}
 }
 
-// TestFaultsAnswerAppends crashes a thread after it has stored a record, but before it has sent the ack. The append
-// must fail instead of hanging. The module deliberately has no stream topology, which could answer the append.
+// TestFaultsAnswerAppends crashes a thread that has stored a record but not yet acknowledged it. The append must fail
+// instead of hanging. The module has no stream topology, so that nothing else can answer the append.
 func TestFaultsAnswerAppends(t *testing.T) {
 	m := Module("Clicks", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*clicks", HashBy(ops.Identity))

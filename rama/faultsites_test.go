@@ -67,9 +67,8 @@ func chanceProgram(m *ModuleDef, use func(ctx context.Context, c *Cluster) error
 	}
 }
 
-// TestFaultSites first runs a program without faults, to list the points at which a fault is possible. It then injects
-// a fault at each point: it loses, duplicates and delays each hop, and stops a task after each write. Up to the fault,
-// each run must match the first run.
+// TestFaultSites injects each possible fault into a program, one per run. It loses, duplicates and delays each hop, and
+// stops a task after each write. Until the fault occurs, each run must match a run without faults.
 func TestFaultSites(t *testing.T) {
 	for name, program := range map[string]func(context.Context, *Cluster) error{
 		"transfers": chanceProgram(transfers, func(ctx context.Context, c *Cluster) error {

@@ -49,8 +49,8 @@ func TestPathWithoutEnd(t *testing.T) {
 	}
 }
 
-// TestDeepRecursion checks that a recursive path can reach the bottom of a maximally nested value. A path may recurse
-// even deeper, as long as it terminates.
+// TestDeepRecursion checks that a recursive path can reach the bottom of a value nested 999 levels deep. It also checks
+// that a path can recurse 10,000 times on a value that is not nested.
 func TestDeepRecursion(t *testing.T) {
 	var v any = "end"
 	for range 999 {

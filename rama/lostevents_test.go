@@ -12,8 +12,8 @@ import (
 // checkNoLostEvents checks that the engine loses no event when messages are only delayed and reordered. It runs many
 // simulations, each of which appends records to the depot *in of the module M.
 //
-// A lost event is retried after a minute, so the results would still be correct. The check therefore looks at how much
-// simulated time has passed.
+// Checking the results would not reveal a lost event, because the engine retries it after a minute. The check looks for
+// that delay in simulated time instead.
 func checkNoLostEvents(
 	t *testing.T, record func(rng *rand.Rand) any, modules []*ModuleDef, wait func(c *Cluster, sent int) error,
 ) {

@@ -17,9 +17,9 @@ func NewTestPStateIn(db *storage.DB, id uint32, s Schema) *TestPState {
 	return &TestPState{db: db, p: pstate.Open(db, id, 0, 0, d)}
 }
 
-// KnowingLists adapts the path ns, so that it has the same effect on a plain value as on the PState p. The two differ
-// when Key writes into a missing subindexed list. The PState creates a list, as its schema requires. In a plain value,
-// the nil would become a Map.
+// KnowingLists adapts the path ns so that it transforms a plain value in the same way as it transforms the PState p.
+// This is needed when Key writes into a subindexed list that does not exist yet. A PState knows from its schema to
+// create a list, but a plain value would get a Map.
 //
 // KnowingLists runs the transform on p, and records the steps at which Key meets a missing list. At those steps, the
 // returned path replaces nil with an empty List. The returned path can be run only once.
@@ -27,9 +27,9 @@ func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	var seen observations
 	var absentList []bool // for each visit of a Key, whether it found a missing list
 	watch := withFunc("View", func(v any) any { return spyOn(v, &seen) })
-	// reset and record run before each Key, to detect a missing list. Their argument does not help, because it is nil
-	// for any missing structure. So reset clears seen.absentList, the spy sets it if the path meets a missing list, and
-	// record saves it.
+	// The probes "reset" and "record" run before each Key, to detect a missing list. They cannot tell from their
+	// argument, which is nil for any missing structure. Instead, they clear and then read seen.absentList, a flag that
+	// spy.Present sets.
 	reset := withFunc("Pred", func(any) any { seen.absentList = false; return true })
 	record := withFunc("Pred", func(any) any { absentList = append(absentList, seen.absentList); return true })
 	// Ignore the error, because the transform runs only to record the visits.
@@ -43,9 +43,9 @@ func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	})))
 }
 
-// ReadsKeysAfterNilField runs the transform ns on p. It reports whether the transform writes nil to a subindexed field
-// and then reads keys. Such a transform behaves differently on a plain Map: the Map keeps the field's key, but a PState
-// drops it.
+// ReadsKeysAfterNilField runs the transform ns on p. It reports whether the transform sets a subindexed field to nil
+// and later reads keys. A PState and a plain Map disagree in that case: the PState drops the nil field, but the Map
+// keeps it.
 func ReadsKeysAfterNilField(p *TestPState, ns []Nav) bool {
 	var seen observations
 	watch := withFunc("View", func(v any) any { return spyOn(v, &seen) })
@@ -141,8 +141,8 @@ func (s spy) Len() (int, error) {
 	return s.Struct.Len()
 }
 
-// droppedNil reports whether writing v to s at key k dropped a key whose value was nil. It also checks the keys nested
-// inside v. Call it after the write.
+// droppedNil is called after v has been written to s at key k. It reports whether s discarded a key instead of storing
+// nil for it. It checks k and all keys nested inside v.
 func droppedNil(s path.Struct, k, v any) bool {
 	if v == nil {
 		has, _ := s.Has(k)

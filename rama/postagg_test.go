@@ -60,8 +60,8 @@ func TestSuspendAroundAggregators(t *testing.T) {
 		launched(t, c, detourModule(Do(
 			Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), detour(),
 				LocalTransform("$$counts", Key("*k"), NilToVal(0), Term(ops.Plus, "*m"))),
-			// The second Batch must see all writes of the first one. Its detour suspends the event between the
-			// partitioner and the aggregator.
+			// The second Batch must see all writes of the first. It calls detour() before the aggregator, to test
+			// suspending the event there too.
 			Batch(AllPartition(), LocalSelect("$$counts", All).Out(Elems("*k", "*n")), HashPartition("*k"), detour(),
 				Compound("$$again", M{"*k": aggs.Last("*m")})),
 		), func(topologies *Topologies) {
@@ -186,9 +186,9 @@ func TestNewVal(t *testing.T) {
 	}
 }
 
-// TestUngroundVariables tests the variables on the optional side of an outer join, which are called unground. They are
-// nil in rows without a match, and must stay available after an aggregator. A variable that starts with *___ must delay
-// the join, so that its source can run more statements.
+// TestUngroundVariables tests unground variables: those on the optional side of an outer join. They must be nil in rows
+// without a match, and stay available after an aggregator. The test also checks that binding a *___ variable postpones
+// the join, so that further statements can run before it.
 func TestUngroundVariables(t *testing.T) {
 	stock := func(entry, out string) Stmt {
 		return Do(Gen(), ops.Explode(L{L{"pen", 2}, L{"ink", 7}}).Out(entry), Let(entry).Out(Elems("*item", out)))

@@ -6,8 +6,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// These types are operations in randomly generated programs. Each one calls a local function, such as "%f", without
-// using Invoke.
+// These types are operations for randomly generated test programs. Each one calls a local function, such as "%f",
+// indirectly: from Go code or from a path.
 type (
 	// callback passes the named local function to Go code, which calls it.
 	callback string

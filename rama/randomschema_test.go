@@ -134,9 +134,8 @@ func (d drawer) fitting(s *shape) any {
 	return d.value(d.n(1))
 }
 
-// atTop predicts the value that is read back after v is stored as a PState's top-level value. A nil map comes back as
-// an empty map. A top-level FixedKeys keeps all its keys, even one whose subindexed structure is nil (compare
-// shape.stored).
+// atTop predicts what a read returns after v is stored as a PState's top-level value. A nil map is read as an empty
+// map. Unlike a nested FixedKeys (see shape.stored), a top-level FixedKeys keeps subindexed fields that are nil.
 func (s *shape) atTop(v any) any {
 	m, _ := v.(*value.Map)
 	if s.kind != fixedKind {

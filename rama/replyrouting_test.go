@@ -13,8 +13,8 @@ import (
 )
 
 // TestAnswersFindTheirTask checks the routing of replies. A record starts on task A, hops to task B, and makes a
-// request there. The response must reach B, and the completion report must reach A. The test covers successful and
-// failed requests, and tasks on the same and on different threads.
+// request there, such as a depot append. B must receive the response, and A must learn that the record is finished. The
+// test covers successful and failed requests, with A and B on the same thread or on different threads.
 func TestAnswersFindTheirTask(t *testing.T) {
 	// Disable retries. The retry of a failed record could share a streaming batch with a later record, and make that
 	// record fail too.

@@ -46,8 +46,8 @@ func (m *ModuleDef) with(settings, secrets map[string]string) *ModuleDef {
 // inputs holds the settings and secrets that are available while a module is being defined.
 type inputs struct {
 	settings, secrets map[string]string
-	// These flags are set if the module is built only to be examined, so its secrets or settings are unavailable.
-	// Inspecting a module sets noSecrets. Explaining a module sets both flags.
+	// noSecrets and noSettings make missing secrets or settings acceptable. They are set when the module is built only
+	// to be checked or explained, and will not run.
 	noSecrets, noSettings bool
 	node                  string // the worker's node, or "" outside a worker
 }
@@ -139,13 +139,13 @@ func (s *Setup) Secret(name string) Secret {
 	return Secret{name, &v}
 }
 
-// Secret is a credential that a module has read with Setup.Secret. A Secret prints as "[secret NAME]". That text also
-// replaces the secret's value in failure messages and worker logs. The value is not protected if the module writes it
-// to a depot or PState, or returns it from a query.
+// Secret is a credential that a module has read with Setup.Secret. A Secret prints as "[secret NAME]". If the secret's
+// value appears in a failure message or worker log, it is replaced with the same label. The value is not hidden in
+// depots, PStates or query results.
 type Secret struct {
 	name string
-	// value is a pointer, so that fmt prints only an address for it. This matters if a Secret is stored in an
-	// unexported struct field, because fmt then ignores Format and prints the raw fields.
+	// value is a pointer, so that fmt never prints the secret itself. If a Secret is in an unexported struct field, fmt
+	// bypasses the Format method and prints the raw fields. A pointer then shows only as an address.
 	value *string
 }
 

@@ -266,8 +266,8 @@ func TestSimReplicasRepeat(t *testing.T) {
 	}
 }
 
-// findsViolation shows that the replication safeguards in "off" are necessary. It disables them, and searches for a
-// seed for which check fails. With the safeguards enabled, the same seed must pass.
+// findsViolation shows that the given replication safeguards are necessary. It disables them, searches for a seed that
+// makes the check fail, and returns that error. With the safeguards enabled, the same seed must pass.
 func findsViolation(t *testing.T, off sched.Safeguards, faults sched.Faults, check replicaCheck) (found error) {
 	run := func(seed int64, off sched.Safeguards) (err error) {
 		simtest.One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {
@@ -295,8 +295,8 @@ func TestReplicasNeedReadConfirmation(t *testing.T) {
 }
 
 func TestReplicasNeedFence(t *testing.T) {
-	// Run only in the long suite. Losing a microbatch takes two failovers during that microbatch, so many seeds must be
-	// tried.
+	// This test is slow, because it must try many seeds: a microbatch is lost only if two failovers occur while it
+	// runs.
 	suite.OnlyLong(t)
 	check := func(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) error {
 		must(t, c.Launch(t.Context(), ledger(false), Launch{Tasks: 2, Threads: 2, Workers: 2, ReplicationFactor: 3}))

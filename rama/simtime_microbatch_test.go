@@ -109,8 +109,9 @@ func TestMicrobatchesRunWhileTimeIsHeld(t *testing.T) {
 	}
 }
 
-// TestMirroredMicrobatchWhileTimeIsHeld checks that a mirror delivers its whole backlog while the simulated clock is
-// stopped. The backlog needs several microbatches. One of the receiving tasks writes nothing.
+// TestMirroredMicrobatchWhileTimeIsHeld checks that a microbatch topology processes the whole backlog of a mirrored
+// depot while the simulated clock is stopped. The backlog spans several microbatches. All records have the same key, so
+// one of the two tasks writes no counts.
 func TestMirroredMicrobatchWhileTimeIsHeld(t *testing.T) {
 	source := Module("M", func(setup *Setup, _ *Topologies) { setup.DeclareDepot("*in", Random) })
 	mirror := Module("Census", func(setup *Setup, topologies *Topologies) {

@@ -116,8 +116,9 @@ func TestSubselectVisitsAPlaceTwice(t *testing.T) {
 	}
 }
 
-// TestSubselectDealsAStructureToAValue transforms a Subselect so that a subindexed structure is written back to another
-// location. If that location held a plain value or a submap, the structure must be copied.
+// TestSubselectDealsAStructureToAValue removes the first element of a Subselect, so that a subindexed structure shifts
+// into that element's location. If the location held a plain value or a submap, it must receive a copy of the
+// structure.
 func TestSubselectDealsAStructureToAValue(t *testing.T) {
 	s := newStates(t, MapSchema(String, MapSchema(String, Long).Subindexed()))
 	s.set(TermVal(M{"a": M{"x": 1}}))
@@ -128,8 +129,8 @@ func TestSubselectDealsAStructureToAValue(t *testing.T) {
 	s.get(L{M{"b": M{"x": 1}}}, Whole(nil))
 }
 
-// TestReplacementEqualsALaterElement increments all elements of a stored set, and all keys of a stored map. In {1 2 3},
-// the 1 becomes 2 while the old 2 has not been visited yet. No element may be lost.
+// TestReplacementEqualsALaterElement increments all elements of a stored set, and all keys of a stored map. {1 2 3}
+// must become {2 3 4}, although the new 2 collides with the old 2 along the way.
 func TestReplacementEqualsALaterElement(t *testing.T) {
 	set := newStates(t, MapSchema(String, SetSchema(Long).Subindexed()))
 	set.set(Key("a"), TermVal(Set{1, 2, 3}))

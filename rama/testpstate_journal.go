@@ -16,8 +16,8 @@ import (
 type tested struct {
 	journal *journal.Recorder
 	module  string
-	// writes buffers the journal entries of the current transform. They cannot be recorded immediately, because the
-	// first entry must list all steps of the path.
+	// writes holds journal entries until the current transform has finished. The first entry must list all steps of the
+	// transform's path, and those are known only at the end.
 	writes *[]journal.Entry
 }
 

@@ -132,7 +132,8 @@ type MicrobatchInfo struct {
 	// total number of records processed.
 	ID, Records int64
 	Paused      bool
-	// Failed counts the failed attempts at the next microbatch. The Why field is the latest failure, or nil.
+	// Failed is the number of failed attempts since the last completed microbatch. The "Why" field is the error of the
+	// latest failed attempt, or nil.
 	Failed int
 	Why    *TopologyError
 	// Waiting is the number of unprocessed records, and Delay is the age of the oldest one.

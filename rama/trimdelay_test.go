@@ -7,8 +7,9 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// TestTrimDelayAndRetry checks two cases of depot trimming. A shorter trim delay must apply to a timer that is already
-// running. And when a failing topology catches up, its records must be trimmed without another append.
+// TestTrimDelayAndRetry checks two cases of depot trimming. First, shortening the trim delay must affect a timer that
+// is already running. Second, the depot must be trimmed after a failing topology recovers, even if nothing more is
+// appended.
 func TestTrimDelayAndRetry(t *testing.T) {
 	var fixed atomic.Bool
 	isBad := func(n int64) bool { return n == 7 && !fixed.Load() }

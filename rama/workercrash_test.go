@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestRecordsWhenAWorkerDies checks that a record is not retried when an unrelated worker crashes. The record starts in
-// the same turn in which its thread is notified of the crash.
+// TestRecordsWhenAWorkerDies checks that a record is not retried when an unrelated worker crashes. In the test, a
+// thread receives the record and the crash notification in the same turn.
 func TestRecordsWhenAWorkerDies(t *testing.T) {
 	busy, goOn := make(chan bool), make(chan bool)
 	c := NewCluster()

@@ -17,8 +17,8 @@ import (
 // and passes them to an [Intake] of the destination DB. The batches contain the existing data, and all new writes until
 // End is called.
 //
-// A write may be sent twice: first as existing data, and then as a new write. The repeat cannot leave a stale value,
-// because all newer writes are sent after it.
+// A write may be sent twice: first as existing data, and then as a new write. This is safe, because any later write to
+// the same key is sent after the duplicate.
 type Copy struct {
 	db     *DB
 	module uint32
@@ -44,8 +44,8 @@ type Copy struct {
 const (
 	// partLen is the number of bytes of existing data per batch.
 	partLen = 512 << 10
-	// Writers block while more than maxNewWrites bytes are queued for Next. If a writer is blocked for maxWriterWait,
-	// the copy is aborted.
+	// maxNewWrites limits the bytes of new writes that Next has not returned yet. Above the limit, writers block. If a
+	// writer is blocked for maxWriterWait, the copy is aborted.
 	maxNewWrites  = 16 << 20
 	maxWriterWait = 5 * time.Second
 )
@@ -114,7 +114,7 @@ func (c *Copy) notifyChange() {
 // neither is available.
 func (c *Copy) Next(ctx context.Context) ([]byte, error) {
 	b, err := c.next(ctx)
-	if err == nil && b[0] == 0 { // a batch starts with 0, unlike Verify's messages
+	if err == nil && b[0] == 0 { // checksum only batches, which start with a zero byte
 		c.sent.Write(b)
 	}
 	return b, err
@@ -168,7 +168,8 @@ func (c *Copy) readPart() ([]byte, error) {
 		if c.nextKey == nil {
 			c.nextKey = task
 		}
-		// Stop before the scratch space, which holds only temporary rows spilled from memory.
+		// End the scan before SpaceScratch. That part of the key space holds only temporary rows, which need not be
+		// copied.
 		it, err := c.db.Iter(c.nextKey, TaskPrefix(c.module, c.remaining[0], SpaceScratch))
 		if err != nil {
 			return nil, err
@@ -226,8 +227,8 @@ func (c *Copy) wrote(encoded []byte, writes int) {
 	}
 }
 
-// add queues a write if it affects the copied tasks. If ranged is true, the write deletes the keys from key up to val,
-// and add clips that range to the copied tasks.
+// add queues a write if it affects the copied tasks. If ranged is true, the write is a deletion of the key range [key,
+// val). Only the parts of the range that belong to the copied tasks are queued.
 func (c *Copy) add(key, val []byte, ranged bool) {
 	task, here := c.taskOf(key)
 	if !ranged {

@@ -31,9 +31,9 @@ const (
 // ErrCopyDiffers means that the verification of a Copy has failed.
 var ErrCopyDiffers = errors.New("the copy differs from the original")
 
-// Verify computes a digest of the copied tasks' data, and queues it for Next. At the destination, Intake.Verified
-// compares the digest with its own. Call Verify after Caught has returned true, while another goroutine keeps calling
-// Next.
+// Verify starts the verification of the copy. It computes a digest of the source data, which Next then returns as a
+// message. Intake.Verified compares that digest with the destination's. Call Verify after Caught has returned true,
+// while another goroutine keeps calling Next.
 func (c *Copy) Verify(ctx context.Context) {
 	thaw := c.db.Freeze()
 	snapshot := c.db.Snapshot()

@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestCopySeesLargeBatches checks that a Copy includes the writes of a large batch. They are easy to miss, because
-// Pebble clears a large batch while applying it. A batch is large if it would fill half of a write buffer, with either
-// big rows or many rows.
+// TestCopySeesLargeBatches checks that a Copy includes the writes of a batch that would fill half of a write buffer.
+// Pebble clears such a batch while applying it, so the Copy could miss its writes. The test tries both one big row and
+// many small rows.
 func TestCopySeesLargeBatches(t *testing.T) {
 	for _, size := range []struct{ rows, bytes int }{{1, 1 << 20}, {8000, 1}, {10, 1}} {
 		from, err := storage.Open(storage.Options{Dir: t.TempDir(), MemTable: 1 << 20})

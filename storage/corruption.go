@@ -17,8 +17,8 @@ type corrupt struct{ error }
 
 func (c corrupt) Unwrap() []error { return []error{c.error, ErrCorrupt} }
 
-// damage prefixes a read error with the name of the operation (doing). If the cause is a damaged file, the result
-// matches ErrCorrupt, and names the file where possible.
+// damage wraps a read error, prefixing it with the name of the failed operation. If a damaged file caused the error,
+// the result matches ErrCorrupt and names the file where possible.
 func damage(doing string, err error) error {
 	var u *unreadable
 	if errors.As(err, &u) {
@@ -46,8 +46,8 @@ func (db *DB) Damage() error {
 	return nil
 }
 
-// ErrSaved matches damage to a write-ahead log that the store no longer needs. [DB.Damage] reports this error only
-// until other damage is found.
+// ErrSaved marks harmless damage: a write-ahead log is corrupt, but its writes have been saved elsewhere. If other
+// damage is found later, [DB.Damage] reports that instead.
 var ErrSaved = errors.New("its writes were still in memory, and have been saved to a table")
 
 func (db *DB) noteDamage(err error) {

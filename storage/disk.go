@@ -151,9 +151,9 @@ func (d *disk) RemoveAll(name string) error {
 	return d.FS.RemoveAll(name)
 }
 
-// List lists a directory. On an error, it stops the DB and returns an empty list. It hides the error because
-// pebble.Open leaks goroutines if it fails partway. The empty list cannot make Pebble overwrite existing files, because
-// a stopped DB discards all writes.
+// List lists a directory. On an error, it stops the DB and pretends that the directory is empty, because pebble.Open
+// leaks goroutines if it gets the error. This is safe: a stopped DB discards all writes, so Pebble cannot overwrite the
+// existing files.
 func (d *disk) List(name string) ([]string, error) {
 	ls, err := d.FS.List(name)
 	if err != nil && !d.isOutside(name) {
@@ -163,8 +163,9 @@ func (d *disk) List(name string) ([]string, error) {
 	return ls, err
 }
 
-// Lock locks the directory. Pebble calls Lock before it reads any file, so Lock also checks that the write-ahead logs
-// have lost no data. Errors are returned to Pebble, which must not continue without the lock.
+// Lock locks the directory, and checks that the write-ahead logs have lost no data. The check is done here because
+// Pebble calls Lock before it reads any file. Lock does not hide errors from Pebble, which must not continue without
+// the lock.
 func (d *disk) Lock(name string) (io.Closer, error) {
 	if err := d.fail.get(); err != nil {
 		return nil, err
@@ -195,14 +196,14 @@ type file struct {
 	name     string
 	log      bool
 	table    bool
-	// tracked is true for a write-ahead log or a manifest. The file SYNCED records how many bytes of each such file
-	// have been synced. The extent field is this file's entry in SYNCED.
+	// tracked is true for write-ahead logs and manifests. Their synced lengths are recorded in a separate file named
+	// SYNCED. The extent field holds this file's record.
 	tracked bool
 	extent  extent
 
 	size, synced int64 // bytes written so far, and at the last SyncData
-	// For a write-ahead log, reserved is the preallocated disk space, and length is the file's length on disk. The
-	// length can exceed the bytes written (size), because Pebble reuses old log files.
+	// These fields apply to write-ahead logs. "reserved" is the preallocated disk space, and "length" is the file's
+	// length on disk. Pebble reuses old log files, so the file can be longer than the bytes written so far.
 	reserved, length int64
 }
 

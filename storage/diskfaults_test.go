@@ -120,7 +120,8 @@ func (s *script) play(states []string) error {
 	return nil
 }
 
-// check reopens the store, and checks that its contents equal states[i] for some i from acked to begun.
+// check reopens the store, and checks that no acknowledged batch is lost. The contents must equal states[i], where
+// acked <= i <= begun.
 func check(fs vfs.FS, states []string, acked, begun int64) error {
 	s := script{fs: fs}
 	db, err := s.open()

@@ -4,14 +4,14 @@ import (
 	"runtime/debug"
 )
 
-// kernelLimit is the kernel's memory limit for the process, as a multiple of the program's limit.
+// kernelLimit is a multiplier. The kernel lets the process use this many times the program's memory limit.
 //
 // The kernel needs a higher limit, because it also counts freed and reserved memory. The margin also lets the sandbox's
 // own memory check fire first, which gives a better error message.
 const kernelLimit = 2
 
-// garbage is the GOGC percentage of the child process. It is high, because a user is waiting for the job, and most
-// allocations last no longer than the job.
+// garbage is the GOGC percentage of the child process. The high value favors speed over memory: a user is waiting for
+// the job, and most allocations are needed only until the job ends.
 const garbage = 400
 
 // limitMemory limits the process to mb megabytes. The garbage collector runs more often near the limit, and the kernel

@@ -80,9 +80,9 @@ type TopOptions struct {
 // best-ranked one is kept. An element's rank should therefore only improve over time, as with a score that only grows.
 // Elements with equal sort keys are ordered by their own values, smallest first.
 //
-// In a Batch, the result is a sorted List of at most n elements. Outside a Batch, the code that reads the List must
-// sort it: the List holds up to 2n-1 unsorted elements, and may contain duplicate IDs. The List is also left in that
-// state if the template uses Remove or SetRemove.
+// In a Batch, the result is a sorted List of at most n elements. Outside a Batch, or in a template that uses Remove or
+// SetRemove, the List is unsorted. It then holds up to 2n-1 elements, possibly with duplicate IDs, and the reader must
+// sort it.
 //
 //	aggs.TopMonotonic(10, L{"*player", "*score"}, aggs.TopOptions{ID: ops.First, Sort: ops.Last}).Into("$$top")
 func TopMonotonic(n, v any, o ...TopOptions) *rama.Expr {

@@ -49,6 +49,6 @@ func (d declaration) failf(format string, args ...any) {
 	panic(&DefinitionError{At: d.at, Reason: fmt.Sprintf(format, args...)})
 }
 
-// withPosition returns object, the name of a depot or PState that the helper is about to declare. As a side effect,
-// errors in that declaration point to the user's call of the helper.
+// withPosition attributes the declaration of a depot or PState to the user's call of the helper, so that errors point
+// to the user's code. It takes the name of the depot or PState, and returns it unchanged.
 func (d declaration) withPosition(object string) string { return AtName(d.at, object) }

@@ -99,9 +99,9 @@ func (h harness) expect(want any, pstate string, key any, path ...Nav) {
 	}
 }
 
-// declareLog declares $$log, in which each task records its operations so that a test can replay them on a model. The
-// log is committed together with the helper's writes. It therefore lists exactly the operations that took effect, in
-// order, even after retries.
+// declareLog declares the PState $$log. Each task records its operations there, so that a test can replay them on a
+// reference model. A log entry is committed atomically with the operation's writes, so the log is accurate even after
+// retries.
 func declareLog(t Topology) {
 	t.DeclarePState("$$log", FixedKeys{"entries": ListSchema(Object).Subindexed()})
 }

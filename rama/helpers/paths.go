@@ -37,8 +37,9 @@ func Oldest(key, cursor, n any) []Nav {
 	return page(key, cursor, entries, ops.Identity, ops.Last)
 }
 
-// page returns a path that selects one page of the set at key. The "entries" navigator selects the page's range. The
-// "order" function orders the elements. The "end" function picks one element's position as the next cursor.
+// page returns a path that selects one page of the set at key. The "entries" argument selects the page's range, and
+// "order" is applied to the list of its elements. The "end" argument, ops.First or ops.Last, picks the position that
+// becomes the next cursor.
 //
 // The path uses only functions of package ops, so that a remote cluster can evaluate all of it.
 func page(key, cursor any, entries Nav, order, end func(any) *Expr) []Nav {
@@ -70,8 +71,8 @@ func orZero(cursor any) any {
 	return cursor
 }
 
-// atMost converts a page size to a value for RangeOptions.Max. A size of 0 or nil becomes -1, which selects nothing. A
-// Max of 0 or nil would select the whole set.
+// atMost converts a page size to a value for RangeOptions.Max. It replaces 0 and nil with -1, which selects nothing,
+// because Max treats 0 and nil as "no limit".
 func atMost(n any) any {
 	const none = -1
 	switch {

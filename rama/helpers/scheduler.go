@@ -34,7 +34,7 @@ type SchedulerOptions struct {
 // scheduled it.
 //
 // In a microbatch topology, each item is handled exactly once. In a stream topology, each item is handled at least
-// once. There, the handler reads due items from a depot, so a failed item is retried like any other record.
+// once: due items are appended to a depot, and retried on failure like any other record.
 type Scheduler struct {
 	declaration
 	topology   Topology
@@ -133,7 +133,8 @@ func (s *Scheduler) delete(id, slot string) Stmt {
 // the item, or a Keys pattern that destructures it. The body starts on the task that scheduled the item. It may use
 // partitioners, emit any number of times, and schedule further items.
 func (s *Scheduler) Handle(binding any, body ...Stmt) {
-	// Fall back to the position of DeclareScheduler, because a call from interpreted code has no position.
+	// Record the source position of this call for error messages. Interpreted code provides none, so fall back to the
+	// position of the DeclareScheduler call.
 	call := declaration{s.name, cmp.Or(AtDeclaration(""), s.at)}
 	if s.handled {
 		call.failf("Handle is called twice for %s: a scheduler has one handler", s.name)
@@ -150,8 +151,8 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 			SortedMapRange(L{}, L{ops.Inc(ops.NowMillis())}, RangeOptions{Max: s.maxPerTick}), All,
 		).Out(Elems(slot, Elems(id, item))),
 	)
-	// take removes the item from the queue, if it is still there. Since the tick selected the item, another event may
-	// have taken, canceled or replaced it.
+	// take removes the item from the queue, if it is still there. Another event may have handled, canceled or replaced
+	// the item after the tick selected it.
 	take := func() Stmt {
 		return Do(LocalSelect(s.name, Key(fieldQueue, slot), View(ops.NotNil)).Out(pending), If(pending, s.delete(id, slot)))
 	}
@@ -162,11 +163,12 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 		tick := GenVar("%tick")
 		t.Source(call.withPosition(s.tick), tick, source(Invoke(tick), dueItems, take(), Filter(pending), handle))
 	case *StreamTopology:
-		// The first source appends each due item to the depot s.due. Once the append is durable, take removes the item
-		// from the queue. This removal does not wait for the depot's backlog.
+		// The first source runs on each tick. It appends each due item to the depot s.due, and removes the item from
+		// the queue as soon as the append is durable, even if the handler has a backlog.
 		//
-		// The second source runs the handler. It also calls take, and commits that removal by hopping to the same task.
-		// Without the hop, a failing handler could roll the removal back, and every tick would append the item again.
+		// The second source reads s.due. It removes the item from the queue if the item is still there, and then runs
+		// the handler. A hop to the same task commits the removal first. Otherwise, a failing handler could roll back
+		// the removal, and every tick would append the item again.
 		t.Source(call.withPosition(s.tick), GenVar("*tick"),
 			source(dueItems, DepotAppend(s.due, L{slot, id, item}), take()))
 		t.Source(call.withPosition(s.due), Elems(slot, id, item),

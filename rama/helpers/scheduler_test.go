@@ -77,9 +77,9 @@ func TestFailingHandler(t *testing.T) {
 	}
 }
 
-// TestBacklogInHandler checks that each item of a large backlog is handled once. 1,500 items are due together, but only
-// 50 can run at a time. The handler fails on the first item. The scheduler's depot must keep that item until the
-// handler recovers. After that, the depot must be trimmed.
+// TestBacklogInHandler checks that each item is handled once when 1,500 items are due and only 50 can run at a time. It
+// also makes the handler fail on one item. The scheduler's depot must not be trimmed past that item until the handler
+// recovers.
 func TestBacklogInHandler(t *testing.T) {
 	const items = 1500
 	broken := true

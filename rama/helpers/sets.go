@@ -13,8 +13,8 @@ const (
 	fieldEvicted   = "evicted"   // the last position that was evicted
 )
 
-// maxEvictions limits how many elements one Add evicts from a bounded set. Add normally evicts at most one. More are
-// needed only after a module update has lowered the set's size limit.
+// maxEvictions limits how many elements a call of Add evicts from a bounded set. A call evicts more than one element
+// only if a module update has lowered the set's size limit.
 const maxEvictions = 100
 
 // Sets stores one insertion-ordered set per key. Read the sets with Newest, Oldest, Has and Size.

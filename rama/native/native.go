@@ -99,7 +99,7 @@ func (p Package) load(_ []byte, variable string, d ramabridge.Deployment, _ io.W
 // define runs the function that defines a module.
 func define(def *rama.ModuleDef, d ramabridge.Deployment) (*engine.Module, error) {
 	m, err := ramabridge.Deployed(def, d)
-	// If two Go types have the same record name, report that clash instead of err. The clash may have caused err.
+	// If two Go types have the same record name, report that first, because it may be the cause of any other error.
 	if clash := value.FirstNameClash(); clash != nil {
 		return nil, clash
 	}

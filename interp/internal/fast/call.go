@@ -5,8 +5,8 @@ import (
 	"reflect"
 )
 
-// call compiles a call or a conversion. The "do" step performs the call, and the "results" expressions then read the
-// returned values. If there is only one result, "do" may be nil. In that case, evaluating the result performs the call.
+// call compiles a call or a conversion. It returns a step that performs the call, and one expression for each result.
+// The step may be nil if there is only one result. The result's expression then performs the call itself.
 func (c *compiler) call(e *ast.CallExpr) (do step, results []expr) {
 	if sel, ok := e.Fun.(*ast.SelectorExpr); ok {
 		return c.reflectCall(c.method(c.expr(sel.X), sel.Sel.Name), c.exprs(e.Args), e.Ellipsis.IsValid())
@@ -43,9 +43,9 @@ func (c *compiler) exprs(list []ast.Expr) []expr {
 	return out
 }
 
-// mayModifyEarlierArg reports whether a call among the arguments could change an earlier argument. For example, in f(x,
-// g()), g could assign to the package variable x. Compiled Go reads x only after g has returned. To get the same order,
-// the call of f must use reflectCall.
+// mayModifyEarlierArg reports whether a call in an argument list could change an earlier argument. For example, in f(x,
+// g()), g could assign to the package variable x. In compiled Go, f would then receive the new value of x. Such calls
+// must use reflectCall, which has the same behavior.
 func mayModifyEarlierArg(args []expr, syntax []ast.Expr) bool {
 	shared := false
 	for i, a := range args {

@@ -23,8 +23,8 @@ func (c *compiler) expr(e ast.Expr) expr {
 			return nilTest(c.expr(e.X), e.Op == token.EQL)
 		}
 		x, y := c.expr(e.X), c.expr(e.Y)
-		// Give the literal 0 the type of the left operand. This is needed for the generated interrupt check "Stop.N !=
-		// 0". Lowered code has no other untyped constants.
+		// In the generated interrupt check "Stop.N != 0", the 0 is untyped, so give it the type of the left operand.
+		// Generated code has no other untyped constants.
 		if isLiteral(e.Y, "0") && integer(x.typ) {
 			y = constant(reflect.Zero(x.typ))
 		}
@@ -73,8 +73,8 @@ func (c *compiler) ident(name string) expr {
 	}
 	v, ok := c.Values[name]
 	require(ok)
-	// An addressable value is a variable, unless its name starts with "C". The names C0, C1, ... belong to the
-	// program's constants.
+	// Treat an addressable value as a variable. The exceptions are the program's constants, which are named C0, C1, and
+	// so on.
 	if v.CanAddr() && !strings.HasPrefix(name, "C") {
 		return lvalue(v.Type(), true, func(*frame) reflect.Value { return v })
 	}
@@ -126,8 +126,8 @@ func (c *compiler) field(x expr, name string) expr {
 
 // index compiles x[index].
 //
-// Neither index nor compiler.slice raises a bounds error of its own. If the lowered code has no bounds check, package
-// reflect panics. yaegi also lets reflect panic, so both back ends report the same error.
+// An out-of-range index causes a panic in package reflect, unless the generated code has its own bounds check. The same
+// happens in yaegi, so both back ends report the same error. This also applies to compiler.slice.
 func (c *compiler) index(x expr, index ast.Expr) expr {
 	if x.typ.Kind() == reflect.Map {
 		elem, _ := c.lookup(x, index)

@@ -21,8 +21,8 @@ type frame struct {
 // step is a compiled statement without control flow.
 type step = func(*frame)
 
-// instruction is either a statement (the "do" field) or a jump to a label (the "to" field). A jump is skipped if
-// "unless" is set and evaluates to true.
+// instruction is either a statement (the "do" field) or a jump to a label (the "to" field). A conditional jump also has
+// an "unless" condition, and is taken only when that condition is false.
 type instruction struct {
 	do     step
 	unless func(*frame) int64
@@ -34,8 +34,8 @@ type label struct{ pc int }
 
 // function is a compiled function.
 //
-// If maker is true, the value field is a generated function that creates a closure (see splitMaker). The type, code,
-// parameters and results are then those of the closure.
+// If maker is true, this struct describes a closure. The value field is then not the closure itself, but the generated
+// function that creates it (see splitMaker).
 type function struct {
 	name   string
 	value  reflect.Value // the function as a callable Go value

@@ -13,8 +13,8 @@ type loop struct{ next, exit *label }
 
 func (c *compiler) emit(do step) { c.fn.code = append(c.fn.code, instruction{do: do}) }
 
-// jump emits a jump to a label. At run time, the jump is skipped if the "unless" condition is true. Pass nil for an
-// unconditional jump.
+// jump emits a jump to a label. The jump is taken only when the "unless" condition is false. Pass a nil condition for
+// an unconditional jump.
 func (c *compiler) jump(to *label, unless func(*frame) int64) {
 	c.fn.code = append(c.fn.code, instruction{unless: unless, to: to})
 }

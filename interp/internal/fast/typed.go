@@ -103,8 +103,8 @@ func twos[A, B any](t entryTable) {
 	}
 }
 
-// finisher returns a function that runs fn in a frame, releases the frame and returns fn's results. The frame must
-// already contain the arguments. If fn has no error result, the returned error is nil.
+// finisher returns a function that completes a call of fn, given a frame that already contains the arguments. The
+// returned function runs fn, reads the results and releases the frame. Its error is nil if fn has no error result.
 func finisher[R any](fn *function) func(*frame) (R, error) {
 	result, failure := get[R](fn.results[0]), func(*frame) error { return nil }
 	if len(fn.results) > 1 {

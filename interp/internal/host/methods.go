@@ -41,8 +41,8 @@ func (h *Host) Methods(table int) []made.Method {
 // reflection.
 func (h *Host) bridge(t reflect.Type, m *Method) any {
 	switch m.Type {
-	// If String or Format panics, fmt recovers and prints the panic value. h.rethrow makes the printed text the same as
-	// in compiled Go.
+	// Package fmt recovers a panic in a String or Format method, and prints the panic value. These two cases defer
+	// h.rethrow so that the value prints as it would in compiled Go.
 	case reflect.TypeFor[func() string]():
 		return func(p unsafe.Pointer) string {
 			defer h.rethrow()

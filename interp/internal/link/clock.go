@@ -35,8 +35,8 @@ func (l *linker) clock(s lower.Sym) any {
 	return nil
 }
 
-// aloneFunc returns a function that reports whether the program runs a single goroutine and has no timers. A sleep can
-// then be skipped, because nothing else in the program could run during it.
+// aloneFunc returns a function that reports whether the program has only one goroutine and no timers. Such a program
+// does nothing while it sleeps, so its sleeps can be skipped.
 func (l *linker) aloneFunc() func() bool {
 	if slices.ContainsFunc(l.unit.Syms, needsRealTime) {
 		return func() bool { return false }
@@ -51,8 +51,9 @@ func needsRealTime(s lower.Sym) bool {
 		s.Path == "time" && slices.Contains([]string{"NewTimer", "NewTicker", "Tick"}, s.Name)
 }
 
-// blocking returns two hooks that advance simulated time, so that the program need not wait for a timeout. The sel hook
-// wraps host.Select. The await hook is called before a receive from a channel that may signal a timeout.
+// blocking returns the hooks for two blocking operations. The sel hook runs a select statement. The await hook is
+// called before a channel receive. If the operation waits for a timeout, the hooks can advance simulated time instead
+// of waiting.
 func (l *linker) blocking() (sel func(bool, string, ...any) (int, any, bool), await func(any)) {
 	alone := l.aloneFunc()
 	sel = func(hasDefault bool, kinds string, args ...any) (i int, v any, ok bool) {

@@ -16,11 +16,12 @@ type Kept struct {
 	// ID identifies a package-level object. The ID is the same in all programs that contain the
 	// object's declaration.
 	ID func(types.Object) string
-	// Needs returns a fingerprint of all declarations that a method depends on, directly or indirectly. The methods of
-	// a run-time type cannot be replaced, so a changed fingerprint causes the receiver type to be created again.
+	// Needs returns a fingerprint of all declarations that a method depends on, directly or indirectly. When the
+	// fingerprint changes, the method's receiver type is created again, because the methods of an existing type cannot
+	// be replaced.
 	Needs func(*types.Func) string
-	// Part is true if the next program contains only some of the session's declarations. All variables are then
-	// retained. Otherwise, a variable is released if the next program does not declare it.
+	// Part is true if the next program contains only some of the session's declarations. Normally, variables that a
+	// program does not declare are released. If Part is true, they are kept.
 	Part bool
 
 	types map[string]*made.Type
@@ -48,7 +49,8 @@ func (b *builder) earlier(t types.Type) *made.Type {
 	return m
 }
 
-// first() saves m, the newly created run-time type for t. Later programs of the REPL session reuse m.
+// first() is called when type t is first created. It saves the run-time type m, so that later programs of the REPL
+// session can reuse it.
 func (b *builder) first(t types.Type, m *made.Type) {
 	if b.kept == nil {
 		return
@@ -58,8 +60,8 @@ func (b *builder) first(t types.Type, m *made.Type) {
 	}
 }
 
-// variable returns a pointer to the storage of l.unit.Variables[i]. A REPL session reuses the storage from an earlier
-// input, so that the variable keeps its value. The type's layout must be unchanged, but its methods may differ.
+// variable returns a pointer to the storage of l.unit.Variables[i]. In a REPL session, a variable keeps its storage and
+// value from earlier inputs, unless the layout of its type has changed. Changes to the type's methods do not matter.
 func (l *linker) variable(i int, t reflect.Type) reflect.Value {
 	if l.kept == nil {
 		return reflect.New(t)

@@ -63,9 +63,9 @@ func (l *linker) methodsOfAll() error {
 	return nil
 }
 
-// needsFormatter reports whether t is a struct that needs a Format method to print as in compiled Go. That is the case
-// if an unexported field may have methods, such as String. Normally, fmt ignores the methods of unexported fields. In
-// an interpreted struct, however, all fields look exported.
+// needsFormatter reports whether t is a struct with an unexported field that may have methods, such as String. In
+// compiled Go, fmt ignores such methods. In an interpreted struct, all fields look exported, so fmt would call them.
+// The struct needs a generated Format method to prevent that.
 func needsFormatter(t types.Type) bool {
 	s, ok := t.(*types.Struct)
 	if !ok {
@@ -96,8 +96,8 @@ func partsOf(t types.Type) (parts []types.Type) {
 	return parts
 }
 
-// interfacesIn returns an entry for each element of partsOf(t). If the part is an interface that the program declares,
-// the entry describes the interface. Other entries are zero. The result is nil if t contains no such interface.
+// interfacesIn finds the parts of t (fields, keys or elements) whose type is an interface declared by the program. The
+// result is parallel to partsOf(t), with zero entries for all other parts. It is nil if no part is such an interface.
 func (l *linker) interfacesIn(t types.Type) []host.Interface {
 	parts := partsOf(t)
 	out := make([]host.Interface, len(parts))

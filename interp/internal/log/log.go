@@ -29,7 +29,7 @@ var (
 	std     atomic.Pointer[Logger]
 )
 
-// Serve connects the package to a new interpreted program, and resets the default logger.
+// Serve makes p the program that this package logs for, and resets the default logger.
 func Serve(p Program) {
 	running.Store(&p)
 	std.Store(New(p.Stdout, "", log.LstdFlags))

@@ -26,7 +26,7 @@ type Layout struct {
 	Like  reflect.Type
 	// Fields names the fields of a struct. If it is nil, the field names of Layout.Like are used.
 	Fields []Field
-	// Methods and PtrMethods are the maximum sizes of the value and pointer method sets.
+	// Methods is the maximum number of methods of the type. PtrMethods is the maximum for its pointer type.
 	Methods, PtrMethods int
 }
 
@@ -41,8 +41,8 @@ type Field struct {
 type Method struct {
 	Name string
 	Type reflect.Type // the signature without the receiver
-	// Func is the implementation. Its first parameter is an unsafe.Pointer: the data word of the interface that holds
-	// the receiver. Use [Receiver] to convert this pointer to a value.
+	// Func is the implementation. Its first parameter is the receiver, passed as the raw data pointer of an interface
+	// value. Use [Receiver] to convert this pointer to the receiver's value.
 	Func any
 }
 
@@ -96,8 +96,7 @@ func (t *Type) SetMethods(value, ptr []Method) error {
 	return t.ptr.setMethods(ptr)
 }
 
-// Receiver builds an interface value from the type t and a data word. A [Method] implementation calls it to get the
-// receiver from its first argument.
+// Receiver converts the raw pointer that is passed to a [Method] implementation into the receiver, a value of type t.
 func Receiver(t reflect.Type, word unsafe.Pointer) any {
 	return *(*any)(unsafe.Pointer(&eface{abiOf(t), word}))
 }
@@ -187,8 +186,8 @@ func (d *descriptor) setMethods(ms []Method) error {
 		if err != nil {
 			return err
 		}
-		// Set the "code" entry point, which calls through an interface use. Leave the "plain" entry point unset (-1),
-		// because it is needed only to call a method obtained from a reflect.Type.
+		// A method has two entry points. The "code" entry is for calls through an interface. The "plain" entry is
+		// needed only for methods obtained from a reflect.Type, so it is left unset (-1).
 		buf[i] = abiMethod{name: nameOffset(m.Name), typ: offset(unsafe.Pointer(abiOf(m.Type))),
 			code: offset(code), plain: -1}
 	}

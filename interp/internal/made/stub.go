@@ -9,8 +9,8 @@ import (
 
 // maxStubs is the number of assembly stubs. Each method of a created type needs one stub.
 //
-// These methods are closures, but a method table can store only a code address. The table therefore points to a stub.
-// Stub n loads closure n from the funcs list and jumps to it.
+// Stubs are needed because the methods are closures, and a method table can store only a plain code address. The table
+// stores the address of stub n, which jumps to closure n in the funcs list.
 
 const maxStubs = 16384
 

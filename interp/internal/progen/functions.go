@@ -112,9 +112,9 @@ type funcGen struct {
 	current fn
 }
 
-// operators generates a test case for the operators of type t. The case applies the given operations and all
-// comparisons to each pair of extreme values. It converts each operation's result to the wide type, which exposes a
-// result that was not truncated to t.
+// operators generates a test case that applies the given operations and all comparisons to each pair of extreme values
+// of type t. Results are printed as a larger type (the "wide" argument), to detect any result that was not truncated to
+// the size of t.
 func (g *funcGen) operators(t, wide string, operations ...string) {
 	g.open("func() (s string) {")
 	g.p("for _, a := range %sValues { for _, b := range %[1]sValues {", t)
@@ -254,8 +254,8 @@ func (g *funcGen) compound(head string, depth int, inLoop bool) {
 
 func (g *funcGen) template(text string) { g.p("%s", g.expand(text, "", 2)) }
 
-// expand replaces the placeholders in a code template. INT becomes t if t is an integer type, and a random integer type
-// otherwise. FLOAT works the same way for floating-point types.
+// expand replaces the placeholders in a code template. The placeholders INT and FLOAT become a random integer type and
+// a random floating-point type. If t is one of those kinds, t is used instead of the random type.
 func (g *funcGen) expand(text, t string, depth int) string {
 	integer, float := pick(g.gen, g.ints), pick(g.gen, []string{"float32", "float64"})
 	if slices.Contains(g.ints, t) {

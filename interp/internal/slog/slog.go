@@ -62,9 +62,8 @@ func (w handlerWriter) Write(line []byte) (int, error) {
 	return slog.NewLogLogger(w.handler, w.level.Level()).Writer().Write(line)
 }
 
-// defaultHandler writes "LEVEL message key=value" to the program's default log.Logger. Handle prepends the level to the
-// message, and passes the record to a slog.TextHandler. defaultWriter then converts the TextHandler's output to the
-// final format.
+// defaultHandler writes "LEVEL message key=value" to the program's default log.Logger. It formats each record with a
+// slog.TextHandler, whose output goes to a [defaultWriter].
 type defaultHandler struct{ text slog.Handler }
 
 func (defaultHandler) Enabled(_ context.Context, level slog.Level) bool {
@@ -111,7 +110,8 @@ func NewJSONHandler(w io.Writer, opts *slog.HandlerOptions) *slog.JSONHandler {
 	return slog.NewJSONHandler(w, withProgramSource(opts))
 }
 
-// withProgramSource makes AddSource report the running statement instead of a line of the interpreter.
+// withProgramSource adjusts the AddSource option, so that log records show a position in the interpreted program. By
+// default, they would show a position in the interpreter's own code.
 func withProgramSource(opts *slog.HandlerOptions) *slog.HandlerOptions {
 	if opts == nil || !opts.AddSource {
 		return opts

@@ -22,8 +22,9 @@ func (t *translator) aggregation(leaves []dataflow.Leaf, name string) *form {
 	return f
 }
 
-// template rebuilds the nested template of a Compound statement. Each leaf is an aggregator with its path (Way). All
-// the given leaves have the same path up to index depth.
+// template rebuilds the nested template of a Compound statement from its leaves, which are the aggregators. A leaf's
+// Way field is its path in the template. The depth argument is the length of the path prefix that all these leaves
+// share.
 func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schema) *form {
 	first := leaves[0]
 	if depth == len(first.Way) {

@@ -93,8 +93,8 @@ func (t *translator) header() []Line {
 		lines = append(lines, comment("  "+name)...)
 	}
 	if len(t.differing) > 0 {
-		// Start the list of names with spaces, so that wrapped lines leave room for the comment marker and the
-		// indentation.
+		// The list of names will be printed as an indented comment. Pad it with leading spaces, so that line wrapping
+		// leaves room for the comment marker.
 		names := &form{open: "     "}
 		for _, name := range slices.Sorted(slices.Values(t.differing)) {
 			names.add(atom(name))
@@ -135,8 +135,8 @@ func printed(f *form) []Line {
 
 func (t *translator) emit(f *form) { t.body = append(t.body, section(printed(f))...) }
 
-// define returns the Clojure symbol of the top-level definition identified by key. The first call for a key derives an
-// unused symbol from name. It then calls emit, in a new scope, to print the definition.
+// define returns the Clojure symbol of the top-level definition identified by key. On the first call for a key, define
+// chooses a unique symbol based on name, and calls the emit callback to print the definition.
 func (t *translator) define(key any, name string, emit func(sym *form)) *form {
 	if sym, ok := t.defined[key]; ok {
 		return atom(sym)

@@ -74,7 +74,7 @@ func (f *form) add(kids ...*form) *form {
 
 func (f *form) isAtom() bool { return f.text != "" }
 
-// isWords reports whether a form has no brackets, so that it can share a line with its neighbours.
+// isWords reports whether a form contains no brackets. Such a form can share a line with its neighbours.
 func (f *form) isWords() bool { return f.open == "" && !strings.ContainsAny(f.flat(), "([{") }
 
 // flat returns the form on one line.
@@ -165,8 +165,8 @@ func (p *printer) sharesLine(before, f *form, closers int) bool {
 		p.column+1+utf8.RuneCountInString(f.flat())+closers <= width && !f.mustBreak()
 }
 
-// longestAlignedName is a length limit for the function name in a multi-line call. Up to this length, the arguments are
-// aligned under the first argument.
+// longestAlignedName affects the layout of multi-line calls. If the function's name has at most this many characters,
+// the arguments are aligned under the first argument.
 const longestAlignedName = 10
 
 // shape lays out a form that spans several lines. It returns the number of children on the first line, and the column

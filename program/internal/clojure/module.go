@@ -210,7 +210,8 @@ func (t *translator) startFrom(s task.Start) *form {
 		from = t.call("OffsetAgo", integer(s.N), atom(":records"))
 	case s.N%day == 0:
 		from = t.call("OffsetAgo", integer(s.N/day), atom(":days"))
-	// Mark "millis" as having no equivalent. The translator does not know Rama's names for units shorter than a day.
+	// The duration is not a whole number of days. Rama's names for shorter units are unknown, so print the unit as
+	// no-equivalent/millis.
 	default:
 		from = t.call("OffsetAgo", integer(s.N), t.missing("millis"))
 	}

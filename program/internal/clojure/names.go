@@ -15,8 +15,8 @@ const missingNamespace = "no-equivalent/"
 
 var token = regexp.MustCompile(`[(\[{]|[)\]}]|[^\s()\[\]{}]+`)
 
-// equivalent returns the Clojure code that the DSL reference lists for a Go name, or nil. The code may contain
-// parameter names. The params map gives the form to substitute for each name.
+// equivalent returns the Clojure code that the DSL reference lists for a Go name, or nil. If the code contains
+// parameter names, such as n in (take n x), they are replaced with the forms in params.
 func equivalent(goName string, params map[string]*form) *form {
 	e := lessons.EntryOf(goName)
 	if e == nil || e.ClojureCode() == "" {

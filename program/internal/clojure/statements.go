@@ -54,7 +54,7 @@ func (t *translator) statement(s dataflow.Stmt) *form {
 			head := t.outputs(t.call("On", t.record(c.Record)), []dataflow.Bind{c.Bind})
 			f.add(spaced(located(c.At, head))).add(t.statements(c.Body)...)
 		}
-		// Print the default branch of a SubSource with the no-equivalent marker. Rama documents default branches only
+		// Mark the default branch of a SubSource as having no equivalent, because Rama documents default branches only
 		// for <<cond and <<switch.
 		if s.HasDefault {
 			f.add(spaced(list(t.missing("SubSource.Default")))).add(t.statements(s.Default)...)
@@ -130,7 +130,8 @@ func asSwitch(do *dataflow.Do) *dataflow.Cond {
 	return cond
 }
 
-// cases adds the branches of s to f. For each condition, the "shown" callback returns the part to print.
+// cases appends the branches of a Cond statement to f. The "shown" callback selects the part of each branch's condition
+// to print.
 func (t *translator) cases(f *form, s *dataflow.Cond, shown func(cond any) any) *form {
 	for _, c := range s.Cases {
 		f.add(spaced(located(c.At, t.call("Case", t.argument(shown(c.Cond), nil))))).add(t.statements(c.Body)...)
@@ -273,8 +274,8 @@ func (t *translator) apply(callee dataflow.Callee, args []*form) *form {
 	return list(t.missing(typeName(callee))).add(args...)
 }
 
-// plainCalls maps the type of a callee to its name in the DSL. The listed callees translate to an ordinary call, with
-// the same arguments.
+// plainCalls lists the built-in callees that need no special translation. It maps each callee's Go type name to its
+// name in the DSL.
 var plainCalls = map[string]string{
 	typeName(dataflow.Self{}): "Self", typeName(dataflow.ContinueOp{}): "Continue", typeName(dataflow.AndOp{}): "And",
 	typeName(dataflow.OrOp{}): "Or", typeName(dataflow.IfOp{}): "IfExpr", typeName(dataflow.FilterOp{}): "Filter",
@@ -307,8 +308,8 @@ func (t *translator) partitioner(o dataflow.PartitionOp, args []*form) *form {
 	return f.add(args...)
 }
 
-// generator tracks the free variables in the body of a SubBatch. In Rama, a subbatch is a top-level defgenerator form,
-// so these variables must become its parameters.
+// generator tracks the variables that the body of a SubBatch uses but does not bind. The SubBatch is translated to a
+// top-level defgenerator form, which must take these free variables as parameters.
 type generator struct{ bound, free []string }
 
 func (g *generator) bind(name string) {
@@ -364,7 +365,8 @@ func (t *translator) function(origin any) *form {
 		return t.def(o)
 	case *dataflow.GoFunc:
 		name := o.Name
-		// A name with a space is only the description of an anonymous function, so discard it.
+		// An anonymous function has a description, containing spaces, in place of a name. Do not use the description as
+		// a name.
 		if strings.Contains(name, " ") {
 			name = ""
 		}
@@ -382,8 +384,8 @@ func (t *translator) function(origin any) *form {
 	return t.missing(typeName(origin))
 }
 
-// lambda translates an anonymous function. Outside dataflow code, it returns a Clojure fn form. Inside dataflow code,
-// Rama does not allow fn. In that case, lambda adds a local function to t.hoisted, and returns the function's name.
+// lambda translates an anonymous function, normally to a Clojure (fn ...) form. Rama does not allow that form inside
+// dataflow code. There, lambda defines a named local function in t.hoisted, and returns the name.
 func (t *translator) lambda(names []string, body func(params []*form) *form) *form {
 	var params []*form
 	for _, n := range names {
@@ -410,8 +412,8 @@ func (t *translator) pathFunction(fn *path.Func, args []any) *form {
 	op, _ := callee.(dataflow.Builtin)
 	switch {
 	case op.Op == nil:
-	// Use Clojure's "partial" for Plus and Times. It passes the visited value last instead of first, which is harmless
-	// because these operations are commutative.
+	// Translate Term(ops.Plus, 1) with (partial + 1). This changes the order of the operands, which is harmless because
+	// Plus and Times are commutative.
 	case op.Name == "Plus" || op.Name == "Times":
 		return list(atom("partial"), t.function(op)).add(t.arguments(args)...)
 	case op.Name == "IsA": // "partial" puts the class before the visited value, as Clojure expects
@@ -422,8 +424,8 @@ func (t *translator) pathFunction(fn *path.Func, args []any) *form {
 	})
 }
 
-// calleeOf returns the callee of a navigator's function, and the extra arguments that the callee receives after the
-// visited value.
+// calleeOf returns the function that a navigator calls, and the extra arguments of that call. For Term(ops.Plus, 1),
+// these are ops.Plus and 1.
 func calleeOf(fn *path.Func, args []any) (dataflow.Callee, []any) {
 	if fn.Indirect {
 		return dataflow.Frag{Var: fn.Name}, args[:max(len(args)-1, 0)]
