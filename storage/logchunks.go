@@ -19,7 +19,7 @@ const (
 	// Each of the three header formats has four chunk types: a whole record, or the first, middle or last part of a
 	// record.
 	chunkTypes = 4
-	// tailSearchBytes is the number of bytes after a log's intact part that are searched for further chunks.
+	// tailSearchBytes limits how far scanChunks looks for more chunks after the intact part of a log.
 	tailSearchBytes = 32 * blockSize
 )
 
@@ -120,9 +120,9 @@ func scanChunks(r io.Reader, log uint32, record func(start []byte)) (intact int6
 	return intact, rest, nil
 }
 
-// firstNeededLog reads a log number from a manifest record, or returns 0 if the record has none. The number identifies
-// the oldest write-ahead log that has not been flushed to tables. It is the record's first field, after the optional
-// name of the key comparer.
+// firstNeededLog parses a manifest record and returns the number of the oldest unflushed write-ahead log. It returns 0
+// if the record has no log number. The log number is the record's first field, after the optional name of the key
+// comparer.
 func firstNeededLog(record []byte) uint64 {
 	const comparerTag, logTag = 1, 2
 	if len(record) > 1 && record[0] == comparerTag {

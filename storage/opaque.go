@@ -6,9 +6,8 @@ import "github.com/cockroachdb/pebble/v2"
 // interfaces, and their method signatures never mention those objects. TestGenericsStayHidden in internal/lint checks
 // this.
 //
-// Each package that depends on storage would otherwise take about a second longer to compile. Pebble has many generic
-// types. If an imported type leads to a generic type, the compiler recompiles the generic type's methods in every
-// importing package.
+// Pebble has many generic types. If they were reachable from this package's types, the compiler would recompile their
+// methods in every importing package. That takes about a second per package.
 
 func pebbleDB(db *DB) *pebble.DB { return db.p.(*pebble.DB) }
 

@@ -132,8 +132,8 @@ func Open(o Options) (*DB, error) {
 	return db, nil
 }
 
-// checkManifestMarker rejects a directory that has data but no manifest marker. Pebble would treat it as a new
-// store and delete the data.
+// checkManifestMarker returns an error if dir has data files but no manifest marker. Pebble would mistake such a
+// directory for a new store and delete the data.
 func checkManifestMarker(disk vfs.FS, dir string) error {
 	names, err := disk.List(dir)
 	if err != nil { // the directory does not exist, or Pebble will report the error
@@ -175,6 +175,7 @@ func explainOpen(err error) error {
 	return err
 }
 
-// corruptionMessage matches the errors of pebble.Open that indicate corruption but are not marked as such.
+// corruptionMessage recognizes corruption by the text of an error from pebble.Open. Pebble does not mark all of its
+// corruption errors.
 var corruptionMessage = regexp.MustCompile(`replaying WAL|invalid (chunk|key=value)|not pristine|OPTIONS|` +
 	`object size mismatch|unknown to the objstorage provider`)

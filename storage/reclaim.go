@@ -26,8 +26,8 @@ const (
 	// edgeBytes estimates how much live data must be rewritten to compact a deleted range. The tables at both ends of
 	// the range also hold live keys.
 	edgeBytes = 4 << 20
-	// maxSweepBytes limits the bytes that are merged into one compaction, so that other compactions are not blocked for
-	// long.
+	// maxSweepBytes limits the total size of the ranges that sweep combines into one compaction. A larger compaction
+	// would block other compactions for too long.
 	maxSweepBytes = 64 << 20
 	// maxLogs is how many old write-ahead logs Pebble keeps for reuse.
 	maxLogs = maxMemTables + 1
@@ -82,8 +82,8 @@ func (r *reclaimer) start(db *DB) {
 			// Ignore the error. The next sweep tries again, and ordinary reads and writes report a damaged or failing
 			// disk.
 			freed, _ := r.sweep(ctx, db)
-			// Consider shrinking the write-ahead logs even if the sweep freed nothing. The sweep sees only tables. Data
-			// that was deleted before a flush never reaches a table, but still occupies the logs.
+			// The write-ahead logs may need shrinking even if freed is false. Data that is deleted before a flush takes
+			// up space only in the logs, and sweep frees only tables.
 			logs := pebbleDB(db).Metrics().WAL
 			if quiet && (freed || logs.Size < smallLogs/4) && logs.PhysicalSize+logs.ObsoletePhysicalSize > smallLogs {
 				r.shrinkLogs(ctx, db)
@@ -203,8 +203,8 @@ func tableDeletions(ctx context.Context, files vfs.FS, name string) (ranges []ke
 	return ranges, err
 }
 
-// shrinkLogs replaces the write-ahead logs with empty ones, because each log can be as large as a write buffer. It does
-// so by flushing repeatedly: every flush replaces the oldest log.
+// shrinkLogs frees disk space by replacing the write-ahead logs with empty ones. Each log can be as large as a write
+// buffer. A flush replaces only the oldest log, so shrinkLogs flushes repeatedly.
 func (r *reclaimer) shrinkLogs(ctx context.Context, db *DB) {
 	r.discardLogs.Store(true)
 	defer r.discardLogs.Store(false)
@@ -221,8 +221,8 @@ func (r *reclaimer) shrinkLogs(ctx context.Context, db *DB) {
 	}
 }
 
-// reusingLogs is a file system that controls the reuse of old write-ahead logs. While discard is true, it deletes them
-// instead.
+// reusingLogs is a file system that can stop Pebble from reusing old write-ahead logs. While discard is true,
+// ReuseForWrite deletes the old log and creates an empty file.
 type reusingLogs struct {
 	vfs.FS
 	discard *atomic.Bool

@@ -106,9 +106,8 @@ func (s *synced) open() error {
 		if s.extents, rest, err = checkLogs(s.d.FS, s.d.dir, s.extents); err != nil {
 			return s.explain(err)
 		}
-		// Set torn if damage at the end of the log may have lost an acknowledged write. A holedTail (damage followed by
-		// intact chunks) always counts. A brokenTail (one incomplete chunk) is normal after a process crash, so it
-		// counts only if the lengths in SYNCED are not known to be exact.
+		// Set torn if damage at the end of a log may have lost an acknowledged write. A brokenTail (one incomplete
+		// chunk) is normal after a process crash. It is known to be harmless only if the lengths in SYNCED are exact.
 		s.torn = s.torn || rest == holedTail || rest == brokenTail && !exact
 	}
 	if s.file, err = s.d.FS.OpenReadWrite(s.path(), vfs.WriteCategoryUnspecified); err != nil {

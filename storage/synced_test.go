@@ -137,8 +137,8 @@ func TestLogsOfClosedStoreMayBeDeleted(t *testing.T) {
 	}
 }
 
-// rebootedFS wraps the real file system to simulate a reboot. A store on a wrapped file system has no boot ID, so it
-// assumes that the machine has restarted.
+// rebootedFS simulates a reboot. Open reads the boot ID only when it uses vfs.Default itself. With this wrapper, the
+// store has no boot ID and assumes that the machine has restarted.
 type rebootedFS struct{ vfs.FS }
 
 // TestTorn checks which kinds of damage at the end of a log make DB.Torn return true. The damaged writes are newer than

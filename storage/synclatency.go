@@ -5,8 +5,8 @@ import "runtime"
 // Every acknowledged write waits for a sync of the log. This file keeps those syncs short.
 
 const (
-	// smallSync is the largest sync, in bytes, that counts as small. A small sync spends most of its time on file
-	// system metadata.
+	// smallSync is the largest sync, in bytes, that padWithZeros tries to speed up. A small sync spends most of its
+	// time on file system metadata.
 	smallSync = 64 << 10
 	// tableSync is the number of bytes written to a table between two syncs. Syncing a whole table at once would block
 	// the disk for several milliseconds, and delay the syncs of the log.
@@ -39,7 +39,7 @@ func (f *file) padWithZeros() {
 	_, _ = f.File.WriteAt(zeros[:n], f.size) // if the disk is full, the next write reports it
 }
 
-// paceTable syncs a table that is being written, once about tableSync bytes of it are unsynced.
+// paceTable syncs a table file whenever tableSync bytes have been written since the last sync.
 func (f *file) paceTable() {
 	if f.size-f.synced >= tableSync && !f.d.simulated {
 		_ = f.SyncData() // on failure, SyncData stops the DB

@@ -11,9 +11,9 @@ import (
 // maxSublevels is the number of L0 sublevels at which writes stall until a compaction finishes.
 const maxSublevels = 12
 
-// The levels type stalls writes while level 0 of Pebble's LSM tree has too many sublevels. If compaction fails, it lets
-// writes continue, at the cost of slower reads. Pebble's built-in write stall is not used, because it blocks forever
-// when a corrupt table cannot be compacted.
+// The levels type stalls writes while level 0 of Pebble's LSM tree has too many sublevels. It replaces Pebble's own
+// write stall, which blocks forever when a corrupt table cannot be compacted. Here, writes continue after a failed
+// compaction, at the cost of slower reads.
 type levels struct {
 	needsCheck atomic.Bool // the number of sublevels must be checked
 

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// TestOutdatedReadIsIgnored covers two reads of the learner's file that finish out of order. The older contents must
-// not be graded, and the notice on the screen must stay.
+// TestOutdatedReadIsIgnored checks that an old read of the learner's file is ignored if it arrives after a newer read.
+// The old contents must not be graded or clear the notice on the screen.
 func TestOutdatedReadIsIgnored(t *testing.T) {
 	const old, current, notice = "package old\n", "package current\n", "Restored your file."
 	h := newHarness(t, 80, 24).open(countsID)

@@ -20,7 +20,7 @@ type ClassOptions struct {
 	Catalog *exercises.Catalog
 	// Read returns the current state of the class. It may block, and is never called concurrently.
 	Read func() *workshop.Class
-	// Print is called with each result of Read in plain mode, which draws no screen.
+	// Print is used only in plain mode, where no screen is drawn. It is called with each result of Read.
 	Print func(*workshop.Class) error
 	// HideNames hides the learners' names when the screen opens.
 	HideNames bool

@@ -55,8 +55,8 @@ func clojureAction() *action {
 	}
 }
 
-// followClojure keeps the Clojure view in sync with the screen. If the solution is open, it is switched to the selected
-// language. Visible Go code is translated in advance, so that switching to Clojure is immediate.
+// followClojure switches an open solution to the selected language, Go or Clojure. It also translates visible Go code
+// in advance, so that switching to Clojure is immediate.
 func (m *model) followClojure() tea.Cmd {
 	b, v := m.bench, &m.clojure
 	switch {
@@ -92,8 +92,8 @@ func sourceFiles(s *stepper.SourceFile, pkg []exercises.File) []exercises.File {
 	return append([]exercises.File{{Name: s.Name, Text: []byte(s.Text)}}, others...)
 }
 
-// translate starts a background translation and stores it in *slot. It does nothing if *slot already holds a
-// translation of the same source.
+// translate starts translating files to Clojure in the background, and stores the translation in *slot. The "of"
+// argument identifies the Go source. If *slot already belongs to that source, translate does nothing.
 func (m *model) translate(slot **translation, of any, files func() []exercises.File) tea.Cmd {
 	if *slot != nil && (*slot).of == of {
 		return nil

@@ -243,8 +243,8 @@ func TestClusterObjects(t *testing.T) {
 	f.mu.Lock()
 	f.here = true
 	f.mu.Unlock()
-	// Check the 7 key. While the cluster pane shows a depot, 7 returns to the cluster overview. While another pane has
-	// the focus, 7 reopens the cluster pane with its last view.
+	// Check that the 7 key returns to the cluster overview if the cluster pane has the focus. If another pane has the
+	// focus, the key must restore the cluster pane's last view.
 	d.press("o").sees("*words of").press("o").sees("*empty of").press("7").sees("● worker 1").press("o").sees("*words of")
 	d.press("1").sees("▸1 Task").press("7").sees("*words of").press("7").sees("● worker 1")
 

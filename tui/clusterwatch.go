@@ -46,8 +46,8 @@ func (m *model) findCluster(asked bool) tea.Cmd {
 	return m.jobs.do(func(context.Context) tea.Msg { return clusterHereMsg{m.cluster.Exists(), asked} })
 }
 
-// foundCluster handles the result of findCluster, and adds the cluster pane if a cluster exists. If the cluster is
-// gone, the pane stays and reports that.
+// foundCluster handles the result of findCluster. It adds the cluster pane if a cluster exists. It never removes the
+// pane, because the pane itself reports a deleted cluster.
 func (m *model) foundCluster(msg clusterHereMsg) {
 	m.hasCluster = msg.here
 	b := m.bench

@@ -28,8 +28,8 @@ type (
 		seq      int
 		report   *cost.Report
 	}
-	// costEventMsg carries a journal for the stepper to show. The journal records the run that caused a note in the
-	// cost report.
+	// costEventMsg carries the journal of the run that a cost note refers to, so that the stepper can show the
+	// expensive event.
 	costEventMsg struct {
 		exercise *exercises.Exercise
 		seq      int
@@ -156,8 +156,8 @@ func (m *model) showCostEvent(msg costEventMsg) {
 	}
 }
 
-// expensiveEntry returns the ID of the first journal entry that the given event produced at the given source position.
-// It returns 0 if the event is not in the journal. It returns the event's own ID if no entry has that position.
+// expensiveEntry returns the ID of the event's first journal entry at the given source position. If the event has no
+// entry there, it returns the ID of the event itself. If the event is not in the journal, it returns 0.
 func expensiveEntry(entries []*journal.Entry, event int64, at string) int64 {
 	if event < 1 || event > int64(len(entries)) {
 		return 0
@@ -298,8 +298,8 @@ func (p *plain) costEvent(a *attempt, number string) error {
 		p.say("The run is too long to step through.")
 	default:
 		p.record(entries, a.source, "")
-		// Stop at the start of the event that contains the expensive statement. Stopping at the statement itself would
-		// print its value, which may be very large.
+		// Go to the start of the event, not to the expensive statement inside it. Going to the statement would print a
+		// value that may be very large.
 		p.travel.GoTo(int(event))
 		p.here()
 		p.say(`The expensive statement is at %s. Type "step" to continue.`, n.At)

@@ -27,7 +27,7 @@ const filePollInterval = 500 * time.Millisecond
 // resavedMsg reports that the files of the recorded run have changed.
 type resavedMsg []exercises.File
 
-// next returns a command that waits until the source files on disk differ from the given contents.
+// next returns a command that polls the source files until they differ from the "known" argument.
 func (v versions) next(j *jobs, known []exercises.File) tea.Cmd {
 	if v.read == nil {
 		return nil
@@ -52,8 +52,8 @@ func (v versions) stale() bool {
 	return v.saved != nil && !slices.EqualFunc(v.saved, v.ran, exercises.File.Equal)
 }
 
-// root returns the workbench on which the user started. Stepping through a call from the prompt opens a nested
-// workbench, whose from field points to its parent.
+// root returns the outermost workbench. Workbenches nest when the user steps through a call from the prompt, and b.from
+// is the parent of b.
 func (b *bench) root() *bench {
 	for b.from != nil {
 		b = b.from
@@ -66,8 +66,8 @@ func (m *model) resaved(files resavedMsg) tea.Cmd {
 	b := m.bench.root()
 	b.versions.saved = files
 	switch say := b.source.Name + " has " + m.staleSays() + "."; {
-	// Skip the notice if the outdated run is not on the screen. When the user returns to the run, its title shows that
-	// the file has changed.
+	// Show no notice while a nested workbench or the prompt covers the run. The run's title will report the change when
+	// the user returns.
 	case b != m.bench || m.prompts:
 	case b.versions.stale():
 		m.notice = say

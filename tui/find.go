@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// lineWith returns the index of the first line that contains word, or -1. word may be a phrase that wraps across lines.
-// If "a b c" is not found, lineWith therefore tries "a b" and then "a".
+// lineWith returns the index of the first line that contains the search text, or -1. A phrase may be wrapped across
+// lines, so lineWith also tries its prefixes: "a b c", then "a b", then "a".
 func lineWith(lines []string, word string) int {
 	word = strings.ToLower(strings.TrimSpace(word))
 	for ; word != ""; word = strings.TrimSpace(word[:strings.LastIndex(word, " ")+1]) {

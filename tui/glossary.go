@@ -40,8 +40,7 @@ func (b termBranch) Summary() string {
 	return draw.Muted.Render(" · " + markdown.PlainText(said))
 }
 
-// sentence returns the term's definition without its introduction. The result starts at the sentence in which the term
-// is bold.
+// sentence returns the term's definition, starting at the sentence that has the term in bold.
 func (b termBranch) sentence() string {
 	before, _, _ := strings.Cut(b.Text, "**"+b.Word+"**")
 	return b.Text[max(strings.LastIndex(before, ". ")+1, strings.LastIndex(before, ":\n")+1, 0):]

@@ -194,8 +194,8 @@ func (m *model) faultLines(w int) []string {
 // futureMsg carries the result of rerunning the program as a simulation, usually with an injected fault.
 type futureMsg struct {
 	seq int
-	// If a fault was injected, comparison pairs the original run with the rerun. Otherwise comparison is nil, the ran
-	// field holds the rerun, and the at field is the journal position to open.
+	// If a fault was injected, comparison pairs the original run with the rerun. Without a fault, comparison is nil,
+	// and the next two fields hold the rerun and the journal position to open.
 	comparison *stepper.FaultRuns
 	ran        Ran
 	at         int

@@ -103,9 +103,9 @@ func (m *model) searching() tea.Cmd {
 	return func() tea.Msg { return searchMsg{s} }
 }
 
-// selectionOutline returns the title of the selected row's detail view, and a function that builds that view. The
-// function is nil if there is nothing to open. The view is built lazily, because the footer calls selectionOutline for
-// every frame.
+// selectionOutline returns the title of the selected row's detail view, and a function that builds the view. The
+// function is nil if there is nothing to open. Building is deferred to keep selectionOutline cheap, because the footer
+// calls it on every frame.
 func (m *model) selectionOutline() (title string, of func() *valueview.Outline) {
 	b := m.bench
 	mod, here := b.travel.Module(""), b.travel.Current()

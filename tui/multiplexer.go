@@ -42,8 +42,8 @@ var besides = map[string]map[side][]string{
 
 // openBeside opens the editor in a new pane or window of the terminal multiplexer.
 func (e editor) openBeside(ctx context.Context, file string, line int, where side) tea.Msg {
-	// Validate the editor command before opening a pane. If the command failed there, the pane would close before the
-	// user could read the error.
+	// Validate the editor command first. If it failed in the new pane, that pane would close before the user could read
+	// the error.
 	if _, wrong := e.command(file, line); wrong != "" {
 		return noticeMsg(wrong)
 	}

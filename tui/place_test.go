@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// TestLookingAheadKeepsThePlace checks which lesson or exercise the course suggests next. Browsing ahead must not
-// change the suggestion. Reading on with the n key, or saving an answer, must change it.
+// TestLookingAheadKeepsThePlace checks which lesson or exercise the course suggests next. The suggestion must not
+// change when the learner only browses ahead. It must change when the learner presses n or saves an answer.
 func TestLookingAheadKeepsThePlace(t *testing.T) {
 	next := func(h *harness) string { return h.course.items[h.course.next(h.progress)].id() }
 	h := newHarness(t, 80, 24)

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// maxListed limits the lists of differences that are printed when two runs are compared. It applies to both PState
+// maxListed is the maximum number of differences to print when two runs are compared. The limit applies to both PState
 // values and journal entries.
 const maxListed = 8
 

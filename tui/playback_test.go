@@ -77,7 +77,7 @@ func TestMessageAnimation(t *testing.T) {
 		t.Error("a key does not end the flight")
 	}
 
-	// Of the broadcast's eight messages, seven are animated. The eighth goes to the sending task itself.
+	// The broadcast sends eight messages. Expect only seven to be animated, because one stays on the sending task.
 	h.press("right", "$")
 	if f.Len() != 7 {
 		t.Errorf("%d fly", f.Len())

@@ -153,8 +153,7 @@ func newWriting(o PromptOptions) *promptEditor {
 
 func (m *promptEditor) resize() {
 	if m.w > 0 {
-		// Limit the input's height to leave rows for the completions. In a small window, still allow the input about
-		// half of the rows.
+		// Limit the input's height to leave room for the completions, but allow it at least half of the window.
 		m.area.MaxHeight = max(1, m.h-maxCompletions-2, (m.h-1)/2)
 		m.area.SetWidth(m.w)
 		m.ruler.SetWidth(m.area.Width())

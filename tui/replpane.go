@@ -166,8 +166,8 @@ func (m *model) heard(msg tea.Msg) tea.Cmd {
 		}
 		r := msg.of
 		r.said.mu.Lock()
-		// Copy the saved input history (r.said.typed) into m.texts only once. All prompts share m.texts, so a second
-		// copy would create duplicates.
+		// Add the saved input history (r.said.typed) to m.texts, unless an earlier prompt has already done so
+		// (m.recalls). All prompts share m.texts.
 		if r.said.typed != nil && !m.recalls {
 			m.recalls, m.texts = true, append(r.said.typed, m.texts...)
 			r.write.o.Typed = m.texts
@@ -307,8 +307,8 @@ func (m *model) backToPrompt() {
 	m.bench, m.prompts = m.bench.from, true
 }
 
-// minPromptWidth is the prompt's minimum width next to the leftmost pane. With less space, the prompt covers that pane
-// too.
+// minPromptWidth is the width that the prompt needs. If less remains next to the leftmost pane, the prompt covers that
+// pane too.
 const minPromptWidth = 60
 
 // replRect returns the area of the prompt, which normally covers all panes. The first pane stays visible if it has the

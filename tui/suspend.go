@@ -14,8 +14,8 @@ import (
 )
 
 // This file hands the terminal to an editor or the shell. Meanwhile, Bubble Tea's event loop is blocked and cannot
-// handle a request to quit. To exit during that time, the workshop calls runtime.Goexit on the event loop's goroutine,
-// which leaves the terminal alone.
+// handle a request to quit. If the workshop must exit during that time, it ends the event loop's goroutine with
+// runtime.Goexit. That does not disturb the terminal.
 
 // The lending type holds the workshop's state while it lends the terminal to an editor or the shell.
 type lending struct {
@@ -39,8 +39,9 @@ func (l *lending) mended() {
 	}
 }
 
-// starter is a hook for starting a program that takes over the terminal, such as an editor. Keyboard signals such as
-// ctrl+c are meant for that program, so the workshop ignores them until back() is called.
+// starter wraps the start of a program that takes over the terminal, such as an editor. It makes the workshop ignore
+// keyboard signals such as ctrl+c, which are meant for that program. Calling the returned function resumes signal
+// handling.
 type starter func(start func() error) (back func(), err error)
 
 // edit runs the learner's editor in the terminal. The done callback returns the message to send when the editor exits.
@@ -70,7 +71,8 @@ func (m *model) edit(file string, line int, done func(wrong string) tea.Msg) tea
 // editorExec is a tea.ExecCommand that runs the editor.
 //
 // Run takes at least minEditorTime, to avoid a race in Bubble Tea. Bubble Tea stops its redraw ticker asynchronously
-// before the command, and restarts it afterwards. After a very short command, the stop could come after the restart.
+// before a command, and restarts the ticker afterwards. If the command returned too quickly, the delayed stop could
+// halt the restarted ticker.
 type editorExec struct {
 	*exec.Cmd
 	lending

@@ -11,9 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// askToEnd sends SIGTERM to the editor. If the workshop is not the process group leader, only the editor is signalled,
-// because the group may contain the workshop's parent. Otherwise the whole group is signalled, so that the editor's
-// children exit too.
+// askToEnd sends SIGTERM to the editor. If the workshop leads its process group, the signal goes to the whole group, so
+// that the editor's children exit too. Otherwise the group is spared, because it may contain the workshop's parent.
 func askToEnd(editor *os.Process) {
 	if unix.Getpgrp() != os.Getpid() {
 		_ = editor.Signal(syscall.SIGTERM)
@@ -44,8 +43,8 @@ func (p *pausing) stop() bool {
 	case <-p.ctx.Done():
 		return false
 	}
-	// Poll until the process is in the foreground. SIGCONT does not prove that, because the shell's bg command also
-	// sends SIGCONT. An fg command after bg sends no signal at all.
+	// Poll until the process is in the foreground, because signals are not a reliable indicator. The shell's bg command
+	// sends SIGCONT too, and fg after bg sends no signal.
 	look := time.NewTicker(100 * time.Millisecond)
 	defer look.Stop()
 	for p.ctx.Err() == nil {

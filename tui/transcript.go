@@ -110,8 +110,8 @@ func (t *replTranscript) clear() {
 	t.parts = nil
 }
 
-// view returns the h visible rows of the transcript, scrolled up from the end by offset rows. clamped is offset,
-// reduced if it would scroll past the first row.
+// view returns the h visible rows of the transcript, scrolled up from the end by offset rows. It also returns the
+// offset that it used, which is smaller if scrolling reached the first row.
 func (t *replTranscript) view(w, h, offset int) (rows []string, clamped int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

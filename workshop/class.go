@@ -98,8 +98,8 @@ func newLearner(file string, x *export, catalog *exercises.Catalog, stuckAfter t
 		Name: cmp.Or(strings.TrimSpace(x.Name), strings.TrimSuffix(filepath.Base(file), ".json")), File: file,
 		ExportedAt: x.ExportedAt, Route: x.Route, Current: x.Current, export: x, folded: foldName(x.Name),
 	}
-	// Files exported by earlier releases record neither their time nor the current exercise. Derive the current
-	// exercise from their progress records.
+	// Earlier releases exported neither ExportedAt nor Current. For such a file, derive the current exercise from the
+	// progress records.
 	if x.ExportedAt == nil && x.Current == nil {
 		l.Current = x.position(catalog, nil)
 	}

@@ -36,8 +36,8 @@ type ClassReader struct {
 type cachedExport struct {
 	export *export
 	info   fs.FileInfo
-	// recheck is the time at which to read the file once more, even if it looks unchanged. This catches a second write
-	// with the same coarse modification time. recheck is zero after that read.
+	// recheck is the time at which to reread the file even if it looks unchanged, or zero once that is done.
+	// Modification times can be coarse, so a second write may not have changed the time.
 	recheck time.Time
 }
 

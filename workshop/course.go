@@ -209,8 +209,8 @@ func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	}
 	var notes []string
 	if !isNew && (!exists(f.state(handedOutFile)) || !exists(f.state(placesFile))) {
-		// Call Open to create the missing state files. checkSameCourse uses them to compare the installed course with
-		// the new course. Ignore a failure, because the installed course may no longer be readable.
+		// The folder lacks state files that checkSameCourse uses below. Open creates them as a side effect. Ignore an
+		// error from Open, because the installed course may no longer be readable.
 		if old, err := Open(dir); err == nil {
 			notes = old.Notes
 		}

@@ -14,8 +14,9 @@ import (
 type Match int
 
 const (
-	// MatchStarts requires that most installed exercises have the same start file in the new course. Unrelated courses
-	// can share the unedited authoring template, so an exercise that uses it must also be in the same chapter.
+	// MatchStarts requires that most installed exercises have the same start file in the new course. If a start file is
+	// just the authoring template, the exercise's chapter must match too, because unrelated courses share that
+	// template.
 	//
 	// If both courses come from the same path, MatchOutline applies instead.
 	MatchStarts Match = iota

@@ -40,8 +40,8 @@ type Position struct {
 	// DifferentAttempts is the number of distinct, compiling versions of the answer since the learner last made
 	// progress. See Plateau.
 	DifferentAttempts int `json:"different_attempts"`
-	// Since is when the learner last made progress, either on this exercise or by passing another. It is nil until this
-	// exercise's first failed verdict, and is never earlier than that verdict.
+	// Since is when the learner last made progress on this exercise or passed another exercise. It is never earlier
+	// than this exercise's first failed verdict, and is nil until that verdict.
 	Since   *time.Time `json:"since,omitempty"`
 	Finding *Finding   `json:"finding,omitempty"`
 }
@@ -68,8 +68,9 @@ func (r *Record) finding() *Finding {
 	return nil
 }
 
-// position returns the learner's current exercise. This is normally the unfinished exercise with the most recent
-// activity. If a pass is more recent than that activity, it is the first unfinished exercise after the passed exercise.
+// position returns the learner's current exercise, based on the learner's latest activity. If the learner last worked
+// on an unfinished exercise, that exercise is current. If the learner last passed an exercise, the next unfinished
+// exercise is current.
 func (p *Progress) position(c *exercises.Catalog, route *lessons.Route) *Position {
 	var passed, at *exercises.Exercise
 	var passedAt time.Time

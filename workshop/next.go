@@ -54,8 +54,9 @@ func (f *Folder) SetPlace(item string) error {
 	return f.Keep(placeName, append(b, '\n'))
 }
 
-// NextLesson returns the lesson to read next, or nil if no exercise is left. This is normally the lesson of the next
-// exercise. If unread lessons without exercises directly precede that lesson, they come first.
+// NextLesson returns the lesson to read next, or nil if no exercise is left. This is normally the lesson that contains
+// the next exercise. Some lessons have no exercises. If unread lessons of that kind directly precede the next
+// exercise's lesson, the first of them is returned instead.
 func (f *Folder) NextLesson(p *Progress) *lessons.Lesson {
 	next, route, place := f.Next(p), f.Route(), f.Place()
 	if next == nil {

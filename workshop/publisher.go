@@ -9,9 +9,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// heartbeat is the interval at which shared progress is exported even if it has not changed. This retries a failed
-// export. It also refreshes the export's timestamp, which the teacher's class view needs to compute how long a learner
-// has been stuck.
+// heartbeat is the interval at which shared progress is exported even if it has not changed. A heartbeat retries a
+// failed export and refreshes the export's timestamp. The teacher's class view uses that timestamp to compute how long
+// a learner has been stuck.
 const heartbeat = time.Minute
 
 // publisher exports a learner's progress to the shared directory, using at most one background goroutine. That
@@ -61,9 +61,9 @@ func (p *publisher) next() bool {
 	return due
 }
 
-// publishOnce writes the progress to the shared directory. stale is true if the progress or the sharing settings
-// changed during the write. The caller must then publish again, because the write may have replaced another process's
-// newer export.
+// publishOnce writes the progress to the shared directory. It returns true if the progress or the sharing settings
+// changed during the write. The caller must then publish again, because this write may have overwritten a newer export
+// from another process.
 func (f *Folder) publishOnce() (stale bool) {
 	s, _ := f.settings() // Open has already reported a damaged settings file
 	if s.Share.Dir == "" {

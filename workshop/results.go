@@ -12,8 +12,8 @@ import (
 // SaveResult records a verdict as Folder.Graded does, and also stores the verdict's checks. NextHint uses the checks to
 // choose a hint, and an export reports the first failed check.
 func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Result, beside ...exercises.File) error {
-	// Warn the learner if progress sharing has started to fail. In the terminal UI, f.tell is nil, because the UI calls
-	// ShareWarning itself.
+	// Warn the learner through the f.tell callback if progress sharing has started to fail. The terminal UI sets no
+	// callback, because it calls ShareWarning itself.
 	if f.tell != nil {
 		if warning := f.ShareWarning(); warning != "" {
 			f.tell(warning)
@@ -22,8 +22,8 @@ func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Res
 	if result.Status == grade.CouldNotJudge {
 		return nil
 	}
-	// Store the checks of a failed verdict only if the learner has made an attempt, by editing the start file. Cluster
-	// exercises (e.Commands != "") need no edit, because they are solved with shell commands.
+	// Store the checks of a failed verdict only if the learner has edited the start file. Cluster exercises (e.Commands
+	// != "") are an exception: they are solved with shell commands, without any edit.
 	answer := program{file, beside}
 	untouched := answer.equal(f.start(e))
 	var checks []grade.Check

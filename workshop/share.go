@@ -159,8 +159,8 @@ func shareProblem(err error) string {
 	return cmp.Or(errors.Unwrap(err), err).Error()
 }
 
-// setShareProblem records why the latest export to the shared directory failed. A nil err clears the record. Its own
-// I/O errors are ignored, so that the learner is not interrupted.
+// setShareProblem records why the latest export to the shared directory failed, or clears the record if err is nil. A
+// failure to update the record is ignored, so that the learner is not interrupted.
 func (f *Folder) setShareProblem(err error) {
 	if err != nil {
 		_ = os.WriteFile(f.state(shareProblemFile), []byte(shareProblem(err)), 0o644)

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// StuckAttempts is the number of distinct failed attempts after which a learner counts as stuck sooner. The required
-// time without progress is then halved.
+// A learner counts as stuck after some time without progress. StuckAttempts is the number of distinct failed attempts
+// at which that time limit is halved.
 const StuckAttempts = 6
 
 // CompileFinding is the finding code of a file that does not compile.
@@ -64,8 +64,8 @@ func (p program) fingerprint() string {
 	return fmt.Sprintf("%x", h.Sum(nil)[:4])
 }
 
-// stuck reports whether the learner was stuck at the time of the export. It also returns the time since the learner
-// last made progress. The after argument is the normal threshold for that time.
+// stuck reports whether the learner was stuck at the time of the export, and for how long the learner had made no
+// progress. The "after" argument is the time without progress at which a learner normally counts as stuck.
 func (at *Position) stuck(exportedAt *time.Time, after time.Duration) (bool, time.Duration) {
 	switch {
 	case exportedAt == nil: // the oldest format has only the number of attempts

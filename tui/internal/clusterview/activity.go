@@ -104,8 +104,8 @@ func (ms *meters) lookup(i *meta.Instance, n int) (meter, bool) {
 	return m, true
 }
 
-// refine adds the latest activity sample to e, the evidence about a replicated module's health. The sample is more
-// recent than e. It shows which workers respond, and the state of each worker's replicas.
+// refine updates the health evidence e with the latest activity sample, which is more recent. It records which workers
+// are silent, and the state of each worker's replicas. For an unreplicated module, it returns e unchanged.
 func (ms *meters) refine(e status.Evidence, m *meta.Module) status.Evidence {
 	i := m.Now()
 	if i == nil || !i.Replicated() || ms.last == nil {

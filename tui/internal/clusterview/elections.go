@@ -59,8 +59,8 @@ func groupChanges(m *meta.Module, was, now *meta.Instance, at time.Time) (out []
 	// Add elections last, so that they appear at the top of the history, which lists the newest event first.
 	for n, g := range after {
 		who, last := fmt.Sprintf("worker %d of %s", n, m.Name), was.Workers[n]
-		// Find out whether the previous leader stepped down voluntarily. It did if it is now a healthy follower, which
-		// rules out a crash or a partition.
+		// If the previous leader is now a healthy follower, it stepped down voluntarily. It would not be healthy after
+		// a crash or a partition.
 		steppedDown := slices.ContainsFunc(g.Replicas, func(r status.Replica) bool {
 			return r.Node == last.Node && r.Condition == status.Follower && r.Reason == ""
 		})

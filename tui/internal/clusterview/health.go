@@ -52,8 +52,8 @@ func pollConnected[S any](
 		}
 		s, complete := sample(ctx, c, seen.State)
 		wait := pause
-		// Wait ten times as long as the sample took, to limit the load on the cluster. Do this only if all workers
-		// responded, because time spent waiting for an unresponsive worker causes no load.
+		// Limit the load on the cluster by waiting at least ten times as long as the sample took. An incomplete sample
+		// is exempt: its time was spent waiting for an unresponsive worker, which causes no load.
 		if complete {
 			wait = max(wait, 10*time.Since(began))
 		}
@@ -129,8 +129,8 @@ func describeProblems(m *meta.Module, h status.Health) []string {
 		add("topology status is unknown: %s", h.Silent)
 	}
 	for _, w := range h.Missing {
-		// Report an unresponsive worker only if the metadata lists it as serving. Otherwise, the worker's own row
-		// already shows that something is wrong.
+		// Report a missing worker only if the metadata still lists it as serving. Any other state is already shown in
+		// the worker's row.
 		if w.State == meta.Serving && !w.Unavailable {
 			add("%v", w)
 		}

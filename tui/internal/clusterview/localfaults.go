@@ -8,8 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// addLocal marks killed and partitioned nodes in the snapshot, using the state of the node processes on this machine.
-// The cluster itself takes several seconds to notice a killed node, and cannot distinguish it from a partitioned node.
+// addLocal marks killed and partitioned nodes in the snapshot, based on the node processes on this machine. The
+// cluster's own view is not enough. The cluster needs several seconds to notice a killed node, and cannot distinguish a
+// kill from a partition.
 func (s *Snapshot) addLocal(nodes []*local.Node) {
 	var exited []string
 	for _, n := range nodes {

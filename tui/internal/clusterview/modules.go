@@ -116,7 +116,7 @@ func (v *View) oneModule(m *meta.Module, w int, level detail) []string {
 	case len(faults) == 0:
 	case level == nothingCut:
 		rows = append(rows, replicaDetails(groups, w)...)
-	case level == everyWorker && len(describeProblems(m, h)) == 0: // with problems, healthRows shows this command
+	case level == everyWorker && len(describeProblems(m, h)) == 0: // healthRows shows the command if there are problems
 		rows = append(rows, commandLines("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
 	}
 	return rows
@@ -179,8 +179,8 @@ func (v *View) instanceRows(m *meta.Module, i *meta.Instance, e status.Evidence,
 	return rows
 }
 
-// workerRows appends a worker's facts, such as its backlog, and its threads to row. Text that does not fit goes on
-// additional rows. If brief is true, that text is dropped instead.
+// workerRows appends facts, such as the backlog, and the list of threads to a worker's row. Text that does not fit goes
+// on additional rows, or is dropped if brief is true.
 func workerRows(row string, facts, threads []string, brief bool, w int) []string {
 	var below []string
 	gap := "  "

@@ -32,7 +32,8 @@ type Object struct {
 
 // Partition is a sample of one partition of an Object.
 type Partition struct {
-	// Silent reports that the partition's worker is not responding. The other fields then hold its last response.
+	// Silent is true if the partition's worker is not responding. The other fields then hold the worker's last
+	// response.
 	Silent bool
 	// Start is the first offset of a depot partition, and End is the offset after its last record. Records holds the
 	// most recent records.
@@ -53,8 +54,8 @@ func (v *View) NextObject() {
 	case v.Object == nil || v.Object.Nth+1 >= v.Object.Of:
 		v.ObjectNumber = 0
 	default:
-		// Nth counts from 0 and ObjectNumber from 1, so the next object's number is Nth + 2. ObjectNumber itself is out
-		// of date if the list of objects has changed.
+		// Advance from Nth, because ObjectNumber is out of date if the list of objects has changed. Add 1 for the next
+		// object, and 1 more because Nth is 0-based and ObjectNumber is 1-based.
 		v.ObjectNumber = v.Object.Nth + 2
 	}
 	v.Top = 0

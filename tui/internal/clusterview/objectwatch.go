@@ -76,8 +76,8 @@ func (f Local) follow(ctx context.Context, n int, tell func(Object)) error {
 	for {
 		began := time.Now()
 		o, err := l.sample(ctx)
-		// Check that a node is still reachable if the request for module names is unanswered, or if no objects were
-		// found. Either can mean that the cluster is down.
+		// The cluster may be down if the request for module names is still pending, or if no objects were found. In
+		// that case, f.address returns an error.
 		if err == nil && (l.names.pending != nil || o.Err == errNoObject) {
 			_, err = f.address()
 		}

@@ -58,15 +58,15 @@ func (v *View) health(m *meta.Module) (status.Health, bool) {
 	return status.Health{}, false
 }
 
-// evidence returns what polling has revealed about a module's workers. It supplements the worker states in the
-// cluster's metadata.
+// evidence returns the state of a module's workers according to the latest health report and activity sample. It
+// supplements the worker states in the cluster's metadata.
 func (v *View) evidence(m *meta.Module) status.Evidence {
 	var known *status.Health
 	if h, ok := v.health(m); ok {
 		known = &h
 	}
-	// The worker states in the metadata are stale while there is no lead conductor to update them. An election in
-	// progress is an exception, because it is brief.
+	// Only the lead conductor updates the worker states in the metadata. Treat them as stale if there is no leader,
+	// except during an election, which is brief.
 	stale := status.Nodes(v.Snapshot.Nodes).NoLeader() && !v.Snapshot.conductorsElecting()
 	return v.meters.refine(known.Evidence(m, stale), m)
 }

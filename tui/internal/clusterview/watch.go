@@ -80,8 +80,8 @@ func (f Local) Watch(ctx context.Context, tell func(Snapshot)) {
 	for ctx.Err() == nil {
 		answered := false
 		err := f.watchAny(ctx, func(s Snapshot) { answered = true; tell(s) })
-		// Report the error only if the cluster never responded in this attempt. If a working connection was lost,
-		// reconnect silently, because another node may still respond.
+		// Report the error only if watchAny delivered no snapshot. If a working connection was lost, reconnect
+		// silently, because another node may still respond.
 		if !answered && ctx.Err() == nil {
 			tell(Snapshot{At: time.Now(), Err: err})
 		}
@@ -114,8 +114,8 @@ func (f Local) watchAny(ctx context.Context, tell func(Snapshot)) error {
 			if n.HTTP != "" {
 				s.WebUI = "http://" + n.HTTP
 			}
-			// Stop watching through a partitioned node if a healthy node exists. The partitioned node would report all
-			// other nodes as failed.
+			// If the watched node is partitioned (Cut) and a healthy node exists, cancel the watch so that it
+			// reconnects. A partitioned node reports all other nodes as failed.
 			if n.Cut && slices.ContainsFunc(nodes, func(o *local.Node) bool { return o.PID != 0 && !o.Paused && !o.Cut }) {
 				cancel()
 			}
@@ -204,12 +204,11 @@ func watchNode(
 	}
 }
 
-// refreshObservations detects changes in worker states that leave the metadata's version unchanged. It polls the node
-// and returns the new state. It returns prev instead if the request fails, the version differs, or nothing has changed.
+// refreshObservations polls the node for changes in worker states. It returns the new state if the contents differ from
+// prev but the version number is the same. In all other cases, including errors, it returns prev.
 //
-// Worker states can change without a new version while the cluster has no leader. Each node then adds its own
-// observations of workers to the metadata that it reports. The node drops these observations shortly after a leader is
-// elected.
+// Such changes occur while the cluster has no leader. Each node then reports the worker states that it observes itself,
+// without changing the version. The node drops these observations shortly after a leader is elected.
 func refreshObservations(ctx context.Context, node *api.Client, prev *api.Seen) *api.Seen {
 	seen, err := node.StateNow(ctx, api.StateQuery{Log: true})
 	if err != nil || seen.State.Version != prev.State.Version || reflect.DeepEqual(seen, prev) {

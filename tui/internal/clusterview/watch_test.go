@@ -87,9 +87,8 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	watchUnversionedChange(t, false, 0)
 }
 
-// TestWatchNodeDropsObservations checks that the watch notices when a node drops its own observations of workers. A
-// node reports such observations while the cluster has no leader, and drops them after an election. The metadata's
-// version number does not change.
+// While the cluster has no leader, a node reports its own observations of workers. After an election, the node drops
+// them without changing the metadata's version. Check that the watch notices this change.
 func TestWatchNodeDropsObservations(t *testing.T) {
 	t.Parallel()
 	watchUnversionedChange(t, true, 1)

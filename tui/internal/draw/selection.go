@@ -13,7 +13,7 @@ type Selection struct {
 	Row int
 	// Focused reports whether the pane has the focus. Only a focused pane marks its selection.
 	Focused bool
-	// userSelected reports whether the user has moved the selection. The selection is drawn only then. Otherwise, its
+	// userSelected is true once the user has moved the selection. Until then, the selection has no marker, because a
 	// marker could be misread as "the current journal entry affected this row".
 	userSelected bool
 	entryRow     int // the row of the current entry, or -1
@@ -48,8 +48,9 @@ func (p *Selection) Follow(s *Scroll, n, entryRow, total, h int) {
 	}
 }
 
-// Mark draws HereGlyph on the row that the user has selected. The current journal entry's row, entryRow, then gets
-// EntryGlyph instead. rows holds only the visible rows, starting at index top.
+// Mark draws the row markers if the user has moved the selection away from entryRow, the row of the current journal
+// entry. The selected row gets HereGlyph, and entryRow gets EntryGlyph. The rows argument holds only the visible rows,
+// starting at index top.
 func (p *Selection) Mark(rows []string, top, entryRow int) []string {
 	if !p.Focused || !p.userSelected || p.Row == entryRow {
 		return rows

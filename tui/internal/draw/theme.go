@@ -59,8 +59,9 @@ func NewTheme(p colorprofile.Profile, ground color.Color) *Theme {
 	return t
 }
 
-// mark returns the colour behind highlighted lines, and that colour's SGR parameters. The colour is a slight tint of
-// ground, the terminal's background. If the terminal cannot display the tint, mark returns ground unchanged.
+// mark chooses the background for highlighted lines, and returns that colour and its SGR parameters. The colour is a
+// slight tint of ground, the terminal's background. If the terminal cannot display a suitable tint, mark returns ground
+// and "".
 func mark(ground colorful.Color, p colorprofile.Profile) (under colorful.Color, params string) {
 	c := p.Convert(withContrast(pigments[inkMarked], ground, pigments[inkMarked].contrast))
 	under, _ = colorful.MakeColor(c)

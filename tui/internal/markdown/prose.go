@@ -21,8 +21,8 @@ var markdownParser = goldmark.New(goldmark.WithExtensions(extension.Table)).Pars
 
 // prose renders paragraphs, headings, tables and block quotes that goldmark has parsed.
 //
-// Glamour, a Markdown rendering library, is not used because of its startup cost. It would initialize highlighters for
-// 250 languages in the program and in every child process.
+// This type replaces the Glamour library, which starts too slowly. Glamour would initialize highlighters for 250
+// languages in the program and in every child process.
 type prose struct {
 	src   []byte
 	marks bool // if set, code spans keep their backticks

@@ -35,8 +35,8 @@ func (f *Animation) Running() bool { return f.frame < f.frames }
 // Len returns the number of messages in the animation.
 func (f *Animation) Len() int { return len(f.sent) }
 
-// Follow records the stepper's current position, and returns the previous position. It stops the running animation if
-// cancel is true or the position has changed. forward is true if the stepper advanced by 1 to maxAnimatedSteps entries.
+// Follow records the journal position of t. It stops the running animation if cancel is true or the position has
+// changed. It returns the previous position, and whether t has moved forward by 1 to maxAnimatedSteps entries.
 func (f *Animation) Follow(t *Travel, cancel bool) (from int, forward bool) {
 	from, same := f.at, f.of == t
 	f.of, f.at = t, t.Pos
@@ -46,8 +46,8 @@ func (f *Animation) Follow(t *Travel, cancel bool) (from int, forward bool) {
 	return from, same && f.at > from && f.at-from <= maxAnimatedSteps
 }
 
-// Start animates the messages that were sent in a range of the journal. The range starts at the from argument, and ends
-// at the position of the last Follow call. Start reports whether there is anything to animate.
+// Start animates the messages that were sent between the given journal position and the position that Follow last
+// recorded. It reports whether there is anything to animate.
 func (f *Animation) Start(from, frames int) bool {
 	if f.sent = f.of.messagesSent(from, f.at); len(f.sent) == 0 || frames < 2 {
 		return false
@@ -96,8 +96,8 @@ func (t *Travel) messagesSent(from, to int) []animatedMessage {
 	return out
 }
 
-// over() returns the message to draw on each visible row in the current frame, or nil for a row without one. lanes
-// holds the task number of each row.
+// over() returns one element per visible row: the message that is passing over the row in the current frame, or nil.
+// lanes holds the task number of each row.
 func (f *Animation) over(lanes []int) []*animatedMessage {
 	out := make([]*animatedMessage, len(lanes))
 	if !f.Running() {

@@ -37,8 +37,8 @@ const (
 	smoothingWindow   = 16
 )
 
-// curved reports whether activity charts of w cells can be drawn. They cannot if later entries are hidden (t.Covered),
-// or if the run has too few entries.
+// curved reports whether to draw activity charts that are w cells wide. Charts require that no entries are hidden
+// (t.Covered), and that the run has enough entries.
 func (t *Travel) curved(w int) bool { return !t.Covered && w > 0 && len(t.All) >= minEntriesPerCell*w }
 
 func newRates(t *Travel, w int) rates {

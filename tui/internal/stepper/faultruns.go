@@ -59,8 +59,8 @@ func NewFaultRuns(original, rerun Ran, f sched.Fault, at int) *FaultRuns {
 	return fs
 }
 
-// trimUnpairedRows drops the trailing rows that have an entry from only one run. It is called when a journal is
-// truncated. Such rows are then no proof of a difference, because the matching entries may have been cut off.
+// trimUnpairedRows drops the trailing rows that have an entry from only one run. If a journal is truncated, such rows
+// would look like differences although their counterparts may just have been cut off.
 func (f *FaultRuns) trimUnpairedRows() {
 	n := len(f.Rows)
 	for n > 0 && (f.Rows[n-1].Pos[Original] == 0 || f.Rows[n-1].Pos[Faulty] == 0) {

@@ -46,8 +46,8 @@ func (c *causeIndex) of(id int64) cause {
 	return c.names[id-1]
 }
 
-// hashEntry computes a hash that identifies the same journal entry in different runs. It combines the hash of the
-// entry's cause, the fields that do not depend on scheduling, and the number of identical earlier entries.
+// hashEntry returns a hash that identifies e across runs. The hash has three inputs: the hash of the entry that caused
+// e, the fields of e that do not depend on scheduling, and the number of identical earlier entries.
 func (c *causeIndex) hashEntry(e *journal.Entry) cause {
 	from := c.of(e.Event)
 	at := recordLocation{e.Module, int64(e.Partition), e.Offset}
@@ -163,8 +163,8 @@ func align(original, rerun Entries) []AlignedRow {
 	return out
 }
 
-// MatchPosition returns the position in s that corresponds to position n in other. Both are runs of the same program.
-// If entry n has no counterpart in s, it tries n-1, n-2 and so on.
+// MatchPosition maps position n of another run of the same program to the corresponding position in s. If entry n has
+// no counterpart in s, MatchPosition tries n-1, n-2 and so on.
 func (s Entries) MatchPosition(other Entries, n int) int {
 	at := make(map[cause]int, len(s))
 	for i, name := range s.causeHashes() {

@@ -183,9 +183,10 @@ func (l *Load) busiest() int {
 	}
 	all, even := float64(l.all), float64(l.all)/float64(len(l.events))
 	most := float64(l.events[at])
-	// Report no overload if the busiest task is below either of two thresholds. The first ignores small imbalances: it
-	// is twice the mean (even), but at most halfway from the mean to the total. The second ignores random variation: it
-	// is the mean plus four standard deviations, with a margin of four events for very small means.
+	// Ignore an imbalance that is small or could be random. The variable "even" is the mean load.
+	//
+	// Small means less than twice the mean, and less than halfway from the mean to the total. Random means within four
+	// standard deviations of the mean, plus a margin of four events for very small means.
 	if most < min(2*even, (even+all)/2) || most < even+4*math.Sqrt(even)+4 {
 		return -1
 	}

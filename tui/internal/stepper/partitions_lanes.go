@@ -90,8 +90,8 @@ func shownTasks(m *journal.Module, t *Travel, together bool) []int {
 	return out
 }
 
-// inView returns the h lanes (task rows) to draw, starting at index top. It keeps the sender and receivers of message c
-// visible. If such a task is scrolled out of view, it replaces a lane at the upper or lower edge.
+// inView returns the h lanes (task rows) to draw, starting at index top. The sender or a receiver of message c may be
+// outside that range. To keep the message visible, inView shows such tasks in place of the first or last lanes.
 func inView(lanes []int, top, h int, c crossing) []int {
 	seen := slices.Clone(lanes[top:min(top+h, len(lanes))])
 	if len(seen) == len(lanes) || len(seen) < 4 {

@@ -28,7 +28,7 @@ type recordSummary struct {
 	written []int // the tasks on which the record caused writes, in order; at most listedTasks+1
 }
 
-// The summary lists the tasks on which each record caused writes. listedTasks is the maximum length of that list.
+// listedTasks limits the number of tasks that the summary lists after a record, in the column "written on task".
 const listedTasks = 3
 
 // Summarize switches the pane to a summary of the run so far, until the next call of ShowCurrent. It has no effect if
@@ -82,8 +82,8 @@ func (v *PartitionsView) Totals() string {
 		plural.Count(s.writes, "write")
 }
 
-// processed reports whether any record has caused a hop or a write. Only then does the pane draw the summary table;
-// otherwise it draws the depots' partitions.
+// processed reports whether any record has caused a hop or a write. If not, the pane draws the depots' partitions
+// instead of the summary table.
 func (s *summary) processed() bool { return s != nil && s.hops+s.writes > 0 }
 
 // render draws the summary table: a header, and a row for each task number in lanes.

@@ -14,8 +14,8 @@ import (
 
 // This file shows the values that each navigator of a path visited.
 
-// stepsOf returns the steps of the path that produced entry e. A step holds the values that one navigator visited. A
-// path can produce several entries, and only the first stores the steps, so stepsOf searches backward.
+// stepsOf returns the steps of the path that produced entry e. A step holds the values that one navigator visited. If a
+// path produces several entries, only the first entry stores the steps. stepsOf searches backward for that entry.
 func (s Entries) stepsOf(e *journal.Entry) []path.Step {
 	if e == nil {
 		return nil

@@ -82,9 +82,9 @@ func DescribeReplicaState(s journal.ReplicaState) string {
 		s.Commit)
 }
 
-// logEntries draws the end of a replica's Raft log as index:term pairs, such as "14:2 15:3". All replicas in the group
-// start at the same index, so that their rows line up. That index is n entries from the end of the longest log. If this
-// replica's log ends earlier, only its last entry is drawn.
+// logEntries draws the end of replica s's Raft log as index:term pairs, such as "14:2 15:3". To line up the rows of all
+// replicas, it draws only the last n indexes of the group's longest log. If s has none of these indexes, it draws the
+// last entry of s.
 func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) string {
 	end := s.Last
 	for _, other := range group {

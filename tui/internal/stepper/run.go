@@ -11,7 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// RerunFunc runs a program again. Each record in skip is skipped as soon as its processing fails.
+// RerunFunc runs a program again. If processing fails for a record in the skip list, the run skips that record
+// immediately.
 type RerunFunc func(ctx context.Context, skip []journal.Work) (Ran, error)
 
 // A Ran value is the result of running a program's Main.
@@ -95,7 +96,7 @@ func (r *Repeat) FaultAt(s Entries, e *journal.Entry, kind sched.FaultKind) (f s
 		case id < c.From || id > c.To || !c.Allows(kind):
 		case !kind.AfterWrite():
 			return sched.Fault{Kind: kind, Task: sched.AnyTask, N: c.N}, true
-		// Several tasks can match, because the tasks of a thread share one write. Prefer the task of entry e.
+		// Prefer the task of entry e. Other tasks can match too, because all tasks of a thread share one write.
 		case !ok || c.Task == e.Task:
 			f, ok = sched.Fault{Kind: kind, Task: c.Task, N: c.N}, true
 		}

@@ -16,7 +16,7 @@ type variables struct {
 	lines map[int][]string // the distinct variables that each line uses
 }
 
-// maxTracedHops limits how many hops back the Source pane looks for the lines that led to the current event.
+// maxTracedHops limits the number of hops that Travel.variables follows backward from the current event.
 const maxTracedHops = 16
 
 // variables returns the variables of the current event.

@@ -18,8 +18,8 @@ import (
 // values without colour.
 type KeyColors struct {
 	nth map[any]int // maps identity(key) to the key's index in order of appearance
-	// names holds the names of the variables and fields that have held a partitioning key. They decide whether a number
-	// is coloured: 3 may be a key in *id, but an unrelated count in *n.
+	// names is the set of variables and fields that have held a partitioning key. A number is coloured only under one
+	// of these names. For example, 3 may be a key in *id, but an unrelated count in *n.
 	names map[string]bool
 	large bool // set if any key is a collection
 }
@@ -174,8 +174,8 @@ func (k *KeyColors) FormatKey(v any) string {
 // Format is like the function Format, but colours the keys within v.
 func (k *KeyColors) Format(v any) string { return k.FormatNamed("", v) }
 
-// FormatNamed formats v, the value of the named variable or field, and colours the partitioning keys in v. A number or
-// boolean is coloured only if the name is known to hold keys. Otherwise it may equal a key by coincidence.
+// FormatNamed formats v, the value of the named variable or field, and colours the partitioning keys in v. Numbers and
+// booleans often equal a key by coincidence, so they are coloured only if name is in k.names.
 func (k *KeyColors) FormatNamed(name string, v any) string {
 	if k == nil || len(k.nth) == 0 {
 		return Format(v)

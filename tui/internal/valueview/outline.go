@@ -42,7 +42,7 @@ type branchRow struct {
 	depth int
 }
 
-// initialRows is the number of rows at which a newly opened outline stops expanding branches automatically.
+// initialRows limits automatic expansion. A newly opened outline expands branches until it has this many rows.
 const initialRows = 300
 
 // lay lays out the rows for a width of w cells.

@@ -77,8 +77,8 @@ func (s *Search) Continue() {
 // searchWidth is the width at which a search wraps text that has not been displayed yet.
 const searchWidth = draw.ProseWidth
 
-// matches reports whether word occurs in the branch's label or scalar value. cost measures the work done: it is 1 for
-// short text, and more for long text (see searchPiece).
+// matches reports whether word occurs in the branch's label or scalar value. It also returns the cost to subtract from
+// the searchPiece budget: 1 for short text, and more for long text.
 func (b *Branch) matches(word string) (has bool, cost int) {
 	name, text := "", ""
 	switch k := b.Key.(type) {

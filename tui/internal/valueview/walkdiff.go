@@ -43,8 +43,8 @@ func walkDiff(report func(path []string, was, is string), was, is any, path []st
 	}
 }
 
-// Present is how WalkDiff reports a set element that only one side has. That side's text is Present, and the other
-// side's is "".
+// Present is the text that WalkDiff reports for an element that is in only one of two sets. For the set that lacks the
+// element, the text is "".
 const Present = "present"
 
 // formatPresent formats a value, and returns "" for nil.
