@@ -113,11 +113,11 @@ func left(ctx context.Context) error {
 	return nil
 }
 
-// interrupts delivers Ctrl+C presses on the keys channel until back() is called. The "asked" argument is true if the
-// input is interactive. For non-interactive input, interrupts does nothing and keys is nil.
-func interrupts(ctx context.Context, asked bool) (keys chan os.Signal, back func(), err error) {
+// interrupts delivers Ctrl+C presses on the keys channel until the caller calls stop. If the input is not interactive,
+// interrupts does nothing and keys is nil.
+func interrupts(ctx context.Context, interactive bool) (keys chan os.Signal, stop func(), err error) {
 	lend := lender(ctx)
-	if !asked || lend == nil {
+	if !interactive || lend == nil {
 		return nil, func() {}, nil
 	}
 	own, err := lend(func() error { return nil })
