@@ -148,8 +148,9 @@ func TestFastLoopIsInterrupted(t *testing.T) {
 // fastCaller matches a stack trace in which the second frame (the caller) is in package fast.
 var fastCaller = regexp.MustCompile(`^.*\n.*\n.*/internal/fast\.`)
 
-// runCases calls the functions in a program's variable Cases, and returns a description of each call. The description
-// contains the result or the details of the panic, and the position mark (the last statement that ran).
+// runCases calls each function in the program's Cases variable. The first result describes each call: its return value
+// or panic, and the last statement that ran (o.Mark). The second result lists the functions that run on yaegi instead
+// of the fast path.
 func runCases(t *testing.T, c *interp.Checked, o interp.LoadOptions) (out []string, onYaegi []string) {
 	t.Helper()
 	o.Mark = new(int64)

@@ -51,7 +51,8 @@ func groupIntoFiles(defs []*def, taken map[string]bool) (out []*sessionFile) {
 	return out
 }
 
-// source returns the source of the file, including the package clause and imports.
+// source returns the file's text, including the package clause and imports. If the named argument is false, the text
+// also has a dot import of the DSL.
 func (f *sessionFile) source(named bool) []byte {
 	head := "package main;"
 	if !named {

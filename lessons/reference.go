@@ -34,8 +34,8 @@ type Entry struct {
 	// omitted. In the entry for a whole package, Name is the package name.
 	Name    string
 	Section string
-	// Usage is the name with placeholder arguments, in plain text. The Clojure and Java fields can refer to those
-	// placeholders.
+	// Usage shows a call with placeholder arguments, such as "Name(a, b)", in plain text. The Clojure and Java fields
+	// can refer to these placeholders.
 	Usage         string
 	Clojure, Java string
 	// Differs describes how Rama behaves differently. It is "" if no difference is known.
@@ -173,7 +173,7 @@ func referenceTables() (tables []NameTable) {
 	return tables
 }
 
-// withEquivalents removes each row that has no Clojure equivalent, no Java equivalent and no note about a difference.
+// withEquivalents keeps only the rows that have a Clojure equivalent, a Java equivalent or a note about a difference.
 func withEquivalents(tables []NameTable) []NameTable {
 	for i := range tables {
 		tables[i].Rows = slices.DeleteFunc(tables[i].Rows, func(r NameRow) bool {

@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// toShown converts a value for sending to the parent.
+// toShown converts a value to the form in which it is sent to the parent process for display.
 func (s *sessionChild) toShown(v reflect.Value) Shown {
 	if v.Kind() == reflect.Interface && !v.IsNil() {
 		v = v.Elem()
@@ -76,7 +76,7 @@ func formatGoValue(v reflect.Value) string {
 	return named.Replace(v.Type().String())
 }
 
-// shownError converts an error, keeping any source positions.
+// shownError converts an error to a Shown value for display. It keeps any source positions.
 func shownError(err error) Shown {
 	out := Shown{Errors: mistakesOf(err)}
 	if len(out.Errors) == 0 || len(out.Errors) == 1 && out.Errors[0].At == "" {

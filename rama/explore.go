@@ -93,7 +93,7 @@ func (e *FaultError) Error() string {
 // Unwrap returns the scenario's error.
 func (e *FaultError) Unwrap() error { return e.Err }
 
-// FaultRun is one run of a scenario of ExploreFaults.
+// FaultRun represents one of the runs that ExploreFaults makes of a scenario.
 type FaultRun struct {
 	plan     *sched.Plan
 	faults   []sched.Fault
@@ -101,8 +101,8 @@ type FaultRun struct {
 	uuids    runenv.UUIDs
 }
 
-// NewUUID is like the package-level NewUUID, but returns the same sequence in every run. Use it for keys, because a
-// truly random key could hash to a different task in each run.
+// NewUUID returns the next UUID of a sequence that is the same in every run. Use it for keys, because a random key
+// could hash to a different task in each run.
 func (r *FaultRun) NewUUID() UUIDValue { return r.uuids.Next(1, 0) }
 
 // NewCluster returns a simulated cluster into which the run's faults are injected. It is closed after the run.

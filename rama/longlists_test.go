@@ -43,7 +43,7 @@ func TestIndexedValsMoves(t *testing.T) {
 	}
 }
 
-// TestIndexNavMoves moves elements of a plain and a stored list.
+// TestIndexNavMoves checks that IndexNav moves an element to another index, in both a plain list and a stored list.
 func TestIndexNavMoves(t *testing.T) {
 	for _, c := range []struct{ from, to int }{{0, 3}, {3, 0}, {1, 2}, {2, 2}, {4, 9}, {1, -5}} {
 		list := L{"a", "b", "c", "d", "e"}

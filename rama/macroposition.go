@@ -43,8 +43,9 @@ func (at inherited) body(body []dataflow.Stmt) {
 	}
 }
 
-// isInvalid reports whether c is a placeholder for an error, such as a nil statement. Such a placeholder is left
-// without a position. Its error is then reported at the preceding statement, which is more precise than the macro call.
+// isInvalid reports whether c is a placeholder for an error, such as a nil statement. A placeholder must not inherit
+// the macro call's position. Without a position, the error is reported at the preceding statement, which is more
+// precise.
 func isInvalid(c *dataflow.Call) bool {
 	_, ok := c.Op.(dataflow.InvalidOp)
 	return ok

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// detour returns statements that copy *n to *m in a roundabout way. They use every kind of statement that suspends the
-// event and resumes on the same task.
+// detour returns statements that copy *n to *m. On the way, they suspend the event in every possible manner that
+// resumes it on the same task.
 func detour() Stmt {
 	pause := RamaOp("pause", In("*v"), YieldIfOvertime(), Emit("*v"))
 	return Do(
@@ -140,7 +140,8 @@ func TestNewVal(t *testing.T) {
 	for name, tc := range map[string]struct {
 		aggregate Stmt
 		row       L
-		// want is the expected output of two rounds of records: first ["a" 1], ["a" 2] and ["b" 5], and then ["a" 4].
+		// want is the expected output. The input comes in two rounds: first the records ["a" 1], ["a" 2] and ["b" 5],
+		// and then ["a" 4].
 		want []string
 	}{
 		"accumulator": {Compound("$$p", M{"*k": sum("*v").NewVal("*x")}), L{"*k", "*x"},
@@ -186,9 +187,9 @@ func TestNewVal(t *testing.T) {
 	}
 }
 
-// TestUngroundVariables tests unground variables: those on the optional side of an outer join. They must be nil in rows
-// without a match, and stay available after an aggregator. The test also checks that binding a *___ variable postpones
-// the join, so that further statements can run before it.
+// TestUngroundVariables tests the variables on the optional side of an outer join, which are called unground. They must
+// be nil in rows without a match, and stay available after an aggregator. A variable with the prefix *___ must also
+// postpone the join, so that further statements can run first.
 func TestUngroundVariables(t *testing.T) {
 	stock := func(entry, out string) Stmt {
 		return Do(Gen(), ops.Explode(L{L{"pen", 2}, L{"ink", 7}}).Out(entry), Let(entry).Out(Elems("*item", out)))

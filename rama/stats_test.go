@@ -18,8 +18,8 @@ func TestStats(t *testing.T) {
 	c := NewCluster()
 	defer c.Close()
 	inside, goOn := make(chan bool), make(chan bool)
-	// The record 100 will block, and the record "bad" will fail. Put them on different tasks, so that they never share
-	// a batch.
+	// The topology will block on the value 100, and fail on the value of the variable bad. Choose a bad value that
+	// hashes to a different task than 100, so that the two records never share a batch.
 	bad := int64(101)
 	for value.TaskOf(bad, 4) == value.TaskOf(int64(100), 4) {
 		bad++

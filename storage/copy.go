@@ -26,19 +26,21 @@ type Copy struct {
 
 	// remaining lists the tasks that have not been fully copied.
 	//
-	// The fields from here to "sent" need no lock, because only the goroutine that calls Next uses them.
+	// Only the goroutine that calls Next uses this group of four fields, so they need no lock.
 	remaining []int
 	// nextKey is the key at which copying resumes in the task remaining[0].
 	nextKey []byte
-	parts   bool           // alternates, so that existing data and new writes take turns
+	parts   bool           // toggled so that Next alternates between existing data and new writes
 	sent    *xxhash.Digest // checksum of the batches returned so far
 
 	mu        sync.Mutex
-	newWrites *Batch        // concurrent writes that Next has not returned yet
-	queue     [][]byte      // messages that Next returns before newWrites; see Verify
-	change    chan struct{} // closed when newWrites grows or is drained, or the copy ends
-	ended     bool
-	abortErr  error // why the copy was aborted or closed
+	newWrites *Batch // concurrent writes that Next has not returned yet
+	// The queue field holds verification messages, and the batches that precede them. Next returns these before
+	// newWrites.
+	queue    [][]byte
+	change   chan struct{} // closed when newWrites grows or is drained, or the copy ends
+	ended    bool
+	abortErr error // why the copy was aborted or closed
 }
 
 const (
@@ -114,7 +116,7 @@ func (c *Copy) notifyChange() {
 // neither is available.
 func (c *Copy) Next(ctx context.Context) ([]byte, error) {
 	b, err := c.next(ctx)
-	if err == nil && b[0] == 0 { // checksum only batches, which start with a zero byte
+	if err == nil && b[0] == 0 { // leave verification messages out of the checksum; batches start with 0
 		c.sent.Write(b)
 	}
 	return b, err
@@ -190,8 +192,8 @@ func (c *Copy) readPart() ([]byte, error) {
 	return bytes.Clone(pebbleBatch(b).Repr()), nil
 }
 
-// wrote() queues the writes of a batch for Next. The source DB calls it after applying the batch. It blocks while the
-// queue is too large.
+// wrote() is called by the source DB after it applies a batch. The method queues the batch's writes, so that Next can
+// return them. It blocks while the queue is too large.
 func (c *Copy) wrote(encoded []byte, writes int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -38,7 +38,8 @@ func (w *clusterWatch) tell(what any) {
 	}
 }
 
-// findCluster checks whether the folder has a cluster.
+// findCluster checks in the background whether the workshop folder has a cluster. The asked argument is true if the
+// learner pressed the key for the cluster pane.
 func (m *model) findCluster(asked bool) tea.Cmd {
 	if m.cluster == nil {
 		return nil

@@ -20,8 +20,8 @@ import (
 // The lending type holds the workshop's state while it lends the terminal to an editor or the shell.
 type lending struct {
 	ctx   context.Context // canceled when the program must exit
-	tty   any             // the input; nil for standard input
-	state *term.State     // the terminal's state at the handover
+	tty   any             // the terminal's input stream; nil means os.Stdin
+	state *term.State     // the terminal's settings before another program took it over
 }
 
 // given() saves the terminal's settings. It is called before another program gets the terminal.
@@ -31,8 +31,7 @@ func (l *lending) given() {
 	}
 }
 
-// mended() restores the terminal settings that given() saved. This is needed because a killed editor cannot restore
-// them.
+// mended() restores the terminal settings from l.state. An editor that was killed cannot restore them itself.
 func (l *lending) mended() {
 	if l.state != nil {
 		_ = term.Restore(fileOf(l.tty, os.Stdin).Fd(), l.state)
@@ -44,7 +43,8 @@ func (l *lending) mended() {
 // handling.
 type starter func(start func() error) (back func(), err error)
 
-// edit runs the learner's editor in the terminal. The done callback returns the message to send when the editor exits.
+// edit runs the learner's editor in the terminal. When the editor exits, the callback creates the tea.Msg to send. Its
+// argument describes any problem, and is "" on success.
 func (m *model) edit(file string, line int, done func(wrong string) tea.Msg) tea.Cmd {
 	cmd, wrong := m.set.editor.command(file, line)
 	if wrong != "" {
@@ -85,7 +85,7 @@ const interruptedShell = 130
 
 const minEditorTime = 100 * time.Millisecond
 
-// toEnd is how long the editor may take to exit after askToEnd.
+// toEnd is how long to wait for the editor to exit after it has been signaled to stop.
 const toEnd = 5 * time.Second
 
 // Run implements tea.ExecCommand.

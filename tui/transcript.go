@@ -15,9 +15,9 @@ import (
 type replTranscript struct {
 	mu    sync.Mutex
 	parts []*transcriptItem
-	news  chan struct{} // signals changes, coalescing them
+	news  chan struct{} // signals that the transcript has changed; signals are coalesced
 	runs  bool          // set while an input is running
-	typed []string      // the input history; nil once the model has taken it
+	typed []string      // the input history, until the UI model takes it; nil afterwards
 }
 
 // transcriptItem is one input or output in the prompt's transcript. It caches its rendered rows for one width.
@@ -28,8 +28,8 @@ type transcriptItem struct {
 }
 
 const (
-	// A long transcript is trimmed to its last keptParts items. Program output is split into items of printedLines
-	// lines each. One input prints at most a megabyte.
+	// keptParts is the number of recent items that a transcript keeps. printedLines is the number of lines of program
+	// output per item. One input prints at most a megabyte.
 	keptParts    = 500
 	printedLines = 40
 	// Display limits for long inputs, long lines and large values.

@@ -12,7 +12,8 @@ import (
 // Next returns the first exercise of the route that is neither passed nor skipped, or nil if there is none.
 func (f *Folder) Next(p *Progress) *exercises.Exercise { return f.NextAfter(p, nil) }
 
-// NextAfter is like Next, but starts after the given exercise and wraps around.
+// NextAfter returns the route's next exercise that is neither passed nor skipped, or nil. The search starts after the
+// given exercise and wraps around.
 func (f *Folder) NextAfter(p *Progress, after *exercises.Exercise) *exercises.Exercise {
 	return p.nextAfter(f.Catalog, f.Route(), after)
 }
@@ -54,9 +55,9 @@ func (f *Folder) SetPlace(item string) error {
 	return f.Keep(placeName, append(b, '\n'))
 }
 
-// NextLesson returns the lesson to read next, or nil if no exercise is left. This is normally the lesson that contains
-// the next exercise. Some lessons have no exercises. If unread lessons of that kind directly precede the next
-// exercise's lesson, the first of them is returned instead.
+// NextLesson returns the lesson to read next, or nil if no exercise is left. Normally this is the lesson with the next
+// exercise. But that lesson may directly follow unread lessons that have no exercises. NextLesson then returns the
+// first of those.
 func (f *Folder) NextLesson(p *Progress) *lessons.Lesson {
 	next, route, place := f.Next(p), f.Route(), f.Place()
 	if next == nil {

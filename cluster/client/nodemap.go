@@ -13,7 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// Nodes implements Map by reading the cluster state through a node's API.
+// Nodes locates the workers of modules by reading the cluster state through a node's API. It implements the Map
+// interface.
 type Nodes struct{ *api.Client }
 
 var _ Map = Nodes{}
@@ -49,7 +50,7 @@ type noModule struct{ error }
 
 func (n noModule) Unwrap() []error { return []error{n.error, engine.ErrModuleNotFound} }
 
-// placeOf returns the location of m's workers, or nil if no worker is serving and no replica is running.
+// placeOf returns the addresses of module m's workers and replicas. It returns nil if none of them is available.
 func placeOf(m *meta.Module, version uint64) *Place {
 	i := m.Now()
 	if i == nil || i.Leaving {

@@ -37,8 +37,8 @@ type Checked struct {
 	Bytes  int64  `json:"bytes,omitempty"`
 	Damage string `json:"damage,omitempty"`
 
-	// Sum and Next answer Check.Digest. Sum is the hash of the requested key range. Next is the first key of the
-	// following range, or nil after the last range.
+	// Sum and Next are set in response to Check.Digest. Sum is the hash of the requested key range. Next is the first
+	// key of the following range, or nil after the last range.
 	Sum  uint64 `json:"sum,omitempty"`
 	Next []byte `json:"next,omitempty"`
 
@@ -101,7 +101,7 @@ func trySend[T any](to chan T, v T) {
 	}
 }
 
-// Check sends a Check to a process of a module's worker.
+// Check asks one process of a worker to verify its data, and waits for the result. r identifies the process.
 func (o *Opened) Check(
 	ctx context.Context, module string, i *meta.Instance, worker int, r meta.Replica, c Check,
 ) Checked {

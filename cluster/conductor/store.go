@@ -105,9 +105,9 @@ func (l logStore) DeleteRange(first, last uint64) error {
 
 // stableStore stores Raft's current term and vote.
 //
-// Set never returns an error, because the Raft library would panic. After a failed write, Set blocks until the
-// conductor has closed its transport. Reporting success is then safe, because the unsaved vote can no longer be sent to
-// anyone.
+// The Set method never returns an error, because the Raft library would panic. If the write fails, Set waits until the
+// conductor has closed its transport, and then returns nil. This is safe, because the unsaved vote can no longer be
+// sent.
 type stableStore struct {
 	db              *storage.DB
 	transportClosed <-chan struct{}

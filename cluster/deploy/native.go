@@ -67,8 +67,7 @@ func Platform(ctx context.Context, node *api.Client, goos, goarch string) (strin
 		"with the environment variables GOOS and GOARCH", strings.Join(chosen, ", "))
 }
 
-// stagedBinary is a binary that has been uploaded to a first node. That node later copies the binary to the other
-// nodes.
+// stagedBinary is a binary that has been uploaded to one node so far. That node later copies it to the other nodes.
 type stagedBinary struct {
 	binary meta.Binary
 	first  *api.Client

@@ -52,8 +52,8 @@ func TestImpairmentsAreNotCommitted(t *testing.T) {
 }
 
 func TestUpdateContinuesWithoutStraggler(t *testing.T) {
-	// Two of the three replicas exit. The remaining straggler is a follower in the first case, and the leader in the
-	// second.
+	// Each case lists the two replicas that exit. The third keeps running. It is a follower in the first case, and the
+	// leader in the second.
 	for _, ended := range [][]uint64{{1, 2}, {2, 3}} {
 		c := running(t)
 		c.do(&Update{Module: "m", Source: []byte("y")})

@@ -91,9 +91,8 @@ func (c *gossipTransport) DialAddressTimeout(a memberlist.Address, timeout time.
 	return c.NetTransport.DialAddressTimeout(a, timeout)
 }
 
-// Shutdown implements memberlist.Transport. It shuts down NetTransport first, and then closes c.over to stop the
-// goroutine that runs c.carry. The order matters: NetTransport's listeners cannot exit unless that goroutine drains
-// their channels.
+// Shutdown implements memberlist.Transport. Closing c.over stops the goroutine that drains NetTransport's channels.
+// This must happen last, because NetTransport's listeners cannot exit unless those channels are drained.
 func (c *gossipTransport) Shutdown() error {
 	defer close(c.over)
 	return c.NetTransport.Shutdown()

@@ -13,7 +13,7 @@ type proxy struct {
 	path   string // such as /rama, or ""
 }
 
-// proxyOf splits a prefix that checkHTTPPrefix has normalized.
+// proxyOf splits the value of --http-prefix into an origin and a path. checkHTTPPrefix must have normalized the value.
 func proxyOf(prefix string) proxy {
 	u, err := url.Parse(prefix)
 	if err != nil {

@@ -12,24 +12,27 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// How long the lead conductor tolerates a condition before it acts.
+// These durations are how long the lead conductor waits before it reacts to each kind of problem.
 const (
-	slowLeaderPatience = 2 * time.Second // the leader's own disk is slow
-	stragglerPatience  = 2 * time.Second // some replicas are still running after the rest of their group has stopped
+	// slowLeaderPatience is how long the lead conductor tolerates its own disk being slow.
+	slowLeaderPatience = 2 * time.Second
+	// stragglerPatience is how long the lead conductor waits for replicas that are still running after the rest of
+	// their group has stopped.
+	stragglerPatience = 2 * time.Second
 	// A scaling operation fails once an impaired node has blocked it for scalingPatience. launchPatience is the same
 	// limit for a launch. Scaling gets less time, because a running module may be unable to write while its scaling is
 	// blocked.
 	scalingPatience, launchPatience = 4 * time.Second, 30 * time.Second
 )
 
-// conditionTimer measures how long conditions have held across consecutive checks.
+// conditionTimer measures how long each condition has stayed true across consecutive checks.
 type conditionTimer struct{ before, now map[string]time.Time }
 
-// nextCheck starts a new check, and forgets the conditions that did not hold in the last one.
+// nextCheck starts a new check. It keeps the start times only of the conditions that were true in the previous check.
 func (l *conditionTimer) nextCheck() { l.before, l.now = l.now, map[string]time.Time{} }
 
 // holds() records that the given condition is true now. It reports whether the condition has been true for at least the
-// "patience" duration.
+// given duration.
 func (l *conditionTimer) holds(patience time.Duration, condition ...any) bool {
 	key := fmt.Sprintln(condition...)
 	since, ok := l.before[key]
@@ -74,8 +77,8 @@ func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, n
 				due = append(due, reports...)
 			}
 		}
-		// Make an obstructed operation fail, so that the user can retry it. If no node has a working disk, keep waiting
-		// instead, because a retry would be obstructed too.
+		// If an impaired node is blocking the module's operation, fail the operation so that the user can retry it. Do
+		// this only if some node has a working disk. Otherwise a retry would be blocked too.
 		if r := m.Obstructed(v.impaired); r != nil && slices.ContainsFunc(nodes, working) {
 			patience := scalingPatience
 			if m.State == meta.Launching {

@@ -100,9 +100,9 @@ func (n *Node) join(ctx context.Context) {
 	for joined := false; ; {
 		failures := map[string]error{}
 		for _, address := range n.seeds() {
-			// After this node has joined, skip the live and failed members, because Serf contacts those by itself.
-			// Until then, contact every address directly. A peer that saw this node leave would ignore mere gossip that
-			// the node is back.
+			// Once this node has joined, skip the members whose state is not "left", because Serf contacts them by
+			// itself. Before that, contact every address directly: a peer that saw this node leave would ignore gossip
+			// about its return.
 			known := joined && slices.ContainsFunc(n.members.all(), func(m member) bool {
 				return m.Gossip == address && m.State != "left"
 			})
@@ -193,5 +193,5 @@ func speaksOtherProtocol(address string) bool {
 	io.WriteString(conn, "HEAD /healthz HTTP/1.0\r\n\r\n")
 	var first [1]byte
 	n, _ := conn.Read(first[:])
-	return n > 0 && (first[0] == 'H' || first[0] == 0) // HTTP/1, or a frame of HTTP/2
+	return n > 0 && (first[0] == 'H' || first[0] == 0) // an HTTP/1 response starts with 'H', an HTTP/2 frame with 0
 }

@@ -60,7 +60,7 @@ func freeAddress() string {
 	}
 }
 
-// rack is a cluster of machines that all have the same --join.
+// rack is a test cluster whose machines all use the same --join addresses.
 type rack []*machine
 
 func newRack(t *testing.T, count int) rack {

@@ -212,8 +212,8 @@ func (n *Node) open() (err error) {
 
 func anyPort(address string) bool { return strings.HasSuffix(address, ":0") }
 
-// withPreviousPort lets a node keep its port across restarts. The "before" argument is the node's previous address. If
-// address has port 0 and the previous port is free, the result uses the previous port. Otherwise address is returned
+// withPreviousPort lets a node keep its port across restarts. If address has port 0, it substitutes the port of the
+// node's previous address (the second argument), provided that this port is free. Otherwise it returns address
 // unchanged.
 func withPreviousPort(address, before string) string {
 	host, _, _ := net.SplitHostPort(address)

@@ -10,14 +10,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// checkSupported refuses an action unless all nodes are known to support the features that it needs. A conductor of an
-// earlier release could not apply the action's Raft log entry, and would stop.
+// checkSupported returns an error unless all nodes are known to support the action. A conductor of an earlier release
+// could not apply an unsupported action from the Raft log, and would stop.
 func checkSupported(a meta.Action, nodes []member, voters []meta.Member) error {
 	feature, supports := "", func(m member) bool { return m.Replicates }
 	switch a.(type) {
 	case *meta.LaunchReplicated, *meta.ScaleReplicated:
 		feature = "replication"
-	case *meta.Restore: // introduced in the same release as replication
+	case *meta.Restore: // a node that supports replication also supports restoring
 		feature = "restoring a backup"
 	}
 	if d := meta.DeploymentOf(a); d.Binary != nil || d.Settings != nil {
@@ -59,9 +59,9 @@ func (f *reconciler) cleanReplicas() (err error) {
 			var id uint64
 			dir := filepath.Join(f.data.store(i.Store), e.Name())
 			_, other := fmt.Sscanf(e.Name(), "%d.%d", &worker, &id)
-			// Delete an unused directory only if its replica ID is below the group's highest ID (meta.Generation). Keep
-			// a directory with a higher ID. The cluster may have forgotten that replica in a recovery from an older
-			// log.
+			// Delete an unused directory only if its replica ID is below the highest ID in the replica group
+			// (meta.Generation). A higher ID may belong to a replica that the cluster forgot when it was recovered from
+			// an older log.
 			if other == nil && !used[dir] && dir == f.data.workerDir(i.Store, worker, id) && worker >= 0 &&
 				worker < len(i.Replicas) && id < meta.Generation(i.Replicas[worker]) {
 				err = errors.Join(err, f.removeReplica(dir))

@@ -117,7 +117,7 @@ func (n *Node) Source(ctx context.Context, q *api.SourceQuery) ([]byte, error) {
 func (n *Node) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) {
 	v, _ := n.view()
 	workers := map[string]int{}
-	if v.displayState != nil { // without a state, list the nodes but count no workers
+	if v.displayState != nil { // workers can be counted only if the cluster state is known
 		for _, m := range v.displayState.Modules {
 			for _, i := range m.Instances {
 				for number := range i.Workers {

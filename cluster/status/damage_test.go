@@ -25,7 +25,7 @@ func TestDamagedUnreplicatedWorker(t *testing.T) {
 }
 
 func TestAdviceOnDamagedReplicas(t *testing.T) {
-	// Each letter of a key describes one replica: i (intact), l (lost), d (damaged and running) or x (damaged and
+	// The map's keys have one letter per replica: i (intact), l (lost), d (damaged and running) or x (damaged and
 	// down).
 	for replicas, want := range map[string]string{
 		"iix": "",

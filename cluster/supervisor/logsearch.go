@@ -12,8 +12,8 @@ import (
 // maxLineBytes is the length to which Lines truncates each line.
 const maxLineBytes = 1000
 
-// Lines searches a worker's log for lines that contain the string "find", and returns the last matches. The "most"
-// argument limits their number. The search ignores case and includes the rotated file.
+// Lines returns the last lines of a worker's log that contain the given string, up to the given maximum number. The
+// search ignores case and includes the rotated log file.
 func Lines(path, find string, most int) ([]string, error) {
 	find = strings.ToLower(find)
 	var out []string // newest first

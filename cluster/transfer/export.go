@@ -14,7 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Export selects what to export.
+// Export describes an export of a depot or PState as JSON Lines. Its Run method performs the export.
 type Export struct {
 	Client Client
 	// Name is the name of a depot or a PState.

@@ -6,9 +6,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 )
 
-// Fencing makes a worker ignore messages from a deposed leader of another worker (a peer). Such a leader may still be
-// running, and its messages are dangerous. For example, they could make a task discard a microbatch that the peer's new
-// leader has committed.
+// Fencing protects a worker from the former leader of a replicated peer. That leader may still be running, so the
+// worker ignores its messages. They could, for example, make a task discard a microbatch that the new leader has
+// committed.
 //
 // Before a worker accepts a link from a peer, it stores the peer's incarnation number. That number is called the fence.
 // The worker then ignores messages from lower incarnations of the peer. The fence is replicated, so it also applies
@@ -36,8 +36,8 @@ func (p *peer) admit(incarnation uint64) error {
 	return err
 }
 
-// fencedHandler handles a link from another worker. It drops the link's messages once a newer incarnation of that
-// worker has been admitted (see peer.admit).
+// fencedHandler handles a link from another worker, the peer p. It drops the link's messages once a newer incarnation
+// of the peer has replaced the one that opened the link (see peer.admit).
 type fencedHandler struct {
 	caller
 	p           *peer

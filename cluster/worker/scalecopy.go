@@ -257,8 +257,8 @@ type incomingCopy struct {
 	verifying sync.WaitGroup
 
 	mu sync.Mutex
-	// These fields count old workers. A worker is incomplete until it has sent copyComplete. It is catching up until
-	// its existing data has been copied and verified.
+	// incomplete counts the old workers that have not sent copyComplete yet. catchingUp counts those whose existing
+	// data is still being copied or verified.
 	incomplete, catchingUp int
 }
 

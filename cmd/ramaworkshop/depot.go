@@ -61,7 +61,7 @@ type record struct {
 // may be too many to buffer.
 type partitionRange struct {
 	offsets
-	// Records is used only for JSON output. The collect method fills it.
+	// Records is filled in (by the collect method) only if the output format is JSON.
 	Records []record `json:"records"`
 	read    func(each func(r record) error) error
 	fails   int // the number of records so far whose migration failed

@@ -20,7 +20,7 @@ func TestDrillExercisesOnCluster(t *testing.T) {
 	d.up(3)
 	d.patience = waitLimit
 	d.wantFinding("no-drill", e, "before a drill", e.Solution, "")
-	// The exercise's own commands test the hot partition fault. The table below tests the other faults.
+	// checkExercise covers the drill whose fault is a hot partition. The table below covers the other faults.
 	d.checkExercise(e)
 	const failing, lost = `\*orders (partition \d) offset`, `on (node\d) is lost`
 	for _, c := range []struct{ seed, cause, symptom, finding, repair string }{

@@ -55,8 +55,8 @@ var selfContained = regexp.MustCompile(`^((Run|SelectIn|TransformIn)\(.*\n?)+$`)
 // TestReferenceExamples runs every example of the DSL reference in the REPL. The output must match the example's
 // comments.
 //
-// In the default suite, the examples of a section share one REPL session. In the long suite, an example gets its own
-// session unless it matches selfContained. This shows that the example does not depend on earlier ones.
+// In the default suite, the examples of a section share one REPL session. The long suite gives each example its own
+// session, to show that it does not depend on earlier examples. Examples that match selfContained are exempt.
 func TestReferenceExamples(t *testing.T) {
 	t.Parallel()
 	sessions := map[string][]*lessons.Entry{}

@@ -21,7 +21,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// projector is a terminal that shows the class view.
+// projector is an emulated terminal that shows the class view, which displays the learners' progress.
 type projector struct {
 	*testing.T
 	term vt10x.Terminal

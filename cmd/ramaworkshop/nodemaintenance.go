@@ -234,7 +234,7 @@ func newNodeRecover() *cobra.Command {
 	return cmd
 }
 
-// confirmed asks the user a question, and reports whether the user answered yes.
+// confirmed() asks the user a question, and reports whether the user answered yes.
 func confirmed(cmd *cobra.Command, question string) bool {
 	fmt.Fprint(cmd.OutOrStdout(), question)
 	line := make(chan string, 1)

@@ -59,7 +59,8 @@ func withPages(t *testing.T) (l *learner, site string) {
 	return withPagesOn(t, "1")
 }
 
-// withPagesOn is like withPages, but starts the given number of nodes. Each node runs one worker.
+// withPagesOn starts a cluster with the given number of nodes for web UI tests. It launches a module with one worker
+// per node, and appends a record.
 func withPagesOn(t *testing.T, nodes string) (l *learner, site string) {
 	l = newLearner(t)
 	count, err := strconv.Atoi(nodes)
@@ -327,7 +328,7 @@ func (b *tab) click(text string) {
 			else window.wanted = ""
 		}; addEventListener("click", guard, true); 0`, text))
 		b.do(chromedp.Click(chromedp.Search(fmt.Sprintf("//*[self::a or self::button][contains(., '%s')]", text))))
-		// Return if the click hit its target, in which case window.guard has cleared window.wanted. Also return on an
+		// Return if the click hit its target: the click listener has then cleared window.wanted. Also return on an
 		// error, because scripts fail while the browser is loading the next page.
 		if missed, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool]("!!window.wanted")); err != nil || !missed {
 			return

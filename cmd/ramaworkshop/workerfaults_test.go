@@ -213,8 +213,8 @@ func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 			}
 			return len(nodes) == 3 && len(followers) == 2
 		})
-		// Choose one follower node to pause, and another whose worker is killed. The client's node, n0, is never
-		// paused, because it cannot be second in the list.
+		// Pause one follower node, and kill the worker on the other. The client's node, n0, is never paused, because it
+		// is listed first and so cannot be followers[1].
 		paused, killed := c.nodes[followers[1]].cmd.Process, followers[0]
 		was, pid := c.successor(killed, meta.Worker{})
 

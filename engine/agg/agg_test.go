@@ -330,8 +330,8 @@ func TestAggregateIntoPState(t *testing.T) {
 	}
 }
 
-// contents reads a field from the partition. If the field is a subindexed collection, contents copies the elements into
-// an in-memory collection. The "like" argument determines the type of that collection.
+// contents reads a field from the partition. A subindexed collection is copied into an in-memory collection of the same
+// type as the last argument.
 func contents(t *rapid.T, p *pstate.Partition, field string, like any) any {
 	read := func(more ...path.Nav) (out []any, err error) {
 		c, err := path.Compile(append([]path.Nav{{Name: "Key", Args: []any{field}}}, more...))

@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
 )
 
-// tasks implements Names for a module that has tasks, but no depots or PStates.
+// The tasks type is a stub of the Names interface. It describes a module with tasks, but no depots or PStates.
 type tasks struct{ noNames }
 
 func (tasks) Tasks() bool { return true }

@@ -63,8 +63,8 @@ func TestReceipts(t *testing.T) {
 	expect(7, 3, -1, ErrExpired)
 	expect(7, 5, 4, nil)
 
-	// Check that the receipts of the idle client 8 expire. After a reopen, idle time is measured from the first turn.
-	// The second turn comes more than receiptLife later.
+	// Check that client 8's receipts expire once it has been idle for longer than receiptLife. The depot was reopened,
+	// so the idle time starts at the first call of turn below.
 	turn(2*receiptLife, AppendID{7, 6, 6})
 	expect(8, 1, 1, nil)
 	turn(3*receiptLife+1, AppendID{7, 7, 7})

@@ -35,26 +35,44 @@ const (
 	RoleDown         = "down"
 )
 
-// These are the values of Entry.Why in a Replica entry. Each names an action of the replica. In the comments below,
-// Vals, Thread and Cause are fields of the Entry.
+// These constants are the actions of a replica. A journal entry of kind Replica has one of them in Entry.Why.
 const (
-	ReplicaTimesOut    = "times-out"   // asks for pre-votes, because it has not heard from a leader
-	ReplicaCampaigns   = "campaigns"   // starts an election in a new term
-	ReplicaVotes       = "votes"       // votes for another replica
-	ReplicaSeesTerm    = "sees-term"   // moves to a higher term without voting
-	ReplicaWins        = "wins"        // becomes the leader
-	ReplicaFollows     = "follows"     // hears from a leader, whose ID is Vals[0]
-	ReplicaServes      = "serves"      // starts the worker's threads
-	ReplicaStepsDown   = "steps-down"  // stops being the leader of term Vals[0]
-	ReplicaKeeps       = "keeps"       // commits a former leader's pending turn (see Thread and Cause)
-	ReplicaDiscards    = "discards"    // permanently discards a former leader's pending turn
-	ReplicaReceives    = "receives"    // receives the waiting client requests; Vals[0] is the count
-	ReplicaFences      = "fences"      // drops messages that worker Vals[0] sent in term Vals[1]
-	ReplicaCrashes     = "crashes"     // crashes
-	ReplicaRestarts    = "restarts"    // restarts from its disk
-	ReplicaPartitioned = "partitioned" // loses contact with the other replicas and workers
-	ReplicaReconnects  = "reconnects"  // regains contact after a network partition
-	ReplicaCatchesUp   = "catches-up"  // reaches the leader's commit index after a fault
+	// ReplicaTimesOut means that the replica has not heard from a leader, and asks for pre-votes.
+	ReplicaTimesOut = "times-out"
+	// ReplicaCampaigns means that the replica starts an election in a new term.
+	ReplicaCampaigns = "campaigns"
+	// ReplicaVotes means that the replica votes for another replica.
+	ReplicaVotes = "votes"
+	// ReplicaSeesTerm means that the replica moves to a higher term without voting.
+	ReplicaSeesTerm = "sees-term"
+	// ReplicaWins means that the replica becomes the leader.
+	ReplicaWins = "wins"
+	// ReplicaFollows means that the replica hears from a leader. Entry.Vals[0] is the leader's ID.
+	ReplicaFollows = "follows"
+	// ReplicaServes means that the replica starts the worker's threads.
+	ReplicaServes = "serves"
+	// ReplicaStepsDown means that the replica stops being the leader. Entry.Vals[0] is the term in which it led.
+	ReplicaStepsDown = "steps-down"
+	// ReplicaKeeps means that the replica commits a turn's writes that a former leader left pending. Entry.Thread and
+	// Entry.Cause identify the turn.
+	ReplicaKeeps = "keeps"
+	// ReplicaDiscards means that the replica permanently discards a turn's writes that a former leader left pending.
+	ReplicaDiscards = "discards"
+	// ReplicaReceives means that the replica receives the waiting client requests. Entry.Vals[0] is their number.
+	ReplicaReceives = "receives"
+	// ReplicaFences means that the replica drops messages from another worker. Entry.Vals holds that worker's number
+	// and the term in which it sent the messages.
+	ReplicaFences = "fences"
+	// ReplicaCrashes means that the replica crashes.
+	ReplicaCrashes = "crashes"
+	// ReplicaRestarts means that the replica restarts from its disk.
+	ReplicaRestarts = "restarts"
+	// ReplicaPartitioned means that the replica loses contact with the other replicas and workers.
+	ReplicaPartitioned = "partitioned"
+	// ReplicaReconnects means that the replica regains contact after a network partition.
+	ReplicaReconnects = "reconnects"
+	// ReplicaCatchesUp means that the replica reaches the leader's commit index after a fault.
+	ReplicaCatchesUp = "catches-up"
 )
 
 type replicaKey struct{ worker, id int }
@@ -107,8 +125,7 @@ func (f *fields) replicas() (out []ReplicaState) {
 	return out
 }
 
-// Subject returns the state of the replica that performed the action in e, as of just after that action. e.Kind must be
-// Replica.
+// Subject returns the state of the replica that e is about, just after the recorded action. e.Kind must be Replica.
 func (e *Entry) Subject() ReplicaState {
 	for _, s := range e.Replicas {
 		if s.Module == e.Module && s.Worker == e.Partition && s.ID == e.To {

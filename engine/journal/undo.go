@@ -1,13 +1,13 @@
 package journal
 
-// past is the undo log of a Fold. For each journal entry, it lists the changes made to the Fold's state. An entry can
-// thus be undone or redone without rebuilding the state.
+// The past type is an undo log. It records how each journal entry changed a Fold, the state that is built from the
+// journal. An entry can thus be undone or redone without rebuilding that state.
 //
 // Every change to the Fold's state must be recorded with one of the functions put, drop, keep or past.add. A nil *past
 // records nothing.
 type past struct {
 	before  *Entry // the last journal entry before the undo log was started
-	applied int    // number of applied entries; the rest are undone
+	applied int    // how many of the entries are applied; the later ones have been undone
 	entries []*Entry
 	changes []change
 	ends    []int // ends[i] is len(changes) after entries[i] was first applied

@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 )
 
-// tinyCache shrinks the cache of decoded rows, so that most reads use the encoded cache.
+// tinyCache limits the cache of decoded rows to the given number of bytes, so that most reads use the cache of encoded
+// rows.
 func (s *state) tinyCache(decoded int) {
 	s.p.Share(new(pstate.NewBudget(0, decoded, pstate.NewEncodedCache(1<<20))))
 }
@@ -39,7 +40,7 @@ func (s *state) pendingValue(ns ...nav) (v any) {
 }
 
 func TestEncodedCacheFollowsStorage(t *testing.T) {
-	const rows = 1500 // enough for a range deletion
+	const rows = 1500 // enough rows that deleting them uses a range deletion
 	s := open(t, mapOf(long, sub(mapOf(long, long))))
 	s.tinyCache(0)
 	expect := func(want any) (gets int) {

@@ -13,9 +13,9 @@ type Budget struct {
 	encoded            *EncodedCache
 }
 
-// NewBudget returns a Budget with two limits, in bytes. "shared" limits the total of all partitions. "own" is the
-// amount that each partition may cache even when the shared limit is reached. Evicted rows move to the given
-// EncodedCache, which may be nil.
+// NewBudget returns a memory budget for cached rows. The first argument limits the total bytes of all partitions. The
+// second is how many bytes each partition may cache even when the total limit is reached. Evicted rows move to the
+// given EncodedCache, which may be nil.
 func NewBudget(shared, own int, encoded *EncodedCache) Budget {
 	return Budget{shared: shared, own: own, encoded: encoded}
 }

@@ -25,8 +25,8 @@ func (e PreviewElem) Unmarked() bool {
 	return e.Cut && value.Equal(e.Key, value.Unmarked(e.Key)) && value.Equal(e.Value, value.Unmarked(e.Value))
 }
 
-// Preview returns the first committed elements of the partition. "most" is the maximum number of elements. "room" is
-// the approximate maximum printed size of each element, in bytes. The cost does not depend on the partition's size.
+// Preview returns the first few elements of the partition's committed data. Its arguments limit the number of elements,
+// and the approximate printed size of each element in bytes. The cost does not depend on the partition's size.
 func (p *Partition) Preview(most, room int) (g Preview, err error) {
 	root, err := p.root(Committed)
 	if err != nil {

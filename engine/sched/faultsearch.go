@@ -14,11 +14,12 @@ import (
 // Search tests a program by running it once for every possible combination of faults, starting with the fewest faults.
 // Depth is the maximum number of faults in one run.
 //
-// A site is a hop or a write at which a fault can be injected. A placement is a set of faults at distinct sites. Each
-// run records the sites after its last fault. For each recorded site, the search queues a run with the same faults plus
-// one at that site. The search thus covers the retries that a fault causes, and runs no placement twice.
+// A site is a hop or a write at which a fault can be injected. A placement is a set of faults at distinct sites.
+//
+// Each run records the sites that it passes after its last fault. For each of these sites, the search queues a new run
+// that adds a fault there. Faults are thus also injected into retries, and no placement runs twice.
 type Search struct {
-	// Seed is the seed of every Plan.
+	// Seed is the random seed for the fault Plan of every run.
 	Seed uint64
 	// Faults lists the kinds of faults to try at each site, such as "lose". It may also hold exact faults, such as
 	// "lose hop 2". Exact faults are injected into every run, and do not count towards Depth.
@@ -59,7 +60,7 @@ func (t *Trial) NewPlan() *Plan {
 	return t.plan
 }
 
-// Coverage is how far a search got. Its slices are indexed by the number of faults.
+// Coverage describes the progress of a search. Element n of each slice counts runs with n faults.
 type Coverage struct {
 	// Placements[k] is the number of possible runs with k faults. Passed[k] is how many of those runs have passed. The
 	// last index is the current depth of the search.
@@ -83,7 +84,7 @@ func (c Coverage) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// Current describes only the depth in progress, for example "30 of 212 runs with 2 faults".
+// Current describes the search's progress at the current number of faults, for example "30 of 212 runs with 2 faults".
 func (c Coverage) Current() string { return c.level(len(c.Placements) - 1) }
 
 func (c Coverage) level(depth int) string {
@@ -196,13 +197,13 @@ type searcher struct {
 	ctx      context.Context
 	run      func(t *Trial) error
 	maxTurns int64
-	next     []pendingPlacements // the queued placements of the next depth, limited by MaxRuns
-	found    int                 // the number of placements of the next depth
+	next     []pendingPlacements // the queued runs with one more fault; limited by MaxRuns
+	found    int                 // the number of possible runs with one more fault
 	runsLeft int                 // the number of runs that can still be queued
 }
 
-// try runs the program with the given faults. The *site argument locates the last of those faults. It is nil in the
-// search's first run.
+// try runs the program with the given faults. The second argument is the site of the last fault, or nil in the search's
+// first run.
 //
 // If the run fails, try sets the search's result and returns nil. If the run passes, try queues the runs with one more
 // fault and returns the run's plan.

@@ -15,7 +15,7 @@ import (
 // interrupts. Each append carries an ID, so that a retry does not store the record twice.
 type simClient struct {
 	g    *simPool
-	ids  depot.AppendID // the client's ID, and the last Seq
+	ids  depot.AppendID // the client's ID and the sequence number of its last append
 	open []*simCall     // unanswered requests, oldest first
 }
 
@@ -32,14 +32,14 @@ type simCall struct {
 	attempts int
 }
 
-// simAttempt is the Reply of one attempt.
+// simAttempt is a task.Reply that receives the answer to one attempt at sending a request.
 type simAttempt struct{ call *simCall }
 
 // maxAttempts limits how often a request is sent, so that a simulation in which every attempt fails still ends.
 const maxAttempts = 100
 
-// newClientIDs returns the initial AppendID of a new client. Client numbers come from a counter in db, so simulations
-// that share a store never reuse a number.
+// newClientIDs assigns a number to a new client, and returns the client's initial AppendID. The number comes from a
+// counter in db, so simulations that share a store never reuse a number.
 func newClientIDs(db *storage.DB) (depot.AppendID, error) {
 	key := storage.MetaKey("simulated clients")
 	n, err := loadNumber(db, key)
@@ -52,14 +52,14 @@ func newClientIDs(db *storage.DB) (depot.AppendID, error) {
 	return depot.AppendID{Client: n + 1}, db.Apply(b)
 }
 
-// send sends a request. The request is either new, or was left unanswered by the previous version of the module.
+// send sends a request. Besides new requests, it handles those that were still unanswered when the module was updated.
 func (c *simClient) send(m task.Message) {
 	reply := task.ReplyOf(m)
 	for lost, ok := reply.(lostAnswer); ok; lost, ok = reply.(lostAnswer) {
 		reply = lost.to
 	}
-	// Drop m if it is a leftover attempt from before a module update. simClient.handOver has already passed the same
-	// request to the new version of the module, so m would be a duplicate.
+	// Drop m if it is an attempt that was abandoned during a module update. The updated module has already received the
+	// same request (see handOver), so m would be a duplicate.
 	if _, abandoned := reply.(*simAttempt); abandoned {
 		return
 	}
@@ -143,7 +143,7 @@ func (c *simCall) finish(v any, err error) {
 	c.to.Answer(v, err)
 }
 
-// moveTo sends a worker's open requests and watches to its new leader.
+// moveTo sends a worker's unanswered requests and its watches to the worker's new leader, whose term is t.
 func (c *simClient) moveTo(t *simTerm) {
 	g, w := c.g, t.replica.w
 	calls := slices.DeleteFunc(slices.Clone(c.open), func(o *simCall) bool { return g.workerOf(o.m.Dest()) != w })
@@ -168,7 +168,8 @@ func (c *simClient) moveTo(t *simTerm) {
 	}
 }
 
-// handOver abandons the current attempts, and passes the unanswered requests to the callback, in order.
+// handOver gives up the client's unanswered requests. It abandons their current attempts, and passes each request to
+// the callback, oldest first.
 func (c *simClient) handOver(rest func(m task.Message)) {
 	open := c.open
 	c.open = nil

@@ -22,8 +22,8 @@ func (t *simThread) rerun(faults []Fault) {
 	}
 }
 
-// finishRerun runs the events that a Rerun fault has started. It runs at the end of each client operation, so that the
-// program's next read sees the effects of the reprocessed records.
+// finishRerun lets the records that a Rerun fault resubmitted finish processing. It is called at the end of each client
+// operation, so that the program's next read sees their effects.
 func (s *Sim) finishRerun() {
 	if !s.reran || s.inCall > 0 {
 		return

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// goesOn reports whether simulated time advances automatically, which happens only with a fault Plan. An Ordered
-// simulation starts advancing only at its first fault, because until then it must match the fault-free run.
+// goesOn reports whether simulated time advances automatically. This requires a fault Plan. An Ordered simulation must
+// also have injected its first fault, because until then it has to match the fault-free run.
 func (s *Sim) goesOn() bool {
 	return s.Plan != nil && (!s.Ordered || s.InjectedFault())
 }

@@ -8,7 +8,7 @@ import (
 // Busy describes the event that is blocking a task thread.
 type Busy struct {
 	Task int `json:"task"`
-	// Topology names the event's topology. It is "" if the thread is instead running a function for a client's read.
+	// Topology is the name of the event's topology. It is "" if the thread is blocked by a function in a client's read.
 	Topology string `json:"topology,omitempty"`
 	// Depot names the depot of the record that is being processed. It is "" if the record is unknown, as in a
 	// microbatch.
@@ -35,7 +35,8 @@ func (b Busy) String() string {
 	return s
 }
 
-// doing holds a thread's current event. Other goroutines read it to find out why the thread is blocked.
+// The doing type identifies the event that a thread is running. Other goroutines read it to find out why the thread is
+// blocked.
 type doing struct {
 	// packed holds four numbers, from the high bits down: the task (12 bits), the task of the event's root (12 bits),
 	// the topology index plus one (16 bits) and the source index (24 bits).

@@ -47,8 +47,8 @@ func (p *topologyBase) treeID(root Root) treeID {
 	return treeID{p.t.th.env.Program.Name, root}
 }
 
-// startRecord starts measuring the cost of processing record r. The events under root are charged to r, which has a
-// single total for all topologies and retries.
+// startRecord starts measuring the cost of processing record r. All events in root's event tree are charged to r. A
+// record has a single total, which covers all topologies and retries.
 func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env := s.t.th.env
 	id := recordID{module: env.Program.Name, depot: src.Depot, task: s.t.ID, offset: r.Offset}

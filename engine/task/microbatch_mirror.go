@@ -12,7 +12,7 @@ import (
 // mirrorReader reads one partition of a mirrored depot for a source of a microbatch topology.
 type mirrorReader struct {
 	partition int
-	next      int64 // the offset to ask for
+	next      int64 // the offset of the next record to fetch
 	kept      []depot.Record
 	asking    bool
 	// readErr is set if the record at the next offset is unreadable.
@@ -117,7 +117,7 @@ func (m *microbatch) pull(n int) {
 	}})
 }
 
-// pulled buffers the mirror records that arrive in response to pull.
+// pulled() handles the reply to a request for the records of a mirrored depot. It buffers the records.
 func (m *microbatch) pulled(p *Pulled) {
 	th, f := m.t.th, m.shares[p.Slot].mirror
 	if p.Start != th.start {

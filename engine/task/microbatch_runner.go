@@ -8,20 +8,20 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 )
 
-// runner coordinates the attempts of a microbatch topology. A phase starts when every task has
-// completed the previous one. The runner's only durable state is its decision, which records the
-// last committed attempt.
+// runner coordinates a microbatch topology. Each attempt at a microbatch has several phases, and the runner starts a
+// phase when every task has completed the previous phase. Only the decision field is durable. It records the last
+// committed attempt.
 type runner struct {
 	coordinator
 	m *microbatch
 	decision
-	stored bool // this turn wrote the decision
+	stored bool // the current turn has written the decision field to storage
 
 	step  attemptPhase
 	tries int      // failed attempts of this microbatch
 	why   *Failure // the latest failure
-	// unreportedFailures counts the attempts in which an event failed. failWaiters resets the count when it reports the
-	// failure to clients.
+	// unreportedFailures counts the attempts in which an event failed, since a failure was last reported to clients
+	// (see failWaiters).
 	unreportedFailures int
 	// eventFailures counts the attempts of the current microbatch in which an event failed.
 	eventFailures int
@@ -31,8 +31,8 @@ type runner struct {
 	answered []bool
 	// pendingTasks is the number of tasks that have not yet completed the current phase.
 	pendingTasks int
-	// starts detects tasks that restart during an attempt. starts[i] is the Ready.Start that task i reported when the
-	// attempt began. A restart changes that value.
+	// starts[i] identifies the run of task i in which the attempt began (Ready.Start). If the task later reports a
+	// different value, it has restarted.
 	starts []uint64
 	// wrote[i] is true if task i has writes to apply.
 	wrote []bool
@@ -44,10 +44,10 @@ type runner struct {
 	more           bool  // further records are waiting
 	runIfEmpty     bool  // run even without records
 	maybeAttempted bool  // the microbatch may have been attempted before
-	recovered      bool  // all tasks have applied the decision loaded at startup
+	recovered      bool  // all tasks have applied the last commit from before the restart
 	began          int64
 	due            int64 // start time of the next attempt, or 0
-	idleAt         int64 // time of the timer for an empty microbatch, or 0
+	idleAt         int64 // when the timer that starts an empty microbatch fires; 0 if not set
 
 	deadline int64 // the time at which the attempt times out unless it makes progress
 	timed    bool  // the timeout timer is set
@@ -88,10 +88,11 @@ func (r *runner) rootOf(a attempt) Root {
 
 func attemptOf(r Root) attempt { return attempt{r.Key.Offset, int64(r.Key.Attempt)} }
 
-// runnerTimer is the timer of a runner.
+// runnerTimer is a timer message for a microbatch runner. It starts an attempt, checks for a timeout, or (if idle is
+// set) starts an empty microbatch.
 type runnerTimer struct {
 	topology int
-	at       int64 // start time of an attempt, or 0 for a timeout check
+	at       int64 // when to start the next attempt; 0 if the timer checks for a timeout
 	idle     bool
 }
 
@@ -146,7 +147,7 @@ func (r *runner) idle() {
 	th := r.m.t.th
 	r.idleAt = 0
 	switch at := r.began + r.m.opt.EmptySleep; {
-	case r.step != resting: // the timer is set again when the attempt ends
+	case r.step != resting: // an attempt is running, and will set this timer again when it ends
 	case at > th.now:
 		r.idleAt = at
 		th.timers.addIdle(at, &runnerTimer{topology: r.m.index, idle: true})
@@ -206,7 +207,8 @@ func (r *runner) ask(t int) {
 	th.sends = append(th.sends, p)
 }
 
-// handleReady handles a task's reply or notification.
+// handleReady handles a Ready message from a task. The message either answers a request to run a phase, or is a
+// notification that the task has started or has new records.
 func (r *runner) handleReady(m *Ready) {
 	r.m.touch()
 	switch {
@@ -302,7 +304,7 @@ func (r *runner) runSources(n int) {
 	th.sends = append(th.sends, &Body{Root: root, ID: r.newRootEvent(tree), Source: n, Cause: r.entry})
 }
 
-// report handles a task's completion report.
+// report handles a Done message, with which a task reports that events have finished or failed.
 func (r *runner) report(d *Done) {
 	of := d.Root
 	if of.Key.Source = 0; of != r.root || r.step != working {
@@ -321,8 +323,8 @@ func (r *runner) report(d *Done) {
 	}
 }
 
-// handleWorkerCrash handles the crash of another worker. If the attempt is being applied, the runner resends its
-// unanswered requests. If the attempt has not started to commit, it fails.
+// handleWorkerCrash handles the crash of another worker. In the applying phase, it resends the unanswered requests.
+// Before the deciding phase, it fails the attempt.
 func (r *runner) handleWorkerCrash() {
 	switch r.step {
 	case resting, deciding:
@@ -385,7 +387,8 @@ func (r *runner) finish() {
 	r.rest(0)
 }
 
-// settle starts the applying phase once the turn's decision is durable.
+// settle is called when a turn's writes are durable. If the turn stored a commit decision, settle starts the applying
+// phase.
 func (r *runner) settle() {
 	if !r.stored {
 		return

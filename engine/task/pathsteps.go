@@ -10,8 +10,8 @@ import (
 
 // pathSteps is a thread's state for recording the steps of paths in the journal.
 type pathSteps struct {
-	// writes buffers the journal entries for the current transform's writes. When the transform ends, the path's steps
-	// are attached to these entries.
+	// The writes field buffers the journal entries of the running transform. When the transform ends, the path's
+	// navigation steps are attached to these entries.
 	writes *[]journal.Entry
 	// selectSteps holds the steps of the last select.
 	selectSteps []path.Step
@@ -19,8 +19,8 @@ type pathSteps struct {
 	selectPos string
 }
 
-// follow starts recording path navigation steps in e, for the journal. It returns the recorder, or nil if recording is
-// turned off.
+// follow makes e record the navigation steps of a path, for the journal. It returns the new e.Steps, or nil if
+// recording is turned off.
 func (th *Thread) follow(e *path.Env) *path.Steps {
 	// Steps are not recorded while costs are counted, because recording a step reads rows and would inflate the counts.
 	if !th.env.Journal.TellsSteps() || th.env.Cost != nil {
@@ -70,8 +70,8 @@ func (h *host) reading(e *path.Env) (through func()) {
 	}
 }
 
-// stepsTo returns and clears the navigation steps of the last select. It returns nil if that select is on a different
-// source line than the given position.
+// stepsTo returns the path steps that the last select recorded, and clears them. It returns nil unless that select is
+// on the same source line as the given position.
 func (th *Thread) stepsTo(at dataflow.Pos) []path.Step {
 	if th.steps.selectSteps == nil || lineOf(th.steps.selectPos) != lineOf(string(at)) {
 		return nil

@@ -10,7 +10,7 @@ import (
 // After a failure, storage stays stopped until it is reopened. A thread notices this in its next
 // turn, fails all pending requests, and rejects all later ones.
 
-// Wake triggers a turn, so that the thread notices that storage has stopped.
+// Wake is a message that only makes a thread run a turn. The thread then notices that storage has stopped.
 type Wake struct{ Task int }
 
 // Dest implements Message.
@@ -28,7 +28,7 @@ func (th *Thread) refuseAll(msgs []Message) {
 // stop fails the current turn and all pending requests after a storage failure. err is the error
 // from Apply.
 func (th *Thread) stop(err error, out func(r Reply, v any, err error)) {
-	if th.stopped = th.env.DB.Err(); th.stopped == nil { // the batch was rejected for another reason
+	if th.stopped = th.env.DB.Err(); th.stopped == nil { // the store itself has not failed, so use the batch's error
 		th.stopped = err
 	}
 	why := th.outcomeErrors(err)
@@ -44,7 +44,8 @@ func (th *Thread) stop(err error, out func(r Reply, v any, err error)) {
 // outcomeErrors returns a function that picks the error for each waiting client after a storage failure. The error
 // tells the client whether its write was stored.
 //
-// The function's arguments are the client's Reply and the answer that the client would otherwise have received.
+// The returned function takes the client's Reply r, and the answer v that the client would have received without the
+// failure.
 func (th *Thread) outcomeErrors(err error) func(r Reply, v any) error {
 	writes, reads := map[Reply]bool{}, map[Reply]bool{}
 	for _, m := range th.msgs {
@@ -76,7 +77,8 @@ func (th *Thread) Abort(err error) {
 	th.abortWith(err, func(Reply) error { return err })
 }
 
-// abortWith is like Abort, but calls the given function to get the error for each append.
+// abortWith fails the thread's pending requests with err. Pending appends are an exception: each fails with the error
+// that the owed callback returns for it.
 func (th *Thread) abortWith(err error, owed func(r Reply) error) {
 	th.reads.abandon(err)
 	for _, t := range th.tasks {

@@ -140,7 +140,7 @@ func declareTimelineQuery(topologies *Topologies) {
 		ops.ExplodeIndexed("*refs").Out("*i", Keys("*author", "*id")),
 		Select("$$posts", Key("*author", "*id")).Out("*post"),
 		OriginPartition(),
-		aggs.MapAgg("*i", "*post").Out("*posts"), // keying by index restores the order, because a Map is sorted
+		aggs.MapAgg("*i", "*post").Out("*posts"), // a Map is sorted by key, so *i restores the posts' order
 		aggs.Last("*next").Out("*last"),
 		Make(Page{}, M{"posts": ops.MapVals("*posts"), "cursor": Or("*last", "*cursor", 0)}).Out("*page"),
 	)

@@ -137,7 +137,7 @@ func TestScheduledPosts(t *testing.T) {
 	n.post("alice", "later", 10_000)
 	n.post("alice", "never", 10_000)
 	n.must(func() error { return n.Cancel(t.Context(), CancelPost{"alice", "never"}) })
-	n.post("alice", "never", 10_000) // a late duplicate
+	n.post("alice", "never", 10_000) // a duplicate must not revive the canceled post
 	clock.Advance(9 * time.Second)
 	n.expect("alice")
 	n.follow("bob", "alice")

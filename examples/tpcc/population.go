@@ -14,7 +14,7 @@ type Scale struct{ Warehouses, Items, Customers int64 }
 // Full returns the database size that the TPC-C specification requires for the given number of warehouses.
 func Full(warehouses int64) Scale { return Scale{warehouses, 100_000, 3000} }
 
-const districts = 10 // in each warehouse
+const districts = 10 // the number of districts per warehouse
 
 // Row is a row of one of the Tables. A missing column is null.
 type Row = map[string]any

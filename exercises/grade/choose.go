@@ -7,7 +7,7 @@ import (
 
 // Choice is one answer to a multiple-choice question. The learner's file declares it as a constant.
 type Choice struct {
-	// Name and Text are the name and value of the constant.
+	// Name is the name of the Go constant that represents this choice, and Text is the constant's value.
 	Name, Text string
 	// Code and Why are reported if the learner picks this choice. Code identifies the mistake, and Why explains it.
 	// Both are empty for the correct choice.

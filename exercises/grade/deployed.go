@@ -52,7 +52,7 @@ type DeployedModule struct {
 	Reason         string // why the last launch, update or scaling failed
 	Tasks, Threads int
 	Workers        []Worker
-	// Returned is the number of worker restarts since the launch.
+	// The Returned field counts the worker restarts since the launch.
 	Returned int
 }
 
@@ -167,7 +167,7 @@ func newDeployed(nodes []*local.Node, seen []api.Node, now *meta.State) *Deploye
 		d.Nodes = append(d.Nodes, node)
 	}
 	for _, o := range now.Log {
-		what, _, _ := strings.Cut(o.What, " ") // the rest is a human-readable description
+		what, _, _ := strings.Cut(o.What, " ") // keep the first word; the rest of o.What is a description
 		d.Log = append(d.Log, Operation{what, o.Module, o.Ended != nil, o.Failed})
 	}
 	for _, m := range now.Modules {
@@ -187,9 +187,9 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 	for _, w := range i.Workers {
 		out.Workers = append(out.Workers, Worker{w.Node, string(w.State), w.Reason})
 	}
-	// Count the worker restarts (out.Returned). Each restart adds 1 to an epoch, so begin with the highest epoch. Then
-	// subtract 2 for each launch, restore, update and scaling. Those operations also raise the epoch: once for the new
-	// instance, and once for starting its workers.
+	// Derive the number of worker restarts (out.Returned) from the highest epoch. Each restart adds 1 to the epoch.
+	// Each launch, restore, update and scaling adds 2 (one for the new instance, one for starting its workers), which
+	// must be subtracted.
 	epochs := 0
 	for _, g := range i.Assignments {
 		epochs = max(epochs, int(g.Epoch))

@@ -8,11 +8,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Migrate lets a grader test a migration before it is deployed. The named PState of m must be a map. Migrate calls the
-// migration function for the map's values on the given old value, and returns the result.
+// Migrate lets a grader test a migration before it is deployed. It applies the migration function of m's named PState
+// to the given old value, and returns the result. The PState must be a map, with the migration declared on its values.
 //
-// ok is false if m declares no such migration. That need not be a mistake, because learners may remove a migration once
-// it has completed.
+// ok is false if m declares no migration for the PState. This can be correct, because learners may remove a migration
+// once it has completed.
 func (t *T) Migrate(m *rama.ModuleDef, name string, old any) (made any, ok bool, err error) {
 	def, err := ramabridge.Module(m)
 	if err != nil {

@@ -51,7 +51,7 @@ func Mutants(start, solution []byte) ([]Mutant, error) {
 	return s.mutants, nil
 }
 
-// walk visits the nodes outside of Main.
+// walk calls visit for each node of the solution's syntax tree, but skips the function Main.
 func (s *source) walk(visit func(n ast.Node)) {
 	ast.PreorderStack(s.file, nil, func(n ast.Node, stack []ast.Node) bool {
 		if f, ok := n.(*ast.FuncDecl); ok && f.Recv == nil && (f.Name.Name == "Main" || f.Name.Name == "main") {
@@ -63,8 +63,8 @@ func (s *source) walk(visit func(n ast.Node)) {
 	})
 }
 
-// markWholeStatement makes a whole call statement eligible for mutation if the learner has to write its first line. It
-// does so by marking all the statement's lines in s.learnerLines.
+// markWholeStatement adds all lines of a call statement to s.learnerLines if its first line is already there. The whole
+// statement can then be mutated.
 func (s *source) markWholeStatement(n ast.Node) {
 	if _, ok := n.(*ast.ExprStmt); ok && s.learnerLines[s.line(n.Pos())] {
 		for line := s.line(n.Pos()); line <= s.line(n.End()); line++ {
@@ -261,7 +261,7 @@ func changedLines(start, solution []byte) []bool {
 		return lines
 	}
 	given, lines := split(start), split(solution)
-	// common[i][j] is the length of the LCS of given[i:] and lines[j:].
+	// common[i][j] is the length of the longest common subsequence of given[i:] and lines[j:].
 	common := make([][]int, len(given)+1)
 	common[len(given)] = make([]int, len(lines)+1)
 	for i := range slices.Backward(given) {

@@ -49,7 +49,8 @@ func ledger(t testing.TB) *engine.Module {
 	return m
 }
 
-// load appends unique records from several goroutines, and checks that each is visible once it is acknowledged.
+// The load type is a test workload. It appends unique records from several goroutines, and checks that each record is
+// visible once it is acknowledged.
 type load struct {
 	c       *clustertest.Cluster
 	stop    atomic.Bool

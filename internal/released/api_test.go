@@ -42,7 +42,7 @@ func exportedAPI(t *testing.T, pkg string) []string {
 		switch d := d.(type) {
 		case *ast.FuncDecl:
 			if !d.Name.IsExported() {
-				continue // the marker method of a sealed interface
+				continue // skip unexported methods, such as the marker of a sealed interface
 			}
 			name := d.Name.Name
 			if d.Recv != nil {

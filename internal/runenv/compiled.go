@@ -93,15 +93,15 @@ func compiled(main func(ctx context.Context) error) (err error) {
 	return main(ctx)
 }
 
-// diagnosticsWriter writes the LastWords of a program into a file.
+// diagnosticsWriter saves a program's warnings and topology errors to a file, as a LastWords value.
 type diagnosticsWriter struct {
 	fails Hindered
 	mu    sync.Mutex
 	file  string
 }
 
-// opened implements Settings.Opened. The returned function writes the diagnostics file when the cluster closes. Waiting
-// until Main returns is not enough, because the program may call os.Exit.
+// opened() is the Settings.Opened callback. It returns a function that writes the diagnostics file when the cluster
+// closes. Writing the file only after Main returns is not enough, because the program may call os.Exit.
 func (k *diagnosticsWriter) opened(fails func(within time.Duration) []dataflow.Mistake) (closes func()) {
 	closed := k.fails.Opened(fails)
 	return func() {
@@ -126,8 +126,8 @@ func (k *diagnosticsWriter) write(w LastWords) {
 	}
 }
 
-// Untold returns the topology failures in the first list that have not been reported yet. The second list holds the
-// reported failures. Failures are matched by source position.
+// Untold filters a list of topology failures (hindered). It removes each failure that has the same source position as
+// one that was already reported.
 func Untold(hindered, reported []dataflow.Mistake) []dataflow.Mistake {
 	return slices.DeleteFunc(hindered, func(h dataflow.Mistake) bool {
 		return slices.ContainsFunc(reported, func(m dataflow.Mistake) bool { return m.At == h.At })

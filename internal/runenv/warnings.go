@@ -34,8 +34,8 @@ var warned struct {
 
 func init() { dataflow.Warn, value.Lacks, value.Warn = warn, warnMissingKey, warnOfLoss }
 
-// warnOfLoss reports a warning about dropped data. If CollectWarnings has been called, the warning is saved for later
-// display. Otherwise, as in a worker, nothing would display a saved warning, so it goes to standard error.
+// warnOfLoss reports a warning about dropped data. If this process collects warnings (see CollectWarnings), the warning
+// is saved for later display. Other processes, such as workers, print it to standard error.
 func warnOfLoss(text string) {
 	if warned.collected.Load() {
 		warn(dataflow.Mistake{Text: text})
@@ -91,8 +91,7 @@ func Warnings() []dataflow.Mistake {
 	return slices.Clone(warned.list)
 }
 
-// ForgetWarnings clears the warnings between programs that run in one process. It implies
-// CollectWarnings.
+// ForgetWarnings clears the warnings of the previous program that ran in this process. It also calls CollectWarnings.
 func ForgetWarnings() {
 	CollectWarnings()
 	value.ForgetWarnings()

@@ -53,8 +53,8 @@ type Pause struct {
 	Max    float64 `json:"max"`
 }
 
-// Outage summarizes the outages that one kind of fault caused, in seconds. Each injection of the fault contributes its
-// longest outage.
+// Outage summarizes the durations, in seconds, of the outages that one kind of fault caused. For each injected fault,
+// only the longest outage counts.
 type Outage struct {
 	Count int `json:"count"`
 	// Late counts the outages that exceeded PromisedOutage.

@@ -39,13 +39,13 @@ type run struct {
 	faultLog bytes.Buffer
 
 	cluster *local.Cluster
-	network *network         // nil without namespaces
-	nodeTLS *tls.Config      // the TLS configuration between workers; nil without namespaces
+	network *network         // nil unless the nodes run in network namespaces
+	nodeTLS *tls.Config      // for connections between workers; nil if the network field is nil
 	disks   map[string]*disk // keyed by node name; empty unless a disk fault is enabled
 	// clients are independent connections, which learn of a new leader at different times.
 	clients []*client.Opened
-	// The last health check has set these fields. state is the cluster's metadata, and conductor is the name of the
-	// lead conductor's node.
+	// state is the cluster's metadata, and conductor names the node of the lead conductor. Both come from the last
+	// health check.
 	state     *meta.State
 	conductor string
 

@@ -80,7 +80,7 @@ func (s session) verifyDepots(ctx context.Context) (found []*Violation, err erro
 
 // verify checks the depots (see verifyDepots), and then the final value of each key.
 func (s session) verify(ctx context.Context) (found []*Violation, err error) {
-	// If the depots are wrong, checking the final values would only report the same violations again.
+	// Stop if the depots have violations, because checking the final values would only repeat them.
 	if found, err := s.verifyDepots(ctx); len(found) > 0 || err != nil {
 		return found, err
 	}

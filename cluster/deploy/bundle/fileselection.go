@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// LoadNeeded is like Load, but can omit files that the module does not need. It returns the module and the source to
-// deploy.
+// LoadNeeded interprets the source, and returns the named module and the source to deploy. Unlike Load, it can omit
+// files that the module does not need.
 //
 // A module may share package main with a command-line program whose imports the interpreter does not support. If
 // loading the whole package fails, LoadNeeded retries with only the module's files, and prints a notice.
@@ -72,8 +72,8 @@ type selection struct {
 	source *Source
 	files  []*fileSummary
 	taken  []bool
-	// The reasons field has a message for each file that takeEffects selected. The message tells the user why the file
-	// is needed.
+	// The reasons field has a message for each file that was selected for the side effects of its variable
+	// initializers. The message tells the user why the file is needed.
 	reasons []string
 }
 
@@ -144,8 +144,8 @@ func (c *selection) usesEffects(in initializer) bool {
 	})
 }
 
-// reaches checks whether code that uses the given names may modify a variable in a selected file, directly or through
-// other declarations. It returns the name of that variable, or "" if there is none.
+// reaches returns the name of a variable in a selected file that some code may modify, or "" if there is none. The
+// first argument lists the names that the code refers to. Their declarations are searched recursively.
 func (c *selection) reaches(refers []string, seen set) string {
 	for _, name := range refers {
 		if seen[name] {

@@ -22,7 +22,7 @@ func keyed(s *pstate.Schema) bool {
 // keyOf parses a PState key that the user has entered. If the schema has string keys, quotes are optional.
 func keyOf(s *pstate.Schema, text string) (any, error) {
 	v, err := value.FromJSON([]byte(text))
-	class := value.KindString // fixed keys are strings
+	class := value.KindString // the default is for a FixedSchema, whose keys are strings
 	if s.Kind == pstate.MapSchema {
 		class = s.Key.Class
 	}
@@ -41,8 +41,8 @@ func keyOf(s *pstate.Schema, text string) (any, error) {
 // pathTo returns a path that reads a preview of the value at a key. If the value is a subindexed collection, the path
 // reads maxElements+1 elements. The extra element shows the caller that the preview is incomplete.
 //
-// That path fails on a subindexed list with fewer elements. For lists, the second result is therefore a fallback path
-// that reads all elements.
+// The first result fails on a subindexed list with fewer than maxElements+1 elements. For lists, the second result is
+// therefore a fallback path that reads all elements.
 func pathTo(s *pstate.Schema, key any) (first, short *path.Compiled, err error) {
 	nav := []path.Nav{{Name: "Must", Args: []any{key}}}
 	at := s.At(key)
@@ -67,8 +67,8 @@ func pathTo(s *pstate.Schema, key any) (first, short *path.Compiled, err error) 
 	return first, short, err
 }
 
-// omitted returns how many elements are missing from the preview of a subindexed collection, or value.Uncounted if the
-// collection's size is unknown. The "read" argument is the number of elements in the preview.
+// omitted() returns how many elements of a subindexed collection are missing from its preview. The last argument is the
+// number of elements in the preview. If the collection's size is unknown, the result is value.Uncounted.
 func (a *pageRequest) omitted(c *client.Opened, module string, s *task.PState, partition int, key any, read int) int {
 	if s.Schema.At(key).NoSize {
 		return value.Uncounted

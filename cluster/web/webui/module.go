@@ -259,7 +259,7 @@ func (a *pageRequest) topology() (string, any, error) {
 	return name, b, nil
 }
 
-// pause pauses or resumes a microbatch topology.
+// pause pauses a microbatch topology if its argument is true, and resumes the topology otherwise.
 func (a *pageRequest) pause(on bool) error {
 	c, p, err := a.program()
 	if err != nil {

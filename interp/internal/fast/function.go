@@ -13,16 +13,16 @@ type frame struct {
 	refs  []reflect.Value // variables of all other types; addressable, and allocated with the frame
 
 	values []reflect.Value // the arguments or results of the latest call through reflection
-	// peer is the other frame in a direct call. It is the caller's frame while arguments are copied, and the callee's
-	// frame while results are copied.
+	// peer is used when one compiled function calls another directly. While the arguments are copied, it points to the
+	// caller's frame. While the results are copied, it points to the callee's frame.
 	peer *frame
 }
 
 // step is a compiled statement without control flow.
 type step = func(*frame)
 
-// instruction is either a statement (the "do" field) or a jump to a label (the "to" field). A conditional jump also has
-// an "unless" condition, and is taken only when that condition is false.
+// instruction is a statement or a jump. A statement sets instruction.do. A jump sets instruction.to, and is skipped if
+// instruction.unless is set and evaluates to true.
 type instruction struct {
 	do     step
 	unless func(*frame) int64
@@ -45,8 +45,8 @@ type function struct {
 	unwind func(name string)
 
 	params, results []expr
-	// The capture steps copy frame.values into the captured variables. The receive steps copy frame.values into the
-	// parameters.
+	// Both lists of steps read from frame.values. The capture list sets the captured variables, and the receive list
+	// sets the parameters.
 	capture, receive []step
 	send             []func(*frame) reflect.Value // each function copies one result out of the frame
 

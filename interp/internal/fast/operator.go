@@ -65,7 +65,8 @@ func integerArithmetic(op token.Token, a, b func(*frame) int64) func(*frame) int
 	return arithmetic(op, a, b)
 }
 
-// shift compiles a shift operation. It assumes that lowered code has already rejected a negative count.
+// shift compiles the operation a << n or a >> n. It assumes that the generated code has already checked that n is not
+// negative.
 func shift(op token.Token, signed bool, a, n func(*frame) int64) func(*frame) int64 {
 	switch {
 	case op == token.SHL:
@@ -155,7 +156,7 @@ func (c *compiler) conversion(x expr, t reflect.Type) expr {
 	return load(t, func(f *frame) reflect.Value { return ref(f).Convert(t) })
 }
 
-// truncateInt truncates a result to the size of the integer type t.
+// truncateInt returns an expression that evaluates a(f), and truncates the result to the size of the integer type t.
 func truncateInt(t reflect.Type, a func(*frame) int64) expr {
 	switch n := uint(64 - t.Bits()); {
 	case n == 0:
@@ -167,7 +168,8 @@ func truncateInt(t reflect.Type, a func(*frame) int64) expr {
 	}
 }
 
-// roundFloat rounds a result to the precision of the floating-point type t.
+// roundFloat returns an expression that evaluates a(f), and rounds the result to the precision of the floating-point
+// type t.
 func roundFloat(t reflect.Type, a func(*frame) float64) expr {
 	if t.Kind() == reflect.Float32 {
 		return expr{typ: t, num: func(f *frame) int64 { return bits(float64(float32(a(f)))) }}

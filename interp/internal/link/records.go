@@ -22,7 +22,7 @@ func (l *linker) declareTypes() {
 			value.Register(l.rtype(n))
 		}
 	}
-	var described typeutil.Map // interface → *value.Interface
+	var described typeutil.Map // caches the *value.Interface of each interface type
 	for _, o := range l.own {
 		parts := convertedParts(l.shape.Core(o.core.Underlying()))
 		interfaces, found := make([]*value.Interface, len(parts)), false

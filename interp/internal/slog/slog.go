@@ -28,10 +28,11 @@ func Reset() {
 	defaultLogger.Store(slog.New(defaultHandler{slog.NewTextHandler(defaultWriter{}, nil)}))
 }
 
-// Default is slog.Default.
+// Default replaces slog.Default in interpreted programs.
 func Default() *slog.Logger { return defaultLogger.Load() }
 
-// SetDefault is slog.SetDefault. It also sends the output of the program's log package to l.
+// SetDefault replaces slog.SetDefault in interpreted programs. It also sends the output of the program's log package to
+// l.
 func SetDefault(l *slog.Logger) {
 	defaultLogger.Store(l)
 	if _, ok := l.Handler().(defaultHandler); !ok {
@@ -40,14 +41,14 @@ func SetDefault(l *slog.Logger) {
 	}
 }
 
-// SetLogLoggerLevel is slog.SetLogLoggerLevel.
+// SetLogLoggerLevel replaces slog.SetLogLoggerLevel in interpreted programs.
 func SetLogLoggerLevel(level slog.Level) slog.Level {
 	old := logLevel.Level()
 	logLevel.Set(level)
 	return old
 }
 
-// NewLogLogger is slog.NewLogLogger.
+// NewLogLogger replaces slog.NewLogLogger in interpreted programs.
 func NewLogLogger(h slog.Handler, level slog.Level) *log.Logger {
 	return log.New(handlerWriter{h, level}, "", 0)
 }
@@ -100,12 +101,12 @@ func (defaultWriter) Write(line []byte) (int, error) {
 	return len(line), log.Output(0, message+strings.TrimSuffix(rest[len(quoted):], "\n"))
 }
 
-// NewTextHandler is slog.NewTextHandler.
+// NewTextHandler replaces slog.NewTextHandler in interpreted programs.
 func NewTextHandler(w io.Writer, opts *slog.HandlerOptions) *slog.TextHandler {
 	return slog.NewTextHandler(w, withProgramSource(opts))
 }
 
-// NewJSONHandler is slog.NewJSONHandler.
+// NewJSONHandler replaces slog.NewJSONHandler in interpreted programs.
 func NewJSONHandler(w io.Writer, opts *slog.HandlerOptions) *slog.JSONHandler {
 	return slog.NewJSONHandler(w, withProgramSource(opts))
 }

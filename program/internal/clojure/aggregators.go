@@ -22,9 +22,8 @@ func (t *translator) aggregation(leaves []dataflow.Leaf, name string) *form {
 	return f
 }
 
-// template rebuilds the nested template of a Compound statement from its leaves, which are the aggregators. A leaf's
-// Way field is its path in the template. The depth argument is the length of the path prefix that all these leaves
-// share.
+// template rebuilds the nested template of a Compound statement. Each leaf is an aggregator, and its Way field is its
+// path in the template. The paths of all the given leaves agree up to the given depth.
 func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schema) *form {
 	first := leaves[0]
 	if depth == len(first.Way) {

@@ -10,13 +10,13 @@ import (
 
 // Rama's names come from the Clojure column of the DSL reference, lessons.Reference.
 
-// missingNamespace is the prefix that marks a Go name in the output as having no known equivalent in Rama.
+// missingNamespace is the prefix that the Clojure output puts before a Go name with no known equivalent in Rama.
 const missingNamespace = "no-equivalent/"
 
 var token = regexp.MustCompile(`[(\[{]|[)\]}]|[^\s()\[\]{}]+`)
 
-// equivalent returns the Clojure code that the DSL reference lists for a Go name, or nil. If the code contains
-// parameter names, such as n in (take n x), they are replaced with the forms in params.
+// equivalent looks up a Go name in the DSL reference, and returns the equivalent Clojure code, or nil. That code may
+// contain parameter names, such as n in (take n x). Each name is replaced with its value in params.
 func equivalent(goName string, params map[string]*form) *form {
 	e := lessons.EntryOf(goName)
 	if e == nil || e.ClojureCode() == "" {
@@ -78,7 +78,7 @@ func (t *translator) call(goName string, args ...*form) *form {
 // reference.
 func flag(goName string) *form { return group(equivalent(goName, nil).kids...) }
 
-// option returns the map entry of an option that has a value.
+// option returns a Clojure map entry that sets the named option to v.
 func (t *translator) option(goName string, v *form) *form { return group(t.name(goName), v) }
 
 // withOptions appends a map of options to f, unless there are none.

@@ -207,8 +207,8 @@ func watchNode(
 // refreshObservations polls the node for changes in worker states. It returns the new state if the contents differ from
 // prev but the version number is the same. In all other cases, including errors, it returns prev.
 //
-// Such changes occur while the cluster has no leader. Each node then reports the worker states that it observes itself,
-// without changing the version. The node drops these observations shortly after a leader is elected.
+// Worker states can change without a new version while the cluster has no leader. Each node then reports the states
+// that it observes itself. It drops these observations shortly after a leader is elected.
 func refreshObservations(ctx context.Context, node *api.Client, prev *api.Seen) *api.Seen {
 	seen, err := node.StateNow(ctx, api.StateQuery{Log: true})
 	if err != nil || seen.State.Version != prev.State.Version || reflect.DeepEqual(seen, prev) {

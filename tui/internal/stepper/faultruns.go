@@ -21,7 +21,7 @@ const (
 // the constants Original and Faulty.
 type FaultRuns struct {
 	fault sched.Fault
-	// Fork is the position after which the runs diverge.
+	// Fork is the journal position after which the two runs diverge.
 	Fork int
 	// Runs holds the results of the two runs.
 	Runs [2]Ran
@@ -36,12 +36,13 @@ type FaultRuns struct {
 	Differences []Difference
 	// SamePStates lists the PStates that end up identical.
 	SamePStates []string
-	cut         bool // a journal is truncated, so the final state is unknown
+	cut         bool // set if either journal is truncated, which leaves the final state unknown
 	// Outcome describes the effect of the fault in sentences.
 	Outcome []string
 }
 
-// NewFaultRuns compares an original run with a rerun in which fault f was injected at the given position.
+// NewFaultRuns compares an original run with a rerun that has the additional fault f. The last argument is the journal
+// position after which the runs diverge.
 func NewFaultRuns(original, rerun Ran, f sched.Fault, at int) *FaultRuns {
 	fs := &FaultRuns{
 		fault: f, Fork: at, Runs: [2]Ran{original, rerun}, Journals: [2]Entries{original.Journal, rerun.Journal},
@@ -59,8 +60,8 @@ func NewFaultRuns(original, rerun Ran, f sched.Fault, at int) *FaultRuns {
 	return fs
 }
 
-// trimUnpairedRows drops the trailing rows that have an entry from only one run. If a journal is truncated, such rows
-// would look like differences although their counterparts may just have been cut off.
+// trimUnpairedRows drops the trailing rows that have an entry from only one run. The other run's journal may just be
+// truncated, so these rows could show false differences.
 func (f *FaultRuns) trimUnpairedRows() {
 	n := len(f.Rows)
 	for n > 0 && (f.Rows[n-1].Pos[Original] == 0 || f.Rows[n-1].Pos[Faulty] == 0) {
@@ -134,7 +135,8 @@ func (f *FaultRuns) nearestFirst() {
 	slices.SortStableFunc(f.Differences, func(a, b Difference) int { return first(a) - first(b) })
 }
 
-// WithFault reruns the program with an additional fault at the given position, and compares the two runs.
+// WithFault reruns the program with the additional fault f, and compares the two runs. The last argument is the journal
+// position after which the runs diverge.
 func (r Ran) WithFault(ctx context.Context, f sched.Fault, at int) (*FaultRuns, error) {
 	is, err := r.Repeat.Under(ctx, r.Repeat.FaultsWith(f))
 	if err != nil {

@@ -82,9 +82,9 @@ func DescribeReplicaState(s journal.ReplicaState) string {
 		s.Commit)
 }
 
-// logEntries draws the end of replica s's Raft log as index:term pairs, such as "14:2 15:3". To line up the rows of all
-// replicas, it draws only the last n indexes of the group's longest log. If s has none of these indexes, it draws the
-// last entry of s.
+// logEntries draws the end of replica s's Raft log as index:term pairs, such as "14:2 15:3". All replicas in the group
+// show the same n indexes, which are the last ones of the longest log. A replica that is further behind shows only its
+// own last entry.
 func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) string {
 	end := s.Last
 	for _, other := range group {
@@ -101,11 +101,11 @@ func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) str
 	return strings.Join(cells, " ")
 }
 
-// The minimum widths at which the table of replicas shows each additional detail.
+// These are minimum widths of the replica table. At each width, the table shows more detail.
 const (
-	mediumReplicas = 54 // three log entries and the vote
-	wideReplicas   = 67 // the word "partitioned"
-	widestReplicas = 78 // the word "replica"
+	mediumReplicas = 54 // from this width, show three log entries and the vote
+	wideReplicas   = 67 // from this width, show the word "partitioned"
+	widestReplicas = 78 // from this width, spell out "replica"
 )
 
 // replicaTable draws the replicas of a module's workers in at most h lines. If not all workers fit, the table scrolls

@@ -55,7 +55,8 @@ func (t *Travel) variables(s *SourceFile) variables {
 	return h
 }
 
-// addEntry records the variables that one journal entry uses or binds. Entries must be passed newest first.
+// addEntry records the variables that a journal entry uses or binds. If the last argument is true, e belongs to the
+// current event, and the bound values are recorded too. Entries must be passed newest first.
 func (h *variables) addEntry(e *journal.Entry, s *SourceFile, now bool) {
 	if e.Kind == journal.Bind && now {
 		h.setValues(e.Names, e.Vals)
@@ -74,7 +75,7 @@ func (h *variables) addEntry(e *journal.Entry, s *SourceFile, now bool) {
 	}
 }
 
-// namesOnLine returns the quoted names on a line.
+// namesOnLine returns the names, such as "*user", that appear in quotes on a source line.
 func (s *SourceFile) namesOnLine(line int) []string {
 	var names []string
 	for _, m := range nameInCode.FindAllStringSubmatch(s.raw[line-1], -1) {

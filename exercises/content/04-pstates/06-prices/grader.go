@@ -111,17 +111,18 @@ func (p price) String() string {
 	return fmt.Sprintf("the shop %s set the price of %s to %d starting on day %d", p.shop, p.product, p.price, p.day)
 }
 
-// site holds one launch of the module, and the expected prices by product, shop and day.
+// site holds a test cluster that runs the module, and the expected prices by product, shop and day.
 type site struct {
 	t     *grade.T
 	c     *Cluster
 	tasks int
-	// If the stops field is n > 0, the grader injects a crash before the nth event that a record causes.
+	// The stops field says where to inject a crash: 1 means before a record's first event, 2 before its second, and so
+	// on. 0 means no crash.
 	stops  int
 	prices map[string]map[string]map[int]int
 
-	// The journal also holds the events of earlier tests. These fields are the numbers of entries to skip: written for
-	// PState writes, and set for depot records.
+	// The written and set fields count the PState writes and the depot records of earlier tests. The journal still
+	// contains those entries, so this test skips them.
 	written, set int
 }
 
@@ -143,8 +144,8 @@ func (s *site) sets(p price) bool {
 	return true
 }
 
-// corrections checks that a retried price does not overwrite a newer price. A crash interrupts the processing of the
-// old price. The new price is appended before the retry.
+// corrections() checks that a retry does not overwrite a newer price. It crashes the processing of the old price, and
+// appends the new price before the old one is retried.
 func (s *site) corrections() bool {
 	for day := 1; day <= 6; day++ {
 		old, now := price{"tea", "north", day, 100 * day}, price{"tea", "north", day, 100*day + 50}
@@ -290,8 +291,8 @@ func sameElements(got []any, want L) bool {
 	return len(left) == 0
 }
 
-// mistake() diagnoses a query that returned the wrong prices. It checks on which days clients can see p, the most
-// recently appended price.
+// mistake() looks for the reason why a query returned the wrong prices. To do so, it checks which days show the most
+// recently appended price, p.
 func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	has := func(day int) bool {
 		vs, err := s.c.PState("Prices", "$$prices").Select(s.t.Context(), PricesOn(p.product, day)...)
@@ -361,7 +362,8 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	}
 }
 
-// shopBelowDay reports whether the module nests its keys as day, then shop, instead of shop, then day.
+// shopBelowDay reports whether the module wrote price p at a path in which the day precedes the shop. The shop should
+// come first.
 func (s *site) shopBelowDay(p price) bool {
 	for _, w := range s.t.Writes("$$prices")[s.written:] {
 		for i, k := range w.Path {

@@ -75,10 +75,10 @@ type shop struct {
 	customers map[string]*customer
 	orders    int
 	cents     int
-	each      Set   // the cents of each order
+	each      Set   // the amount of each order, in cents
 	latest    int   // the total cents of the latest orders
 	size      int   // the number of orders in the latest microbatch
-	stop      int   // the event before which the first attempt crashes; 0 for no crash
+	stop      int   // crash the first attempt before the event with this number; 0 for no crash
 	again     bool  // whether the injected crash occurred
 	begun     int64 // the journal ID of the last hop before the latest orders
 	failed    bool
@@ -86,7 +86,7 @@ type shop struct {
 
 type customer struct {
 	orders, largest, sum int
-	first, last          int // the cents of the first and last order
+	first, last          int // the amounts of the first and last order, in cents
 	countries            Set
 }
 
@@ -160,7 +160,8 @@ func (s *shop) check(name string, got, want any, why string, args ...any) bool {
 	return !s.failed
 }
 
-// read returns the value at a key, and diagnoses writes of that key on the wrong task.
+// read returns the value of a key in a PState. If the module wrote that key on the wrong task, read also records a
+// diagnosis.
 func (s *shop) read(pstate, key string) any {
 	got, err := s.c.PState("Shop", pstate).SelectOne(s.t.Context(), Key(key))
 	s.t.NoError(pstate+" can be read", err)

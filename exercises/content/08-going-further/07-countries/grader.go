@@ -180,7 +180,7 @@ func text(v any) string {
 	return s
 }
 
-// refused diagnoses a launch error of the Shop module.
+// refused() explains to the learner why the Shop module failed to launch, given the text of the error.
 func refused(t *grade.T, why string) {
 	switch {
 	case strings.Contains(why, "start the path with Key"):

@@ -13,8 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// These variables are short-link names. The first hashes to the same task as the short link "go", and the second to a
-// different task.
+// docs and home are names of short links. docs hashes to the same task as the link "go", and home to a different task.
 var docs, home = nameOn("docs", "go", 0), nameOn("home", "go", 1)
 
 func Grade(t *grade.T) {
@@ -34,7 +33,7 @@ func Grade(t *grade.T) {
 		}) && t.Separately(manyLinks)
 }
 
-// links holds a test cluster and the expected state of its PStates.
+// The links type holds a test cluster and the expected contents of the module's PStates.
 type links struct {
 	t      *grade.T
 	c      *Cluster
@@ -165,7 +164,7 @@ func (l *links) click(codes ...string) (ok bool) {
 	return ok
 }
 
-// miscounted diagnoses a wrong click count.
+// miscounted() explains to the learner why a link's click count is wrong.
 func (l *links) miscounted(k *grade.C, code string, got any, want int) {
 	n, _ := got.(int64)
 	what := fmt.Sprintf("The count for the link %q must be %d, but it is %d.", code, want, n)

@@ -57,9 +57,9 @@ func Grade(t *grade.T) {
 
 var millis = regexp.MustCompile(`\b\d{13}\b`)
 
-// frankExisted checks that the learner signed up the user frank. Restoring the backup has discarded his profile, so the
-// only evidence is the sign-up time saved in frank.txt. That time must be between alice's sign-up and the destruction
-// of the app.
+// frankExisted checks that the learner signed up the user frank. His profile is gone after the restore, so the check
+// uses his sign-up time, which the learner saved in frank.txt. The time must be after alice's sign-up, and before the
+// app was destroyed.
 func (p production) frankExisted() bool {
 	const again = " Repeat the exercise: back up the app, sign up frank, save frank.txt, destroy the app and restore it."
 	text, err := p.t.ReadFile("frank.txt")
