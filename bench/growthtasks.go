@@ -66,8 +66,8 @@ func wide(topologies int) func(ctx context.Context, c *Cluster, n int) (func(), 
 	}
 }
 
-// counted declares a depot and a PState whose names end in i. It makes the stream topology count the depot's records in
-// the PState.
+// counted() makes topology s count the records of a new depot in a new PState. Their names end in the number i, as in
+// *in0 and $$counts0. The optional statements run before each record is counted.
 func counted(setup *Setup, s *StreamTopology, i int, before ...Stmt) {
 	depot, counts := fmt.Sprint("*in", i), fmt.Sprint("$$counts", i)
 	setup.DeclareDepot(depot, HashBy("k"))
@@ -94,7 +94,8 @@ func manyModules(ctx context.Context, c *Cluster, n int) (func(), error) {
 	return nil, c.Launch(ctx, one("M"), Launch{Tasks: 1})
 }
 
-// manyOpen leaves many records in progress: it appends n records, and the topology blocks on half of them.
+// manyOpen leaves many records in progress. It appends n records, half of which wait in the topology until the returned
+// function is called.
 func manyOpen(ctx context.Context, c *Cluster, n int) (func(), error) {
 	done := make(chan struct{})
 	wait := func(context.Context) int { <-done; return 0 }
@@ -119,8 +120,8 @@ func manyFailing(ctx context.Context, c *Cluster, n int) (func(), error) {
 	}))
 }
 
-// between appends n records, of two alternating kinds. The callback appends the first record of each pair. The second
-// is an ordinary record.
+// between() appends n records in pairs. The callback appends the first record of each pair. The second is an ordinary
+// record with the key "a".
 func between(ctx context.Context, c *Cluster, n int, other func(d *Depot) error) error {
 	d := c.Depot("M", "*in0")
 	for range n / 2 {

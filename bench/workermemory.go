@@ -65,7 +65,7 @@ func inParallel(goroutines, from, to int, f func(i int) error) error {
 	return cmp.Or(errs...)
 }
 
-// appendDocuments appends the documents with from ≤ id < to.
+// appendDocuments appends the documents with IDs in [from, to). shelf is the PState key under which they are stored.
 func appendDocuments(ctx context.Context, d *Depot, shelf string, from, to int) error {
 	return inParallel(1024, from, to, func(id int) error {
 		_, err := d.Append(ctx, M{"shelf": shelf, "id": id, "text": documentText(id)})

@@ -58,7 +58,7 @@ func (e *Exercise) Cost(ctx context.Context, g Grader, file []byte, o Options) (
 	return v.Cost, nil
 }
 
-// hasBudget reports whether the grader enforces a budget.
+// hasBudget reports whether the exercise's grader limits the cost of a solution by calling Budget.
 func (e *Exercise) hasBudget() bool { return bytes.Contains(e.Grader, []byte(".Budget(")) }
 
 // measure runs the exercise's workload on the given file. The report is in the verdict's Cost field. If Cost is nil,
@@ -92,7 +92,7 @@ func (e *Exercise) referenceCost(
 	ctx context.Context, g Grader, measuring *Exercise, limit time.Duration,
 ) (*cost.Report, error) {
 	r := e.reference
-	if r == nil { // only an exercise that was loaded by a catalog has a cache
+	if r == nil { // e has no cache, because it was not loaded by a Catalog
 		r = &referenceCost{}
 	}
 	r.Lock()

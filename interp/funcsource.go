@@ -22,8 +22,8 @@ type FuncSource struct {
 	Text string
 }
 
-// SourceOf returns the source of fn. It knows only the functions that the program has passed to the DSL or converted to
-// the type "any". CheckOptions.FuncSources must be set.
+// SourceOf returns the source code of the function fn. It requires CheckOptions.FuncSources. The boolean result is true
+// only if the program has passed fn to the DSL or converted fn to the type "any".
 func (p *Program) SourceOf(fn any) (FuncSource, bool) {
 	s := p.checked.funcs
 	if s == nil {
@@ -102,8 +102,8 @@ func funcName(n ast.Node) *ast.Ident {
 	return nil
 }
 
-// declaration returns the innermost declaration that contains the definition of o, or nil if o is not declared by the
-// program. For a parameter, it returns the enclosing function.
+// declaration returns the innermost declaration that contains the definition of o. For a parameter, that is the
+// enclosing function. It returns nil if o is defined outside the program.
 func (s *funcSources) declaration(o types.Object) (found ast.Node) {
 	if o == nil || o.Pkg() != s.pkg {
 		return nil

@@ -8,16 +8,16 @@ import (
 	"strings"
 )
 
-// defs indexes a REPL session's declarations by the names that they declare and use. With this index, an input is
-// compiled with only its dependencies, so compile time does not grow with the session.
+// defs indexes a REPL session's declarations by the names that they declare and use. The index lets each REPL input be
+// compiled with only the declarations that it needs. Compile time therefore does not grow with the session.
 type defs struct {
 	list  []*def // sorted by sequence number
 	by    map[string]*def
 	uses  map[int][]string // sequence number → the names that the declaration uses
 	users map[string][]int // name → sequence numbers of the declarations that use it; may be stale
 	types map[int]*def     // the type and method declarations
-	// varsByType maps a type, as source text, to the sequence numbers of the variable declarations with that type.
-	// Entries may be stale. Only types that involve a session-declared type T are included, such as T or []T.
+	// varsByType maps a type's source text to the variable declarations of that type, as sequence numbers. Entries may
+	// be stale. A type is included only if it is built from a type T that the session declares, such as T or []T.
 	varsByType map[string][]int
 
 	// changed holds the declarations that were added, replaced or removed since the last call of Changes. The key is
@@ -134,8 +134,8 @@ func (ds *defs) dependents(names []declaredName) (out []*def) {
 	return out
 }
 
-// dependencies returns the declarations in ds that the given declarations need, directly or indirectly. The "news"
-// argument lists declarations that are not yet in ds. The "olds" argument lists declarations that are.
+// dependencies returns the declarations in ds that are needed, directly or indirectly, to compile the two given lists.
+// The first list holds new declarations. The second holds declarations that are already in ds.
 //
 // The result includes every type declaration, because an interface can hold a value of any type.
 func (ds *defs) dependencies(news, olds []*def) []*def {
@@ -173,7 +173,7 @@ func (ds *defs) dependencies(news, olds []*def) []*def {
 	return slices.SortedFunc(maps.Values(in), func(a, b *def) int { return cmp.Compare(a.n, b.n) })
 }
 
-// varOfType returns the declaration of a variable of type t, or nil if none is left.
+// varOfType returns the declaration of some session variable of type t, or nil if the session has no such variable.
 func (ds *defs) varOfType(t string) *def {
 	ns := ds.varsByType[t]
 	for ; len(ns) > 0; ns = ns[:len(ns)-1] {

@@ -50,15 +50,15 @@ type Session struct {
 	inputs map[string]string
 }
 
-// Answer is the result of running an input.
+// Answer is the result of running one REPL input.
 type Answer struct {
 	Mistakes []dataflow.Mistake
 	// Warnings describe likely mistakes.
 	Warnings []dataflow.Mistake
 	// Notes are other messages, mainly about declarations that were removed.
 	Notes []string
-	// Changed and Removed are set when the session's files are reloaded. They list the names that were added or
-	// redefined, and the names that were deleted.
+	// Changed lists the names that a reload of the session's files has added or redefined. Removed lists the names that
+	// the reload has deleted.
 	Changed, Removed []string
 }
 
@@ -87,7 +87,7 @@ func NewSession(ctx context.Context, o SessionOptions) (*Session, *Answer, error
 // retains all code that it has run.
 const sessionMB = 2 * memoryMB
 
-// start starts a child and restores the definitions made so far.
+// start starts the session's child process, and restores the user's earlier definitions in it.
 func (s *Session) start() (*Answer, error) {
 	ds, _, _ := s.restorable()
 	req, err := json.Marshal(sessionRequest{s.o.Files, s.o.Cluster, ds})
@@ -101,7 +101,7 @@ func (s *Session) start() (*Answer, error) {
 	return s.answer(s.ctx)
 }
 
-// Run runs an input. Canceling ctx interrupts the input, but does not close the session.
+// Run evaluates one REPL input. Canceling ctx interrupts the evaluation, but does not close the session.
 func (s *Session) Run(ctx context.Context, text string) (*Answer, error) {
 	if !utf8.ValidString(text) {
 		return &Answer{Mistakes: []dataflow.Mistake{{Text: "the input is not valid UTF-8; Go source code must be " +
@@ -129,7 +129,7 @@ func (s *Session) Reopen(ctx context.Context, files []exercises.File) (*Answer, 
 	return a, err
 }
 
-// filesRun is the name of a request that reloads the files.
+// filesRun is the name of the request that reloads the session's source files.
 const filesRun = "files"
 
 // request sends a request to the child process and waits for the answer. The name identifies the request in case it has
@@ -222,7 +222,7 @@ func (s *Session) answer(ctx context.Context) (*Answer, error) {
 	}
 }
 
-// applyChanges records the changes to the child's definitions.
+// applyChanges updates s.definitions with the changes that the child process has reported.
 func (s *Session) applyChanges(c *sessionChanges) {
 	if c.All {
 		s.definitions = map[int]interp.Definition{}
@@ -235,9 +235,9 @@ func (s *Session) applyChanges(c *sessionChanges) {
 	}
 }
 
-// restorable returns the definitions that can be restored after the child process restarts, in order. It also returns
-// the names of the prompt's variables that a restart would lose. The "changeable" result is true if a restart would
-// also reset variables in the session's files.
+// restorable reports what would survive a restart of the child process. The first result lists the definitions that can
+// be restored, in order. The second names the variables declared at the prompt, which would be lost. The third is true
+// if the session's files have variables that would be reset.
 func (s *Session) restorable() (ds []interp.Definition, variables []string, changeable bool) {
 	for _, n := range slices.Sorted(maps.Keys(s.definitions)) {
 		switch d := s.definitions[n]; {
@@ -252,7 +252,8 @@ func (s *Session) restorable() (ds []interp.Definition, variables []string, chan
 	return ds, slices.DeleteFunc(variables, func(v string) bool { return v == "ctx" || v == "c" }), changeable
 }
 
-// restart starts a new child after the old one has exited, and reports what was lost.
+// restart starts a new child process after the old one has exited. The Answer tells the user which session state was
+// lost.
 func (s *Session) restart(end sandbox.Outcome) (*Answer, error) {
 	if s.ctx.Err() != nil {
 		return nil, context.Cause(s.ctx)

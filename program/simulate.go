@@ -18,11 +18,11 @@ type simulator struct {
 	env     runenv.Settings
 	stdout  io.Writer
 	fails   *runenv.Hindered // the failing topologies of the last run
-	// The "told" callback is called at each point where a fault could be injected, but only during the run whose output
-	// is shown. It is nil if no journal is recorded.
+	// The "told" callback is notified of each point where a fault could be injected. Only the run whose output is shown
+	// uses the callback. It is nil if no journal is recorded.
 	told func(sched.Chance)
-	// silent is the loaded program for the runs whose output is discarded. It is cached, because restarting a program
-	// is faster than loading it again.
+	// silent caches the loaded program for the runs whose output is discarded. Restarting a program is faster than
+	// loading it again.
 	silent *interp.Program
 	// started is set once the program is known to have a Main function.
 	started bool

@@ -12,8 +12,9 @@ import (
 // memory limit, for example if it lists a million numbers.
 const largeFile = 1 << 20
 
-// whileLoading rewrites the message of a timeout or out-of-memory outcome to say that the file is too large to load. It
-// does so only if no statement has run yet (o.Pos is empty), or if the file has at least largeFile bytes.
+// whileLoading blames a timeout or out-of-memory outcome on the size of the file. It changes the message to say that
+// the file is too large to load. It leaves o unchanged if the program had started running (o.Pos is set) and the file
+// is smaller than largeFile.
 func whileLoading(o sandbox.Outcome, name string, size int, limit time.Duration) sandbox.Outcome {
 	if o.Pos != "" && size < largeFile {
 		return o

@@ -17,9 +17,9 @@ func NewTestPStateIn(db *storage.DB, id uint32, s Schema) *TestPState {
 	return &TestPState{db: db, p: pstate.Open(db, id, 0, 0, d)}
 }
 
-// KnowingLists adapts the path ns so that it transforms a plain value in the same way as it transforms the PState p.
-// This is needed when Key writes into a subindexed list that does not exist yet. A PState knows from its schema to
-// create a list, but a plain value would get a Map.
+// KnowingLists returns a version of the path ns that has the same effect on a plain value as ns has on the PState p.
+// The effects would otherwise differ when Key writes into a subindexed list that does not exist yet. The PState creates
+// a list, following its schema, but a plain value would get a Map.
 //
 // KnowingLists runs the transform on p, and records the steps at which Key meets a missing list. At those steps, the
 // returned path replaces nil with an empty List. The returned path can be run only once.
@@ -27,9 +27,9 @@ func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	var seen observations
 	var absentList []bool // for each visit of a Key, whether it found a missing list
 	watch := withFunc("View", func(v any) any { return spyOn(v, &seen) })
-	// The probes "reset" and "record" run before each Key, to detect a missing list. They cannot tell from their
-	// argument, which is nil for any missing structure. Instead, they clear and then read seen.absentList, a flag that
-	// spy.Present sets.
+	// Run two probes before each Key, to detect a missing list. The first clears the flag seen.absentList, and the
+	// second records whether spy.Present has set the flag again. Testing for nil would not work, because every kind of
+	// missing structure reads as nil.
 	reset := withFunc("Pred", func(any) any { seen.absentList = false; return true })
 	record := withFunc("Pred", func(any) any { absentList = append(absentList, seen.absentList); return true })
 	// Ignore the error, because the transform runs only to record the visits.
@@ -141,8 +141,8 @@ func (s spy) Len() (int, error) {
 	return s.Struct.Len()
 }
 
-// droppedNil is called after v has been written to s at key k. It reports whether s discarded a key instead of storing
-// nil for it. It checks k and all keys nested inside v.
+// droppedNil reports whether s dropped a key instead of storing nil under that key. Call it after writing v to s at key
+// k. It checks k and all keys nested inside v.
 func droppedNil(s path.Struct, k, v any) bool {
 	if v == nil {
 		has, _ := s.Has(k)

@@ -39,9 +39,9 @@ func Corruption(err error) string {
 	return "a file is corrupt or missing"
 }
 
-// checkLogs checks the current manifest and the write-ahead logs that the store still needs. It returns the extents of
-// those files, and the worst damage found at the end of a log. If a file has lost synced data, the error is a
-// *lostDataError.
+// checkLogs checks the current manifest, and the write-ahead logs that the store still needs. Each extent records how
+// much of one file was synced. checkLogs returns the extents of the checked files, and the worst damage found at the
+// end of a log. If a file has lost synced data, the error is a *lostDataError.
 func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, rest tailKind, err error) {
 	names, err := files.List(dir)
 	if err != nil {

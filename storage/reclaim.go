@@ -82,8 +82,8 @@ func (r *reclaimer) start(db *DB) {
 			// Ignore the error. The next sweep tries again, and ordinary reads and writes report a damaged or failing
 			// disk.
 			freed, _ := r.sweep(ctx, db)
-			// The write-ahead logs may need shrinking even if freed is false. Data that is deleted before a flush takes
-			// up space only in the logs, and sweep frees only tables.
+			// Consider shrinking the write-ahead logs even if the sweep freed nothing. A sweep examines only table
+			// files, but data that was deleted before a flush exists only in the logs.
 			logs := pebbleDB(db).Metrics().WAL
 			if quiet && (freed || logs.Size < smallLogs/4) && logs.PhysicalSize+logs.ObsoletePhysicalSize > smallLogs {
 				r.shrinkLogs(ctx, db)
@@ -92,7 +92,7 @@ func (r *reclaimer) start(db *DB) {
 	})
 }
 
-// stop must be called before Pebble is closed.
+// stop cancels the reclaimer's background work and waits for it to end. It must be called before Pebble is closed.
 func (r *reclaimer) stop() {
 	if r.cancel != nil {
 		r.cancel()
@@ -100,7 +100,8 @@ func (r *reclaimer) stop() {
 	}
 }
 
-// wait returns when a sweep is due or ctx has ended. quiet is false if the store is still flushing frequently.
+// wait blocks until it is time for the next sweep. The first result is false if ctx ended instead. The second result is
+// true if the store has stopped flushing for a while.
 func (r *reclaimer) wait(ctx context.Context) (due, quiet bool) {
 	var pause, latest <-chan time.Time
 	for {
@@ -167,7 +168,8 @@ func (r *reclaimer) deletedRanges(ctx context.Context, db *DB) ([]keyRange, erro
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		if errors.Is(err, fs.ErrNotExist) { // a compaction replaced the table and moved its deletions
+		// If the table is gone, a compaction has moved its deletions to a new table. Sweep again later.
+		if errors.Is(err, fs.ErrNotExist) {
 			r.wake()
 		}
 		all, plain[t.FileNum] = append(all, ranges...), err == nil && len(ranges) == 0

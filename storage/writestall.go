@@ -15,7 +15,7 @@ const maxSublevels = 12
 // write stall, which blocks forever when a corrupt table cannot be compacted. Here, writes continue after a failed
 // compaction, at the cost of slower reads.
 type levels struct {
-	needsCheck atomic.Bool // the number of sublevels must be checked
+	needsCheck atomic.Bool // set after a flush or compaction, which may change the number of sublevels
 
 	mu     sync.Mutex
 	next   chan struct{} // closed when a compaction ends

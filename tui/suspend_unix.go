@@ -12,7 +12,8 @@ import (
 )
 
 // askToEnd sends SIGTERM to the editor. If the workshop leads its process group, the signal goes to the whole group, so
-// that the editor's children exit too. Otherwise the group is spared, because it may contain the workshop's parent.
+// that the editor's children exit too. Otherwise only the editor gets the signal, because the group may contain the
+// workshop's parent.
 func askToEnd(editor *os.Process) {
 	if unix.Getpgrp() != os.Getpid() {
 		_ = editor.Signal(syscall.SIGTERM)

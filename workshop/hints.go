@@ -8,7 +8,7 @@ import (
 )
 
 // NextHint returns a hint that the learner has not seen. It prefers hints for the checks that failed in the last
-// verdict. If all hints have been seen, it repeats the last. n is the number of hints seen, including the returned
+// verdict. If no new hint is left, it repeats the last hint. n is the number of hints seen, including the returned
 // hint.
 func (f *Folder) NextHint(e *exercises.Exercise) (hint string, n int, err error) {
 	if len(e.Hints) == 0 {

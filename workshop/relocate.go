@@ -85,8 +85,8 @@ func (f *Folder) relocate() error {
 			continue
 		}
 		for _, old := range found[e.ID] {
-			// Skip the chapter directory that the exercise is in now. If the exercise's previous chapter is known, also
-			// skip the directories of all other chapters, which can only hold copies that the learner made.
+			// Skip the exercise's current directory. If the exercise's previous chapter is known, move files from that
+			// chapter only. Files in any other chapter are copies that the learner made.
 			if old == now || known && lessons.Name(old) != was {
 				continue
 			}

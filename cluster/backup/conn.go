@@ -182,8 +182,8 @@ func (c *Conn) SendChunk(ctx context.Context, task int, entries []byte, have map
 	return c.send(ctx, message, window)
 }
 
-// Received is a decoded Chunk message. File is the compressed content, and Entries is the uncompressed content. Both
-// are empty if the message contained only the chunk's hash (Name).
+// Received is a decoded Chunk message. Name is the chunk's hash, File is its compressed content, and Entries is its
+// uncompressed content. File and Entries are empty if only the hash was sent.
 type Received struct {
 	Task          int
 	Name          Hash

@@ -20,7 +20,8 @@ func (c *Cluster) metadata(ctx context.Context, m *meta.Module) ([]byte, error) 
 		}
 		return args.After, nil
 	}
-	if !m.Now().ServesSome() { // wait, because the workers may just be restarting
+	// If no worker is serving, wait, because the workers may just be restarting.
+	if !m.Now().ServesSome() {
 		later, err := c.awaitAllWorkers(ctx, m.Name)
 		if err != nil {
 			return nil, err

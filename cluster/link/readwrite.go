@@ -83,7 +83,8 @@ func (l *Link) sendFrame(c Conn) error {
 	return err
 }
 
-// read processes incoming frames until c fails. After the link has ended, it waits for the peer to close c.
+// read processes incoming frames until c fails or the peer closes the link. If this side ends the link, read continues
+// until the peer closes c. The first result reports whether any frame was received.
 func (l *Link) read(c Conn) (some bool, err error) {
 	for {
 		b, err := c.Receive()

@@ -96,7 +96,8 @@ func (c *Cluster) createDir(ctx context.Context) (*clusterFile, error) {
 	return k, c.write(k)
 }
 
-// startNodes starts the given nodes unless they are running, and waits until they have joined the cluster.
+// startNodes starts those of the given nodes that are stopped, and waits until they have joined the cluster. It returns
+// the names of the nodes that it started.
 func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, some []*Node) (began []string, err error) {
 	if err := c.refreshStatus(k.Nodes); err != nil {
 		return nil, err
@@ -246,8 +247,8 @@ func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, new []*started
 	return nil
 }
 
-// notJoinedReason explains why the client's node has not joined the other nodes yet. It returns "" once the node has
-// joined.
+// notJoinedReason asks one node, through client, whether it has discovered all the other nodes. If the last argument is
+// true, the node must also know of a leader. The result describes what is missing, or is "" if the node has joined.
 func (c *Cluster) notJoinedReason(ctx context.Context, client *api.Client, others []*Node, leads bool) string {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

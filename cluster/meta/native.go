@@ -64,9 +64,9 @@ func (s *State) Binaries() map[string]bool {
 	return hashes
 }
 
-// Placement applies to actions that start workers. It returns the module's name and a pointer to the action's list of
-// candidate nodes. The pointer is nil for an Update, whose workers stay on their nodes. For an action that starts no
-// workers, both results are zero.
+// Placement returns the module for which an action starts workers, and a pointer to the action's list of candidate
+// nodes. The pointer is nil for an Update, whose workers stay on their nodes. If the action starts no workers, both
+// results are zero.
 func Placement(a Action) (module string, nodes *[]string) {
 	if p, ok := a.(interface{ placement() (string, *[]string) }); ok {
 		return p.placement()

@@ -234,9 +234,9 @@ func TestObservedReplicas(t *testing.T) {
 	c := running(t)
 	moved, leader := report(1, 3, Serving), report(1, 2, Serving)
 	moved.Incarnation, moved.Address, leader.Leads = 2, "elsewhere", Leadership{Term: 3, State: Serving}
-	// In the committed state, replica 1 leads in term 2. Now it reports that it is a follower. Report.Led is the last
-	// term in which the replica led. A report with Led = 0 predates term 2 and must be ignored. A report with Led = 2
-	// must be applied.
+	// Replica 1, the leader of term 2, now reports that it is a follower. Report.Led is the last term in which the
+	// replica led. With Led = 0, the report was sent before term 2 and must be ignored. With Led = 2, the report must
+	// be applied.
 	follows := report(1, 1, Serving)
 	for led, want := range map[uint64]WorkerState{0: Serving, 2: Starting} {
 		follows.Led = led

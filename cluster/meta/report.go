@@ -24,7 +24,7 @@ type Report struct {
 	// crashing.
 	Refuses bool `json:"refuses,omitempty"`
 	// These fields apply to replicated workers. Replica is the ID of the reporting replica, or 0 without replication.
-	// Leads and Damaged are copied to the same fields of the Replica struct.
+	// Leads is that replica's leadership status, and Damaged is set if its data is damaged.
 	Replica uint64     `json:"replica,omitempty"`
 	Leads   Leadership `json:"leads,omitzero"`
 	Damaged bool       `json:"damaged,omitempty"`
@@ -113,8 +113,8 @@ func describeWorker(worker int, node string) string {
 
 var blame = regexp.MustCompile(`\bworker (\d+) on ([-.\w]+)(:| ended)`)
 
-// Blamed returns the worker and node that an operation's failure message names. The last result is false if the message
-// names no worker. Callers use Blamed to find the worker's log after the failed instance has been removed.
+// Blamed extracts a worker and its node from an operation's failure message. ok is false if the message mentions no
+// worker. Callers use Blamed to find the worker's log after the failed instance has been removed.
 func Blamed(why string) (worker int, node string, ok bool) {
 	m := blame.FindStringSubmatch(why)
 	if m == nil {
@@ -215,8 +215,8 @@ func (g *Gone) apply(d *draft) (uint64, error) {
 	return 0, nil
 }
 
-// markLost marks the instance's processes on a node as Lost. It returns true if the loss is fatal to a launch, update
-// or scaling that needs the instance.
+// markLost sets the state Lost for the instance's processes on the given node. The result is true if a launch, update
+// or scaling of the instance must fail as a consequence.
 func (i *Instance) markLost(m *Module, node string) (fatal bool) {
 	if i.Replicated() {
 		return i.loseReplicas(m, node)

@@ -8,8 +8,9 @@ import (
 // Restore is the Action that launches a module from a backup. Unlike a plain Launch, it accepts a replication factor
 // above 1.
 //
-// The action sets Args.Restore to the number of the new instance. That instance's workers then wait for the client to
-// send the data. Later instances may inherit the Args, but ignore the field because their number differs.
+// Restore stores the new instance's number in Args.Restore. A worker that finds its own instance number there waits for
+// the client to send the backup data. Later instances may inherit the Args, but their numbers do not match, so their
+// workers do not wait.
 type Restore struct {
 	Launch
 	// Instance is the number of the instance that was backed up, possibly in another cluster. After the restore, this

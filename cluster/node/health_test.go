@@ -72,8 +72,8 @@ func TestCutLinkIsToldFromCrash(t *testing.T) {
 	}
 }
 
-// TestUnreachableNodeYieldsOnlyToMajority checks that node "a" considers itself unreachable only if "b" and "c" can
-// elect a leader by themselves.
+// TestUnreachableNodeYieldsOnlyToMajority checks when node "a" declares itself unreachable. Its peers "b" and "c" must
+// both fail to reach "a". They must also reach each other, so that they can elect a leader.
 func TestUnreachableNodeYieldsOnlyToMajority(t *testing.T) {
 	misses := func(reaches ...string) api.Health { return api.Health{Misses: []string{"a"}, Reaches: reaches} }
 	for _, c := range []struct {
@@ -130,8 +130,8 @@ func TestConductorWithStalledDiskGivesWay(t *testing.T) {
 		shows(t, other, "/", "The disk of "+stalled.cfg.Name+" has stalled.")
 		suite.Eventually(t, "another conductor leads", func() bool { return leader(t, nodes) != at })
 
-		// Check that the node's view stays current while its conductor is suspended, and that the node gets no new
-		// workers.
+		// Check that the stalled node still sees current metadata, although its conductor is suspended. Also check that
+		// the node gets no new workers.
 		c := dialed(t, stalled)
 		free := must[[]string](t)(c.Supervisors(t.Context()))
 		if _, err := settled(t, c, "todo", &meta.Launch{Module: "todo", Source: []byte("one"), Tasks: 1, Nodes: free}); err != nil {

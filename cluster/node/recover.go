@@ -15,10 +15,11 @@ import (
 // Recovery makes a stopped node the only conductor of its cluster. It is for a cluster that has lost its quorum
 // permanently.
 type Recovery struct {
-	// Name is the node's name, and Dropped are the names of the other voters.
+	// Name is the name of the surviving node. Dropped lists the other conductors, which the recovery removes from the
+	// Raft group.
 	Name    string
 	Dropped []string
-	// State is the state that the cluster will continue with.
+	// State is the cluster metadata that will be in effect after the recovery.
 	State *meta.State
 	// Seen is the highest state version that the node has seen. It exceeds State.Version if the node's Raft log was
 	// lagging.

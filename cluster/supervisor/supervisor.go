@@ -128,7 +128,7 @@ const maxProcessHistory = 10
 type Config struct {
 	// Command is the command line that starts a worker.
 	Command []string
-	// Env is added to the environment.
+	// Env lists additional environment variables for the worker processes.
 	Env []string
 	Log *slog.Logger
 	// Incarnation returns the incarnation number for a new worker process. The number must be higher than all previous
@@ -142,9 +142,9 @@ type Config struct {
 	Patience time.Duration
 	// Heartbeat is the interval between probes of a worker (default 1 s).
 	//
-	// FreezeLimit is how long a worker may miss probes before it is killed and restarted (default 30 s). It is
-	// converted to a number of probes by dividing by Heartbeat. If FreezeLimit is negative, an unresponsive worker is
-	// reported but never killed.
+	// FreezeLimit is how long a worker may miss probes before it is killed and restarted (default 30 s). The supervisor
+	// measures this time by counting FreezeLimit/Heartbeat missed probes. If FreezeLimit is negative, an unresponsive
+	// worker is reported but never killed.
 	Heartbeat, FreezeLimit time.Duration
 	// LogLen is the size at which a log is rotated. The default is 4 MB.
 	LogLen int64

@@ -224,7 +224,8 @@ func (w *Worker) collect(out chan<- prometheus.Metric) {
 	}
 }
 
-// labels returns a metric's label values. It replaces invalid UTF-8, because object names come from user code.
+// labels returns a metric's label values: the module name, followed by the given values. It replaces invalid UTF-8,
+// because the names come from user code.
 func (w *Worker) labels(more []string) []string {
 	out := []string{strings.ToValidUTF8(w.Module, "?")}
 	for _, l := range more {

@@ -8,5 +8,6 @@
 // the records of a partition keep their order. It reports one [Outcome] per record, in input order. [Import] combines
 // reading and sending, and summarizes the outcomes as [Ranges] from which an import can resume.
 //
-// Export. [Export] reads one page at a time. Workers limit the size of a page, and hold no state between pages.
+// Export. [Export] reads a module's data one page at a time. Workers limit the size of a page, and hold no state
+// between pages.
 package transfer

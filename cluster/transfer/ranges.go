@@ -46,8 +46,8 @@ func Union(sets ...Ranges) Ranges {
 	return out
 }
 
-// add appends the range r to the set. If r touches the set's last range, or if the bridge argument is true, add extends
-// the last range instead. r must not start before the last range.
+// add appends the range r to the set. r must not start before the set's last range. The two ranges are merged if they
+// touch. If bridge is true, they are merged even across a gap.
 func (rs *Ranges) add(r Range, bridge bool) {
 	if last := len(*rs) - 1; last >= 0 && (bridge || r.From <= (*rs)[last].To+1) {
 		(*rs)[last].To = max((*rs)[last].To, r.To)

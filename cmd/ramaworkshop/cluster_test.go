@@ -64,8 +64,8 @@ func (l *learner) run(args ...string) (string, error) {
 	return string(out), err
 }
 
-// sees runs "ramaworkshop args..." and checks that the output contains the given words. If the words start with "!",
-// the command must also fail, and the "!" is not matched.
+// sees() runs "ramaworkshop args..." and checks that the output contains the given words. To expect the command to
+// fail, prefix the words with "!".
 func (l *learner) sees(words string, args ...string) {
 	l.Helper()
 	words, fails := strings.CutPrefix(words, "!")

@@ -64,8 +64,8 @@ func aboutWord(word string) string {
 	return text
 }
 
-// typeQualifier matches the type prefix of a method name, such as "Depot." in "Depot.Append". A search of the lessons
-// omits this prefix, because their code calls methods on variables, as in d.Append.
+// typeQualifier matches the type prefix of a method name, such as "Depot." in "Depot.Append". The prefix is removed
+// before searching the lessons, where a call is written as d.Append.
 var typeQualifier = regexp.MustCompile(`^.*\b[A-Z]\w*\.`)
 
 // aboutEntries formats the DSL reference entries that match a word. If the first entry is an exact match, the others

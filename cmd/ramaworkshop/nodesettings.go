@@ -17,7 +17,7 @@ import (
 type nodeSettings struct {
 	file   string // the configuration file; empty if there is none
 	values map[string]flagValue
-	// dataInFile reports whether the file specifies a data directory, even if that value is overridden.
+	// dataInFile reports whether the configuration file specifies a data directory, even if that value is overridden.
 	dataInFile bool
 }
 
@@ -89,8 +89,8 @@ func (s nodeSettings) complete(c *node.Config) error {
 	return nil
 }
 
-// base returns the configuration file's path, for resolving a relative path in the given flag. It returns "" if the
-// flag was set on the command line or in the environment.
+// base returns the file against which a relative path in the given flag is resolved. This is the configuration file, or
+// "" if the flag was set on the command line or in the environment.
 func (s nodeSettings) base(flag string) string {
 	if v := s.values[flag]; v.inFile || v.raw == "" {
 		return s.file

@@ -62,8 +62,8 @@ func shopNode(t *testing.T, dir string) string {
 	return env
 }
 
-// TestEveryOutput checks the commands that write output files. The test creates its own equivalents of the symbolic
-// link /dev/stdout, because a buggy command might replace the link with a file.
+// TestEveryOutput checks the commands that write output files. It avoids the real /dev/stdout, because a buggy command
+// might replace that symbolic link with a file. The test creates equivalent links instead.
 func TestEveryOutput(t *testing.T) {
 	t.Parallel()
 	descriptors := "/dev/fd"
@@ -159,9 +159,9 @@ func TestRunThatDoesNotStart(t *testing.T) {
 		if grep -e panic -e divide said; then exit 1; fi`)
 }
 
-// TestImportOfLargeRecords checks which imports are exempt from the default --max-values limit. The input is a record
-// that exceeds the limit and ends in a syntax error. An exempt import reads far enough to report the syntax error. A
-// valid record would work too, but is slow to decode.
+// TestImportOfLargeRecords checks which imports are exempt from the default --max-values limit. The test record exceeds
+// the limit and ends in a syntax error. Only an exempt import reads far enough to report the syntax error. The test
+// avoids a valid record, which would be slow to decode.
 func TestImportOfLargeRecords(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -104,8 +104,8 @@ func lender(ctx context.Context) func(start func() error) (back func(), err erro
 	return nil
 }
 
-// left() returns the result of a command that runs until it is stopped. Ctrl+C (SIGINT) is the normal way to stop such
-// a command, so the result is an error only if another signal has canceled ctx.
+// left() returns the final error of a command that runs until a signal stops it. It returns nil after Ctrl+C (SIGINT),
+// the normal way to stop such a command. It returns an error after any other signal.
 func left(ctx context.Context) error {
 	if by, ok := context.Cause(ctx).(interrupted); ok && by.by != syscall.SIGINT {
 		return by
@@ -113,8 +113,8 @@ func left(ctx context.Context) error {
 	return nil
 }
 
-// interrupts delivers Ctrl+C presses on the keys channel until the caller calls stop. If the input is not interactive,
-// interrupts does nothing and keys is nil.
+// interrupts() returns a channel that receives each press of Ctrl+C, and a function that stops the delivery. If
+// interactive is false, the channel is nil.
 func interrupts(ctx context.Context, interactive bool) (keys chan os.Signal, stop func(), err error) {
 	lend := lender(ctx)
 	if !interactive || lend == nil {

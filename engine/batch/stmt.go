@@ -12,11 +12,11 @@ const (
 	// Source produces rows, such as the records of a microbatch. A Source with a Body is a
 	// SubBatch.
 	Source
-	// Gen starts a new branch.
+	// Gen is a statement that starts a new branch of the batch block.
 	Gen
 	// Hop is a partitioner.
 	Hop
-	// Agg consumes all rows. It emits one row, or any number if Stmt.Rows is set.
+	// Agg aggregates all input rows. It emits one row, or any number of rows if Stmt.Rows is set.
 	Agg
 	// GroupBy takes all rows and emits one for each group.
 	GroupBy
@@ -83,7 +83,8 @@ type Stmt struct {
 	Combines, Rows bool
 }
 
-// Stream is a named output stream of a Step, with its anchor and the variables that it binds.
+// Stream is a named output stream of a Step. Place is the name of the stream's anchor, and Binds lists the variables
+// that the stream binds.
 type Stream struct {
 	Place string
 	Binds []string

@@ -42,8 +42,8 @@ func (s Scale) Caption() string {
 // AboutReference is the caveat that is shown with the reference solution's figures.
 const AboutReference = "The reference is one good design, not the optimum."
 
-// Growing describes the counters of op that grow with the data or the tasks. It returns phrases such as "bytes read: 2
-// kB → 16 kB with 8× the data".
+// Growing describes the costs of op that grow with the amount of data or the number of tasks. It returns phrases such
+// as "bytes read: 2 kB → 16 kB with 8× the data".
 func (r *Report) Growing(op *Operation) (phrases []string) {
 	if op.Growth == nil {
 		return nil
@@ -109,7 +109,8 @@ func (r *Report) Table(position func(at string) string) []string {
 	return lines
 }
 
-// Summary returns the sentences that are shown below the cost table. They describe r.Balance and r.Savings.
+// Summary returns the sentences that are shown below the cost table. They describe how evenly the tasks share the work,
+// followed by the sentences in r.Savings.
 func (r *Report) Summary() (sentences []string) {
 	if len(r.TaskLoad) > 0 && !slices.ContainsFunc(r.Notes, func(n Note) bool { return n.Code == HotTask }) {
 		text := r.Balance.String()

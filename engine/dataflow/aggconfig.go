@@ -10,15 +10,15 @@ type TopOrigin struct {
 	Ascending bool
 }
 
-// LimitOrigin is the configuration of aggs.Limit.
+// LimitOrigin records the arguments with which an aggs.Limit aggregator was created.
 type LimitOrigin struct {
 	N       int
 	Reverse bool
 }
 
-// CustomOrigin is the definition of a combiner or accumulator.
+// CustomOrigin records the arguments with which a user-defined combiner or accumulator was created.
 type CustomOrigin struct {
-	// Start is a Const that holds the initial value, or the function that returns it.
+	// Start is either a Const that holds the aggregator's initial value, or a function that returns that value.
 	Start any
 	Fn    Callee
 }

@@ -39,8 +39,7 @@ type (
 		*agg.Agg
 		Reason string
 	}
-	// CompoundOp aggregates all rows of a Batch to one value by applying the transform Path for
-	// each row.
+	// CompoundOp aggregates all rows of a Batch into one value. For each row, it transforms that value with Path.
 	CompoundOp struct {
 		Path   []path.Nav
 		Leaves []Leaf
@@ -96,7 +95,7 @@ type Block struct {
 	outer []string
 }
 
-// bufferOf returns the compiled buffer for a buffer of the plan.
+// bufferOf returns the compiled form of a buffer in the Block's plan.
 func (b *Block) bufferOf(of *batch.Buffer) *buffer {
 	i := slices.IndexFunc(b.buffers, func(x *buffer) bool { return x.Buffer == of })
 	return b.buffers[i]
@@ -123,14 +122,16 @@ type piece struct {
 // Place specifies the tasks on which a piece of a Block runs.
 type Place uint8
 
-// A piece runs on every task, on the task that called the Batch, or on task 0.
+// A piece of a Block runs on every task (Everywhere), on the task that called the Batch (AtCall), or on task 0
+// (AtZero).
 const (
 	Everywhere Place = iota
 	AtCall
 	AtZero
 )
 
-// A put describes a statement that adds rows to a buffer. Its parts field is true if the rows hold partial aggregates.
+// A put describes a statement that adds rows to a buffer of a Batch. If the parts field is true, the rows hold partial
+// aggregates.
 type put struct {
 	n     int
 	block *Block
@@ -139,7 +140,7 @@ type put struct {
 	parts bool
 }
 
-// buffer describes a per-task buffer of a Block.
+// buffer describes where a Block holds rows between rounds. At run time, each task has its own copy of the buffer.
 type buffer struct {
 	*batch.Buffer
 	n      int
@@ -176,7 +177,7 @@ type write struct {
 	raw   bool
 }
 
-// nBatch runs a Block.
+// nBatch is the dataflow graph node that runs a compiled Batch.
 type nBatch struct {
 	at    Pos
 	block *Block
@@ -185,7 +186,7 @@ type nBatch struct {
 	site  *point
 }
 
-// nPut adds a row to a buffer.
+// nPut is the dataflow graph node that adds a row to a buffer of a Batch.
 type nPut struct {
 	at   Pos
 	put  *put

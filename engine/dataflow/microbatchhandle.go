@@ -14,8 +14,8 @@ type Handle struct {
 // String describes the handle for messages.
 func (h Handle) String() string { return "<the microbatch's records of " + h.Depot + ">" }
 
-// each() emits the records of the microbatch h, one by one. It runs when dataflow code invokes a Handle. args is the
-// number of arguments in that invocation, and must be 0.
+// each() implements the invocation of a Handle in dataflow code: it emits the microbatch's records one by one. args is
+// the number of arguments in the invocation, and must be 0.
 func (f *frame) each(h Handle, args int, site *point) error {
 	if args > 0 {
 		return fmt.Errorf("this fragment variable emits the records of %s and must be invoked without arguments", h.Depot)

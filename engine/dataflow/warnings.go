@@ -24,8 +24,8 @@ func Warnf(at Pos, format string, args ...any) {
 
 // slips() warns about a likely typo in arg: a string literal such as "k1" when the variable "*k1" is in scope.
 //
-// Three cases get no warning: a key name, an explicit Lit("k1"), and a statement that also uses the variable, as in
-// M{"k1": "*k1"}.
+// There is no warning if the string is used as a key, or is written as Lit("k1"). Nor is there one if the statement
+// also uses the variable, as in M{"k1": "*k1"}.
 func (c *checker) slips(at Pos, arg any, outs []Bind) {
 	if Warn == nil || c.dry {
 		return
@@ -144,7 +144,7 @@ func (w *warningWalk) warnVarsInConstant(at Pos, v any, of string, depth int) {
 			Warnf(at, "%s contains the literal string %q, not the variable's value: use Make(%s{}, M{...}) to build a record "+
 				"from variables", of, v, of)
 		}
-	// Check inside a map built by MapOf, which does not substitute variables.
+	// Look for variable names in a map built by MapOf, because MapOf does not replace them with their values.
 	case *value.Map:
 		for k, x := range v.All() {
 			w.warnVarsInConstant(at, k, "", depth+1)
@@ -172,8 +172,8 @@ func isLabelArg(o Callee, args []any, i int) bool {
 		return len(args) > 1
 	case "Get", "GetIn", "Assoc", "AssocIn", "Dissoc", "SelectKeys", "Contains":
 		return i == 1
-	// A Switch is compiled to comparisons: Case("a") becomes Eq(v, "a"), where v is a generated variable. Treat "a" as
-	// a label. Generated variables have "__" in their names.
+	// Treat the string in a Switch's Case("a") as a label. By this point, the Case has been rewritten to Eq(v, "a").
+	// The generated variable v is recognizable by the "__" in its name.
 	case "Eq", "NotEq":
 		v, ok := args[0].(Var)
 		return ok && strings.Contains(string(v), "__")

@@ -21,8 +21,8 @@ const (
 	elementWeight = 24
 )
 
-// These constants specify how much of a truncated value is kept. The beginning and the end are kept because most
-// changes occur there.
+// These constants specify how much of a truncated value is kept. A collection keeps its first and last elements,
+// because most changes occur there. A string keeps its first keptText bytes.
 const (
 	keptFirst = 12
 	keptLast  = 4
@@ -53,14 +53,15 @@ func (r *Room) Fit(e *Entry) *Entry {
 	return &fits
 }
 
-// value charges v to the budget and returns it, truncated if it does not fit.
+// value deducts the size of v from the journal's budget, and returns v. If v does not fit, it returns a truncated copy
+// and sets e.Cut.
 func (r *Room) value(e *Entry, v any) any {
 	left := r.left()
 	if r.take(estimateSize(v, left)) {
 		return v
 	}
-	// The value is too large, so truncate it. Also halve the remaining budget, to reject later oversized values faster:
-	// estimateSize stops as soon as a value exceeds the budget.
+	// The value is too large, so truncate it. Also halve the remaining budget. estimateSize scans a value only up to
+	// the budget, so later oversized values are then rejected faster.
 	r.used = max(r.used, MaxValues-left/2)
 	e.Cut = true
 	r.cut++
@@ -70,7 +71,7 @@ func (r *Room) value(e *Entry, v any) any {
 
 func (r *Room) left() int { return max(MaxValues-r.used, smallValue) }
 
-// take deducts w bytes from the budget if they are available.
+// take deducts w bytes from the budget. If fewer bytes are left, it deducts nothing and returns false.
 func (r *Room) take(w int) bool {
 	if w > r.left() {
 		return false

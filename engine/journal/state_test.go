@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// TestEntriesOfState checks that Fold.Entries reproduces the fold's state at every point of a run.
+// TestEntriesOfState checks that replaying the result of Fold.Entries rebuilds the Fold's state. It checks this at
+// every point of a run.
 func TestEntriesOfState(t *testing.T) {
 	record := func(k journal.Kind, offset int64, text string, attempts int) journal.Entry {
 		return journal.Entry{Kind: k, Task: 1, Partition: 1, Object: "*d", Offset: offset, New: offset * 10, Text: text, To: attempts}
@@ -46,8 +47,8 @@ func TestEntriesOfState(t *testing.T) {
 	}
 }
 
-// TestForgottenRecordsCount checks that a depot's record count includes the records that the fold has discarded. The
-// count must also survive rebuilding the fold from Entries.
+// TestForgottenRecordsCount checks that a depot's record count includes old records that the journal.Fold no longer
+// stores. The count must stay the same when the Fold is rebuilt from its Entries.
 func TestForgottenRecordsCount(t *testing.T) {
 	var es []journal.Entry
 	for i := range 10 {

@@ -8,9 +8,9 @@ import "slices"
 
 type build = func(a at, n *Nav, next *chain) (*chain, error)
 
-// nilUnless wraps the navigator builder b, so that the navigator sees nil in place of a stored structure that does not
-// exist yet. Structures with one of the given shapes are exempt. The navigator receives them unchanged, and can create
-// them by writing.
+// nilUnless wraps the navigator builder b to handle a stored structure that does not exist yet. Normally, the navigator
+// then receives nil. If the structure has one of the given shapes, the navigator receives the structure itself, and can
+// create it by writing.
 func nilUnless(b build, shapes ...Shape) build {
 	return func(a at, n *Nav, next *chain) (*chain, error) {
 		ch, err := b(a, n, next)

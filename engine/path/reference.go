@@ -37,7 +37,7 @@ func AsValue(v any) (any, error) {
 	}
 	if d, ok := s.(*draft); ok && subindexed(d.base) {
 		if d.elems.Len() > 0 {
-			// Return an error, because a reference to d.base would miss the draft's changes. d.Value supplies the
+			// The draft has changes that a reference to d.base would miss, so fail. d.Value returns the appropriate
 			// error: a subindexed structure cannot be read as a single value.
 			return d.Value()
 		}
@@ -75,7 +75,7 @@ func isScalar(v any) bool {
 	return false
 }
 
-// result converts a visited value to the form that a select returns to its caller.
+// result converts v, a value that a path has navigated to, into the form that a select returns to its caller.
 func result(e *Env, v any) (any, error) {
 	if isScalar(v) {
 		return v, nil
@@ -136,7 +136,8 @@ func Contents(v any) (out any, err error) {
 	return out, err
 }
 
-// Equal is value.Equal for values that may be or contain Structs, which it compares by their elements.
+// Equal reports whether a and b are equal. Unlike value.Equal, it also accepts values that are or contain Structs. It
+// compares Structs by their elements.
 func Equal(a, b any) (equal bool, err error) {
 	switch b.(type) {
 	case int64, string, float64, bool:
@@ -212,8 +213,9 @@ func relocated(s Struct, i, x any) (any, error) {
 	return Contents(x)
 }
 
-// relocatedAll calls relocated for values that will be written to consecutive indexes of s. All copies must be made
-// before the first write, which could overwrite the source of a later copy.
+// relocatedAll prepares the values xs to be written to consecutive indexes of s. It calls relocated() on each value, to
+// copy stored structures that are changing position. All copying must precede the first write, which could overwrite
+// one of those structures.
 func relocatedAll(s Struct, from int, xs []any) ([]any, error) {
 	if !declaredPlain(s) {
 		return xs, nil

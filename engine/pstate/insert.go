@@ -8,12 +8,12 @@ import "slices"
 
 // tail tracks the last key of a collection, so that inserts after that key can skip the existence check.
 //
-// A tail is correct only if coll.resize has updated it for every insert. Missed updates are detected through the row
-// that holds the collection's size, which every insert writes. The tail is dropped if that row is evicted, rolled back,
-// or written outside coll.resize.
+// A tail is correct only if coll.resize has seen every insert. Every insert also writes the collection's size row, so
+// that row reveals missed inserts. The tail is dropped if the size row is evicted from the cache, rolled back, or
+// written outside coll.resize.
 type tail struct {
-	// "last" is a row key. While run < tailRun, it is the key of the latest insert. Once run reaches tailRun, it is an
-	// upper bound on all keys of the collection.
+	// The last field holds a row key. At first, this is the key of the latest insert. After tailRun inserts in
+	// ascending order, it is an upper bound on all keys of the collection.
 	last []byte
 	// run counts the consecutive inserts with ascending keys.
 	run int
@@ -33,12 +33,12 @@ func (r *rows) dropTail(key string) {
 	}
 }
 
-// exists reports whether the collection contains the element k, without reading storage if possible. The key argument
-// is the element's row key.
+// exists reports whether the collection contains an element, without reading storage if possible. k is the element's
+// key in the collection, and key is the storage key of the element's row.
 func (c *coll) exists(k any, key []byte) (bool, error) {
 	r := rowsOf(c.p)
-	// Try to answer without a read. Skip these shortcuts when costs are metered, because the counts must not depend on
-	// the cache. Also skip them during a migration (c.p.mig), which writes rows of its own.
+	// Try to answer from memory, without reading the row. There are two exceptions. Cost metering (r.meter) needs read
+	// counts that do not depend on the cache. A migration (c.p.mig) writes rows of its own.
 	if r.meter == nil && c.p.mig == nil && r.cached(key) == nil {
 		if len(r.gone) == 0 && slices.Contains(r.scanned, string(key)) {
 			return true, nil
@@ -56,8 +56,8 @@ func (c *coll) exists(k any, key []byte) (bool, error) {
 	return ok, err
 }
 
-// resize updates the collection's size before the element with the given row key is inserted (by = 1) or deleted (by =
-// -1).
+// resize adjusts the collection's stored size. Call it with by = 1 before inserting an element, or with by = -1 before
+// deleting one. key is the element's row key.
 func (c *coll) resize(key []byte, by int64) error {
 	n, _, err := c.size()
 	if err != nil {
@@ -85,7 +85,7 @@ func (c *coll) resize(key []byte, by int64) error {
 	return nil
 }
 
-// updateTail records in t that a row with the given key is being inserted.
+// updateTail is called for each insert into the collection. It updates t, which tracks the collection's last key.
 func (c *coll) updateTail(t *tail, key []byte) error {
 	ascending := string(key) > string(t.last)
 	if ascending || t.run < tailRun {

@@ -43,8 +43,8 @@ func ceil[V any](m *btree.Map[string, V], k string) (key string, v V, ok bool) {
 // span is a range of keys.
 type span struct {
 	lo, hi string
-	// The worth field is set only if the span is a gap (see gaps.go). It is the number of iterator steps saved by
-	// seeking past the gap.
+	// The worth field is the number of steps that an iterator saves by seeking past the span. It is set only for the
+	// gaps that gaps.go tracks.
 	worth int
 }
 

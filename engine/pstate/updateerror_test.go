@@ -33,7 +33,7 @@ func TestUpdateErrorsAreShort(t *testing.T) {
 		_, err := define(now).Evolve(define(was).Shape(), true)
 		return err
 	}
-	// Change the class of each of 200 keys.
+	// Change the value type of 200 keys from string to long.
 	err := evolve(wideSchema(200, value.KindString), wideSchema(200, value.KindLong))
 	if err == nil {
 		t.Fatal("no error")

@@ -20,8 +20,8 @@ func (t *partOf) apply(elems any) (part any) {
 	return part
 }
 
-// partFor returns a partOf for nav, the end of a watched path. nav must be a single key-range navigator without a Max
-// option. For any other path, the result is nil.
+// partFor compiles nav, the end of a watched path, if nav is a single key-range navigator without a Max option.
+// Otherwise, it returns nil.
 func partFor(nav []path.Nav) *partOf {
 	if len(nav) != 1 || nav[0].Range.Max != nil {
 		return nil
@@ -46,8 +46,8 @@ type noted struct {
 	many bool
 }
 
-// maxNotedRows is the maximum length of noted.keys. It matches a threshold in package diff: up to this many changes are
-// always listed individually in a diff.
+// maxNotedRows is the most written rows that a watch tracks individually. Package diff has the same threshold: a diff
+// with up to this many changes always lists each change.
 const maxNotedRows = 8
 
 func (n *noted) note(k string) {

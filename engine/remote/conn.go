@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Conn exchanges a module's messages with one peer process. Both sides must use the same task.Program. A copy of the
-// Program that was rebuilt from its catalog counts as the same.
+// Conn exchanges a module's messages with one peer process. Both processes must use the same task.Program, either the
+// original or a copy rebuilt from the Program's catalog.
 type Conn struct {
 	prog    *task.Program
 	send    func(b []byte) error
@@ -114,7 +114,7 @@ func (c *Conn) trySend(m task.Message, reply task.Reply) error {
 	if c.held || c.closeErr != nil {
 		return task.ErrMoved
 	}
-	b := append(make([]byte, 0, 96), frameMessage) // enough for a small append with its ID
+	b := append(make([]byte, 0, 96), frameMessage) // 96 bytes hold a small append request
 	var id uint64
 	if reply != nil {
 		id = c.registerCall(m, reply)
@@ -159,7 +159,8 @@ func (c *Conn) dropWatchCalls(watch uint64) {
 	}
 }
 
-// deliverReply delivers a reply to its call, if the call is still pending.
+// deliverReply delivers a reply to its call, if the call is still pending. A watch expects more replies, so it stays
+// pending unless the "last" argument is true.
 func (c *Conn) deliverReply(id uint64, v any, err error, last bool) {
 	c.mu.Lock()
 	w := c.calls[id]
@@ -186,7 +187,7 @@ func (c *Conn) IsQuiet() bool {
 // confirms.
 func (c *Conn) Hold() { _ = c.send([]byte{frameHold}) } // ignore errors: a lost peer has stopped anyway
 
-// Held returns a channel that is closed when the peer has stopped sending.
+// Held returns a channel that is closed when the peer has obeyed a Hold request and stopped sending.
 func (c *Conn) Held() <-chan struct{} { return c.peerStopped }
 
 // handleControl handles a frame that has no payload.

@@ -39,7 +39,7 @@ type member struct {
 	*Node // nil while the replica is down
 	disk  *storage.MemoryDisk
 	db    *storage.DB
-	// jobs holds the running job of each lane.
+	// jobs holds the replica's running disk jobs, indexed by Lane: one writes the log, and one applies entries.
 	jobs [2]*Job
 	// jobEndsAt holds the time at which each lane's job finishes.
 	jobEndsAt [2]int64

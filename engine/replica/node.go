@@ -17,7 +17,7 @@ import (
 
 // Config configures a Node.
 type Config struct {
-	// DB is a store on which Init has been called.
+	// DB is the replica's store. It must have been initialized with Init.
 	DB *storage.DB
 	// Rand randomizes election timeouts.
 	Rand *rand.Rand
@@ -52,7 +52,7 @@ type Node struct {
 	tail    Tail   // the terms of the last few log entries
 	members membership
 
-	// storedHard is the hard state on disk.
+	// storedHard is the Raft hard state (term, vote and commit index) that was last written to disk.
 	storedHard hardState
 	// applied holds the position of the last applied log entry, and the group's membership at that entry.
 	applied appliedState
@@ -145,7 +145,8 @@ func (n *Node) load() (err error) {
 // Err returns the error that has stopped the replica, or nil. A stopped replica ignores all calls.
 func (n *Node) Err() error { return n.err }
 
-// Close releases the snapshots in transit. No Job may be running.
+// Close stops the replica, and abandons any snapshot that it is sending or receiving. It must not be called while a Job
+// is running.
 func (n *Node) Close() {
 	n.err = cmp.Or(n.err, errors.New("the replica is closed"))
 	n.endTransfers()

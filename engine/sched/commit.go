@@ -7,12 +7,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// commitTurn applies a turn's batch and finishes the turn. It passes the turn's answers to the out callback, and
-// returns the messages to send.
+// commitTurn ends one turn of a task thread by committing the turn's writes, b. It passes the turn's answers to the out
+// callback, and returns the messages to send.
 //
-// On a replicated store, this replica may have lost its leadership unknowingly, and the turn may have read stale data.
-// A successful commit rules that out. If there is nothing to commit, commitTurn asks a quorum to confirm the leadership
-// before any result leaves the process.
+// On a replicated store, the turn may have read stale data, because another replica may have become the leader. A
+// successful commit proves that this replica still leads. If the batch is empty, commitTurn instead asks a quorum for
+// that proof before any result leaves the process.
 func commitTurn(env *task.Env, th *task.Thread, b *storage.Batch, out func(task.Reply, any, error)) []task.Message {
 	if !b.Empty() || !env.DB.Replicated() {
 		return th.Finish(env.DB.Apply(b), out)

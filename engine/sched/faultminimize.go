@@ -4,8 +4,8 @@ import (
 	"slices"
 )
 
-// Shorten minimizes a list of faults that makes a run fail. It removes one chunk of faults at a time, starting with the
-// largest chunks. A chunk stays removed if the run fails without it.
+// Shorten minimizes a list of faults that makes a run fail. It tries removing chunks of the list, starting with the
+// largest. If the run still fails, the chunk stays removed.
 func Shorten(faults []Fault, fails func(with []Fault) bool) []Fault {
 	for n := len(faults); n > 0; n = min(n/2, len(faults)) {
 		for from := 0; from < len(faults); {

@@ -11,7 +11,7 @@ const (
 	eachBytes = 1 << 20
 )
 
-// eachRecords is the maximum number of records per event.
+// eachRecords is the maximum number of depot records that a microbatch reads in one event.
 const eachRecords = 1_000
 
 // MostChanged is the maximum number of PState rows that a microbatch can change on one task. The limit exists because

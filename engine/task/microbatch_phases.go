@@ -8,8 +8,8 @@ import (
 
 // This file implements a task's side of each phase of a microbatch attempt.
 
-// phase runs the phase that the runner requests. Requests of older attempts are ignored, and
-// repeated requests are idempotent.
+// phase handles the microbatch runner's request to run one phase of an attempt on this task. It ignores requests from
+// older attempts. Repeating a request is harmless.
 func (m *microbatch) phase(p *Phase) {
 	if p.Step == resting {
 		m.notifyAcked = m.notifyAcked || p.Root.Key.Offset == m.notifySeq && p.Root.Start == m.t.th.start
@@ -29,14 +29,14 @@ func (m *microbatch) phase(p *Phase) {
 	}
 }
 
-// answer reports to the runner that the task has completed a phase. The message is sent after the
-// turn is stored.
+// answer reports to the microbatch runner that the task has completed a phase. The message is sent once the thread has
+// committed its current writes.
 func (m *microbatch) answer(p *Phase, r Ready) {
 	r.Root, r.Step, r.From, r.Start = p.Root, p.Step, m.t.ID, m.t.th.start
 	m.t.th.sends = append(m.t.th.sends, &r)
 }
 
-// prime starts an attempt and selects its records.
+// prime starts a microbatch attempt on this task, and selects the depot records that the attempt will process.
 func (m *microbatch) prime(p *Phase) {
 	switch {
 	case p.Root != m.root:
@@ -75,7 +75,7 @@ func (m *microbatch) prime(p *Phase) {
 	m.answer(p, r)
 }
 
-// abandon rolls back the attempt's writes.
+// abandon rolls back this task's writes in the current microbatch attempt.
 func (m *microbatch) abandon() {
 	if m.traced != nil {
 		why := "the attempt was abandoned, and its records are retried in another attempt"
@@ -106,7 +106,8 @@ func (m *microbatch) wroteNames() []string {
 	return names
 }
 
-// prepare stages the attempt's writes on disk.
+// prepare stores the writes of a microbatch attempt in a staging area on disk. A later phase applies them to the
+// PStates.
 func (m *microbatch) prepare(p *Phase) {
 	if p.Root != m.root {
 		m.answer(p, Ready{Fail: m.restartFailure()})
@@ -120,7 +121,8 @@ func (m *microbatch) prepare(p *Phase) {
 		}
 		m.staged.stage(attemptOf(p.Root), b, m.t.th.batch)
 		b.Close()
-		// End the traces now, because a task without writes skips the applying phase.
+		// If this task wrote nothing, end its traces now. Such a task skips the applying phase, where traces normally
+		// end.
 		if m.traced != nil && len(m.wrote) == 0 {
 			m.traceEnds("")
 		}
@@ -133,8 +135,8 @@ func (m *microbatch) restartFailure() *Failure {
 	return &Failure{Topology: m.Name, Text: fmt.Sprintf("the thread of task %d crashed and restarted", m.t.ID)}
 }
 
-// apply makes a committed attempt's writes visible, and starts moving them from the staging area to the PStates. If the
-// task has restarted since it prepared, the writes exist only in the staging area.
+// apply makes the writes of a committed microbatch attempt visible, and starts moving them from the staging area to the
+// PStates. If the task restarted after the prepare phase, the staging area holds the only copy of the writes.
 func (m *microbatch) apply(p *Phase) {
 	// The task has already applied this attempt, and the runner is repeating its request. Change no state, because the
 	// next attempt may start in this turn.
@@ -143,11 +145,11 @@ func (m *microbatch) apply(p *Phase) {
 		return
 	}
 	if m.root.Key != p.Root.Key && !(m.staged.any() && m.staged.of == attemptOf(p.Root)) {
-		// The runner has restarted, and is applying its last commit again. Abandon the newer attempt that this task has
-		// started, because the runner has forgotten it.
+		// The microbatch runner has restarted, and is repeating its last commit. This task has already started a newer
+		// attempt, which the runner has forgotten. Abandon that attempt.
 		m.abandon()
 	}
-	m.root = p.Root // adopt the runner's Root, which changes if the runner restarts
+	m.root = p.Root // p.Root differs from m.root if the microbatch runner has restarted
 	if m.step != applying {
 		m.step, m.over = applying, p.Root.Key.Offset
 		if len(m.wrote) > 0 {
@@ -160,7 +162,8 @@ func (m *microbatch) apply(p *Phase) {
 	m.applyStaged(p)
 }
 
-// applyStaged moves the next staged row to the PStates. A staged row holds about 1 MB of the microbatch's writes.
+// applyStaged moves the next part of a microbatch's writes from the staging area to the PStates. Each part is one
+// storage row of about 1 MB.
 func (m *microbatch) applyStaged(p *Phase) {
 	if p.Root != m.root || m.step != applying || m.allApplied {
 		return
@@ -172,8 +175,8 @@ func (m *microbatch) applyStaged(p *Phase) {
 			m.answer(p, Ready{Fail: failureOf(m.Name, err)})
 			return
 		}
-		// Normally, apply only one row per turn, because readers already see all the writes in memory. After a restart,
-		// the writes are not in memory (m.wrote is empty), so apply all rows in this turn.
+		// Normally, stop after one staged row per turn. There is no hurry, because readers see the microbatch's writes
+		// in memory. A restart loses that in-memory copy (m.wrote is empty), so in that case apply all rows now.
 		if m.needsRefresh = len(m.wrote) == 0; !m.needsRefresh {
 			break
 		}
@@ -186,7 +189,7 @@ func (m *microbatch) applyStaged(p *Phase) {
 	m.answer(p, Ready{})
 }
 
-// applyTimer is a timer that applies the next staged row in a new turn.
+// applyTimer schedules the next call of applyStaged, which moves part of a microbatch's writes to the PStates.
 type applyTimer struct{ p *Phase }
 
 // Dest implements Message.

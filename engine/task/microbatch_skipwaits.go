@@ -1,7 +1,7 @@
 package task
 
-// skipWait fires the runner's next timer now, and reports whether it fired one. The backoff after a failure is skipped
-// only if retry is true. A running attempt is timed out only if timeOut is true.
+// skipWait fires the microbatch runner's next timer now, and reports whether it fired one. If retry is true, this
+// includes the backoff timer after a failure. If timeOut is true, it includes the timeout of a running attempt.
 func (r *runner) skipWait(retry, timeOut bool) bool {
 	th := r.m.t.th
 	switch {
@@ -16,7 +16,8 @@ func (r *runner) skipWait(retry, timeOut bool) bool {
 	return true
 }
 
-// fetchNow resumes every paused mirror reader that has buffer space. It reports whether it resumed any.
+// fetchNow makes the paused readers of mirrored depots fetch records now, if they have buffer space. It reports whether
+// any reader resumed.
 func (m *microbatch) fetchNow() (resumed bool) {
 	th := m.t.th
 	for i := range m.shares {
@@ -32,7 +33,8 @@ func (m *microbatch) fetchNow() (resumed bool) {
 	return resumed
 }
 
-// CommittedMicrobatches returns the total number of microbatches that the thread's runners have committed.
+// CommittedMicrobatches returns the total number of committed microbatches, over all topologies that this thread
+// coordinates.
 func (th *Thread) CommittedMicrobatches() (n int64) {
 	for m := range th.microbatches {
 		if m.runner != nil {
@@ -72,7 +74,7 @@ func (th *Thread) microbatches(yield func(*microbatch) bool) {
 	}
 }
 
-// HasPendingMicrobatch reports whether a runner on the thread has an attempt that is running or scheduled.
+// HasPendingMicrobatch reports whether any microbatch that this thread coordinates is running or scheduled to run.
 func (th *Thread) HasPendingMicrobatch() bool {
 	for m := range th.microbatches {
 		if r := m.runner; r != nil && (r.step != resting || r.due != 0 && !r.Paused) {

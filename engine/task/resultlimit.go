@@ -31,18 +31,18 @@ type Results struct {
 
 	mu    sync.Mutex
 	large *result // the one result that may exceed the shared budget
-	held  int     // total size of all other results
+	held  int     // total size of all results except the large one
 }
 
 // SendParts sends an encoded answer that is split into parts. Joined together, the parts equal the output of
 // EncodeAnswer. The function must call sent() exactly once, after it has released the parts.
 type SendParts func(parts [][]byte, sent func())
 
-// Limit applies the memory limits to the answer to m. It affects only the requests whose answers can be large: scanning
-// selects and depot reads.
+// Limit caps the memory that is used to answer the request m. It affects only the requests whose answers can be large:
+// scanning selects and depot reads.
 //
-// A large answer is sent in parts, instead of through m's Reply. The sender argument returns the function that sends
-// the parts for a given Reply.
+// A large answer bypasses m's Reply and is sent in parts. Calling sender with the Reply must return the function that
+// sends those parts.
 func (p *Results) Limit(m Message, sender func(Reply) SendParts) {
 	switch m := m.(type) {
 	case *Route:
@@ -108,8 +108,8 @@ func (r *result) watch(read *pstate.Paged, p []path.Nav) {
 // gathering reports whether a path buffers all of its rows in memory before returning them. Subselect and the range
 // navigators do so.
 //
-// The other two results report whether the path's output is certain to contain the rows' keys and the rows' values,
-// respectively.
+// The second result is true if the path's output is certain to contain the keys of the scanned rows. The third result
+// is the same for their values.
 func gathering(p []path.Nav) (gathers, keys, values bool) {
 	for len(p) > 0 && p[0].Name == "Key" {
 		p = p[1:]
@@ -205,7 +205,8 @@ func (r *result) drain(vs []any, depth int) error {
 	return nil
 }
 
-// Answer implements Reply. v holds the remaining elements, which r has not encoded yet. Answer takes ownership of v.
+// Answer implements Reply. v holds the last elements of the result, which have not been encoded yet. The caller must
+// not use v afterwards.
 func (r *result) Answer(v any, err error) {
 	if err == nil && r.count == 0 && r.counted == 0 {
 		r.to.Answer(v, nil)

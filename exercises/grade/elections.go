@@ -4,7 +4,7 @@ import "github.com/ramaworkshop/ramaworkshop/engine/journal"
 
 // Election is an election that a replica has won in a simulated run. Replicas are numbered from 1.
 type Election struct {
-	// Event is the ID of the journal entry at which the replica won.
+	// Event is the ID of the journal entry that records the election win.
 	Event                int64
 	Module               string
 	Worker, Winner, Term int

@@ -19,10 +19,10 @@ import (
 type memory struct {
 	// isolate lists the variables that are reset to their initial state for each new cluster.
 	isolate []string
-	// The lose field lists the variables and task globals to reset when a worker restart is simulated. This happens
-	// before each request to an idle cluster.
+	// The lose field lists the variables and task globals that a simulated worker restart resets. The grader simulates
+	// a restart before each request, provided that the cluster is idle.
 	lose []string
-	// If brief is set, the run omits fault searches, large scenarios and budgets.
+	// If brief is set, the grader run skips its slow checks: fault searches, large scenarios and cost budgets.
 	brief bool
 
 	globals  []string // the names of the task globals that the modules declare
@@ -30,12 +30,14 @@ type memory struct {
 	failed   bool
 }
 
-// A brief grader run (see memory.brief) skips large scenarios once it has made enoughRequests client requests.
+// enoughRequests is the number of client requests after which a brief grader run skips large scenarios (see
+// memory.brief).
 const enoughRequests = 20
 
 func (m *memory) isBrief() bool { return m != nil && m.brief }
 
-// attach makes the simulator of a new cluster reset the variables that m lists.
+// attach prepares a new simulated cluster for a grader run. It resets the variables in m.isolate now. It also installs
+// a hook that resets the state in m.lose between client requests.
 func (m *memory) attach(s *sched.Sim) {
 	for _, v := range answer.variables {
 		if slices.Contains(m.isolate, v.name) {
@@ -109,17 +111,17 @@ func (o outcome) failure() Check {
 	return Check{}
 }
 
-// failsBefore reports whether the run o failed at a point that the other run got past. That is, the other run either
-// passed, or made more requests and then failed in a different way.
+// failsBefore reports whether the grader run o failed earlier than the other run. This is true if o failed and the
+// other run passed. It is also true if the other run made more requests than o before failing in a different way.
 func (o outcome) failsBefore(other outcome) bool {
 	a, b := o.failure(), other.failure()
 	return o.Status == NotYet && (other.Status == Passed ||
 		other.Status == NotYet && o.memory.requests < other.memory.requests && (a.Finding != b.Finding || a.Got != b.Got))
 }
 
-// withCause replaces the diagnosis of a failed run with the given finding code, position and text. It keeps only the
-// first failed check. The description of the wrong value stays in that check's message. The grader's advice is dropped,
-// because it assumed a different cause.
+// withCause replaces the diagnosis of a failed run with the given finding code, position and text. The result contains
+// only the first failed check. That check still describes the wrong value, but loses the grader's advice, which assumed
+// a different cause.
 func (o outcome) withCause(code, at, text string) outcome {
 	c := o.failure()
 	// A "differs-from-model" message only describes the wrong value and gives no advice, so all of it can be kept.

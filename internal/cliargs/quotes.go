@@ -35,9 +35,8 @@ var word = regexp.MustCompile(`^[\pL_][\pL\d_]*`)
 // Key(a). The symptom is that all compile problems are undeclared names. It returns an error that shows the correctly
 // quoted argument, or nil if the problems have another cause.
 //
-// A name that is not inside any brackets needs more than quotes: in a path, alice must become Key("alice"). The last
-// argument is a function that adds this wrapper. If a wrapper is needed but the function is nil, missingQuotesError
-// returns nil.
+// In a path, a name outside all brackets needs more than quotes: alice must become Key("alice"). The "outside" callback
+// makes this conversion. If the callback is nil, missingQuotesError returns nil for such a name.
 func missingQuotesError(what, text string, problems []interp.Problem, outside func(key string) string) error {
 	if strings.ContainsAny(text, "\"\n") {
 		return nil

@@ -20,7 +20,7 @@ import (
 type Replica struct {
 	ID     uint64
 	Worker int
-	// Config may be changed before the next Start.
+	// Config is the replica's configuration. A test may change it, and the change takes effect at the next Start.
 	Config replicated.Config
 
 	c       *Cluster
@@ -73,7 +73,7 @@ func (c *Cluster) startReplicas(ctx context.Context, m *runningModule) error {
 	return nil
 }
 
-// leaders returns the worker of each replica that is currently a serving leader.
+// leaders returns the module's running workers, taking each from the replica that currently leads it.
 func (m *runningModule) leaders() (out []*worker.Worker) {
 	for w := range m.l.Workers {
 		if r := m.leader(w); r != nil {
@@ -110,8 +110,8 @@ func (c *Cluster) Fetch(ctx context.Context, module, dir string, caught func()) 
 		worker.Before{Instance: m.instance, Threads: m.l.Threads, Workers: m.l.Workers}, caught)
 }
 
-// A leaderMap is a client.Map that reports which replica leads each worker. In a real cluster, the conductors supply
-// this information. The test cluster has no conductors, so its placeMap lists only the replicas.
+// A leaderMap wraps a client.Map, and adds which replica leads each worker. A real cluster gets this information from
+// its conductors, but the test cluster has none.
 type leaderMap struct {
 	client.Map
 	modules *client.Cluster
@@ -180,8 +180,8 @@ func (r *Replica) Check(ctx context.Context, c client.Check) client.Checked {
 // Err returns the error that stopped the replica's process, or nil.
 func (r *Replica) Err() error { return r.process.Err() }
 
-// Abandon notifies the replica that a scaling operation was abandoned. If the replica stopped serving because that
-// operation had copied its data, the replica can now serve again.
+// Abandon notifies the replica that a scaling operation was abandoned. A replica that had stopped serving for the
+// scaling can then resume.
 func (r *Replica) Abandon() { r.process.SetGroup(r.group(true)) }
 
 // Impair tells the replica which nodes have a broken link or a bad disk. Replica 1 is on the node "n1", replica 2 on
@@ -232,7 +232,7 @@ func (r *Replica) Kill() error {
 	return err
 }
 
-// Leave stops the replica gracefully.
+// Leave stops the replica gracefully. Pass alone = true if the other replicas of its group keep running.
 func (r *Replica) Leave(ctx context.Context, alone bool) error {
 	if r.process == nil {
 		return nil

@@ -91,9 +91,8 @@ func TestWorkshop(t *testing.T) {
 	}
 }
 
-// checkUnchanged checks that the learner's files and saved versions in dir are unchanged. It compares dir with an
-// untouched copy, whose path is the third argument. Unedited start files are exempt, because the workshop may refresh
-// them.
+// checkUnchanged checks that the learner's files and saved versions in dir match an untouched copy. The "was" argument
+// is the copy's directory. Unedited start files may differ, because the workshop refreshes them.
 func checkUnchanged(t *testing.T, dir, was string, f *workshop.Folder) {
 	t.Helper()
 	then := catalog(t)

@@ -111,9 +111,9 @@ func flipBit(path string, at int64, bit int) error {
 // damageLog checks that damage to one replica's log cannot lose acknowledged records. It gives each of the three
 // replicas a role: "outdated", "damaged" or "intact".
 //
-// First, it appends records while "outdated" is down. Next, it kills the other two replicas, and corrupts the new
-// records in the log of "damaged". Then it starts "outdated" and "damaged". Only "intact" still has the records, so
-// they would be lost if these two elected a leader.
+// First, the test appends records while the outdated replica is down. Next, it kills the other two replicas, and
+// corrupts the new records in the damaged replica's log. Only the intact replica now has the records. Finally, the test
+// starts just the outdated and damaged replicas. If those two elected a leader, the records would be lost.
 func (r *run) damageLog(ctx context.Context, s step, leader string) error {
 	l, outdated := r.loads[s.workload], pick(s.random, nodesExcept(leader))
 	intact, damaged := leader, nodesExcept(leader, outdated)[0]

@@ -16,9 +16,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// replayDialTimeout is the timeout of one connection attempt in the "replay" fault. The test must reach a new leader
-// right after its election, so it redials at this interval. The built-in retries of package link would be too late,
-// because they back off.
+// replayDialTimeout is the timeout of one connection attempt in the "replay" fault. It is short, so that the test
+// redials often and reaches a new leader right after the election. Package link also redials, but its backoff is too
+// slow for this test.
 const replayDialTimeout = 250 * time.Millisecond
 
 // replay tests fencing: once a worker's leader has been replaced, the other workers must refuse connections from the
@@ -26,7 +26,7 @@ const replayDialTimeout = 250 * time.Millisecond
 //
 // Call the two workers A and B. The test replaces A's leader, and waits until B has accepted a message from the new
 // leader. Next, the test kills the leaders of both workers. During the elections, the test connects to B, posing as A's
-// original leader. B must refuse the connection, even though B has a new leader too.
+// original leader. B's new leader must refuse this connection.
 func (r *run) replay(ctx context.Context, s step, node, what string) error {
 	l, other := r.loads[s.workload], (s.worker+1)%layout.Workers
 	deposed := r.instance(l.module).Workers[s.worker].Incarnation
@@ -85,8 +85,8 @@ func (r *run) replay(ctx context.Context, s step, node, what string) error {
 	return err
 }
 
-// workerGreeting returns the handshake that a worker sends to the other workers of its module. The handshake contains a
-// checksum of the compiled module, so this launches the module in memory.
+// workerGreeting returns the handshake that a worker sends to the other workers of its module. The handshake includes a
+// checksum of the compiled module. To compute the checksum, workerGreeting launches the module in memory.
 func workerGreeting(ctx context.Context, module string, instance *meta.Instance, worker int) ([]byte, error) {
 	source, err := sourceOf(module)
 	if err != nil {

@@ -15,7 +15,8 @@ func await(ctx context.Context, what string, try func(ctx context.Context) error
 	return awaitWithin(ctx, patience, what, try)
 }
 
-// awaitWithin is like await, but takes the timeout as an argument.
+// awaitWithin calls try() until it returns nil, or until the time limit has passed. It reports a timeout in the same
+// way as await.
 func awaitWithin(ctx context.Context, limit time.Duration, what string, try func(ctx context.Context) error) error {
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// TestReport checks that a report covers the time since the previous report. When a worker is first seen, its earlier
-// activity must be counted only if the worker has just started.
+// TestReport checks that a report counts the activity since the previous report. A newly seen worker has no previous
+// report. Its activity so far must be counted only if the worker has just started.
 func TestReport(t *testing.T) {
 	f := Feed{Node: "node1", Every: 10 * time.Second}
 	now := time.Now()
@@ -46,7 +46,8 @@ func TestReport(t *testing.T) {
 	}
 }
 
-// TestNodeTime checks that a node's interval is the longest of its workers' intervals, not their sum.
+// TestNodeTime checks the length of time that a node's report covers. It must be the longest interval of any of the
+// node's workers, not the sum of the intervals.
 func TestNodeTime(t *testing.T) {
 	f := Feed{Node: "node1", Every: 10 * time.Second}
 	var ws []telemetry.Worker

@@ -20,8 +20,8 @@ import (
 // apiTimeout is the timeout for requests to the cluster and its workers.
 const apiTimeout = 5 * time.Second
 
-// Cluster returns the handler for the routes under /api, which describe the cluster. The dial function returns a client
-// for the node at an address. The handler does not close these clients.
+// Cluster returns the handler for the routes under /api, which describe the cluster. The open callback returns a client
+// for the whole cluster, and dial returns a client for one node. The handler does not close the clients from dial.
 func Cluster(
 	open func(ctx context.Context) (*client.Opened, error), dial func(address string) (*api.Client, error),
 ) http.Handler {

@@ -138,7 +138,7 @@ func navigator(l []any) ([]path.Nav, error) {
 	return single(n, parseArgs(&n, called, given))
 }
 
-// parseArgs parses a navigator's arguments into n.
+// parseArgs parses a navigator's arguments into n. The "called" parameter is the navigator's name for error messages.
 func parseArgs(n *path.Nav, called string, given []any) (err error) {
 	form := path.FormOf(n.Name)
 	switch {
@@ -209,8 +209,8 @@ func parseFunction(n *path.Nav, called string, given []any) (err error) {
 	return err
 }
 
-// functionOf looks up the function that v names, and checks that the function accepts the given number of arguments. If
-// takes is -1, the check is skipped.
+// functionOf looks up the function that v names, and checks that the function accepts the given number of arguments.
+// Pass -1 to skip that check. The "called" parameter is the navigator's name for error messages.
 func functionOf(called string, v any, takes int) (*path.Func, error) {
 	if !isFunction(v) {
 		return nil, fmt.Errorf(`%s takes a function, such as "#__fcount", but got %s`, called, value.Brief(v))

@@ -27,8 +27,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A Loader loads a module from its packed source code. The variable argument names the package-level variable that
-// declares the module. The module's output goes to log.
+// A Loader loads a module from its packed source code. The second argument is the name of the package-level variable
+// that holds the module. The module's output goes to log.
 type Loader func(source []byte, variable string, d ramabridge.Deployment, log io.Writer) (*engine.Module, error)
 
 // Main is the main function of a worker process. The in and out arguments connect it to its supervisor (see package
@@ -88,8 +88,8 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	if err := json.Unmarshal(p.spec.Args, &p.args); err != nil {
 		return fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 	}
-	// If spec.Before is set, the module is being scaled, and this worker must read the old workers' data. That requires
-	// the module's metadata, which is in args.After.
+	// Scaling (spec.Before is set) makes this worker read the old workers' data. That requires the module's metadata,
+	// which the scaling request supplies in args.After.
 	if p.spec.Before != nil && p.args.After == nil {
 		return errors.New("the request to scale the module does not include the module's metadata: retry the command")
 	}

@@ -87,7 +87,7 @@ func (p *process) runReplica(
 			}
 			close(run)
 		case <-r.Failed():
-			_ = r.Close() // report the original failure instead
+			_ = r.Close() // ignore the error, because r.Err() is the original failure
 			return r.Err()
 		case <-ctx.Done(): // stop immediately, as in a crash
 			return nil
@@ -104,14 +104,14 @@ func (p *process) followGroup(ctx context.Context, r *replicated.Replica, seen *
 			continue
 		}
 		seen = next
-		// An error can be ignored: it means that the node is about to stop this process.
+		// Ignore an error from p.group, because in that case the node is about to stop this process.
 		if group, err := p.group(seen.State); err == nil {
 			r.SetGroup(group)
 		}
 	}
 }
 
-// group extracts this replica's group from the cluster state.
+// group looks up this process's replica group in the cluster state s.
 func (p *process) group(s *meta.State) (replicated.Group, error) {
 	m, err := s.Module(p.spec.Module)
 	if err != nil {

@@ -37,8 +37,8 @@ func (h *Host) Methods(table int) []made.Method {
 	return out
 }
 
-// bridge returns the function through which compiled code calls a method. Common signatures avoid
-// reflection.
+// bridge returns a wrapper through which compiled code can call the interpreted method m. The wrappers for common
+// signatures avoid reflection.
 func (h *Host) bridge(t reflect.Type, m *Method) any {
 	switch m.Type {
 	// Package fmt recovers a panic in a String or Format method, and prints the panic value. These two cases defer
@@ -84,8 +84,8 @@ func (h *Host) bridge(t reflect.Type, m *Method) any {
 	}).Interface()
 }
 
-// rethrow recovers a panic, and panics again with a converted value. The new value prints the same text as in compiled
-// Go. rethrow must be deferred.
+// rethrow makes a panic from interpreted code print the same text as in compiled Go. It recovers the panic, converts
+// the value, and panics again. It must be deferred.
 func (h *Host) rethrow() {
 	if r := recover(); r != nil {
 		panic(h.catch(r))

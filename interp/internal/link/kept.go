@@ -16,9 +16,9 @@ type Kept struct {
 	// ID identifies a package-level object. The ID is the same in all programs that contain the
 	// object's declaration.
 	ID func(types.Object) string
-	// Needs returns a fingerprint of all declarations that a method depends on, directly or indirectly. When the
-	// fingerprint changes, the method's receiver type is created again, because the methods of an existing type cannot
-	// be replaced.
+	// Needs returns a fingerprint of all declarations that a method depends on, directly or indirectly. A changed
+	// fingerprint means that the method is out of date. The linker then creates the receiver type again, because it
+	// cannot replace the methods of an existing type.
 	Needs func(*types.Func) string
 	// Part is true if the next program contains only some of the session's declarations. Normally, variables that a
 	// program does not declare are released. If Part is true, they are kept.
@@ -49,8 +49,7 @@ func (b *builder) earlier(t types.Type) *made.Type {
 	return m
 }
 
-// first() is called when type t is first created. It saves the run-time type m, so that later programs of the REPL
-// session can reuse it.
+// first() saves m, the newly created run-time type for t. Later inputs of the REPL session can then reuse m.
 func (b *builder) first(t types.Type, m *made.Type) {
 	if b.kept == nil {
 		return
@@ -78,8 +77,8 @@ func (l *linker) variable(i int, t reflect.Type) reflect.Value {
 	return reflect.NewAt(t, old.at.UnsafePointer())
 }
 
-// keep saves this program's types and variables for the next program. Unless Kept.Part is set, it
-// releases the variables that this program does not declare.
+// keep saves the linked program's types and variables for the REPL session's next input. It releases any saved variable
+// that the program no longer declares, unless Kept.Part is set.
 func (l *linker) keep(globals []reflect.Value) {
 	if l.kept == nil {
 		return
@@ -106,8 +105,8 @@ func (l *linker) keep(globals []reflect.Value) {
 // Forget releases the variable with the given ID, which is no longer declared.
 func (k *Kept) Forget(id string) { delete(k.vars, id) }
 
-// Fits reports whether v fits the storage that the REPL session has kept for it. It returns true if v has no storage
-// yet, or if the type of v is unchanged.
+// Fits reports whether the REPL session can keep using its saved storage for the variable v. It returns true if v has
+// no storage yet, or if the type of v is unchanged.
 func (k *Kept) Fits(v *types.Var) bool {
 	old, known := k.vars[k.ID(v)]
 	layout, ok := k.identity(v.Type(), false)

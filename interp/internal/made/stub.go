@@ -32,7 +32,7 @@ var errFull = errors.New("the program's types have more methods than the interpr
 var errProcessor = Unsupported("the interpreter supports methods only on amd64 and arm64, not on " + runtime.GOARCH +
 	"; use --native to run the program with the Go compiler")
 
-// stub returns the address of a stub that jumps to fn.
+// stub allocates an assembly stub that jumps to the closure fn, and returns the stub's code address.
 func stub(fn any) (unsafe.Pointer, error) {
 	if stubSize == 0 {
 		return nil, errProcessor

@@ -24,7 +24,7 @@ const (
 	nothingCut  detail = iota // everything, including advice and the full text of each problem
 	everyWorker               // every worker, with its threads
 	noThreads                 // every worker; a serving worker's threads are listed only if they fit on its line
-	troubled                  // serving workers are only counted
+	troubled                  // like noThreads, but shows only the number of serving workers
 	briefly                   // serving workers are omitted, problems are shortened, and a healthy module has one line
 )
 
@@ -116,7 +116,8 @@ func (v *View) oneModule(m *meta.Module, w int, level detail) []string {
 	case len(faults) == 0:
 	case level == nothingCut:
 		rows = append(rows, replicaDetails(groups, w)...)
-	case level == everyWorker && len(describeProblems(m, h)) == 0: // healthRows shows the command if there are problems
+	// Suggest the status command. If the module has problems, healthRows suggests it instead.
+	case level == everyWorker && len(describeProblems(m, h)) == 0:
 		rows = append(rows, commandLines("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
 	}
 	return rows
@@ -179,8 +180,8 @@ func (v *View) instanceRows(m *meta.Module, i *meta.Instance, e status.Evidence,
 	return rows
 }
 
-// workerRows appends facts, such as the backlog, and the list of threads to a worker's row. Text that does not fit goes
-// on additional rows, or is dropped if brief is true.
+// workerRows completes a worker's row by appending its statistics (facts) and its threads. Text that does not fit in w
+// cells goes on additional rows. If brief is true, such text is dropped instead.
 func workerRows(row string, facts, threads []string, brief bool, w int) []string {
 	var below []string
 	gap := "  "

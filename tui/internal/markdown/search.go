@@ -129,7 +129,8 @@ func restyled(l string, from, to int, s lipgloss.Style) string {
 	return ansi.Truncate(l, from, "") + "\x1b[m" + s.Render(ansi.Strip(ansi.Cut(l, from, to))) + draw.DropLeft(l, to)
 }
 
-// Status returns a line with the number of the current match and the keys that apply.
+// Status returns the search's status line. It shows the number of the current match, and the available keyboard
+// shortcuts.
 func (m *Search) Status() string {
 	if len(m.Matches) == 0 {
 		return "No matches for “" + m.Word + "”. Press " + draw.Key.Render("tab") + " to search all lessons."

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// summary counts a module's records, hops and writes on each task since the module's launch. Unlike a Load, it is not
-// reset by a module update.
+// summary counts a module's records, hops and writes on each task since the module's launch. A module update does not
+// reset the counts.
 type summary struct {
 	tasks                 []taskSummary
 	records, hops, writes int
@@ -39,7 +39,7 @@ func (v *PartitionsView) Summarize(t *Travel) {
 		return
 	}
 	s := &summary{tasks: make([]taskSummary, m.Tasks)}
-	origin := map[int64]*recordSummary{} // the originating record, by ID of an append, hop or event
+	origin := map[int64]*recordSummary{} // maps the ID of an append, hop or event to the record that caused it
 	for _, e := range t.All[:t.Pos] {
 		if e.Module != m.Name || e.Task < 0 || e.Task >= m.Tasks {
 			continue

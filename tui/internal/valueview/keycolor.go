@@ -58,7 +58,7 @@ func isAmbiguous(v any) bool {
 // NewKeyColors collects the keys of the appends, hops and client reads in a journal.
 func NewKeyColors(entries []*journal.Entry) *KeyColors {
 	k := &KeyColors{nth: map[any]int{}, names: map[string]bool{}}
-	called := map[string][]string{} // the candidate names of each partitioner's key
+	called := map[string][]string{} // for each partitioner, the names that may refer to its key
 	for _, e := range entries {
 		switch e.Kind {
 		case journal.Append, journal.Hop:
@@ -92,8 +92,8 @@ func (k *KeyColors) add(v any) {
 	}
 }
 
-// namesOf returns the names of the variables and fields that hold the entry's partitioning key. If the restrict
-// argument is true, only the given candidate names are considered.
+// namesOf returns the names of the variables and fields that hold the partitioning key of the journal entry e. If
+// restrict is true, the result is limited to the names in candidates.
 func namesOf(e *journal.Entry, candidates []string, restrict bool) []string {
 	if restrict && len(candidates) == 0 {
 		return nil
@@ -171,7 +171,7 @@ func (k *KeyColors) FormatKey(v any) string {
 	return k.Format(v)
 }
 
-// Format is like the function Format, but colours the keys within v.
+// Format formats v on one line, and colours the partitioning keys within v.
 func (k *KeyColors) Format(v any) string { return k.FormatNamed("", v) }
 
 // FormatNamed formats v, the value of the named variable or field, and colours the partitioning keys in v. Numbers and
@@ -190,7 +190,8 @@ func (k *KeyColors) FormatNamed(name string, v any) string {
 	return ansi.Truncate(b.String(), MaxFormatted, "") + "…"
 }
 
-// print is like value.String, but colours the keys.
+// print writes v to b, with the partitioning keys in colour. A number or boolean may equal a key by coincidence, so it
+// is coloured only if its name is listed in k.names.
 func (k *KeyColors) print(b *strings.Builder, name string, v any) {
 	if !isAmbiguous(v) || k.names[name] {
 		if s, ok := k.Style(v); ok {

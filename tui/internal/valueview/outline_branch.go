@@ -25,9 +25,10 @@ type (
 	field   string // a field name of a record
 	// Index is the key of a list element.
 	Index int
-	// Labeler is a key that formats itself.
+	// Labeler is a Branch.Key that supplies its own label text.
 	Labeler interface{ Label() string }
-	// Summarizer can be implemented by a Branch.Key. Its summary is shown while the branch's Group is collapsed.
+	// Summarizer is an optional interface for the Key of a Branch whose Value is a Group. The summary is shown while
+	// the branch is collapsed.
 	Summarizer interface{ Summary() string }
 )
 
@@ -127,7 +128,7 @@ func (b *Branch) fits(w, depth int) bool {
 	return draw.Width(b.label(nil)+Format(b.Value)) <= contentWidth(w, depth)
 }
 
-// unfold computes and caches the children for a width of w cells.
+// unfold computes the branch's children and caches them in b.subs. w is the available width in cells.
 func (b *Branch) unfold(w int) {
 	if b.subs != nil {
 		return

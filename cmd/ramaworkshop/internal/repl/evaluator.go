@@ -110,7 +110,8 @@ func (t *evaluator) wordIn(text string) string {
 	return word
 }
 
-// complete returns the completions at an offset in text, with their DSL documentation.
+// complete returns the completions for the word at the given offset in text, with their DSL documentation. The first
+// result is the offset at which that word starts.
 func (t *evaluator) complete(text string, at int) (from int, out []tui.Completion) {
 	from, list := t.session.Complete(text, at)
 	for _, c := range list {

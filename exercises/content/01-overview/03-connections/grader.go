@@ -62,7 +62,8 @@ type run struct {
 	c     *Cluster
 	tasks int
 	what  string
-	// stops selects where the grader injects a crash. A value n > 0 means before the nth event of each record.
+	// The stops field selects where the grader injects a crash. If its value is n > 0, the crash comes before the nth
+	// event of each record.
 	stops       int
 	slow        bool
 	written     int // the number of writes that earlier tests left in the journal
@@ -93,7 +94,8 @@ func (r *run) closedFirst() (ok bool) {
 	return ok
 }
 
-// happens appends the record for e, and checks the connection counts.
+// happens() appends the record for an opened or closed connection. It reports whether the connection counts are then
+// correct.
 func (r *run) happens(e change) bool {
 	var err error
 	deliver := func() { _, err = r.c.Depot("Connections", e.depot).Append(r.t.Context(), e.server) }
@@ -179,7 +181,7 @@ func (r *run) similarNames() {
 	}
 }
 
-// look checks the connection count of every server.
+// look reports whether the learner's module has the correct connection count for every server.
 func (r *run) look(what string, e change) bool {
 	awaitBatches(r.t)
 	for _, server := range servers {
@@ -239,7 +241,8 @@ func (r *run) miscounted(what, server string, got any, e change) {
 	})
 }
 
-// strayed searches the journal for a write that stored the server's count on the wrong task.
+// strayed() searches the journal for a write that stored the server's count on the wrong task. It returns the write's
+// source position, event and task.
 func (r *run) strayed(server string) (at string, event int64, task int) {
 	for _, w := range r.t.Writes("$$open")[r.written:] {
 		if len(w.Path) > 0 && Equal(w.Path[0], server) && w.Task != grade.TaskOf(server, r.tasks) {

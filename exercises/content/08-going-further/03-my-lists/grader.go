@@ -142,7 +142,7 @@ func (a *app) do(depot string, commands ...any) {
 	}
 }
 
-// page checks the user's page, which is the result of the myLists query.
+// page runs the myLists query for a user, and reports whether the result is correct.
 func (a *app) page(user string, want any) bool {
 	before, binds := len(a.t.Hops()), len(a.t.Binds())
 	got, err := a.c.Query(module, "myLists").Invoke(a.t.Context(), user)

@@ -32,8 +32,8 @@ func Grade(t *grade.T) {
 		}
 		ok = true
 	})
-	// Unless the module has been updated, check that the cluster runs the learner's file from the remove-list exercise.
-	// Later exercises update the module to other versions.
+	// Check that the cluster runs the learner's file from the remove-list exercise. Skip this check if the module has
+	// been updated, because later exercises deploy other versions.
 	if updated, _ := d.updated(); !ok || !updated && !d.runsFile("06-todo-app/remove-list") {
 		return
 	}
