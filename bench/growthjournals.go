@@ -13,8 +13,8 @@ var growthOfJournals = benchmarks(growth{
 	name: "journal-list", what: "journal entries/s encoded and decoded, where each of N entries adds one element to a " +
 		"list",
 	small: 400, large: 4000,
-	// Finding the changed element takes linear time, so minRatio is low. An encoder that wrote the whole list for each
-	// entry would still fail, with a ratio of 0.1.
+	// minRatio is low because even a good encoder needs linear time to find the changed element. The benchmark still
+	// catches an encoder that writes the whole list for each entry, whose ratio is 0.1.
 	minRatio: 0.2,
 	open: func(_ context.Context, size int) (func() error, int, func(), error) {
 		es := growingList(size)

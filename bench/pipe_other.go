@@ -7,6 +7,6 @@ import (
 	"os"
 )
 
-// waits() is a stub for the function in pipe_unix.go. It always fails, because a child process can inherit extra pipes
-// only on Unix.
+// waits always fails on this platform, because a child process can inherit extra pipes only on Unix. The real
+// implementation is in pipe_unix.go.
 func waits(*os.File) error { return errors.ErrUnsupported }

@@ -6,11 +6,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Reading identifies a topology or, if Depot is set, one of its sources.
+// Reading identifies a depot that a topology reads. If Depot is "", it identifies the whole topology.
 type Reading struct{ Topology, Depot string }
 
-// Readings describes how an update changes which depot records the topologies read. The Gone field lists the removed
-// topologies and sources. The New field lists the added sources that will skip the existing records.
+// Readings describes how a module update changes the topologies' sources. Gone lists the removed topologies and
+// sources. New lists the added sources that will skip the records already in their depot.
 type Readings struct{ Gone, New []Reading }
 
 // removedSources returns the topologies and sources that an update removes. If a whole topology is removed, its sources
@@ -28,7 +28,8 @@ func (n *numbers) removedSources(now *numbers) []Reading {
 			if !is {
 				continue
 			}
-			// Keep only the depot's name. The stored name can also end in a source ID and a mirror's target.
+			// Reduce the source to its depot's name, by cutting off two optional suffixes: the source's ID and the
+			// mirror's target.
 			source, _, _ = strings.Cut(source, " id ")
 			source, _, _ = strings.Cut(source, "*")
 			r = Reading{strings.TrimPrefix(of, kind+" "), "*" + source}
@@ -43,7 +44,7 @@ func (n *numbers) removedSources(now *numbers) []Reading {
 	return out
 }
 
-// addedSources returns the sources that are new in p and will skip a depot's existing records.
+// addedSources returns the topology sources that p adds and that will skip the records already in their depot.
 func (n *numbers) addedSources(p *task.Program) []Reading {
 	var out []Reading
 	sources := func(t *task.Topology, all []task.Source) {

@@ -20,11 +20,12 @@ func (e *CompileError) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// of() selects the compiler errors to show to the learner. These are the errors in the learner's own files: main.go and
-// the given files.
+// of() returns the compiler errors to show to the learner. It keeps the errors in main.go and in the learner's other
+// files, which the argument lists.
 //
-// A compiler error in the grader means that the learner's code lacks a declaration, or declares it differently. Such
-// errors are shown at the top of main.go, but only if the learner's files have no errors.
+// The grader is compiled with the learner's code. An error in the grader therefore means that the learner has omitted
+// or changed a declaration. Such errors are shown at the top of main.go, but only if the learner's files have no
+// errors.
 func (e *CompileError) of(beside []File) []dataflow.Mistake {
 	var own, missing []dataflow.Mistake
 	for _, m := range e.Mistakes {
@@ -41,8 +42,8 @@ func (e *CompileError) of(beside []File) []dataflow.Mistake {
 			missing = append(missing, m)
 		}
 	}
-	// If the learner has yet to write some declarations, hide errors about unused imports, as the interpreter does. The
-	// missing code will probably use those imports.
+	// If the learner's code lacks declarations, hide errors about unused imports, because the missing code will
+	// probably use those imports. The interpreter does the same.
 	if len(missing) > 0 {
 		own = slices.DeleteFunc(own, func(m dataflow.Mistake) bool {
 			return strings.HasSuffix(m.Text, " imported and not used")

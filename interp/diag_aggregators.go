@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// explainAggregatorInPath returns a message with the correct syntax if an aggregator was used as a path navigator. It
-// returns "" for other arguments.
+// explainAggregatorInPath detects an aggregator that is misused as a path navigator, and returns an error message that
+// shows the correct syntax. It returns "" for any other argument.
 func (c *checker) explainAggregatorInPath(a argument, text, to string) string {
 	fn := a.expr
 	call, called := ast.Unparen(fn).(*ast.CallExpr)

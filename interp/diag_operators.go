@@ -40,8 +40,8 @@ func (c *checker) isFraction(x ast.Expr) bool {
 	return ok && b.Info()&types.IsFloat != 0
 }
 
-// explainOperator explains a Go operator with a dataflow operand. It returns "" for other
-// expressions.
+// explainOperator returns the error message for a Go operator, such as +, that is applied to a dataflow variable or
+// expression. It returns "" for other operands.
 func (c *checker) explainOperator(n *ast.BinaryExpr) string {
 	op := operations[n.Op]
 	if op == "" || !c.inDataflow(n.X) && !c.inDataflow(n.Y) {

@@ -102,8 +102,8 @@ func (s *Search) timedOut() string {
 	return s.incomplete("it reached the time limit (--timeout) during the run " + run)
 }
 
-// endedBy updates the outcome when the child process exits in the middle of a fault search. If the child timed out, the
-// search is incomplete. Otherwise, the faults of the last run count as a counterexample.
+// endedBy records a fault search in *out after the child process has exited in the middle of that search. If the child
+// timed out, the search is incomplete. Otherwise, the faults of the last run count as a counterexample.
 func (s *Search) endedBy(end sandbox.Outcome, out *Outcome) {
 	if out.Search = s; end.Kind == sandbox.Deadline {
 		out.Note = s.timedOut()

@@ -51,15 +51,16 @@ func (s *simulator) histories(ctx context.Context, faults []sched.Fault) (note s
 	return s.Past.summary(faults, plan), nil
 }
 
-// reproduce repeats a run that failed with err. This time the output is shown, and as few of the faults as possible are
-// injected.
+// reproduce repeats a run that failed with err, and this time shows its output. It injects only the faults that are
+// needed to cause the failure.
 func (s *simulator) reproduce(
 	ctx context.Context, seed uint64, happened, requested []sched.Fault, err error,
 ) (note string, _ error) {
 	needed := sched.ReproducingFaults(s.minimizeFaults(ctx, seed, happened), requested)
 	if len(needed) == len(happened) && s.simulate(ctx, seed, sched.NewPlan(seed, needed), false) == nil {
-		// Replaying only the faults that occurred did not reproduce the failure, so use the user's original fault list
-		// instead. The two can behave differently, because the length of a delay depends on earlier random choices.
+		// The run passed when it was repeated with only the faults that had occurred, so fall back to the faults that
+		// the user requested. The two lists can behave differently, because the length of an injected delay depends on
+		// earlier random choices.
 		needed = requested
 	}
 	nth := fmt.Sprintf("Simulated run %d of %d", s.Past.Done+1, s.Histories)
@@ -70,8 +71,8 @@ func (s *simulator) reproduce(
 		"run only if a single goroutine uses the cluster.", err
 }
 
-// again() returns the command-line flags that reproduce a simulated run. The "some" argument is true if there are
-// faults to inject.
+// again returns the command-line flags that run a simulation again. They include --faults only if the last argument is
+// true.
 func again(seed uint64, faults string, some bool) string {
 	if !some {
 		return fmt.Sprintf("--seed %d", seed)
@@ -79,7 +80,8 @@ func again(seed uint64, faults string, some bool) string {
 	return fmt.Sprintf("--seed %d --faults '%s'", seed, faults)
 }
 
-// add counts a run that passed.
+// add updates the totals in p after a simulated run has passed. The first two arguments are the faults that were
+// requested and the faults that occurred.
 func (p *past) add(faults, happened []sched.Fault, plan *sched.Plan) {
 	p.Done++
 	p.Faults, p.Forced = p.Faults+len(happened), ""

@@ -44,7 +44,7 @@ type Shown struct {
 	Value []byte
 	// Text is the printed form of a value that is not a Rama value.
 	Text string
-	// Errors holds the messages and positions, if the value is an error.
+	// If the value is an error, Errors holds its messages and their source positions.
 	Errors []dataflow.Mistake
 }
 
@@ -67,7 +67,7 @@ type sessionResult struct {
 	Changed, Removed []string
 }
 
-// sessionChild is the child's side of a Session.
+// sessionChild is the part of a REPL Session that runs in the child process.
 type sessionChild struct {
 	*interp.Session
 	l   *sandbox.Link
@@ -83,7 +83,8 @@ type sessionChild struct {
 // Write implements io.Writer.
 func (s *sessionChild) Write(b []byte) (int, error) { return s.out.Load().Write(b) }
 
-// sessionJob runs inputs until the parent stops the child.
+// sessionJob is the main function of the REPL's child process. It runs the user's inputs until the parent process stops
+// it.
 func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	r, err := decode[sessionRequest](req)
 	if err != nil {
@@ -141,7 +142,8 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	return nil
 }
 
-// begin sets up the initial declarations and sends the result to the parent.
+// begin starts a REPL session. It loads the requested files, declares the predefined variables ctx and c, and sends the
+// result to the parent process.
 func (s *sessionChild) begin(ctx context.Context, r sessionRequest) error {
 	var out sessionResult
 	files := checkable(r.Files)
@@ -215,7 +217,7 @@ func (s *sessionChild) setRunning(name string) {
 	s.inputName = name
 }
 
-// stop interrupts the named input if it is still running.
+// stop interrupts the REPL input with the given name, if that input is still running.
 func (s *sessionChild) stop(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -45,7 +45,8 @@ func aggregator(name string, vs []any) *Expr {
 	return newAgg(a, vs)
 }
 
-// topMonotonic returns an aggregator that keeps the top n values of v.
+// topMonotonic returns an aggregator that keeps the top n values of v. The third and fourth arguments are optional
+// functions that extract a value's ID and its sort key.
 func topMonotonic(n, v, id, by any, ascending bool) *Expr {
 	r := agg.Ranking{N: keepCount(n), Ascending: ascending}
 	if r.N == 0 {
@@ -118,7 +119,7 @@ func pathFunc(fn any) (*path.Func, error) {
 	return dataflow.PathFunc(c)
 }
 
-// NewAggregator returns a custom aggregator. It implements aggs.Combiner and aggs.Accumulator.
+// NewAggregator returns a custom aggregator. Both aggs.Combiner and aggs.Accumulator are built on this function.
 //
 // The start argument is the initial state, or a function that returns it. For a combiner, fn merges two values, each of
 // which is a partial result or a record's value. For an accumulator, fn takes the current state and a record's values.
@@ -210,8 +211,8 @@ func (e *Expr) NewVal(v string) *Expr {
 	return e
 }
 
-// leaf compiles one aggregator of a Compound template. It returns a path that aggregates a single record, and a Leaf
-// for aggregating in a Batch. The "way" argument is the aggregator's location within the template.
+// leaf compiles one aggregator of a Compound template. The argument is the aggregator's location in the template. The
+// returned path aggregates one record at a time. The returned Leaf is used instead in a Batch.
 func (e *Expr) leaf(way []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 	args := e.call.Args
 	if err := e.agg.CheckArity(len(args)); err != nil {
@@ -253,8 +254,8 @@ func CompoundOf(template any) *Expr {
 	return newExpr(dataflow.CompoundOp{Path: way, Leaves: leaves})
 }
 
-// compound compiles a template to a path. It also returns the template's aggregators, each with its
-// path from the root.
+// compound compiles the Compound template t to a path. It also returns a Leaf for each aggregator in t. Templates nest,
+// so the second argument is the path from the outermost template to t.
 func compound(t any, at []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 	if len(at) > value.MaxDepth {
 		return nil, nil, fmt.Errorf("the Compound template is nested more than %d levels deep; check whether it contains "+

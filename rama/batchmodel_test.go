@@ -148,8 +148,8 @@ func (q *batchCase) step() {
 	})
 }
 
-// addAggregators adds aggregators to the Batch, and returns the expected result. The "hop" argument is the partitioner
-// to put before aggregators that are not in a GroupBy.
+// addAggregators adds aggregators to the Batch, and returns the expected result. Aggregators outside a GroupBy must
+// follow a partitioner, which the last argument supplies.
 func (q *batchCase) addAggregators(result func(v any) Stmt, hop Stmt) any {
 	var cols []any
 	for _, c := range append(slices.Clone(q.all.cols), q.cols...) {

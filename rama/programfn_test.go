@@ -11,7 +11,7 @@ import (
 type (
 	// callback passes the named local function to Go code, which calls it.
 	callback string
-	// The viewed type calls the local function fn from the path Key("a"), View(fn).
+	// viewed is a test operation that evaluates the path Key("a"), View(fn), where fn names a local function.
 	viewed struct{ name, fn string }
 )
 

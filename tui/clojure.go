@@ -16,7 +16,8 @@ import (
 // translator translates Go files to Clojure. It is the type of program.Clojure.
 type translator func(ctx context.Context, files []exercises.File) (*program.Translation, error)
 
-// clojureView holds the state for showing the Source pane and the solution in Clojure. One key toggles both.
+// clojureView holds the state for showing the Source pane and the solution in Clojure. One keypress switches both
+// between Go and Clojure.
 type clojureView struct {
 	on               bool
 	source, solution *translation
@@ -92,8 +93,8 @@ func sourceFiles(s *stepper.SourceFile, pkg []exercises.File) []exercises.File {
 	return append([]exercises.File{{Name: s.Name, Text: []byte(s.Text)}}, others...)
 }
 
-// translate starts translating files to Clojure in the background, and stores the translation in *slot. The "of"
-// argument identifies the Go source. If *slot already belongs to that source, translate does nothing.
+// translate starts translating files to Clojure in the background, and stores the translation in *slot. The second
+// argument identifies the Go source. If *slot already holds a translation of that source, translate does nothing.
 func (m *model) translate(slot **translation, of any, files func() []exercises.File) tea.Cmd {
 	if *slot != nil && (*slot).of == of {
 		return nil

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// TestClojureKey checks that one key switches both the Source pane and the solution to Clojure, and that the
-// translation is ready before the key is pressed.
+// TestClojureKey checks that a single keypress switches both the Source pane and the solution to Clojure. The
+// translation must be ready before the keypress.
 func TestClojureKey(t *testing.T) {
 	t.Parallel()
 	h, calls := newHarness(t, 100, 60), 0

@@ -46,7 +46,7 @@ func TestNames(t *testing.T) {
 	}
 }
 
-// TestWhole checks that the enter key shows a pane's content without truncation.
+// TestWhole checks that pressing enter shows the whole content of a pane, without truncation.
 func TestWhole(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.save(countsID, solution(h))
@@ -60,7 +60,7 @@ func TestWhole(t *testing.T) {
 	}
 }
 
-// TestLessonAndBack checks that one key opens an exercise's lesson, and one key returns.
+// TestLessonAndBack checks that "l" opens an exercise's lesson, and that esc returns to the exercise.
 func TestLessonAndBack(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("l")
 	if h.screen != lessonScreen {
@@ -114,7 +114,8 @@ func TestSearchResultsHaveNoMarkup(t *testing.T) {
 	}
 }
 
-// TestCheckShowsVerdict checks that the c key shows the verdict from any pane, and the header says what was graded.
+// TestCheckShowsVerdict checks that pressing "c" in any pane shows the grader's verdict. The header must say what was
+// graded.
 func TestCheckShowsVerdict(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}, {150, 50}} {
 		h := newHarness(t, size[0], size[1]).open(countsID)
@@ -148,7 +149,7 @@ func TestFindInLesson(t *testing.T) {
 	newHarness(t, 80, 24).press("enter", "tab").has("find: ▏", "1 Overview")
 }
 
-// TestGlossary checks that the t key defines the terms on the screen and links to their lessons.
+// TestGlossary checks that pressing "t" opens a glossary of the terms on the screen, with links to their lessons.
 func TestGlossary(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("t").has("Glossary", "module · ", "Other terms", "anchor · ")
 	h.press("/").typed("tick dep").has("2 found").press("enter", "enter", "enter").has("- tick depot", "Lesson: ")

@@ -34,7 +34,7 @@ func wholeAction() *action {
 	}
 }
 
-// outlineKeys returns the actions of an open outline.
+// outlineKeys returns the key bindings that apply while an outline (an expandable view of a value) is open.
 func outlineKeys() []*action {
 	act := func(id, short, long string, rank int, do func(o *valueview.Outline), keys ...string) *action {
 		return &action{

@@ -41,7 +41,8 @@ func TestMessageAnimation(t *testing.T) {
 	h.bench.goTo(3)
 	h.send(noticeMsg(""))
 	f := &h.bench.partitions.Animation
-	// lane returns the row that the message is on, or "" once it has arrived.
+	// lane returns the label of the task row on which the animated message is drawn, or "" once the message has
+	// arrived.
 	lane := func() string {
 		for _, l := range strings.Split(h.text(), "\n") {
 			if r := []rune(l); len(r) > 6 && string(r[6]) == draw.QueuedGlyph {

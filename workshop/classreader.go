@@ -36,12 +36,12 @@ type ClassReader struct {
 type cachedExport struct {
 	export *export
 	info   fs.FileInfo
-	// recheck is the time at which to reread the file even if it looks unchanged, or zero once that is done.
-	// Modification times can be coarse, so a second write may not have changed the time.
+	// recheck is when to reread the file, even if it looks unchanged. Modification times can be coarse, so two writes
+	// in quick succession may have the same timestamp. After the reread, recheck is zero.
 	recheck time.Time
 }
 
-// coarsestTimestamp is the resolution of modification times on FAT.
+// coarsestTimestamp is the worst resolution of file modification times to allow for. It is that of the FAT file system.
 const coarsestTimestamp = 2 * time.Second
 
 // Read returns the current state of the class.

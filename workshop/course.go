@@ -29,7 +29,8 @@ const (
 type Course struct {
 	Catalog  *exercises.Catalog
 	Chapters []*lessons.Chapter
-	// Route is the route chosen in the learner's folder, or nil.
+	// Route is the selection of lessons and exercises that the learner's folder uses, such as "half-day". It is nil if
+	// none was chosen.
 	Route *lessons.Route
 	Files fs.FS // the course's source files; nil for the built-in course
 	// Flaws are the errors in the lessons. Errors in the exercises are recorded separately.
@@ -127,7 +128,8 @@ func archiveRoot(files fs.FS) string {
 
 func readCourse(source string, files fs.FS) (*Course, error) {
 	top, err := fs.ReadDir(courseFS{files}, ".")
-	// If the only top-level entry is a directory that is not a chapter, it wraps the whole course. Use it as the root.
+	// The whole course may be wrapped in one top-level directory. Use that directory as the root, unless it is a
+	// chapter.
 	if err == nil && len(top) == 1 && top[0].IsDir() && !isChapter(files, top[0].Name()) {
 		files, err = fs.Sub(files, top[0].Name())
 	}
@@ -185,8 +187,8 @@ func (a courseFS) ReadFile(name string) ([]byte, error) {
 // of the course. Each course needs its own folder.
 func Take(dir, source string) (*Folder, error) { return TakeMatching(dir, source, MatchOutline) }
 
-// TakeMatching is like Take. If dir already contains a course, the match argument sets how similar the new course must
-// be.
+// TakeMatching reads the course at source and installs it in the workshop folder dir, as Take does. If dir already
+// contains a course, the match argument sets how similar the new course must be.
 func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	c, err := ReadCourse(source)
 	if err != nil {

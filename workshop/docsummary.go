@@ -10,7 +10,7 @@ import (
 )
 
 // About returns the first sentence of the doc comment for a name in a DSL package, or "" if the name does not exist.
-// For a method or field, the "of" argument names the type.
+// For a method or field, the second argument names the type that it belongs to.
 func About(pkg, of, name string) string {
 	if of != "" {
 		name = of + "." + name

@@ -37,11 +37,11 @@ type Position struct {
 	Chapter  string `json:"chapter"`
 	Attempts int    `json:"attempts"`
 	Hints    int    `json:"hints"`
-	// DifferentAttempts is the number of distinct, compiling versions of the answer since the learner last made
-	// progress. See Plateau.
+	// DifferentAttempts counts the distinct answers that the learner has tried since last making progress. Answers that
+	// do not compile are not counted. See Plateau.
 	DifferentAttempts int `json:"different_attempts"`
-	// Since is when the learner last made progress on this exercise or passed another exercise. It is never earlier
-	// than this exercise's first failed verdict, and is nil until that verdict.
+	// Since is when the learner last made progress on this exercise or passed another exercise. It is nil until this
+	// exercise first fails, and is never earlier than that first failure.
 	Since   *time.Time `json:"since,omitempty"`
 	Finding *Finding   `json:"finding,omitempty"`
 }

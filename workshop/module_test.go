@@ -60,8 +60,8 @@ func readFile(t *testing.T, path string) string {
 	return string(b)
 }
 
-// TestChecksWithoutNetwork checks that editor tools report no errors in the folder, in the stubs, or in a program that
-// uses the supported Go version.
+// TestChecksWithoutNetwork checks that Go tools work offline in a workshop folder. They must report no errors in the
+// exercises, in the API stubs, or in a program that uses the supported Go version.
 func TestChecksWithoutNetwork(t *testing.T) {
 	dir := t.TempDir()
 	begin(t, open(t, dir))
@@ -106,7 +106,8 @@ var _ = Module("M", func(setup *Setup, topologies *Topologies) {
 	}
 }
 
-// TestLanguage checks that the folder's go.mod has the supported Go version, or the installed one if that is older.
+// TestLanguage checks the Go version in a workshop folder's go.mod. It must be the version that the workshop supports,
+// or the installed Go version if that is older.
 func TestLanguage(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the commands are scripts")
@@ -254,7 +255,8 @@ var (
 	allowedAtPrompt = regexp.MustCompile(`^#|is not used$|declared and not used|no new variables`)
 )
 
-// TestExamplesInTexts checks that the examples in the stubs' doc comments type-check as input for the prompt.
+// TestExamplesInTexts type-checks the code examples in the doc comments of the API stubs. It treats each example as
+// input at the interactive prompt.
 func TestExamplesInTexts(t *testing.T) {
 	dir := t.TempDir()
 	open(t, dir)

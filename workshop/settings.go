@@ -51,7 +51,7 @@ func (f *Folder) checkSettings() {
 func (f *Folder) changeSettings(change func(s *settings)) error {
 	defer f.Publish()
 	return f.locked(func() error {
-		s, _ := f.settings() // overwrite a damaged file, which Open has already reported
+		s, _ := f.settings() // ignore a damaged file: Open has reported it, and it is overwritten below
 		change(&s)
 		b, _ := json.MarshalIndent(s, "", "  ") // plain fields cannot fail to encode
 		return explain(f.Dir, writeChanged(f.state(settingsFile), append(b, '\n')))

@@ -196,6 +196,6 @@ func greetTLS(conn net.Conn) (serverKind, error) {
 			found = secureNode
 			return nil, errors.ErrUnsupported
 		},
-	}).Handshake() // a node always rejects this handshake, which has no certificate
+	}).Handshake() // a node always rejects the handshake, because the probe has no certificate
 	return found, nil
 }

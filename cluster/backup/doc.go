@@ -4,8 +4,8 @@
 // its hash, so the backups of a module share the chunks that have not changed. The format does not depend on the
 // storage engine's files, on the replica that was read, or on the module's layout. FORMAT.md specifies it.
 //
-// [Take] and [Send] are the client's side of a backup and of a restore. The other side is in package worker, and
-// [Conn] describes the protocol.
+// [Take] implements the client's side of a backup, and [Send] that of a restore. The server's side is in package
+// worker. [Conn] describes the protocol.
 //
 // Invariants:
 //   - The exports of all workers show the same instant, as if all had lost power at once.

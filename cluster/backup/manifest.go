@@ -26,8 +26,8 @@ type Manifest struct {
 	ID     string    `json:"id"`
 	Time   time.Time `json:"time"`
 	Module string    `json:"module"`
-	// Instance is the number of the module instance (deployment) that was backed up. It is also an upper bound for the
-	// module's ID, because IDs are taken from instance numbers.
+	// Instance is the number of the module instance (deployment) that was backed up. The module's ID is at most
+	// Instance, because module IDs are taken from instance numbers.
 	Instance uint64 `json:"instance"`
 	Origin
 
@@ -37,7 +37,8 @@ type Manifest struct {
 	// Deployment holds the settings and identifies the binary of a compiled module. The binary itself is stored in
 	// Dir.Binaries.
 	meta.Deployment
-	// Metadata is the engine's description of the data: the module's ID, and the numbers and schemas of its objects.
+	// Metadata is the engine's description of the data. It holds the module's ID, and the numeric IDs and schemas of
+	// the module's objects.
 	Metadata []byte `json:"metadata"`
 
 	Tasks       int `json:"tasks"`

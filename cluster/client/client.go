@@ -84,7 +84,8 @@ func New(where Map, host *link.Host) *Cluster {
 	return c
 }
 
-// Place is like Map.Place. For a replicated module, the result lists the current leader of each worker.
+// Place returns the addresses of a module's workers (see Map.Place). For a replicated module, it lists the current
+// leader of each worker.
 func (c *Cluster) Place(ctx context.Context, module string, after uint64) (*Place, error) {
 	return c.locator.Place(ctx, module, after)
 }
@@ -98,8 +99,8 @@ func (c *Cluster) Module(name string) (*task.Program, task.Sender, error) {
 	return v.prog, v, nil
 }
 
-// Assume registers a fallback catalog, which describes a module's objects. While the module is unavailable,
-// Cluster.Module returns the fallback instead of blocking. Assume returns a Sender that queues messages until the
+// Assume lets callers use a module while it is unavailable. During that time, Cluster.Module does not block, and
+// returns the given catalog as the description of the module's objects. The returned Sender queues messages until the
 // module is available.
 func (c *Cluster) Assume(name string, catalog *task.Program) task.Sender {
 	m := c.module(name)

@@ -27,8 +27,9 @@ func (c *Cluster) MoveReplicas(ctx context.Context, module, node string) (*meta.
 		func(i *meta.Instance) bool { return !slices.Contains(i.Nodes(), node) })
 }
 
-// AwaitLosses waits until the module's replicas on missing nodes are marked as lost, and returns the module. This can
-// take a while, because a newly elected lead conductor first gives the nodes time to return.
+// AwaitLosses waits until every replica of the module that is on a missing node has the state meta.Lost. It then
+// returns the module. The wait can be long after the conductors elect a leader, because the new leader first gives the
+// nodes time to return.
 func (c *Cluster) AwaitLosses(ctx context.Context, module string) (*meta.Module, error) {
 	for waited := false; ; waited = true {
 		nodes, err := c.Node().Nodes(ctx)

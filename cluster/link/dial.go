@@ -29,8 +29,8 @@ func (l *Link) dial() {
 	}
 }
 
-// connect opens one connection and uses it for the link until the connection fails. It returns true if the connection
-// was healthy (it delivered a frame or stayed up for a while), in which case the caller resets its backoff.
+// connect opens one connection, and uses it for the link until it fails. The result is true if the connection delivered
+// a frame or stayed up for a while. The caller then resets its backoff.
 func (l *Link) connect() bool {
 	c, err := l.host.o.Dial(l.alive, l.addr)
 	if err == nil {
@@ -95,7 +95,8 @@ func (l *Link) greet(c Conn) error {
 	return nil
 }
 
-// leave tells the peer that the link ended during the handshake, and waits for the peer to close the connection.
+// leave aborts the handshake on c. It sends the given error to the peer, waits for the peer to close the connection,
+// and returns that error.
 func (l *Link) leave(c Conn, no *closeError) error {
 	err := c.Send([][]byte{encodeEnd(no)})
 	for err == nil {

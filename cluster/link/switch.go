@@ -11,12 +11,12 @@ type Server interface {
 	Serve(c Conn)
 }
 
-// A Switch lets two Hosts share an address: a permanent main host, and a guest host that can be set or removed at any
-// time. While no guest is set, connections for the guest are closed without a refusal, so that their dialers keep
-// retrying.
+// A Switch lets two Hosts share an address. The main host is permanent. The guest host can be set or removed at any
+// time. While there is no guest, connections for it are simply closed. They get no refusal message, because that would
+// stop the dialer from retrying.
 type Switch struct {
-	// Main is the permanent host. Guest is the peer ID of the guest host. Connections that ask for any other ID go to
-	// Main.
+	// Guest is a peer ID. Connections that ask for this ID go to the host that was passed to SetGuest. All other
+	// connections go to Main.
 	Main  *Host
 	Guest string
 

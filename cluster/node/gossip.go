@@ -38,7 +38,8 @@ type member struct {
 	// Replicates is set if the node's release supports replicated modules.
 	Replicates bool
 	State      string // alive, leaving, left or failed
-	// Platform, Protocol and AllowNative have the same meaning as in api.Node.
+	// Platform is the node's GOOS/GOARCH, and Protocol is its protocol version. AllowNative is set if the node runs
+	// compiled modules.
 	Platform, Protocol string
 	AllowNative        bool
 }
@@ -60,14 +61,14 @@ type members struct {
 
 	mu   sync.Mutex
 	tags map[string]string // copy-on-write
-	// address is a copy of this node's gossip address. The copy avoids a data race on the original in memberlist's
-	// LocalNode, which is rewritten whenever a tag changes.
+	// address is a copy of this node's gossip address. Reading the address from memberlist's LocalNode would be a data
+	// race, because memberlist rewrites it whenever a tag changes.
 	address string
 	// foreign marks each member whose address has been taken over by a node of another cluster. Serf wrongly reports
 	// such a member as alive, because the new owner of the address answers the probes.
 	foreign map[string]bool
-	// closed is set by the close method before it waits for tagUpdates. No goroutine may be added to tagUpdates after
-	// that.
+	// closed becomes true when shutdown begins. No goroutine may be added to tagUpdates after that, because the close
+	// method is waiting for that group.
 	closed bool
 }
 
@@ -141,8 +142,8 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	ml.AdvertiseAddr, ml.AdvertisePort = c.Advertise, ml.BindPort
 	ml.SecretKey = key
 	ml.DeadNodeReclaimTime = time.Millisecond // a restarted node may have a new address
-	// Install m as the Merge, Alive and Ping hooks. Serf would install its own Ping hook for network coordinates, but
-	// those are disabled below.
+	// Install m as memberlist's Merge, Alive and Ping hooks. Serf replaces the Ping hook only if network coordinates
+	// are enabled, and they are disabled below.
 	ml.Merge, ml.Alive, ml.Ping = m, m, m
 	ml.MsgpackUseNewTimeFormat = true
 	logger := log.New(serfLog{c.Log}, "", 0)
@@ -228,7 +229,8 @@ func (m *members) NotifyMerge(nodes []*memberlist.Node) error {
 	return nil
 }
 
-// NotifyAlive implements memberlist.AliveDelegate. It can veto each node that gossip reports.
+// NotifyAlive implements memberlist.AliveDelegate. It is called when gossip reports a live node, and returns an error
+// to reject that node.
 func (m *members) NotifyAlive(n *memberlist.Node) error { return m.refuse(n.Name, decodeTags(n.Meta)) }
 
 // AckPayload implements memberlist.PingDelegate. It adds the cluster ID to each probe response.
@@ -380,7 +382,7 @@ func (m *members) setTag(tag, value string) {
 	}
 }
 
-// announceTag is like setTag, but gossips the tag even if its value is unchanged.
+// announceTag sets one of this node's tags and gossips it. Unlike setTag, it gossips even if the value is unchanged.
 func (m *members) announceTag(tag, value string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -148,8 +148,8 @@ func admit(a meta.Action, s *meta.State, nodes []member, denied error) error {
 	if first == nil {
 		return nil
 	}
-	// Try the action on the remaining candidate nodes. If there are too few, report why the first unfit node was
-	// excluded.
+	// Check whether enough nodes remain, by doing a dry run of the action. If too few remain, the error explains why
+	// the first unsuitable node was excluded.
 	if _, _, err := s.Apply(meta.Command{Do: a}); errors.Is(err, meta.ErrNodes) {
 		return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: fmt.Sprintf("too few nodes can run module %s: %v", name, first)}
 	}

@@ -40,7 +40,8 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "6"); err != nil {
 		panic(err)
 	}
-	// Raft leaves some futures incomplete at shutdown, so the goroutines that wait for them leak.
+	// Ignore one known leak. Raft never completes some futures at shutdown, so the goroutines that wait for them never
+	// exit.
 	suite.MainWithoutLeaks(m,
 		goleak.IgnoreAnyFunction("github.com/ramaworkshop/ramaworkshop/cluster/conductor.(*Conductor).wait.func1"))
 }

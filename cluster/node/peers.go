@@ -15,7 +15,7 @@ import (
 
 var errEnded = errors.New("this node has shut down")
 
-// peer returns a client of another node.
+// peer returns a client for calling the node at the given address.
 func (n *Node) peer(address string) (*api.Client, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -35,8 +35,8 @@ func (n *Node) peer(address string) (*api.Client, error) {
 // maxHops limits how many times a request is forwarded, typically to a conductor and then to the leader.
 const maxHops = 3
 
-// forward forwards a request to the other conductors in turn until one serves it. Each attempt has a timeout,
-// because the target may be a former leader that no longer responds.
+// forward sends a request to the other conductors, one at a time, until one of them serves it. The duration argument
+// limits each attempt, because the target may be a former leader that no longer responds.
 func forward[A any](ctx context.Context, n *Node, hops int, long time.Duration,
 	ask func(context.Context, *api.Client) (A, error)) (answer A, err error) {
 	if hops >= maxHops {
@@ -61,8 +61,8 @@ func forward[A any](ctx context.Context, n *Node, hops int, long time.Duration,
 	return answer, noLeader(err)
 }
 
-// conductorAddresses returns the addresses to which a request can be forwarded, with the leader first. It omits nodes
-// that this node cannot reach directly, because the other conductors can relay the request.
+// conductorAddresses returns the conductors to which a request can be forwarded, with the leader's address first.
+// Conductors that this node cannot reach are omitted. The remaining ones can relay the request.
 func (n *Node) conductorAddresses() []string {
 	v, _ := n.views.get()
 	leader := v.leader
@@ -83,8 +83,8 @@ func (n *Node) conductorAddresses() []string {
 }
 
 // peersToAsk returns the other nodes that might respond to a request. Gossip can be out of date, so the result includes
-// nodes that gossip considers failed, and voters that it has not discovered. The result omits nodes that have left, and
-// nodes whose link to this node is cut.
+// nodes that are reported as failed, and Raft voters that gossip has not yet discovered. It omits nodes that have left,
+// and nodes whose link to this node is cut.
 func (n *Node) peersToAsk() []member {
 	all := n.members.all()
 	if c := n.conductor(); c != nil {

@@ -39,8 +39,8 @@ func (h *Health) blame(f *task.Failure) Blame {
 	return BlameUnknown
 }
 
-// absentWorkers returns the workers in h.Missing, except for the blocked ones. A blocked worker is not absent: it fails
-// to respond only because the module's own code is blocking one of its threads.
+// absentWorkers returns the workers in h.Missing that are not blocked. A blocked worker is still running, but cannot
+// respond because the module's own code is blocking one of its threads.
 func (h *Health) absentWorkers() []Missing {
 	return slices.DeleteFunc(slices.Clone(h.Missing), func(m Missing) bool { return h.blocked[m.Worker] })
 }

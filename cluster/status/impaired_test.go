@@ -60,8 +60,8 @@ func TestImpairedNodesAreListed(t *testing.T) {
 	}
 }
 
-// TestRebuildIsPromisedOnlyOnOtherNodes checks that the advice reports a lost replica as being rebuilt only if its
-// replacement is on a different node.
+// TestRebuildIsPromisedOnlyOnOtherNodes checks the advice about a lost replica. The advice may say that the replica is
+// being rebuilt only if the replacement is on a different node.
 func TestRebuildIsPromisedOnlyOnOtherNodes(t *testing.T) {
 	for node, want := range map[string]bool{"c": false, "d": true} {
 		m := replicated("c")

@@ -140,8 +140,8 @@ func TestMissingConductors(t *testing.T) {
 	}
 }
 
-// TestMissing checks the descriptions of missing workers. A description names individual tasks only if the worker
-// responded for its other tasks.
+// TestMissing checks the descriptions of missing workers. If a worker responded for only some of its tasks, the
+// description must name the missing tasks. Otherwise it must name no tasks.
 func TestMissing(t *testing.T) {
 	p := &task.Program{Tasks: 8, Threads: 4}
 	serving := worker(meta.Serving, "")

@@ -166,7 +166,7 @@ func (v Verification) Lacks() string {
 	if len(bad) == 0 {
 		return ""
 	}
-	// Leave joining replicas out of the counts, so that a replica and its replacement are not counted twice.
+	// Do not count joining replicas. Each one replaces another replica, which is already counted.
 	joining := func(c VerifiedCopy) bool { return c.Joining }
 	all, replacements := slices.DeleteFunc(slices.Clone(v.Copies), joining), len(bad)
 	if bad = slices.DeleteFunc(bad, joining); len(bad) == 0 {

@@ -29,7 +29,7 @@ const (
 	maxStorageWait   = 0.5                   // fraction of time that threads wait for the disk
 	maxBacklogTime   = 10 * time.Second      // estimated time to process the backlog
 	minEventsForSkew = 100                   // minimum number of events for judging skew
-	minHotShare      = 0.1                   // minimum share of the total for a hot spot
+	minHotShare      = 0.1                   // a hot spot must have at least this share of the total load
 )
 
 // Uneven detects a hot spot. If one of the given values is much larger than the others, Uneven returns that value's
@@ -62,9 +62,9 @@ const recentUptime = 20 * time.Second
 
 // withBaseline returns the pair of reports from which warnings are derived. Normally this is c itself.
 //
-// The exception is the first report of a long-running worker, whose counters may include old problems. withBaseline
-// then uses a copy of c.Now as c.Before, so that the counters cancel out. In that case "known" is false: rates are
-// unknown, and only gauges such as the backlog are meaningful.
+// If c.Now is the first report of a long-running worker, its counters may include old problems. To hide those problems,
+// withBaseline sets Before to a copy of Now, so that all counter differences are zero. It then returns false, which
+// means that rates are unknown and only gauges, such as the backlog, are meaningful.
 func (c Change) withBaseline() (_ Change, known bool) {
 	if c.Before != nil || c.Now.Up <= recentUptime {
 		return c, true

@@ -341,7 +341,7 @@ func (c *trimmed) PartitionInfo(ctx context.Context, module, depot string, parti
 
 func (c *trimmed) DepotPage(ctx context.Context, module, depot string, p int, from, to int64) (task.Followed, error) {
 	if from < c.start {
-		from = -1 // make the worker return its error for an offset before the depot's start
+		from = -1 // force the worker's usual error for reading before the depot's start
 	}
 	return c.Client.DepotPage(ctx, module, depot, p, from, to)
 }

@@ -51,8 +51,8 @@ type checkCaller struct {
 // Gone implements link.Handler.
 func (c checkCaller) Gone(*link.Link, error) { c.cancel() }
 
-// Damage returns an error if a check or a read has found corruption. It ignores corruption in data that the worker no
-// longer needs.
+// Damage returns an error if corruption has been found in the worker's stored data, by a check or by a normal read. It
+// ignores corruption in data that the worker no longer needs.
 func (w *Worker) Damage() error {
 	if err := w.engine.Damage(); !errors.Is(err, storage.ErrSaved) {
 		return err
@@ -60,8 +60,8 @@ func (w *Worker) Damage() error {
 	return nil
 }
 
-// FileChecker returns the Checker for a client.Check request that has Files set. The Checker verifies a store's files
-// with the given function, such as storage.DB.Scrub.
+// FileChecker returns a Checker that verifies a store's files by calling scrub, such as storage.DB.Scrub. It is used
+// for requests that set client.Check.Files.
 func FileChecker(scrub func(context.Context, func(time.Duration)) (int64, error)) Checker {
 	return func(ctx context.Context, step func(time.Duration)) (c client.Checked) {
 		var err error

@@ -31,8 +31,8 @@ func newInbox(limit int) *inbox {
 	return i
 }
 
-// add accounts for a request of the given size, which was just delivered to a task. It blocks while the inbox is over
-// its limit.
+// add counts a request of the given size, which was just delivered to the given task. It blocks while the inbox is over
+// its limit. Occasionally it calls deliver to queue a marker message, which reports the thread's progress.
 func (i *inbox) add(size, to int, deliver func(task.Message)) {
 	total, step := i.received.Add(int64(size)), i.limit/4
 	if total/step != (total-int64(size))/step {

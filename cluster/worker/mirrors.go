@@ -31,8 +31,8 @@ type mirrorRecord struct {
 // otherModules gives a worker access to other modules. It implements engine.Elsewhere.
 type otherModules struct {
 	w *Worker
-	// launching is true while the module launches. During a launch, responses from mirrored modules are saved in the
-	// record field. If replays is true, they are read from that field instead.
+	// launching is true while the worker's module launches. During that time, the responses of mirrored modules are
+	// saved in the record field. If the replays flag is set, the saved responses are reused instead.
 	launching atomic.Bool
 	replays   bool
 

@@ -9,9 +9,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
-// Leave finishes the in-flight events and stops the worker. Pending requests are redirected to the worker's successor.
-// The alone argument is true if the module's other workers keep running. If Leave returns sched.ErrEndless, the process
-// must exit.
+// Leave shuts the worker down gracefully: it finishes the in-flight events, and redirects pending requests to the
+// worker's successor. Pass alone = true if the module's other workers keep running. If Leave returns sched.ErrEndless,
+// the process must exit.
 func (w *Worker) Leave(ctx context.Context, alone bool) error {
 	w.endBackpressure()
 	w.mu.Lock()
@@ -22,13 +22,14 @@ func (w *Worker) Leave(ctx context.Context, alone bool) error {
 	w.mu.Unlock()
 	w.awaitClientsHeld(ctx)
 	err := w.engine.Leave(ctx, w.module, alone)
-	// Complete the outgoing copies only if the threads have stopped cleanly. After an error, a thread may still be
-	// writing.
+	// If the threads stopped cleanly, finish any copies of this worker's data that are being sent to other workers.
+	// Skip this after an error, because a thread may still be writing.
 	if err == nil {
 		err = w.handOver(ctx)
 	}
 	w.awaitClientsHeld(ctx) // wait again, for clients that connected in the meantime
-	// Flush with a timeout, because some peers may have exited without closing their links.
+	// Wait for each link to send its queued messages. Use a timeout, because some peers may have exited without closing
+	// their links.
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	for _, l := range w.host.Links() {

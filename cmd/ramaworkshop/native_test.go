@@ -93,8 +93,8 @@ func writeFiles(t *testing.T, dir string, files map[string]string) {
 	}
 }
 
-// newNativeApp creates the Go module of a sample application. The worker binary needs more dependencies than the
-// application does. The go.mod and go.sum files deliberately omit those, as "go mod tidy" would.
+// newNativeApp creates the Go module of a sample application. Its go.mod and go.sum list only the application's own
+// dependencies, as after "go mod tidy". They deliberately lack the extra dependencies that the worker binary needs.
 func newNativeApp(t *testing.T) (dir string) {
 	suite.ShareBuildCache(t)
 	// Set the Go cache locations explicitly, because the learner's commands run with a different home directory.

@@ -30,8 +30,8 @@ func candidatePaths(path, configFile string) []string {
 	return paths
 }
 
-// linkedCandidates returns further interpretations of a relative path if the configuration file is a symbolic link.
-// Each result resolves the path against the directory of one link's target, so a chain of links yields several results.
+// linkedCandidates returns the paths that a relative path could mean if configFile is a symbolic link. It follows the
+// chain of links, and resolves the path against the directory of each target.
 func linkedCandidates(path, configFile string) (paths []string) {
 	if path == "" || filepath.IsAbs(path) {
 		return nil
@@ -143,8 +143,8 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	}
 	linked := linkedCandidates(path, base)
 	found := withData(candidates)
-	// The configuration file may be a symbolic link. If no data has been found so far, also look in the directory of
-	// the link's target. Always looking there could yield a second match, which is an error.
+	// If no data was found and the configuration file is a symbolic link, also look next to the link's target. This is
+	// only a fallback, because finding data in two places is an error.
 	if len(found) == 0 {
 		found = withData(slices.Concat(linked, linkedCandidates(v.raw, base)))
 	}
@@ -161,8 +161,8 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 			"absolute path, in single quotes if it has special characters", from, found[0]), nil
 	case doubt != nil:
 		return "", "", fmt.Errorf("%s: %w", from, doubt)
-	// The configuration file does not set the data directory, so the location depends on the working directory. Only
-	// warn, because the setting is optional.
+	// The configuration file has no "data" setting, so the data directory depends on where the node is started. This is
+	// only a warning, because the setting is optional.
 	case second != "" && v.raw == "":
 		return usual[0], fmt.Sprintf("%s does not set data, so a new, empty data directory is created in the working "+
 			"directory: %q; set data to an absolute path, or the node will not find it if it starts elsewhere", base,

@@ -109,8 +109,8 @@ func (c *Encoder) steps(b []byte, e *Entry) ([]byte, any) {
 // Note returns a notice if any values were truncated, and otherwise "".
 func (c *Encoder) Note() string { return c.room.Note() }
 
-// value appends the encoding of v to b. The "part" argument identifies the field of e that holds v. The "before"
-// argument is the value that v replaces, or nil; it may serve as the base of a diff.
+// value appends the encoding of v to b. The integer argument identifies the field of e that holds v. The last argument
+// is the old value that v replaces, or nil. v may be encoded as a diff against that old value.
 func (c *Encoder) value(b []byte, v any, e *Entry, part int, before any) []byte {
 	if w := estimateSize(v, largeValue); w <= largeValue && c.room.take(w) {
 		return value.AppendBody(append(b, formPlain), v)
@@ -136,8 +136,8 @@ func (c *Encoder) value(b []byte, v any, e *Entry, part int, before any) []byte 
 // diffFromCache tries to express v as a diff against a cached value. It returns the slot of that base value, the diff,
 // and the diff's approximate size in bytes. The size is 0 if a diff is not worthwhile.
 //
-// The base is the "before" argument, if that value is cached. Otherwise, the base is the latest cached value for the
-// given place (see placeOf).
+// The diff is taken against the last argument, if that value is cached. Otherwise it is taken against the latest cached
+// value for the given place (see placeOf).
 func (c *Encoder) diffFromCache(v any, place string, before any) (i int, d diff.Diff, w int) {
 	i, ok := c.known[identity(before)]
 	if !ok {
@@ -268,8 +268,8 @@ func (c *Decoder) Decode(b []byte) (e *Entry, rest []byte, err error) {
 	return e, r.b, nil
 }
 
-// steps decodes the output of Encoder.steps. l holds three fields per step, and places holds the sample values of all
-// steps.
+// steps decodes the output of Encoder.steps. The list l holds three fields for each step. The second argument holds the
+// sample values (Step.First) of all steps.
 func (c *Decoder) steps(l *value.List, places []any) []path.Step {
 	if l.Len() == 0 {
 		return nil
@@ -298,7 +298,7 @@ func (c *Decoder) intern(v any) string {
 	return s
 }
 
-// reader reads values one by one.
+// reader decodes consecutive values from the bytes in b.
 type reader struct {
 	d   *Decoder
 	b   []byte

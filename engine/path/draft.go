@@ -22,9 +22,9 @@ var _ Struct = (*draft)(nil)
 // tombstone marks an element that was deleted from a draft.
 var tombstone any = &struct{ name string }{"gone"}
 
-// draftOf returns a version of v that can be changed without affecting v. If v is a draft, the result is a clone, so a
-// draft is never the base of another. A plain value is returned unchanged. For a stored structure, the result is a new
-// draft, or nil if the structure does not exist.
+// draftOf returns a version of v that can be changed without affecting v. A draft is cloned, so that no draft is ever
+// the base of another. A plain value is immutable, and is returned as is. A stored structure is wrapped in a new draft;
+// if the structure does not exist, the result is nil.
 func draftOf(v any) (any, error) {
 	if d, ok := v.(*draft); ok {
 		return d.clone()
@@ -55,7 +55,8 @@ func (d *draft) clone() (any, error) {
 	return &c, nil
 }
 
-// mapOf builds a map whose values may be stored structures.
+// mapOf returns a map of the entries es. If any value is a stored structure, the result is a draft, because a plain map
+// cannot hold such a structure.
 func mapOf(es []value.Entry) any {
 	if !slices.ContainsFunc(es, func(e value.Entry) bool { return isStored(e.V) }) {
 		return value.NewMap(es...)
@@ -63,7 +64,8 @@ func mapOf(es []value.Entry) any {
 	return &draft{shape: ShapeMap, elems: value.NewMap(es...)}
 }
 
-// listFrom builds a list whose elements may be stored structures.
+// listFrom returns a list of the values vs. If any value is a stored structure, the result is a draft, because a plain
+// list cannot hold such a structure.
 func listFrom(vs ...any) any {
 	if !slices.ContainsFunc(vs, isStored) {
 		return value.NewList(vs...)
@@ -123,7 +125,7 @@ func (d *draft) Value() (any, error) {
 		return true, err
 	})
 	if err != nil || d.shape != ShapeList {
-		return value.NewMap(es...), err // all remaining shapes are represented as maps
+		return value.NewMap(es...), err // every shape but a list becomes a map
 	}
 	vs := make([]any, len(es))
 	for i, e := range es {
@@ -132,8 +134,8 @@ func (d *draft) Value() (any, error) {
 	return value.NewList(vs...), nil
 }
 
-// adoptElem converts an element of d.base to an element of the draft. If the element is a nested structure, it gets a
-// draft of its own.
+// adoptElem prepares v, the element of d.base at key k, for use in the draft. A nested structure is wrapped in a draft
+// of its own. Any other value is returned unchanged.
 func (d *draft) adoptElem(k, v any) (any, error) {
 	if _, ok := v.(Struct); !ok {
 		return v, nil
@@ -320,7 +322,7 @@ func (d *draft) applyToBase() error {
 	return nil
 }
 
-// keepAt writes the draft element v to the key k of s.
+// keepAt stores v in s under the key k. If v is itself a draft, keepAt first calls settle to get the value to store.
 func keepAt(s Struct, k, v any) error {
 	if in, ok := v.(*draft); ok {
 		was, _, err := s.Get(k)
@@ -353,8 +355,9 @@ func (d *draft) settle(v any) (any, error) {
 	return d, nil
 }
 
-// dealtTo returns the value to store when a Subselect replaces the old value v with d. The parent of v may be a plain
-// collection, which cannot hold a draft. So d is converted to a plain value, unless v is a compatible draft.
+// dealtTo returns the value to store when a Subselect replaces the old value v with d. If v is a compatible draft, the
+// result may be a draft too. Otherwise the result is a plain value, because v may be inside a plain collection, which
+// cannot hold a draft.
 func (d *draft) dealtTo(v any) (any, error) {
 	if place, ok := v.(*draft); ok && (place.base != nil || d.base == nil) {
 		return d.settle(v)

@@ -24,7 +24,7 @@ func TestDamagedTable(t *testing.T) {
 		t.Fatal(err)
 	}
 	s = openIn(t, storage.Options{Dir: dir}, mapOf(long, sub(mapOf(long, str))))
-	// This read opens the table file.
+	// Read once, so that the storage engine opens the table file.
 	s.want(`["`+strings.Repeat("text ", 20)+`"]`, n("Key", 1, 1))
 	tables, err := filepath.Glob(filepath.Join(dir, "*.sst"))
 	if err != nil || len(tables) == 0 {

@@ -23,11 +23,11 @@ var (
 	_ value.Reference = (*reference)(nil)
 )
 
-// refer returns a reference to the structure at loc, for reading in the view v. "at" lists the keys that lead to the
-// structure.
+// refer returns a reference to the structure stored at loc. Reads through the reference use the view v. The second
+// argument lists the keys that lead to the structure.
 func (p *Partition) refer(v View, at []any, loc spot) *reference {
-	// If Show has been called, use the Committed view, which now includes this batch's writes. The Pending view is
-	// unsafe, because the reference may outlive this batch and see a later batch's uncommitted writes.
+	// Once the batch's writes are visible to readers (see Show), use the Committed view, which now includes them. The
+	// reference may outlive the batch, and the Pending view would then expose a later batch's uncommitted writes.
 	if p.shown {
 		v = Committed
 	}

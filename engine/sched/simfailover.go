@@ -8,8 +8,9 @@ import (
 
 // This file injects faults into replicated modules. Every fault is temporary, so a group always regains its quorum.
 
-// An outage is a replica's crash or partition. With Sim.Ordered, it lasts orderedOutage milliseconds. Otherwise its
-// duration is random, from minOutage to maxOutage. The shortest outages end before an election starts.
+// These are the durations of a replica's outage (a crash or a network partition), in milliseconds. If Sim.Ordered is
+// set, every outage lasts orderedOutage. Otherwise the duration is random, from minOutage to maxOutage. The shortest
+// outages end before an election starts.
 const orderedOutage, minOutage, maxOutage = 2000, 100, 3000
 
 func (w *simWorker) outageEnd() int64 {
@@ -59,7 +60,8 @@ func (r *simReplica) follower() *simReplica {
 	return others[max(0, slices.IndexFunc(others, func(o *simReplica) bool { return o.node != nil && !o.partitioned() }))]
 }
 
-// inject applies the given faults after this term's leader has committed a write.
+// inject causes the given crashes and network partitions in t's replica group. It is called after the leader has
+// committed a write.
 func (t *simTerm) inject(faults []Fault) {
 	r := t.replica
 	if len(faults) > 0 {
@@ -77,8 +79,8 @@ func (t *simTerm) inject(faults []Fault) {
 	}
 }
 
-// mayFailOver injects random faults into a replicated module, as mayDie does for an unreplicated one. When a leader
-// crashes, all threads of its worker crash too.
+// mayFailOver may inject a random crash or network partition into a replicated module, and reports whether it did. When
+// a leader crashes, all threads of its worker crash too. For unreplicated modules, see mayDie.
 func (g *simPool) mayFailOver() bool {
 	s, workers := g.sim, g.repl.workers
 	var victims []*simWorker

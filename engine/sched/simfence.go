@@ -14,12 +14,12 @@ import (
 // When worker A first hears from a new term of worker B, A commits that term number to A's log. Only then does A accept
 // the message. From then on, every leader of A drops messages from B's earlier terms.
 
-// fence blocks messages from the deposed leaders of another worker. It holds that worker's newest known Raft term. The
-// term is first proposed to this worker's log, and then committed. Messages from terms below the committed one are
-// dropped.
+// fence holds the newest known Raft term of another worker, in order to drop messages from that worker's deposed
+// leaders. A new term is first proposed to the local Raft log, and then committed. Messages from terms below the
+// committed one are dropped.
 type fence struct {
 	committed, proposed uint64
-	// journaledTerm is the latest term whose dropped messages have been reported in the journal.
+	// journaledTerm is the latest term for which the journal has reported that messages were dropped.
 	journaledTerm uint64
 }
 
@@ -47,7 +47,8 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	w, from := g.workerOf(m.Dest()), l.term
 	to := w.current
 	switch {
-	// The sender is this worker process or one of its clients, so no fence or partition applies.
+	// The sender is the destination worker itself, or one of its clients. No fence or network partition can block such
+	// a message.
 	case from != nil && from.replica.w == w:
 		if to = from; to.over {
 			crashed(m)
@@ -63,9 +64,9 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	return to.threads[g.env.Program.ThreadOf(m.Dest())]
 }
 
-// ensureFence reports whether the leader t has committed a fence at or above the sender's Raft term (from.n). Until
-// then, the sender's messages must wait. If the term is new to t, ensureFence proposes a log entry that raises the
-// fence.
+// ensureFence reports whether the leader t may accept messages from another worker's leader. It may once its log has
+// committed the sender's Raft term (from.n) or a later one. If t has not seen that term before, ensureFence proposes a
+// log entry for it.
 func (t *simTerm) ensureFence(from *simTerm) bool {
 	sender := from.replica.w
 	f := &t.fences[sender.id]
@@ -81,8 +82,8 @@ func (t *simTerm) ensureFence(from *simTerm) bool {
 	return from.n <= f.committed
 }
 
-// fencesOut reports whether the leader t must drop a sender's messages as stale. They are stale if the sender's term
-// number (from.n) is below the committed fence.
+// fencesOut reports whether the leader t must drop a sender's messages, because the sender is a deposed leader. That is
+// the case if t has committed a newer term for the sender's worker than from.n.
 func (t *simTerm) fencesOut(from *simTerm) bool {
 	sender := from.replica.w
 	f := &t.fences[sender.id]

@@ -57,8 +57,8 @@ func (t *Task) append(m *Append) {
 	}
 }
 
-// isRetry reports whether m is a retry of an earlier append. In that case, isRetry answers m, and the caller must not
-// store the record.
+// isRetry reports whether m repeats an earlier append. If it returns true, it has already replied to the client, and
+// the caller must not store the record.
 func (t *Task) isRetry(d *depot.Partition, m *Append) bool {
 	offset, stored, err := d.Receipt(m.ID)
 	switch {
@@ -68,8 +68,8 @@ func (t *Task) isRetry(d *depot.Partition, m *Append) bool {
 		return false
 	case m.Level != FullAck:
 		t.th.answer(m.Reply, Acks{}, nil)
-	// The record is stored, but whether it was processed is unknown. A NoRetry source marks each record as done before
-	// processing it, so the mark proves nothing.
+	// The record is stored, but it is unknown whether it was processed. A NoRetry source marks each record as done
+	// before processing it, so even a record that is marked done may be unprocessed.
 	case t.runsAtMostOnce(m.Depot):
 		t.th.answer(m.Reply, nil, fmt.Errorf("%w, but it may not have been processed: the first response was lost, and a "+
 			"source of the depot uses NoRetry", ErrStored))

@@ -11,8 +11,8 @@ func (th *Thread) SetClock(now, day int64) { th.timers.ahead = day - now }
 // day returns the wall-clock time in milliseconds since 1970.
 func (th *Thread) day() int64 { return th.now + th.timers.ahead }
 
-// dayAt converts a monotonic time to wall-clock time, using the current offset. It preserves 0,
-// which means never.
+// dayAt converts a monotonic time to wall-clock time, using the current difference between the two clocks. The time 0
+// means "never", and stays 0.
 func (th *Thread) dayAt(at int64) int64 {
 	if at == 0 {
 		return 0

@@ -22,7 +22,7 @@ func (noObjects) Object(string) (o dataflow.Object, ok bool) { return o, false }
 func (noObjects) Tasks() bool                                { return true }
 func (noObjects) Batches() bool                              { return true }
 
-// hashing returns a program with one topology that hash-partitions by its record.
+// hashing returns a program with one topology, which partitions each record by the record's hash.
 func hashing(t testing.TB) *Program {
 	t.Helper()
 	u := dataflow.NewUnit()
@@ -45,10 +45,10 @@ func hashing(t testing.TB) *Program {
 	}
 }
 
-// everyKind returns one message of each kind, with its expected behavior.
+// everyKind returns a test case for each kind of Message: a sample message and its expected behavior.
 //
-// In each entry, the field named "does" lists the properties that the message should have, such as whether it can be
-// encoded, expects a reply, or may store data.
+// The "does" field lists the message's expected properties. For example, a message may be encodable, expect a reply, or
+// store data.
 //
 // The breaksAt field lists the cases in which the network may lose the message: "outside" if a client sends it, and
 // "far" if a task on another thread sends it.
@@ -186,8 +186,8 @@ func TestTracedThroughEarlierReleases(t *testing.T) {
 	}
 }
 
-// TestAppenderTravels checks the encoding of Append.after, which links an append to the trace of the event that made
-// it. The link must be encoded only if that event ran in another module.
+// TestAppenderTravels checks the encoding of the field Append.after. When a traced event appends a record, this field
+// links to the event's trace. The link must be encoded only if the event ran in another module.
 func TestAppenderTravels(t *testing.T) {
 	p := hashing(t)
 	of := trace.Record{Depot: "*theirs", Partition: 3, Offset: 8}

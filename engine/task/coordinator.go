@@ -16,7 +16,7 @@ import (
 type coordinator struct {
 	t *Task
 	p *topologyBase
-	// root is the template for the Root of each round. Its round number is not set.
+	// root holds the fields that the Roots of all rounds share. Each round copies it and adds its own round number.
 	root   Root
 	trees  map[int]*tree
 	rounds int
@@ -24,7 +24,7 @@ type coordinator struct {
 	blocks int
 	// last holds the latest Done message from each task, to detect duplicates.
 	last map[int]*Done
-	// send sends a message to a task. The result callback delivers a query's result.
+	// send delivers a message to a task, and result delivers the result of a query.
 	send   func(m Message)
 	result func(v any)
 }
@@ -42,14 +42,15 @@ func (l *coordinator) begin(root Root) {
 	l.trees, l.last = map[int]*tree{}, map[int]*Done{}
 }
 
-// blockShift splits Root.Key.Source into two numbers, in microbatches and queries. The low bits hold the number of the
-// round. The high bits hold the number of the Batch block, or 0 outside a Batch.
+// In microbatches and queries, Root.Key.Source packs two numbers. Its lowest blockShift bits hold the round number. The
+// higher bits hold the number of the Batch block, or 0 outside a Batch.
 const blockShift = 32
 
 func blockOf(r Root) int { return r.Key.Source >> blockShift }
 
-// round starts the event tree of a new round, and returns the Root for its events. The block argument is the number of
-// the round's Batch, or 0 outside a Batch.
+// round starts tracking a new round. It returns the Root that identifies the round's events, and the tree that tracks
+// them. The block argument is the number of the round's Batch, or 0 outside a Batch. The callback runs when the round
+// ends.
 func (l *coordinator) round(block int, over func()) (Root, *tree) {
 	l.rounds++
 	root, t := l.root, &tree{over: over}
@@ -58,14 +59,16 @@ func (l *coordinator) round(block int, over func()) (Root, *tree) {
 	return root, t
 }
 
-// newRootEvent returns the ID for a new event that has no parent, and adds that ID to the tree.
+// newRootEvent returns the ID for a new event that has no parent. It XORs the ID into the tree's sum, which marks the
+// event as unfinished.
 func (l *coordinator) newRootEvent(t *tree) uint64 {
 	id := l.t.th.newID()
 	t.sum ^= id
 	return id
 }
 
-// report applies a task's completion report to its event tree.
+// report handles a Done message, in which a task reports finished events. It updates the tree that those events belong
+// to.
 func (l *coordinator) report(d *Done) {
 	if was := l.last[d.From]; was != nil && was.Root == d.Root && was.Xor == d.Xor { // duplicate
 		return
@@ -133,8 +136,8 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 			tasks = append(tasks, l.root.Task)
 		case p == dataflow.AtZero:
 			tasks = append(tasks, 0)
-		// A query has buffered rows only on the tasks where it has run, so skip all other tasks. It has run on its root
-		// task and on the tasks in l.last. That map is complete, because the earlier rounds have finished.
+		// This round needs buffered rows, which exist only on the tasks where the query has run. These are the root
+		// task and the tasks in l.last. l.last is complete, because the earlier rounds have finished.
 		case needsRows && isQuery:
 			tasks = slices.AppendSeq(append(tasks, l.root.Task), maps.Keys(l.last))
 		default:

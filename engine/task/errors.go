@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Sentinel errors that clients can test for, including in responses from workers. They are wrapped
-// in a message that suggests a fix.
+// Clients can test for these errors with errors.Is, even if an error came from a remote worker. Each is returned
+// wrapped in a message that suggests a fix.
 var (
 	ErrUnroutable     = errors.New("cannot determine which task to read from")
 	ErrModuleNotFound = errors.New("no such module is running")
@@ -71,7 +71,7 @@ var ErrClosed = errors.New("the cluster is closed")
 var ErrLost error = unanswered("the connection was lost before a response arrived; the request may or may not have " +
 	"taken effect")
 
-// ErrUnanswered matches both ErrLost and ErrCrashed.
+// ErrUnanswered means that a request got no response. Use it with errors.Is to detect both ErrLost and ErrCrashed.
 var ErrUnanswered = errors.New("no response; the request may or may not have taken effect")
 
 type unanswered string

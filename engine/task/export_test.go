@@ -1,7 +1,7 @@
 package task
 
-// Held counts the records in the thread's memory. It returns the number in progress (open), and the number fetched from
-// mirrors (kept).
+// Held counts the depot records in the thread's memory. The first result counts the records that are being processed.
+// The second counts the records fetched from mirrored depots.
 func (th *Thread) Held() (open, kept int) {
 	for _, t := range th.tasks {
 		if t == nil {

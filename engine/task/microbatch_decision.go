@@ -7,7 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// decision is the runner's durable state, including the last committed attempt.
+// decision is the durable state of a microbatch topology's runner. The embedded attempt is the last one that the runner
+// committed.
 type decision struct {
 	attempt
 	Records int64 // total over all microbatches

@@ -41,14 +41,15 @@ func (s *stream) throttled(then string) *Failure {
 		ErrThrottled, s.t.ID, s.books.Pending(), then)}
 }
 
-// crowded returns the throttling error for an append when too many other appends are already waiting.
+// crowded returns the error that rejects an append because too many appends are waiting on this task. The argument is
+// the number that are waiting.
 func (s *stream) crowded(others int) *Failure {
 	return &Failure{Topology: s.prog.Name, Cause: CauseThrottled, Text: fmt.Sprintf(
 		"%v: task %d already has %d waiting appends, the limit set by depot.max.pending.streaming.per.partition; the "+
 			"record was stored and will be processed later", ErrThrottled, s.t.ID, others)}
 }
 
-// room returns the number of backlog records that the topology may start now.
+// room returns how many records of the backlog the topology may start processing now.
 func (s *stream) room() int {
 	if s.t.th.retiring {
 		return 0

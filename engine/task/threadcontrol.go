@@ -31,7 +31,7 @@ func (th *Thread) Idle() bool {
 	return true
 }
 
-// Resume restarts the work that a thread postponed while it was draining.
+// Resume is the message that makes a thread start the work that it postponed while it was draining.
 type Resume struct{ Task int }
 
 // Dest implements Message.
@@ -56,7 +56,7 @@ func (m *Resume) run(t *Task) {
 // Inspect handles a read-only message between two turns, and delivers its answers immediately.
 func (th *Thread) Inspect(m Message) {
 	m.run(th.tasks[m.Dest()])
-	// The queue is empty between turns, so every answer in it belongs to m.
+	// th.answers was empty before m ran, because this is between turns. Every answer in it therefore belongs to m.
 	for _, o := range th.answers {
 		o.to.Answer(CopyAnswer(o.v, o.err))
 	}
@@ -75,7 +75,8 @@ func (th *Thread) HasUnprocessed() bool {
 	})
 }
 
-// HasDeadline reports whether a timer is set that a caller may be waiting for. Background timers do not count.
+// HasDeadline reports whether the thread has a pending timer, not counting background timers. A client may be waiting
+// for such a timer.
 func (th *Thread) HasDeadline() bool { return len(th.timers.h) > 0 }
 
 // Crash discards the thread's memory, as a crash of its process would. Every waiting caller receives ErrCrashed.
@@ -92,7 +93,7 @@ func (th *Thread) Crash() {
 	th.batch.Close()
 }
 
-// Discard releases a thread that has not run a turn. It stores nothing.
+// Discard releases the resources of a thread that has never run. It writes nothing to storage.
 func (th *Thread) Discard() {
 	th.closeGlobals()
 	th.batch.Close()

@@ -35,8 +35,8 @@ type topologyRuntime interface {
 	resume(m *Hop)
 	page(m *Page)
 	done(m *Done)
-	// flush adds the turn's writes to b. settle finishes the turn after the batch has been applied
-	// or has failed.
+	// flush adds the turn's writes to the batch b. settle is called after the attempt to store that batch, and finishes
+	// the turn.
 	flush(b *storage.Batch)
 	settle(storageErr error)
 	// count adds the topology's counters on this task to the given stats, and passes the lag of each source partition
@@ -53,9 +53,9 @@ type topologyBase struct {
 	kind  string // "stream", "microbatch" or "query"
 	owned []*pstate.Partition
 	hops  []Message
-	// The wrote slice lists the PStates that may have changed.
+	// wrote holds references to the PStates that may have changed.
 	wrote []dataflow.Ref
-	// written[i] is true if the topology's ith PState is listed in topologyBase.wrote.
+	// written[i] is true if the topology's ith PState is already in the slice above.
 	written []bool
 	did     TopologyStats // counters only, without the backlog
 }

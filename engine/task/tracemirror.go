@@ -14,11 +14,12 @@ import (
 // The trace context travels inside existing fields (Append.By and a record's Millis), so that the wire format stays
 // compatible. This is safe because earlier releases use those fields only for display and for measuring delays.
 
-// unknownOffset is a placeholder in the trace link for an append to another module's depot. The link is created before
-// that module assigns the record's offset.
+// unknownOffset replaces the offset in a trace link to a record that is being appended to another module's depot. The
+// real offset is unknown, because that module has not stored the record yet.
 const unknownOffset = -1
 
-// leaves adds a span for an append to another module's depot. It returns the trace link to send with the record.
+// leaves() adds a trace span for a record that leaves this module, in an append to another module's depot. It returns
+// the trace link to send with the record.
 func (e *traced) leaves(th *Thread, at, why string, to *Mirror, partition int) *trace.Link {
 	th.left++
 	s := trace.Span{
@@ -43,7 +44,8 @@ func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 		out = append(out, r.Offset)
 	}
 	oneIn := t.options[depot].TraceOneIn
-	// Env.Traces keeps only recent traces. Find the evicted ones by repeating the sampling decision for each offset.
+	// Add the older traced records, which Env.Traces has evicted. To find them, repeat the sampling decision for each
+	// offset.
 	for ; oneIn > 0 && of.Offset < to; of.Offset++ {
 		if of.Picked(oneIn) && !slices.Contains(out, of.Offset) {
 			out = append(out, of.Offset)
@@ -77,7 +79,8 @@ func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	}
 }
 
-// linkSeparator separates the two parts of an encoded Append.By: the text, and an optional trace link in JSON.
+// linkSeparator is used in the wire encoding of Append.By. It separates that field's text from an optional trace link,
+// which follows as JSON.
 const linkSeparator = "\x00"
 
 func (w *wire) appender(by *string, after **trace.Link) {
@@ -101,8 +104,8 @@ func (w *wire) appender(by *string, after **trace.Link) {
 	}
 }
 
-// followed encodes or decodes a page of depot records. The wire format has no field for f.Traced. Instead, the encoder
-// marks each traced record by inverting the bits of its Millis.
+// followed encodes or decodes f, a page of depot records. The wire format has no field for f.Traced, so the encoder
+// marks each traced record by inverting the bits of its timestamp (Millis).
 func (w *wire) followed(f *Followed) {
 	w.long(&f.Next)
 	records := f.Records

@@ -30,7 +30,8 @@ func Shortened(part any, omitted int) any {
 	return NewRecord(shortenedType, part, int64(omitted))
 }
 
-// AsShortened is the inverse of Shortened. ok is false if v is not a result of Shortened.
+// AsShortened unwraps a truncated value that Shortened created. It returns the retained part and the amount that was
+// omitted. ok is false for any other value.
 func AsShortened(v any) (part any, omitted int, ok bool) {
 	r, ok := v.(*Record)
 	if !ok || TypeOf(r) != shortenedType {
@@ -144,8 +145,8 @@ type Excerpt struct {
 	keys, vals []any
 }
 
-// Entry adds a map entry, and reports whether it was added. The val function returns the entry's truncated value. For
-// an element of a set, val is nil.
+// Entry adds a map entry to the excerpt, and reports whether there was space for it. It calls val to get the entry's
+// truncated value. To add an element of a set, pass the element as key and nil as val.
 func (e *Excerpt) Entry(key any, val func() any) bool {
 	if *e.Left <= 0 {
 		return false

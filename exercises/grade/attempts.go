@@ -27,10 +27,11 @@ func (t *T) Retried() bool {
 		case e.Kind == journal.Launch:
 			return false
 		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks && e.Partition > 0:
-			// This entry starts an attempt at a microbatch. Here, e.Partition holds the number of records, which does
-			// not identify the microbatch, so clear it in r.
+			// This entry starts an attempt at a microbatch. In such an entry, e.Partition is a record count rather than
+			// a partition number. Clear r.partition, because the count does not identify the microbatch.
 			//
-			// The case excludes empty microbatches, because idle clusters from earlier launches keep running them.
+			// Empty microbatches (a count of 0) are ignored, because idle clusters from earlier launches keep running
+			// them.
 			r.partition = 0
 		case e.Kind == journal.Event && e.Offset >= 0 && findEntry(entries, e.Cause, journal.Hop) == nil:
 		default:
@@ -44,21 +45,21 @@ func (t *T) Retried() bool {
 	return false
 }
 
-// Reran reports whether the current run of [T.Explore] injects the fault "rerun", which processes already finished
-// records again. If a check fails in such a run, Explore adds an explanation of that fault to the message.
+// Reran reports whether the current run of [T.Explore] injects the fault "rerun". That fault makes a topology process
+// finished records a second time. If a check fails in such a run, Explore explains the fault in the failure message.
 func (t *T) Reran() bool {
 	return t.trial != nil && slices.ContainsFunc(t.trial.faults, func(f sched.Fault) bool { return f.Kind == sched.Rerun })
 }
 
-// Failing reports whether the learner's code has an unresolved failure: a record or microbatch failed, and has not
-// succeeded since. If so, the next failed check starts its message with the topology's error.
+// Failing reports whether a record or microbatch has failed in the learner's code, and has not succeeded since. In that
+// case, the topology's error is prepended to the message of the next check that fails.
 func (t *T) Failing() bool {
 	_, why := t.unresolvedFailure()
 	return why != ""
 }
 
-// HopTo returns the hop that led to the write w. In a microbatch topology, Invoke counts as a hop. ok is false if w
-// happened before the record's first hop, or if the journal does not show a hop.
+// HopTo returns the hop (a record's move to a task) that led to the write w. In a microbatch topology, Invoke counts as
+// a hop. ok is false if w happened before the record's first hop, or if the journal does not show a hop.
 func (t *T) HopTo(w Write) (h Hop, ok bool) {
 	entries := t.recorded()
 	e := findEntry(entries, w.Event, journal.Write)

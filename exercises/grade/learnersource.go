@@ -13,7 +13,8 @@ import (
 // SourceOf returns the path and the text of the learner's file that defines the named module. If several files match,
 // it picks the most recently modified. If none matches, the path is "".
 //
-// The path is meant for "deploy --source", so a main.go in a subdirectory is given as that directory.
+// The returned path is meant for "deploy --source". For a main.go in a subdirectory, it is therefore the path of that
+// directory.
 func (t *T) SourceOf(module string) (source, text string) {
 	if t.folder == "" {
 		return "", ""
@@ -62,7 +63,8 @@ func RecordFor(text, depot string) string {
 		return ""
 	}
 	takes := text[at[1]:]
-	// In a microbatch topology, Invoke(...).Out(...) binds the record, so skip ahead to that Out.
+	// A variable that starts with % means a microbatch source. There, the record is bound later, by
+	// Invoke(...).Out(...), so skip ahead to that Out.
 	if strings.HasPrefix(takes, `"%`) {
 		_, rest, ok := strings.Cut(takes, ").Out(")
 		if !ok {

@@ -20,7 +20,8 @@ type History struct {
 	Seed uint64
 	// Faults lists the faults to inject, in the syntax of rama.Faults. It may be empty.
 	Faults string
-	// Forgets makes all PStates discard their writes. If a program still succeeds, it does not verify its results.
+	// Forgets makes all PStates discard their writes. Use it to detect a program that does not verify its results: such
+	// a program still succeeds.
 	Forgets bool
 }
 
@@ -43,8 +44,9 @@ func (h History) Options() string {
 	return text
 }
 
-// In runs a program with h's seed and faults, and returns the program's error. The run's journal and output replace the
-// earlier ones. If h.Forgets is set, the run is not recorded, because it is of no use to the learner.
+// In runs a program in a simulation with h's seed and faults, and returns the program's error. The run's journal and
+// output replace those of earlier runs. A run that discards all writes (h.Forgets) is not recorded, because it is of no
+// use to the learner.
 func (t *T) In(h History, program func(ctx context.Context) error) error {
 	var faults []sched.Fault
 	if h.Faults != "" {
@@ -107,7 +109,8 @@ func (t *T) Histories(
 	return History{}, happened, nil
 }
 
-// runHistory runs a program in a seeded simulation, as "ramaworkshop run --seed" does.
+// runHistory runs a program in a seeded simulation, as "ramaworkshop run --seed" does, and returns the faults that
+// occurred. If recorded is false, the run produces no journal or output.
 func (t *T) runHistory(
 	h History, faults []sched.Fault, recorded bool, program func(ctx context.Context) error,
 ) (happened []sched.Fault, err error) {
@@ -175,7 +178,7 @@ func (t *T) Deliver(d *rama.Depot, record any) (rama.Acks, error) {
 }
 
 func (t *T) appendCount() (n int) {
-	// Use the fault plan's count, because a run of Explore may have no journal.
+	// During Explore, the run may have no journal to count appends in. Use the count that the fault plan keeps instead.
 	if t.trial != nil {
 		return t.trial.plan.Appends()
 	}

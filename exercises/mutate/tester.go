@@ -142,8 +142,8 @@ func (t *Tester) Test(ctx context.Context, e *exercises.Exercise) (*Report, erro
 	return r, nil
 }
 
-// reportStaleEntries adds a problem for each entry of the EquivalentFile whose mutant no longer exists or no longer
-// passes.
+// reportStaleEntries checks the EquivalentFile, which lists the mutants that are allowed to pass. It adds a problem to
+// r for each listed mutant that no longer exists or no longer passes.
 func (r *Report) reportStaleEntries(list string, allowed []equivalent) {
 	for _, a := range allowed {
 		why := "the solution has no such mutant; remove the entry or update its key"

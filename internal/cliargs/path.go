@@ -29,8 +29,8 @@ func Path(text string) (*path.Compiled, error) {
 func pathError(text string, problems []interp.Problem) error {
 	first := problems[0]
 	if first.Kind == interp.Syntax {
-		// To get a clearer syntax error, parse the text again wrapped in []Nav{...}. The first attempt wrapped it in
-		// Path(...), where a stray parenthesis can match one of the wrapper's own.
+		// Parse the text again inside []Nav{...}, to get a clearer syntax error. The first attempt used Path(...),
+		// whose parentheses can pair up with a stray parenthesis in the text.
 		if _, of, _ := evaluate("[]Nav{", text, "}", nil); len(of) > 0 && of[0].Kind == interp.Syntax && of[0].Line > 0 {
 			first = of[0]
 			first.Message = strings.TrimSuffix(first.Message, " in this composite literal")

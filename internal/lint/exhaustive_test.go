@@ -23,17 +23,17 @@ func (k structType) hasField(field string) bool {
 	return slices.ContainsFunc(k.fields, regexp.MustCompile("^("+field+")$").MatchString)
 }
 
-// exhaustiveFuncs lists functions that must handle a whole family of types, such as all statements. A test has to check
-// this, because the compiler does not report a missing case in a type switch. Each entry selects a family. Every type
-// in the family must appear in at least one of the entry's functions.
+// exhaustiveFuncs lists the functions whose type switches must cover a whole family of types, such as all statements.
+// The compiler does not report a missing case, so a test does. Each entry describes one family. Every type in the
+// family must appear in at least one of the entry's funcs.
 var exhaustiveFuncs = []struct {
 	dir string
-	// selector is either a method that the types must have, or a single letter with which their names must start. The
-	// second string is an optional regular expression. If it is set, only the types with a matching struct field are
-	// checked.
+	// selector and field choose the family of types. selector is either the name of a method that the types have, or
+	// the first letter of their names. If field is not empty, it is a regular expression that one of a type's struct
+	// fields must match.
 	selector, field string
 	funcs           []string
-	exempt          string // the types that need not be mentioned
+	exempt          string // types that the functions need not handle
 }{
 	{"engine/dataflow", "stmt", "", []string{"stmt"}, "checker"},
 	{"engine/dataflow", "stmt", "At Pos", []string{"PosOf"}, ""},

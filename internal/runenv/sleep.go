@@ -23,8 +23,8 @@ type openSim struct {
 	callbacks []func() bool
 }
 
-// WaitsFor makes Sleep wait for the program's callbacks before it skips time. busy() must return true while results
-// from sim are still being delivered to callbacks.
+// WaitsFor registers a function that reports whether results from sim are still being delivered to the program's
+// callbacks. Sleep does not skip time while that function returns true.
 func WaitsFor(sim *sched.Sim, busy func() bool) {
 	mu.Lock()
 	defer mu.Unlock()
@@ -35,8 +35,9 @@ func WaitsFor(sim *sched.Sim, busy func() bool) {
 	}
 }
 
-// advanceSims advances the simulations by d. It then waits for the program's callbacks that this has triggered. It
-// stops waiting once ready() is true, or after d of real time. It returns the last result of ready().
+// advanceSims advances the simulations by d. This may trigger callbacks in the program, so it then waits for them to
+// finish. It stops waiting early if ready() returns true, and waits at most d of real time. It returns the last result
+// of ready().
 func advanceSims(sims []*openSim, d time.Duration, ready func() bool) bool {
 	var callbacks []func() bool
 	for _, s := range sims {
@@ -54,9 +55,9 @@ func advanceSims(sims []*openSim, d time.Duration, ready func() bool) bool {
 }
 
 const (
-	// In a simulation with seeded faults, a polling loop must not change the order of events. Sleeps of up to
-	// shortPause therefore do not advance the simulated clock until they add up to pauseBatch. The loop still makes
-	// progress, because each response also advances the clock.
+	// Sleeps of up to shortPause are accumulated, and advance the simulated clock only when they add up to pauseBatch.
+	// This applies to simulations with seeded faults, where the sleeps of a polling loop must not change the order of
+	// events. Such a loop still makes progress, because each response also advances the clock.
 	shortPause = 10 * time.Millisecond
 	pauseBatch = time.Second
 )
@@ -91,7 +92,8 @@ func (s Settings) idleSims() []*openSim {
 	return s.sims
 }
 
-// Sleep is time.Sleep for an interpreted program.
+// Sleep replaces time.Sleep in an interpreted program. It also advances the clocks of the program's simulated clusters.
+// Pass alone = true if the program has no other goroutines or timers, which allows the real wait to be skipped.
 func Sleep(d time.Duration, alone bool) {
 	env := Get()
 	sims := env.idleSims()

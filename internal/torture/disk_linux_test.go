@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// frozenDisk returns a frozen disk with the file "data".
+// frozenDisk mounts a disk, creates the file "data" on it, and freezes the disk so that writes block.
 func frozenDisk(t *testing.T) *disk {
 	if missing := missingDiskSupport(); missing != "" {
 		t.Skip("needs " + missing)

@@ -20,8 +20,8 @@ type operation struct {
 	do           func(ctx context.Context) error
 	// check, if not nil, examines the result after the operation has succeeded.
 	check func(ctx context.Context) error
-	// If optional is set, the operation is abandoned once failovers have interrupted it maxFailovers times. It is set
-	// for scale operations that the test does not depend on.
+	// An optional operation is abandoned once failovers have interrupted it maxFailovers times. Scale operations are
+	// optional if the test does not depend on them.
 	optional bool
 }
 
@@ -37,7 +37,7 @@ func (r *run) operator() *deploy.Cluster {
 	return &deploy.Cluster{Opened: r.clients[0], Stdout: io.Discard}
 }
 
-// operation returns the operation for a fault, which must be "update", "scale" or "backup".
+// operation returns the administrative operation that the fault argument names: "update", "scale" or "backup".
 func (r *run) operation(s step, fault, module string) operation {
 	switch fault {
 	case scale:

@@ -18,16 +18,16 @@ const (
 // their processes stay alive. The test then writes a key through the new leaders, and reads that key from the old
 // leaders.
 //
-// The fault "depose" makes a stale read more likely in three ways. It stops the clients, because an old leader serves
-// no reads while it waits for a write to commit. It pauses the node during the election, so that the old leaders'
-// timers do not expire. It resumes the node before ending the partition, so that the old leaders do not learn of the
-// election.
+// If s.fault is "depose", three more steps make a stale read likelier. First, the clients are stopped, because an old
+// leader serves no reads while a write is waiting to commit. Second, the node is paused during the election, so that
+// the old leaders' timers do not expire. Third, the node resumes while it is still partitioned, so that the old leaders
+// do not learn of the election.
 func (r *run) silence(ctx context.Context, s step, node string) error {
 	stale, closeStale := pinnedClient(r.state, r.report.injected(), r.cluster.TLS)
 	defer closeStale()
 	targets := r.targetsLedBy(node, s.worker)
-	// Read once before the fault, to connect the pinned client to the current leaders. That client keeps using these
-	// leaders after they have been replaced.
+	// The client named stale keeps using the leaders that it first connects to, even after they have been replaced.
+	// Read once before the fault, so that it connects to the current leaders.
 	for _, t := range targets {
 		session{t.load, "pinned", stale}.read(ctx, keyOn(t.worker, t.lastID.Load(), itself))
 	}
@@ -63,7 +63,8 @@ func (r *run) silence(ctx context.Context, s step, node string) error {
 	for i, t := range targets {
 		readers.Go(func() { session{t.load, "pinned", stale}.read(reading, acks[i].Key) })
 	}
-	// Skip the availability check for "depose", because the clients are stopped and the old leaders are resumed soon.
+	// Check that the modules stay available, unless the fault is "depose". That fault stops the clients, and resumes
+	// the old leaders soon.
 	if s.fault == "depose" {
 		err = sleep(ctx, s.linger)
 	} else {
@@ -85,8 +86,8 @@ func (r *run) silence(ctx context.Context, s step, node string) error {
 	return nil
 }
 
-// partition blocks traffic between node and the other nodes, in one or both directions. Blocking only one direction
-// requires network namespaces. Without namespaces, connections are refused in both directions.
+// partition blocks traffic between the given node and all other nodes, in one or both directions. Blocking only one
+// direction requires network namespaces. Without them (r.network is nil), both directions are always blocked.
 func (r *run) partition(ctx context.Context, node string, inbound, outbound bool) error {
 	if r.network == nil {
 		return r.cluster.Partition(ctx, node)

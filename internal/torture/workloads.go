@@ -19,8 +19,8 @@ import (
 // Workloads are the names of the workloads.
 var Workloads = []string{"bank", "set", "register", "todo", "bulk"}
 
-// layout is the layout that every module has between faults. Each worker is a separate Raft group. With two workers,
-// events must travel between groups.
+// layout is the standard number of tasks, threads and workers, to which every module returns after a fault. It has two
+// workers so that events must travel between Raft groups; each worker is one group.
 var layout = placement.Layout{Tasks: 4, Threads: 2, Workers: 2}
 
 const (
@@ -87,7 +87,7 @@ func newLoad(name string, began time.Time) *load {
 	return l
 }
 
-// writeTo makes the workload's next append, to a key that the given worker stores.
+// writeTo performs the workload's next write. It picks a key that is stored on the given worker.
 func (s session) writeTo(ctx context.Context, worker int) op {
 	return s.write(ctx, s, worker, s.lastID.Add(1))
 }
@@ -103,9 +103,9 @@ func (l *load) idOn(worker int) int64 {
 
 func workerOf(key any) int { return layout.WorkerOfTask(value.TaskOf(key, layout.Tasks)) }
 
-// keyOn chooses the key for the append with the given ID. It picks at random one of two keys that the given worker
-// stores. A new pair of keys is used every keyLifetime IDs. partitionKey converts a key to the value that the module
-// hashes to choose a task.
+// keyOn returns a key that is stored on the given worker, for the append with the given ID. The key is a random one of
+// two candidates, which change after every keyLifetime IDs. partitionKey maps a key to the value that the module hashes
+// to choose a task.
 func keyOn(worker int, id int64, partitionKey func(string) any) string {
 	for n, skip := 0, rand.IntN(2); ; n++ {
 		key := fmt.Sprintf("k%d-%d", id/keyLifetime, n)
@@ -136,7 +136,7 @@ func (bank) read(ctx context.Context, s session, key string) ([]int64, error) {
 	return []int64{accounts[0]["sent"], accounts[0]["received"]}, nil
 }
 
-// set is a workload that adds elements to sets in a stream topology, after a hop between tasks.
+// set is a workload for a stream topology. Each record moves to another task, and then adds an element to a set there.
 type set struct{ setModel }
 
 func (set) write(ctx context.Context, s session, worker int, id int64) op {

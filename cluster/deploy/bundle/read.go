@@ -22,15 +22,16 @@ import (
 // ErrExcluded is returned if build constraints exclude every Go file in a directory.
 var ErrExcluded = errors.New("build constraints exclude all Go files")
 
-// Read calls ReadFor with this machine's platform.
+// Read reads the Go source in a file or directory, using this machine's GOOS and GOARCH for build constraints. See
+// ReadFor.
 func Read(path string) (*Source, error) { return ReadFor(path, runtime.GOOS+"/"+runtime.GOARCH) }
 
 // ReadFor reads a Go file or a package directory. In a directory, it reads the files that "go build" would select for
 // platform (GOOS/GOARCH), with cgo disabled and with the tags in GOFLAGS. Like the go command, it ignores build
 // constraints if path names a single file.
 //
-// ReadFor normally keeps files that import "C", so that LoadNeeded can report that cgo is unsupported. It skips those
-// files if CGO_ENABLED=0 is set, or if the package has a fallback file with a !cgo constraint.
+// Files that import "C" are skipped if CGO_ENABLED=0 is set, or if the package has a fallback file with a !cgo
+// constraint. Otherwise they are kept, so that LoadNeeded can report that cgo is unsupported.
 func ReadFor(path, platform string) (*Source, error) {
 	info, err := os.Stat(path)
 	if err != nil {

@@ -49,8 +49,8 @@ func (b *builder) findCgo(ctx context.Context) (use cgoUse) {
 	return use
 }
 
-// hasFallback reports whether a package has a pure Go fallback: files that are built only when cgo is disabled. The
-// argument must come from a "go list" run with cgo enabled.
+// hasFallback reports whether package p has a pure Go fallback: files that are built only when cgo is disabled. p must
+// come from running "go list" with cgo enabled.
 func (b *builder) hasFallback(ctx context.Context, p listedPackage) bool {
 	// Ignore errors here, because "go build" reports them later.
 	without, _ := b.list(ctx, "-e", p.ImportPath)

@@ -79,7 +79,8 @@ func %[5]s() {
 	return "./" + generatedDir, b.addOverlay(filepath.Join(root.Dir, generatedDir, "main.go"), []byte(text))
 }
 
-// addOverlay adds a file with the given content to the overlay.
+// addOverlay makes the go command see the given content at the given path. It uses the build overlay, so the user's
+// directory is unchanged.
 func (b *builder) addOverlay(file string, content []byte) (err error) {
 	b.overlay[file], err = b.write(fmt.Sprintf("%d_%s", len(b.overlay), filepath.Base(file)), content)
 	return err
@@ -99,8 +100,8 @@ func partOf(p, root listedPackage) bool {
 // packageDecls lists the package-level names that the generated code refers to.
 type packageDecls struct{ variables, types, constants []string }
 
-// scan returns the package-level declarations of p. It also disables p's main function, if any, through the overlay.
-// The binary uses a generated main function instead.
+// scan returns the package-level declarations of p. If p has a main function, scan also disables it, because the binary
+// uses a generated one. This change is made in the build overlay, not in the user's files.
 func (b *builder) scan(p listedPackage) (d packageDecls, err error) {
 	specs := map[string]*ast.TypeSpec{}
 	for _, name := range slices.Concat(p.GoFiles, p.CgoFiles) {
@@ -134,7 +135,7 @@ func (b *builder) scan(p listedPackage) (d packageDecls, err error) {
 }
 
 func (d *packageDecls) add(decl *ast.GenDecl, specs map[string]*ast.TypeSpec) {
-	// The typed flag persists across iterations, because a constant without a value has the type of the previous
+	// typed is declared outside the loop, because a constant without a value inherits the type of the previous
 	// constant.
 	typed := false
 	for _, spec := range decl.Specs {

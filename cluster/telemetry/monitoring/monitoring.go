@@ -74,7 +74,7 @@ type lastReport struct {
 	silent int
 }
 
-// maxMissedReports is the number of reports for which carryForward reuses the last metrics of an unresponsive worker.
+// maxMissedReports is how many reports in a row a worker can miss before carryForward stops reusing its last metrics.
 const maxMissedReports = 3
 
 // carryForward reuses the last metrics of a worker that did not respond, so that the module's totals do not dip. The
@@ -135,8 +135,8 @@ func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Fo
 			sums[key] = sums[key].Plus(p)
 		}
 	}
-	// p[0] is the time span that the node's point covers, which Worker.Since leaves at 0. The node's workers run
-	// concurrently, so use the longest of their time spans instead of the sum.
+	// Set p[0], the time span that this node's data point covers. Worker.Since leaves it at 0. The node's workers run
+	// concurrently, so use the longest of their time spans, not the sum.
 	if p := sums[telemetry.OfNode(f.Node)]; p != nil {
 		p[0] = cmp.Or(took, since).Milliseconds()
 	}

@@ -52,8 +52,8 @@ var (
 	navName  = regexp.MustCompile(`[A-Za-z][\w<>=?-]*`)
 )
 
-// loadDictionary builds a dictionary from the Markdown tables in one section of the DSL reference. It calls name() to
-// extract the name from each code span. It includes only the Go names in the "ours" list.
+// loadDictionary builds a dictionary from the Markdown tables in one section of the DSL reference. The callback
+// extracts a name from a Markdown code span. The last argument lists the Go names to include.
 func loadDictionary(section string, name func(code string) string, ours []string) *dictionary {
 	d := &dictionary{map[string]string{}, map[string]string{}}
 	for _, t := range lessons.NameTables() {

@@ -26,7 +26,7 @@ type charts struct {
 	now    time.Time // the current time in the viewer's time zone
 }
 
-// Windows returns the windows to choose from, the shortest first.
+// Windows returns the time windows that the user can choose from, shortest first.
 func (charts) Windows() []monitoring.Window {
 	return slices.SortedFunc(slices.Values(monitoring.Windows), func(a, b monitoring.Window) int {
 		return cmp.Compare(a.Lasts(), b.Lasts())
@@ -123,8 +123,8 @@ func draw[P any](
 	if len(c.Plots) == 0 {
 		c.Axis, c.Marks, c.Coarse = shown.axis(), a.marks(a.r.PathValue("module"), shown), shown.width > w.Width()
 	} else if shown.slots != c.Axis.Slots {
-		// All plots share the time axis of the first plot. This series has a different resolution, so skip it.
-		// High-resolution data may exist for only some of the series.
+		// Skip this series, because its resolution differs from that of the first plot, whose time axis all plots
+		// share. This can happen if only some series have high-resolution data.
 		return
 	}
 	for _, m := range ms {

@@ -68,8 +68,8 @@ type objectBody struct {
 	// Room is the maximum printed size of each value, in bytes.
 	Room int
 	Bars bars
-	// Uneven warns that one partition has received too many of the recent records. If there are too few recent records
-	// to judge, Spread gives the same warning based on all stored records.
+	// Uneven and Spread are warnings that one partition has too many of the records. Uneven is based on recent records.
+	// Spread is based on all stored records, and is used if there are too few recent ones.
 	Uneven, Spread string
 	Charts         charts
 	Lags           []lag

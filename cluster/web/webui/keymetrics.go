@@ -151,8 +151,8 @@ func (r *readings) totals() (t totals) {
 		if w.Before == nil && w.Told.Up > newWorkerUptime {
 			continue
 		}
-		// Compute the rates of this worker alone. Told.Since divides the elapsed time by Told.Workers, so set that
-		// field to 1.
+		// Compute this worker's own rates from its report, w.Told. Set Workers to 1, because Since divides the elapsed
+		// time by that field.
 		w.Told.Workers = 1
 		s := monitoring.SummaryAt(time.Time{}, w.Told.Since(w.Before, "")[telemetry.OfSummary(w.Told.Module)])
 		t.rated++

@@ -171,7 +171,7 @@ func withCaching(next http.Handler) http.Handler {
 	})
 }
 
-// isRefresh reports whether a request is a refresh by the page's script.
+// isRefresh reports whether a request is an automatic refresh, sent by the page's JavaScript.
 func isRefresh(r *http.Request) bool { return r.Header.Get("X-Again") != "" }
 
 func (c Cluster) show(

@@ -1,4 +1,4 @@
-// Package replicated runs one replica of a worker in real time.
+// Package replicated runs one replica of a worker on a real cluster, as opposed to a simulated one.
 //
 // A [Replica] drives the Raft state machine of package engine/replica (driver.go). It exchanges Raft messages with the
 // other replicas over links (transport.go). Whenever a Replica becomes the leader, it starts a new worker.Worker, whose

@@ -73,16 +73,16 @@ func (c *compiler) ident(name string) expr {
 	}
 	v, ok := c.Values[name]
 	require(ok)
-	// Treat an addressable value as a variable. The exceptions are the program's constants, which are named C0, C1, and
-	// so on.
+	// An addressable value is a variable, unless its name starts with C. The names C0, C1 and so on belong to the
+	// program's constants.
 	if v.CanAddr() && !strings.HasPrefix(name, "C") {
 		return lvalue(v.Type(), true, func(*frame) reflect.Value { return v })
 	}
 	return constant(v)
 }
 
-// literal compiles an int or string literal. Lowered code refers to constants of other types by
-// name.
+// literal compiles an int or string literal. No other literals occur, because the lowering pass replaces them with
+// named constants.
 func literal(e *ast.BasicLit) expr {
 	if e.Kind == token.STRING {
 		s, err := strconv.Unquote(e.Value)
@@ -126,8 +126,8 @@ func (c *compiler) field(x expr, name string) expr {
 
 // index compiles x[index].
 //
-// An out-of-range index causes a panic in package reflect, unless the generated code has its own bounds check. The same
-// happens in yaegi, so both back ends report the same error. This also applies to compiler.slice.
+// This method and compiler.slice leave it to package reflect to panic if an index is out of range. The other back end,
+// yaegi, does the same, so both report the same error. A bounds check in the generated code, if any, takes precedence.
 func (c *compiler) index(x expr, index ast.Expr) expr {
 	if x.typ.Kind() == reflect.Map {
 		elem, _ := c.lookup(x, index)

@@ -51,9 +51,9 @@ func needsRealTime(s lower.Sym) bool {
 		s.Path == "time" && slices.Contains([]string{"NewTimer", "NewTicker", "Tick"}, s.Name)
 }
 
-// blocking returns the hooks for two blocking operations. The sel hook runs a select statement. The await hook is
-// called before a channel receive. If the operation waits for a timeout, the hooks can advance simulated time instead
-// of waiting.
+// blocking returns two hooks that the interpreted program calls where it may block. The first hook runs a select
+// statement. The second is called before a channel receive. If the program is waiting for a timeout, the hooks can
+// advance simulated time instead.
 func (l *linker) blocking() (sel func(bool, string, ...any) (int, any, bool), await func(any)) {
 	alone := l.aloneFunc()
 	sel = func(hasDefault bool, kinds string, args ...any) (i int, v any, ok bool) {

@@ -29,7 +29,7 @@ var (
 	std     atomic.Pointer[Logger]
 )
 
-// Serve makes p the program that this package logs for, and resets the default logger.
+// Serve directs this package's output to the program p, and resets the default logger.
 func Serve(p Program) {
 	running.Store(&p)
 	std.Store(New(p.Stdout, "", log.LstdFlags))
@@ -46,12 +46,12 @@ type Logger struct {
 	out    io.Writer
 }
 
-// New is log.New.
+// New creates a Logger, as log.New does.
 func New(out io.Writer, prefix string, flag int) *Logger {
 	return &Logger{prefix: prefix, flags: flag, out: out}
 }
 
-// Default is log.Default.
+// Default returns the default logger, as log.Default does.
 func Default() *Logger { return std.Load() }
 
 // Output logs a line. It ignores calldepth and always reports the position of the running statement, because the

@@ -21,8 +21,8 @@ var underlyingTypes = []reflect.Type{
 	}](), reflect.TypeFor[struct{ A *int }](),
 }
 
-// newStringer creates a named type with the layout of the given type. The new type and its pointer type have two
-// methods. String describes the receiver, and Odd is implemented with reflect.MakeFunc.
+// newStringer creates a named type at run time, with the layout of the given type. The new type and its pointer type
+// each have the methods String and Odd. String describes the receiver. Odd is implemented with reflect.MakeFunc.
 func newStringer(t *testing.T, name string, like reflect.Type) reflect.Type {
 	t.Helper()
 	m := New(Layout{Name: name, Named: true, Like: like, Methods: 2, PtrMethods: 2})
@@ -123,7 +123,8 @@ func TestPartsFollow(t *testing.T) {
 	}
 }
 
-// TestStubs checks that each stub jumps to its own function, and that running out of stubs is an error.
+// TestStubs sets a method repeatedly, which uses up one of a fixed number of code stubs each time. Each call of the
+// method must reach the latest function. When no stubs are left, SetMethods must return errFull.
 func TestStubs(t *testing.T) {
 	m := New(Layout{Name: "main.T", Named: true, Like: reflect.TypeFor[int](), Methods: 1})
 	for i := 0; ; i++ {

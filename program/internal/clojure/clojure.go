@@ -3,8 +3,8 @@
 // The output is a reading aid: it is syntactically valid Clojure, but has never been run on Rama. A Go function becomes
 // a declared placeholder, go-NAME, and a name without a known equivalent becomes no-equivalent/NAME.
 //
-// The input is the data that the DSL builds, after it has compiled without errors. Macros and Go loops have therefore
-// been expanded.
+// The translator reads the data structures that the DSL builds, not the Go source. Macros and Go loops have therefore
+// already been expanded. The definitions must have compiled without errors.
 package clojure
 
 import (

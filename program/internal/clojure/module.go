@@ -121,7 +121,7 @@ func (t *translator) mirror(m engine.Mirror) *form {
 	return t.setup(method, t.variable(name), str(m.Module), str(m.Object))
 }
 
-// queryVariable returns the variable by which Rama refers to a mirrored query.
+// queryVariable returns the name of the variable that stands for a mirrored query in the Clojure code.
 func queryVariable(name string) string { return "*" + strings.TrimPrefix(name, "*") + "-query" }
 
 func (t *translator) launchOption(o engine.Option) *form {
@@ -246,7 +246,8 @@ func (t *translator) schema(s *pstate.Schema) *form {
 	return f
 }
 
-// shape translates a schema, ignoring its migration. A collection that is not subindexed is written as a literal.
+// shape translates a schema to Clojure, without the schema's migration. A subindexed collection becomes a constructor
+// call. Any other collection becomes a map, set or vector literal.
 func (t *translator) shape(s *pstate.Schema) *form {
 	var literal *form
 	var constructor string

@@ -104,8 +104,8 @@ func (t *translator) constant(v any, s *pstate.Schema) *form {
 	return t.collection(value.KindOf(v), args, s)
 }
 
-// classValue translates a class that is passed as an argument. For a record type, only the qualified name is available,
-// so the symbol is derived from that name.
+// classValue translates a class name that is used as an argument. A record type has a qualified name, whose short form
+// becomes the Clojure symbol.
 func (t *translator) classValue(name string) *form {
 	if short := (&value.RecordType{Name: name}).Short(); short != name {
 		return atom(symbol(short))

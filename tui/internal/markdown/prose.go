@@ -21,8 +21,8 @@ var markdownParser = goldmark.New(goldmark.WithExtensions(extension.Table)).Pars
 
 // prose renders paragraphs, headings, tables and block quotes that goldmark has parsed.
 //
-// This type replaces the Glamour library, which starts too slowly. Glamour would initialize highlighters for 250
-// languages in the program and in every child process.
+// The Glamour library could do this job, but starts too slowly. It initializes highlighters for 250 languages, and
+// would do so in every child process too.
 type prose struct {
 	src   []byte
 	marks bool // if set, code spans keep their backticks

@@ -43,7 +43,8 @@ func (t *Travel) crossing() (c crossing, ok bool) {
 	return noCrossing, false
 }
 
-// sender returns the task whose event appended a record, or -1 if a client appended it.
+// sender returns the task that appended the record in the journal entry e. It returns -1 if the record came from
+// outside the module, for example from a client.
 func (s Entries) sender(e *journal.Entry) int {
 	cause := s.ByID(e.Cause)
 	if cause == nil || cause.ID >= e.ID || cause.Module != e.Module || !HasTask(cause) {
@@ -52,8 +53,8 @@ func (s Entries) sender(e *journal.Entry) int {
 	return cause.Task
 }
 
-// sentWith returns the earlier hops that were sent together with hop e, by the same statement in the same event. For
-// example, AllPartition sends a hop to every task.
+// sentWith returns the other hops that the same statement sent in the same event, before hop e. One statement can send
+// many hops: for example, AllPartition sends one to every task.
 func (s Entries) sentWith(e *journal.Entry) []*journal.Entry {
 	var out []*journal.Entry
 	of := func(h *journal.Entry) [4]any { return [4]any{h.Event, h.Task, h.At, h.Why} }

@@ -43,8 +43,8 @@ func walkDiff(report func(path []string, was, is string), was, is any, path []st
 	}
 }
 
-// Present is the text that WalkDiff reports for an element that is in only one of two sets. For the set that lacks the
-// element, the text is "".
+// Present is the text that WalkDiff reports for an element of a set. If only one of two sets has an element, WalkDiff
+// reports Present for that set and "" for the other.
 const Present = "present"
 
 // formatPresent formats a value, and returns "" for nil.

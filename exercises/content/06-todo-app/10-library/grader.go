@@ -132,7 +132,8 @@ func (d *desk) booksOf(reader string) (books []any) {
 	return books
 }
 
-// visits() appends v's command. It then checks the book, the response and all readers.
+// visits() appends v.command to the depot. It then checks the response, and the stored state of the book and of all
+// readers.
 func (d *desk) visits(v visit) bool {
 	book, reader := fmt.Sprint(grade.Field(v.command, "book")), fmt.Sprint(grade.Field(v.command, "reader"))
 	had := d.lentTo[book]
@@ -180,7 +181,7 @@ func (d *desk) rightBook(what, book, reader, had string, borrows bool) (ok bool)
 
 func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool) {
 	var told any = ""
-	// Look at every ack, because the learner chooses the topology's name.
+	// Acks are keyed by topology name, which the learner chooses, so accept an ack under any name.
 	for _, a := range acks {
 		told = a
 	}
@@ -236,8 +237,8 @@ func (d *desk) rightReaders(what string) (ok bool) {
 	return ok
 }
 
-// interrupted() checks the result of one command while T.Explore injects a fault. To test a Return, it first lends the
-// book without faults.
+// interrupted() sends a Borrow or Return command while T.Explore injects a fault, and checks the result. A Return needs
+// a borrowed book, so the book is first borrowed without faults.
 func (d *desk) interrupted(command any) {
 	_, borrows := command.(Borrow)
 	if !borrows {

@@ -136,8 +136,8 @@ func (a *app) users(commands ...any) {
 	}
 }
 
-// lists() appends commands to *listDepot so that one microbatch processes them all. If the stop argument is n > 0, a
-// crash is injected before the nth event.
+// lists() appends commands to *listDepot so that one microbatch processes them all. A positive stop argument injects a
+// crash before the event with that number.
 func (a *app) lists(stop int, commands ...any) {
 	if a.failed {
 		return
@@ -180,7 +180,8 @@ func (a *app) lists(stop int, commands ...any) {
 	a.look(from, a.until, want, stopped)
 }
 
-// look compares the counts for a range of minutes with the commands appended in that time.
+// look checks the command counts in $$telemetry. It adds them up for the minutes in [from, to], and compares the sums
+// with want.
 func (a *app) look(from, to int64, want map[string]int, stopped bool) {
 	got := map[string]int{}
 	for m := from; m <= to; m++ {
@@ -313,8 +314,7 @@ func sorted(m map[string]int) []string {
 // strayed diagnoses the write w, which stored a count on the wrong task. It infers the mistake from the last hop to
 // that task.
 func (a *app) strayed(w grade.Write, home int) {
-	// Find two hops: the latest one to w.Task (stored in last), and the latest one before the Invoke statement (stored
-	// in above).
+	// Set "last" to the latest hop to w.Task. Set "above" to the latest hop before the Invoke statement.
 	var last, above grade.Hop
 	invoked := false
 	for _, h := range a.t.Hops() {
