@@ -171,7 +171,7 @@ func (b *browser) call(method string, params map[string]any, result any) error {
 
 // pageLoad holds the measurements of a page load.
 type pageLoad struct {
-	// After is the time from navigation to the first contentful paint, in milliseconds.
+	// The After field is the time from navigation to the first contentful paint, in milliseconds.
 	After float64
 	// Bytes is the transferred size of the page and of the resources that were loaded before the first paint.
 	Bytes float64

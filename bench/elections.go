@@ -56,8 +56,8 @@ func (s replicationSize) falseElections(ctx context.Context) (Figure, error) {
 	return f, err
 }
 
-// termsAfterKill kills a leader to force an election, which shows that the benchmark can detect elections. It returns
-// the increase of c.terms, whose initial value the caller passes in.
+// termsAfterKill kills a leader, and returns how much the sum of all Raft terms has grown beyond the "before" argument.
+// This forced election proves that the benchmark can detect elections.
 func (c *nodeCluster) termsAfterKill(ctx context.Context, before uint64) (float64, error) {
 	all, err := c.replicas(ctx, "Words", 0)
 	if err != nil {
@@ -121,8 +121,8 @@ func withBusyLoops(count int, run func() error) (err error) {
 	return run()
 }
 
-// appendLightly appends lightLoad records per second, one at a time, for the given period. It adds a note to f with the
-// number of appends and the highest latency.
+// appendLightly appends records one at a time for the given period, at the rate lightLoad (per second). It then notes
+// the number of appends and the highest latency in f.
 func appendLightly(ctx context.Context, c *nodeCluster, period time.Duration, f *Figure) error {
 	depot := c.client.Depot("Words", "*words")
 	count, slowest := 0, time.Duration(0)

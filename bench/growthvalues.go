@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// growthOfValues lists the scalability benchmarks for values.
+// growthOfValues lists the benchmarks that measure how operations scale with the size of a value.
 var growthOfValues = benchmarks(
 	growth{
 		name: "growth-concat", what: "ops.Concat and ops.DropLast pairs/s that add and remove one element of a list of N " +

@@ -99,7 +99,7 @@ type replicaProcess struct {
 // processes.
 //
 // Leadership eventually moves to each worker's preferred replica, which would disturb a measurement. The method
-// therefore waits for that move too, with the balance argument as the timeout.
+// therefore also waits for that move, for at most the duration given by "balance".
 func (c *nodeCluster) replicas(
 	ctx context.Context, module string, balance time.Duration,
 ) (all []replicaProcess, err error) {

@@ -14,8 +14,8 @@ import (
 type Config struct {
 	// Dir is the data directory. If it is empty, the data is kept in memory.
 	Dir string
-	// Store, if set, is used instead of Dir. Closing the cluster does not close Store. If Store is replicated, as it
-	// usually is, Spill is the local store underneath it.
+	// Store, if set, is an open database to use instead of Dir. Closing the cluster does not close it. Store is usually
+	// replicated, and Spill is then the underlying local database.
 	Store, Spill *storage.DB
 	// Scheduler runs the threads; nil means sched.Real.
 	Scheduler sched.Scheduler
@@ -23,7 +23,7 @@ type Config struct {
 	Seed uint64
 	// Journal, if set, records the run.
 	Journal *journal.Recorder
-	// Cost, if set, counts what operations cost. It requires a simulation.
+	// Cost, if set, measures the cost of operations. It works only in a simulated cluster.
 	Cost *cost.Meter
 	// Print receives the text that dataflow code prints. If Print is nil, the text is discarded.
 	Print func(text string)
@@ -38,12 +38,13 @@ type Config struct {
 	Fail func(topology string, attempt int) error
 	// Room is each thread's memory limit for the rows of batch blocks, in bytes. 0 selects the default.
 	Room int
-	// Memory holds each thread's memory limits, other than Room. StoreMemory is passed to storage.Options.Memory.
+	// Memory holds each thread's other memory limits, in addition to the Room field above. StoreMemory is the value for
+	// storage.Options.Memory.
 	Memory      task.Memory
 	StoreMemory int
 	// Budget, if not 0, is a total amount of memory in bytes. Room, Memory and StoreMemory are derived from it.
 	Budget int64
-	// Restart is passed to storage.Options.Restart.
+	// Restart is a message that tells the user how to recover from a failed write. See storage.Options.Restart.
 	Restart string
 	// Forget reports whether to discard the topologies' writes to a PState. This deliberate fault checks that a
 	// module's tests notice lost writes.
@@ -55,8 +56,8 @@ type Config struct {
 	// Transport returns the transport to a module's threads in other processes. It is nil if all threads run in this
 	// one.
 	Transport func(p *task.Program) task.Transport
-	// First is a lower bound for Start numbers, which identify each run of a thread. It must exceed every Start number
-	// that the previous process used; see task.Env.
+	// Each start of a thread gets a unique number, counted up from First. First must exceed all the numbers that the
+	// previous process used; see task.Env.
 	First uint64
 }
 

@@ -23,7 +23,7 @@ func (r *running) microbatchAt(module, name string) (int, error) {
 	return 0, notFound(module, "microbatch topology", name, names)
 }
 
-// microbatch sends a message to a microbatch topology, and waits for the answer.
+// The microbatch method sends the message that m builds to the named microbatch topology, and waits for the answer.
 func (c *Router) microbatch(
 	ctx context.Context, module, name string, m func(topology int, to task.Reply) task.Message,
 ) (any, error) {

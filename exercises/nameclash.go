@@ -135,9 +135,9 @@ func renameEdits(fset *token.FileSet, files []*ast.File, taken map[string]bool) 
 			}
 		}
 		ast.Inspect(f, func(n ast.Node) bool {
-			// Resolve the keys of map literals, such as x in rama.M{x: 1}. The type checker skips them, because the
-			// imports are stubs, so rama.M might be a struct with a field x. However, fields of an imported struct must
-			// be exported, so an unexported x refers to a name in scope.
+			// Resolve identifiers that are used as map keys, such as x in rama.M{x: 1}. The type checker skips them:
+			// imports are stubs here, so it cannot tell a map key from a struct field. An unexported x cannot be a
+			// field of an imported struct, so look it up in the enclosing scope.
 			if pair, ok := n.(*ast.KeyValueExpr); ok {
 				if key, ok := pair.Key.(*ast.Ident); ok && !key.IsExported() && info.Uses[key] == nil {
 					_, info.Uses[key] = pkg.Scope().Innermost(key.Pos()).LookupParent(key.Name, key.Pos())

@@ -70,8 +70,8 @@ func packageOf(text []byte) string {
 	return f.Name.Name
 }
 
-// Strangers returns a Mistake for each neighboring file whose package clause differs from that of the learner's file.
-// The first two arguments are the name and text of the learner's file.
+// Strangers checks that the files in the "beside" list are in the same package as the learner's file. It returns a
+// Mistake for each file that is not. The first two arguments are the name and text of the learner's file.
 func Strangers(own string, text []byte, beside []File) []dataflow.Mistake {
 	want := packageOf(text)
 	var out []dataflow.Mistake

@@ -39,8 +39,8 @@ type advice struct {
 	altMessage string // appended to another advice's message, to offer this edit as an alternative
 }
 
-// held() explains the error e if the program uses a value of type "any" where Go needs a concrete type. It returns a
-// message that suggests a type assertion, or "" for other errors.
+// held() handles a type error e that comes from using an "any" value where Go needs a concrete type. It returns a
+// message that suggests a type assertion. For other errors, it returns "".
 func (c *checker) held(e types.Error) string {
 	if !anyError.MatchString(e.Msg) {
 		return ""
@@ -103,8 +103,8 @@ func (c *checker) anyOperands(n ast.Node) (out [][]ast.Expr) {
 	return out
 }
 
-// suggestAssertions returns edits of n that give the operands xs a concrete type, the most likely
-// first.
+// suggestAssertions suggests ways to fix the error e by giving the operands xs of node n a concrete type. The most
+// likely fix comes first.
 func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (out []advice) {
 	var names []string
 	for _, x := range xs {
@@ -266,8 +266,8 @@ func (c *checker) typeOf(name string, pos token.Pos) types.Type {
 	return v.Type
 }
 
-// engineType returns the type that the engine uses for values of the named Go type. For example, it returns "int64" for
-// "int". It returns "" if the two types are the same, or if the named type is not a number, string or bool.
+// engineType returns the type to which the engine converts values of the named Go type, such as "int64" for "int". It
+// returns "" if no conversion happens. It also returns "" for types other than numbers, strings and bools.
 func (c *checker) engineType(name string, pos token.Pos) string {
 	t := c.typeOf(name, pos)
 	if t == nil {

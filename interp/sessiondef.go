@@ -32,9 +32,9 @@ type def struct {
 	// to rama.Run.
 	dataflow bool
 
-	// types maps each initialized variable's name to its type, as source text. Later inputs are compiled with "var x T"
-	// in place of the original declaration, because the original initializer may use names that have since been
-	// redeclared or removed.
+	// types maps the name of each initialized variable to its type, as source text. When later inputs are compiled,
+	// "var x T" replaces the original declaration. The original might no longer compile, because names in its
+	// initializer may have been redeclared or removed.
 	types map[string]string
 	paths map[string]string // the packages that def.types refers to: name → path
 }
@@ -52,8 +52,8 @@ const (
 // generatedPrefix is the prefix of the identifiers that the session generates.
 const generatedPrefix = "whatWasTyped"
 
-// source returns the Go source for d, and the imports that the source needs (package name → path). A package is not
-// imported if its name is in the "taken" set, which holds the program's own names.
+// source returns the Go source for d, and the imports that the source needs (package name → path). The "taken" set
+// holds the names that the program declares. A package with such a name is not imported.
 func (d *def) source(taken map[string]bool) (text string, paths map[string]string) {
 	if d.types != nil {
 		return d.typedSource(), d.paths
@@ -117,7 +117,7 @@ func (d *def) typedSource() string {
 	return b.String()
 }
 
-// usedImports returns a map from package name to import path for the packages that text refers to.
+// usedImports returns the packages that text refers to, as a map from package name to import path.
 func (d *def) usedImports(text string, taken map[string]bool) map[string]string {
 	out := map[string]string{}
 	ws, _ := tokenize(text)
@@ -182,8 +182,8 @@ func (s *typeFormatter) qualified(p *types.Package) string {
 	return name
 }
 
-// checkNameable sets s.ok to false if generated source cannot name t. For example, t may contain a type that is local
-// to a function, or an unexported type of another package.
+// checkNameable checks that generated Go source can refer to the type t, and sets s.ok to false if it cannot. For
+// example, the check fails if t contains a function-local type, or another package's unexported type.
 func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 	if seen[t] {
 		return
@@ -232,9 +232,9 @@ func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 
 func offered(path string) bool { return slices.Contains(Packages(), path) }
 
-// fixResultCount corrects the initial assumption that the expression d has exactly one value. If the type checker found
-// several values, it sets d.results. If the checker found none, it turns d into a statement. It reports whether d
-// changed.
+// fixResultCount updates the expression d after type checking, and reports whether d changed. An expression is first
+// compiled as if it had one value. If it has several, fixResultCount sets d.results. If it has none, d becomes a
+// statement.
 func (d *def) fixResultCount(c *checker) bool {
 	last := c.parsed[len(c.parsed)-1]
 	spec := last.Decls[len(last.Decls)-1].(*ast.GenDecl).Specs[0].(*ast.ValueSpec)
@@ -253,8 +253,8 @@ func (d *def) fixResultCount(c *checker) bool {
 	return false
 }
 
-// reportBarePackages reports package names that are used without a selector, and returns the
-// remaining errors.
+// reportBarePackages handles the errors about a package name that is used alone, such as "fmt" instead of
+// "fmt.Println". It reports those errors, and returns the others.
 func (c *checker) reportBarePackages(errs []types.Error) []types.Error {
 	return slices.DeleteFunc(errs, func(e types.Error) bool {
 		name, ok := strings.CutPrefix(e.Msg, "undefined: ")
@@ -265,7 +265,7 @@ func (c *checker) reportBarePackages(errs []types.Error) []types.Error {
 	})
 }
 
-// exampleOf returns an exported name of a package, for use in a message.
+// exampleOf returns one of the identifiers that the named package exports, as an example for a message.
 func exampleOf(name string) string {
 	p, err := symbols.Types.Import(packagesNamed(name)[0])
 	if err != nil {
@@ -279,7 +279,7 @@ func exampleOf(name string) string {
 	return "Name"
 }
 
-// recordImports records the packages of an import declaration, and returns its problems.
+// recordImports records the packages that the import declaration d names. It returns any problems with those imports.
 func (d *def) recordImports() (out []Problem) {
 	f, err := parser.ParseFile(token.NewFileSet(), "", fileHead+d.text, parser.ImportsOnly)
 	if err != nil {

@@ -33,7 +33,8 @@ func TestFilterKeepsTheSurroundingText(t *testing.T) {
 	}
 }
 
-// omittedNames returns the phrases by which a text could refer to parts of the course that the route omits.
+// omittedNames returns the names of the parts of the course that r omits, in the form that lessons use to cite them,
+// such as "*Chapter title*".
 func omittedNames(r *Route) (names []string) {
 	for _, c := range All() {
 		if !r.HasChapter(c.ID) {
@@ -63,8 +64,8 @@ func TestRoutesReferToNothingThatTheyOmit(t *testing.T) {
 		omitsChapter := func(i int) bool { return i >= 0 && i < len(All()) && !r.HasChapter(All()[i].ID) }
 		omitsLesson := func(i int) bool { return i >= 0 && i < len(all) && !r.HasLesson(all[i].Chapter, all[i].ID) }
 		omitsExercise := func(i int) bool { return i >= 0 && len(all[i].On(r).Exercises) < len(all[i].Exercises) }
-		// check fails the test if text mentions a part of the course that the route omits, either by name or by one of
-		// the patterns. A pattern maps to true if it refers to an omitted part.
+		// check fails the test if text mentions a part of the course that the route omits. It searches for the names of
+		// those parts, and for each pattern whose value in the map is true.
 		check := func(id, text string, patterns map[string]bool) {
 			text = strings.Join(strings.Fields(text), " ")
 			found := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.Contains(text, name) })

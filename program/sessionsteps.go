@@ -9,15 +9,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// Steps is the journal of the last input that changed state or invoked a query. It also covers any read-only inputs
-// that followed.
+// Steps is the journal of a REPL session's recent inputs. It starts at the last input that changed state or invoked a
+// query, and includes the read-only inputs since then.
 type Steps struct {
 	// Text is the source text of the input.
 	Text string
-	// Entries is the journal of the input. The "Before" list is replayed first, to rebuild the state in which the input
-	// started.
+	// Entries is the journal of the REPL input. The Before field holds entries that are replayed first, to rebuild the
+	// state in which that input started.
 	Before, Entries []*journal.Entry
-	// Source is the file or input that most entries refer to.
+	// Source is the source file or REPL input that the most journal entries refer to.
 	Source exercises.File
 	// Note is an optional message about the entries.
 	Note string
@@ -63,7 +63,7 @@ func (s *Session) Steps() (*Steps, error) {
 	return out, nil
 }
 
-// sourceOf returns the file or input that most entries refer to.
+// sourceOf returns the source file or REPL input that the most journal entries refer to.
 func (s *Session) sourceOf(es []*journal.Entry) (out exercises.File) {
 	most, times := 0, map[string]int{}
 	for _, e := range es {

@@ -39,7 +39,7 @@ func Main(ctx context.Context) error {
 }
 `
 
-// TestSkip checks that a record is skipped as requested even if the program exits as soon as the append returns.
+// TestSkip checks that a failing record on the skip list is skipped, even if the program exits right after the append.
 func TestSkip(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
 	if err := os.WriteFile(file, []byte(failingText), 0o644); err != nil {

@@ -66,7 +66,8 @@ func TestBytesAreNotShared(t *testing.T) {
 	}
 }
 
-// bitset has an unexported field, which survives encoding only through the type's binary marshaling methods.
+// bitset is a test type with an unexported field. The field survives encoding only if MarshalBinary and UnmarshalBinary
+// are used.
 type bitset struct {
 	Name string
 	bits []byte

@@ -55,7 +55,8 @@ func TestCostOfCollections(t *testing.T) {
 		must(err)
 		return got
 	}
-	// The plain list is one row, which consists of the key, a list header of 3 bytes and the elements.
+	// A list that is not subindexed is stored in one row. The row's size is the key (3 bytes) + the list header (3
+	// bytes) + the elements.
 	want := OperationCost{
 		Count: 1, Tasks: 1, RowsRead: 1, BytesRead: 3 + 3 + 300, RowsWritten: 1, BytesWritten: 3 + 3 + 301, LongestEvent: 2,
 	}

@@ -46,8 +46,8 @@ func keyCounter() *ModuleDef {
 	})
 }
 
-// replicaSteps formats the Replica entries that follow the first fault. If there is no fault, it formats all Replica
-// entries.
+// replicaSteps formats the journal entries of kind Replica. If the journal has a fault, it omits the entries before the
+// first fault.
 func replicaSteps(es []*journal.Entry) string {
 	var steps []string
 	for _, e := range es[max(0, slices.IndexFunc(es, func(e *journal.Entry) bool { return e.Kind == journal.Fault })):] {

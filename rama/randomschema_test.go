@@ -134,8 +134,8 @@ func (d drawer) fitting(s *shape) any {
 	return d.value(d.n(1))
 }
 
-// atTop predicts what a read returns after v is stored as a PState's top-level value. A nil map is read as an empty
-// map. Unlike a nested FixedKeys (see shape.stored), a top-level FixedKeys keeps subindexed fields that are nil.
+// atTop predicts the result of writing v as a PState's top-level value and reading it back. A nil map is read as an
+// empty map. A top-level FixedKeys keeps its nil subindexed fields, whereas a nested one drops them (see shape.stored).
 func (s *shape) atTop(v any) any {
 	m, _ := v.(*value.Map)
 	if s.kind != fixedKind {
@@ -148,8 +148,8 @@ func (s *shape) atTop(v any) any {
 	return out
 }
 
-// stored() predicts the value that is read back after v is stored at a nested location of a PState. A subindexed field
-// of a FixedKeys disappears if its value is nil.
+// stored predicts the result of writing v to a nested location of a PState and reading it back. The result can differ
+// from v: a FixedKeys drops a subindexed field whose value is nil.
 func (s *shape) stored(v any) any {
 	switch c := v.(type) {
 	case *value.Map:

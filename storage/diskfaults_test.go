@@ -33,7 +33,7 @@ const (
 	dir      = "/db"
 )
 
-// batch adds the writes that turn state i-1 into state i.
+// batch adds the writes of the test script's batch number i to b.
 func batch(b *Batch, i int) {
 	key := func(n int) []byte { return fmt.Appendf(nil, "k%02d", n) }
 	b.Set([]byte("state"), fmt.Append(nil, i))
@@ -80,8 +80,8 @@ func (s *script) open() (*DB, error) {
 	return Open(Options{Dir: dir, MemTable: 32 << 10, fs: s.fs})
 }
 
-// play runs the script, and stops at the first failed operation. Such failures are expected. An error is returned only
-// if the store gives a wrong result.
+// play runs the script until an operation fails. An injected failure is expected, so play then returns nil. It returns
+// an error only if the store gives a wrong result.
 func (s *script) play(states []string) error {
 	for session := range sessions {
 		db, err := s.open()

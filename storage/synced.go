@@ -22,9 +22,9 @@ import (
 // writes. Pebble would lose such writes silently: it treats damage in its newest log or its manifest as the end of the
 // file, and does not notice a missing log.
 //
-// SYNCED is updated after each sync and before the write is acknowledged, so it never overstates a length. After a
-// process crash, it is exact. After a power loss, it can be out of date by up to syncedDelay, because SYNCED itself is
-// synced in the background.
+// The SYNCED file is updated after a log is synced, and before the write is acknowledged. It therefore never overstates
+// a log's length. After a process crash, the lengths are exact. After a power loss, they can be up to syncedDelay old,
+// because SYNCED itself is synced in the background.
 //
 // The file is one sector: a checksum (4 bytes), the format (1), the torn flag (1), the number of extents (1), the boot
 // ID (8), and for each extent its kind (1), file number (8) and length (8).
@@ -32,9 +32,9 @@ const (
 	syncedFormat = 1
 	syncedSize   = 512
 	syncedDelay  = 250 * time.Millisecond
-	// These constants limit the number of logs and manifests that SYNCED lists. trackedLogs exceeds the number of logs
-	// that can be waiting for a flush. Two manifests are tracked, because a new manifest is synced before it replaces
-	// the previous one.
+	// These constants limit the number of logs and manifests that the SYNCED file lists. trackedLogs is large enough to
+	// cover all logs that have not been flushed yet. Two manifests are needed, because a new manifest is synced while
+	// the old one is still in use.
 	trackedLogs, trackedManifests = 24, 2
 )
 
@@ -42,7 +42,7 @@ const (
 // that has lost writes, so deleting the file forces Open to accept such a store.
 const SyncedFile = "SYNCED"
 
-// extent is the synced part of a log or a manifest.
+// An extent records how many bytes of one write-ahead log or manifest file have been synced to disk.
 type extent struct {
 	manifest bool
 	number   uint64
@@ -51,7 +51,7 @@ type extent struct {
 
 const manifestPrefix = "MANIFEST-"
 
-// extentOf returns an extent of length 0 for the named file. ok is false unless the file is a log or a manifest.
+// extentOf parses the name of a log or manifest file into an extent of length 0. For any other file, ok is false.
 func extentOf(name string) (e extent, ok bool) {
 	digits, isLog := strings.CutSuffix(name, ".log")
 	if !isLog {
@@ -69,7 +69,7 @@ func (e extent) name() string {
 	return fmt.Sprintf("%06d.log", e.number)
 }
 
-// synced is the file SYNCED of an open store.
+// The synced type manages an open store's SYNCED file, which records how much of each log has been synced.
 type synced struct {
 	d *disk
 	// boot is the result of bootID, or 0 for a simulated disk.
@@ -106,8 +106,9 @@ func (s *synced) open() error {
 		if s.extents, rest, err = checkLogs(s.d.FS, s.d.dir, s.extents); err != nil {
 			return s.explain(err)
 		}
-		// Set torn if damage at the end of a log may have lost an acknowledged write. A brokenTail (one incomplete
-		// chunk) is normal after a process crash. It is known to be harmless only if the lengths in SYNCED are exact.
+		// Set s.torn if damage at the end of a log may have lost an acknowledged write. A holedTail always counts. A
+		// brokenTail (one incomplete chunk) is normal after a process crash, so it counts only if the lengths in SYNCED
+		// may be out of date.
 		s.torn = s.torn || rest == holedTail || rest == brokenTail && !exact
 	}
 	if s.file, err = s.d.FS.OpenReadWrite(s.path(), vfs.WriteCategoryUnspecified); err != nil {
@@ -159,7 +160,7 @@ func (s *synced) load() (exact bool, err error) {
 		return false, err
 	}
 	if len(b) < syncedSize || binary.LittleEndian.Uint32(b) != crc32.Checksum(b[4:], castagnoli) || b[4] != syncedFormat {
-		s.torn = true // nothing proves that the logs are complete
+		s.torn = true // the SYNCED file is invalid, so assume that the logs may have lost writes
 		return false, nil
 	}
 	s.torn, exact = b[5] != 0, s.boot != 0 && s.boot == binary.LittleEndian.Uint64(b[7:])
@@ -171,7 +172,7 @@ func (s *synced) load() (exact bool, err error) {
 	return exact, nil
 }
 
-// write overwrites the file. The caller must hold s.mu.
+// write overwrites the SYNCED file with the current state. The caller must hold s.mu.
 func (s *synced) write() error {
 	flag := func(set bool) byte {
 		if set {
@@ -231,7 +232,7 @@ func (s *synced) sync() {
 	s.timer = nil
 	s.mu.Unlock()
 	if f != nil {
-		_ = s.d.modify(s.path(), f.SyncData) // on failure, modify stops the DB
+		_ = s.d.modify(s.path(), f.SyncData) // if the sync fails, s.d.modify itself stops the DB
 	}
 }
 
@@ -247,7 +248,7 @@ func (s *synced) Close() error {
 	}
 	if s.timer != nil {
 		s.timer.Stop()
-		_ = s.d.modify(s.path(), f.SyncData) // on failure, modify stops the DB
+		_ = s.d.modify(s.path(), f.SyncData) // if the sync fails, s.d.modify itself stops the DB
 	}
 	return f.Close()
 }
@@ -255,7 +256,8 @@ func (s *synced) Close() error {
 // Torn reports whether the store may have lost an acknowledged write. It becomes true when Open finds a damaged write
 // at the end of a log. It stays true, even across restarts, until [DB.ClearTorn] is called.
 //
-// The usual cause is harmless: a power loss interrupted an unacknowledged write. The store cannot prove this, however.
+// A torn store has usually lost nothing: a power loss interrupted a write that had not been acknowledged. However, the
+// store cannot prove that.
 func (db *DB) Torn() bool {
 	if db.synced == nil {
 		return false
@@ -265,7 +267,8 @@ func (db *DB) Torn() bool {
 	return db.synced.torn
 }
 
-// ClearTorn records that the store is known to be complete.
+// ClearTorn removes the marker that says the store may have lost writes. Call it once the store is known to be
+// complete.
 func (db *DB) ClearTorn() error {
 	if db.synced == nil {
 		return nil

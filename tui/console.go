@@ -8,7 +8,7 @@ type Console interface {
 	Run(ctx context.Context, text string) error
 	// Reread reloads the file if it has changed.
 	Reread(ctx context.Context) error
-	// Complete returns the completions at an offset in text. See PromptOptions.Complete.
+	// Complete returns the completions for the cursor position "at" in text. See PromptOptions.Complete.
 	Complete(text string, at int) (from int, list []Completion)
 	// Steps returns the stepper options for the last call that was typed at the prompt. If there is nothing to step
 	// through, reason explains why to the user.
@@ -40,7 +40,7 @@ type SaidKind int
 // The kinds of output.
 const (
 	SaidPrinted SaidKind = iota // a chunk of the program's output
-	SaidValue                   // a Rama value, in Value
+	SaidValue                   // a Rama value, stored in Said.Value
 	SaidResult                  // any other value, as text
 	SaidWrong                   // an error
 	SaidNote                    // an informational message

@@ -9,19 +9,19 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// Match is a rule for recognizing a new version of the course that is installed in a workshop folder. The rules compare
-// contents, because courses have no unique identifier.
+// A Match is a rule that decides whether a course is a new version of a workshop folder's installed course. The rules
+// compare contents, because courses have no unique identifier.
 type Match int
 
 const (
-	// MatchStarts requires that most installed exercises have the same start file in the new course. If a start file is
-	// just the authoring template, the exercise's chapter must match too, because unrelated courses share that
-	// template.
+	// MatchStarts accepts a new course if it has the same start files as most of the installed exercises. An unedited
+	// authoring template is not enough, because unrelated courses share it. In that case, the exercise's chapter must
+	// match too.
 	//
-	// If both courses come from the same path, MatchOutline applies instead.
+	// If the installed course and the new course have the same source path, MatchStarts behaves like MatchOutline.
 	MatchStarts Match = iota
-	// MatchOutline requires that most installed exercises exist in the new course, each with either the same start file
-	// or the same chapter.
+	// MatchOutline accepts a new course if most of the installed exercises have a match in it. A matching exercise has
+	// the same ID, and either the same start file or the same chapter.
 	MatchOutline
 	// MatchAny accepts every course.
 	MatchAny

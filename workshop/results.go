@@ -22,8 +22,8 @@ func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Res
 	if result.Status == grade.CouldNotJudge {
 		return nil
 	}
-	// Store the checks of a failed verdict only if the learner has edited the start file. Cluster exercises (e.Commands
-	// != "") are an exception: they are solved with shell commands, without any edit.
+	// Store the checks of a failed verdict only if the learner has made an attempt, by editing the start file. A
+	// cluster exercise (e.Commands != "") needs no edit, because it is solved with shell commands.
 	answer := program{file, beside}
 	untouched := answer.equal(f.start(e))
 	var checks []grade.Check

@@ -50,8 +50,8 @@ func open(ctx context.Context, address string, security *tls.Config, p failoverT
 	founded, cancel := context.WithTimeout(ctx, bootstrapTimeout)
 	defer cancel()
 	if err := nodes.start(founded); err != nil {
-		// Do not join the close error with err. The CLI would print each joined error on its own, without the text that
-		// callers have wrapped around it.
+		// Ignore an error from close. If the two errors were joined, the CLI would print them separately and lose the
+		// context that callers add.
 		_ = nodes.close()
 		return nil, err
 	}

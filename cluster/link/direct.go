@@ -24,7 +24,8 @@ type alternation struct {
 	run, before int
 }
 
-// count records n sent messages if n is positive, or -n received messages if n is negative.
+// count records messages that were sent or received. For example, count(3) records three sent messages, and count(-3)
+// records three received messages.
 func (a *alternation) count(n int) {
 	if (n > 0) != (a.run > 0) {
 		a.run, a.before = 0, a.run

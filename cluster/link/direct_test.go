@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// The immediate type is a recording handler that also implements Immediate. Its TryReceive declines every other
+// The immediate type is a recording handler that also implements Immediate. Its TryReceive declines every second
 // message.
 type immediate struct {
 	recorder

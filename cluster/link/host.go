@@ -49,7 +49,7 @@ type Options struct {
 	After func(d time.Duration, f func()) (stop func() bool)
 	// Random returns a number in [0, 1) to add jitter to the reconnect delay. The default is rand.Float64.
 	Random func() float64
-	// Report, if set, is called to log incoming connections that did not result in a link. It may be called
+	// Report, if set, receives the error when an incoming connection fails to become a link. It may be called
 	// concurrently.
 	Report func(error)
 }
@@ -243,8 +243,8 @@ func sendRefusal(c Conn, no *closeError, after func(time.Duration, func()) func(
 	}
 }
 
-// admit finds or creates the link for an incoming handshake. If the host is closing, admit returns (nil, nil). It does
-// not return a refusal in that case, because the dialer should keep retrying in case this process restarts.
+// admit finds or creates the link for an incoming handshake. If the host is closing, admit returns (nil, nil). An error
+// would make the dialer give up, although this process may restart.
 func (h *Host) admit(c Conn, hi *hello) (*Link, *closeError) {
 	self := h.o.Self
 	if hi.want != "" && hi.want != self.ID {

@@ -126,7 +126,7 @@ func (h *randomRun) setBreakRate(breaks int) int {
 	return was
 }
 
-// start starts a new client or worker. The previous one becomes unreachable.
+// start starts a new client (side 0) or worker (side 1). The previous one becomes unreachable.
 func (h *randomRun) start(side int) {
 	h.mu.Lock()
 	h.process[side]++
@@ -209,7 +209,7 @@ func (h *randomRun) run() error {
 }
 
 // restart restarts the client (side 0) or the worker (side 1). It checks that the surviving side gets exactly one call
-// to Gone. The survivor may miss the final messages, but there must be no gap before them.
+// to Gone. The survivor may miss the last messages that were sent, but no message in the middle.
 func (h *randomRun) restart(side int) error {
 	before := h.now
 	h.start(side)

@@ -28,8 +28,8 @@ type Fault struct {
 	// Restarted is the time at which the node rejoined the cluster after the fault. It is zero until the node has been
 	// restarted.
 	Restarted time.Time `json:"restarted,omitzero"`
-	// Served lists the modules for which the node ran an unreplicated worker or a leader replica just before the fault.
-	// It is empty if the cluster could not be queried.
+	// Served lists the modules that the node was serving just before the fault, with either an unreplicated worker or a
+	// leader replica. It is empty if the cluster could not be queried.
 	Served []string `json:"served,omitempty"`
 }
 

@@ -44,7 +44,8 @@ func (c *Cluster) assignPorts(n *Node, others []*Node) error {
 	return nil
 }
 
-// freeFrom returns a loopback address with the lowest free port in the range [first, first+count).
+// freeFrom returns a loopback address with the lowest free port in the range [first, first+count). If udp is true, the
+// port must be free for both TCP and UDP.
 func freeFrom(first, count int, udp bool, taken map[string]bool) (string, error) {
 	for port := first; port < first+count; port++ {
 		if a := net.JoinHostPort("127.0.0.1", strconv.Itoa(port)); !taken[a] && isFree(a, udp) {

@@ -11,8 +11,8 @@ import (
 var secretVariable = regexp.MustCompile(`^(` + redact.Prefix + `[A-Z0-9_]+)=[\s\S]`)
 
 // NoteSecrets detects secrets that the user forgot to set when restarting nodes. Call it after starting nodes. It
-// records the name of each secret environment variable as an empty file. It returns the recorded names that are no
-// longer set.
+// remembers each secret environment variable by creating an empty file with that name. It returns the remembered
+// variables that are no longer set.
 func (c *Cluster) NoteSecrets() (missing []string, err error) {
 	dir := c.path("secrets")
 	for _, v := range os.Environ() {

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// Reset tells the surviving replica of a Rebuild to become the only voter of its Raft group.
+// A Reset is an instruction to the replica that survived a loss of quorum (see Rebuild). It makes that replica the only
+// voter of its Raft group.
 type Reset struct {
 	Generation uint64 `json:"generation"`
 	Term       uint64 `json:"term"`
@@ -15,16 +16,16 @@ type Reset struct {
 // terms that the conductors never saw, and the jump avoids reusing those terms.
 const skippedTerms = 1000
 
-// Rebuild is the Action that recovers a module's workers whose replica groups have lost their quorum. Each new group
-// starts from one surviving replica. Records that the survivor does not have are lost.
+// Rebuild is an Action that recovers a module after a loss of quorum. Each affected replica group restarts from one
+// surviving replica. Records that the survivor does not have are lost.
 type Rebuild struct {
 	Module string   `json:"module"`
 	Nodes  []string `json:"nodes"` // the nodes available for replicas
 }
 
-// Survivor chooses the replica from which to rebuild a worker that has lost its quorum. The survivor is a running
-// voter, preferably the last leader, or nil if no voter is running. The "needed" result is false if the worker does not
-// need a rebuild.
+// Survivor chooses the replica from which to rebuild a worker that has lost its quorum. It picks a running voter,
+// preferably the last leader, and returns nil if no voter is running. The second result reports whether the worker
+// needs a rebuild at all.
 func (i *Instance) Survivor(worker int) (survivor *Replica, needed bool) {
 	if !i.Replicated() || i.Leader(worker) != nil || i.Voters(worker, Starting, Serving) >= i.Quorum() {
 		return nil, false

@@ -15,8 +15,8 @@ type State struct {
 	Cluster string `json:"cluster"`
 	// Version increases with every change.
 	Version uint64 `json:"version"`
-	// Last is the highest instance number assigned so far. Numbers are never reused, so a number up to Last that no
-	// instance has any more belongs to a permanently removed instance.
+	// Last is the highest instance number assigned so far. Numbers are never reused. If a number is at most Last and no
+	// instance has it, that instance has been removed permanently.
 	Last    uint64             `json:"last_instance"`
 	Modules map[string]*Module `json:"modules"`
 	Log     []Operation        `json:"log"`
@@ -250,8 +250,8 @@ func (d *draft) dropSources() {
 	}
 }
 
-// Hosts returns a map whose keys are the nodes that have workers. A node's value is true unless all of its workers are
-// Lost.
+// Hosts returns a map whose keys are the nodes that have workers. The value is false if all of the node's workers are
+// Lost, and true otherwise.
 func (s *State) Hosts() map[string]bool {
 	hosts := map[string]bool{}
 	for _, m := range s.Modules {

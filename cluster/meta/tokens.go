@@ -101,7 +101,7 @@ func (c *CreateToken) apply(d *draft) (uint64, error) {
 // RevokeToken immediately revokes the token with the given ID or name.
 type RevokeToken struct {
 	Token string `json:"token"`
-	// The Over flag is set if the token is being removed because it has expired. It affects only the entry in the
+	// Over is true if the token is being revoked because it has expired. The flag only changes the entry in the
 	// operation log.
 	Over bool `json:"over,omitempty"`
 }

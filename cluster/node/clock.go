@@ -19,7 +19,7 @@ type clock struct {
 const (
 	// maxClockStep is the largest jump of the system clock that is accepted immediately.
 	maxClockStep = time.Minute
-	// clockSettleTime is how long a larger jump must persist before it is accepted.
+	// clockSettleTime is how long a jump larger than maxClockStep must persist before it is accepted.
 	clockSettleTime = 10 * time.Minute
 )
 
@@ -33,7 +33,7 @@ func (c *clock) now() time.Time {
 	return c.at(now.Round(0), now.Sub(c.began)) // Round(0) strips the monotonic reading
 }
 
-// at returns the clock's time, given the system time (wall) and the node's uptime (ran).
+// The "at" method computes the clock's time from two readings: wall is the system time, and ran is the node's uptime.
 func (c *clock) at(wall time.Time, ran time.Duration) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// routeRoots are the first path segments of the HTTP routes. The value of --http-prefix must not start with one of
-// these. Requests may omit the prefix, so with a prefix such as /api, the path /api/modules would be ambiguous.
+// routeRoots lists the first path segment of every HTTP route. --http-prefix must not start with one of them, because
+// the prefix is optional in a request. With the prefix /api, the path /api/modules could mean /modules or /api/modules.
 var routeRoots = []string{
 	"api", "assets", "conductors", "healthz", "metrics", "modules", "nodes", "openapi.json", "operations", "readyz",
 	"rest", "sign-in", "sign-out", "workers",

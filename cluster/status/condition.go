@@ -14,7 +14,7 @@ import (
 // the state that the conductors have recorded. Other evidence, such as a missing response, can override that state.
 type Condition string
 
-// These conditions have no counterpart among the recorded states of package meta.
+// These conditions are derived from observations. The conductors never record them as states.
 const (
 	// Degraded means that a module serves only some of its tasks.
 	Degraded Condition = "degraded"
@@ -98,8 +98,8 @@ type Row struct {
 	Name   string           `json:"name"`
 	State  meta.ModuleState `json:"state"`
 	Reason string           `json:"reason,omitempty"`
-	// Condition equals State, except that a running module may be under-replicated, degraded, down or unknown. Detail
-	// names the workers and replicas that have problems or have restarted.
+	// Condition usually equals State. For a running module, it can instead be under-replicated, degraded, down or
+	// unknown. Detail names the workers and replicas that have problems or have restarted.
 	Condition Condition `json:"condition"`
 	Detail    string    `json:"detail,omitempty"`
 	// NoLeader means that the cluster has no leader, so the row may be out of date.
@@ -147,10 +147,10 @@ func (r Row) Summary() string {
 	return s + ": " + r.Detail
 }
 
-// RowOf returns the row of a module from its recorded state alone. It assumes that the cluster has a leader.
+// RowOf summarizes a module from its recorded state alone. It assumes that the cluster has a leader.
 func RowOf(m *meta.Module) Row { return Evidence{}.Row(m) }
 
-// Row returns the row of a module.
+// Row summarizes the state of a module as one row of a status table.
 func (e Evidence) Row(m *meta.Module) Row {
 	r := Row{
 		Name: m.Name, State: m.State, Reason: m.Reason, Condition: Condition(m.State), NoLeader: e.NoLeader,

@@ -122,7 +122,8 @@ func HealthOf(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 	return h
 }
 
-// workerHealth is like HealthOf, but does not collect the status of replicas.
+// workerHealth queries a module's available workers for their health. Unlike HealthOf, it does not collect the status
+// of replicas.
 func workerHealth(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 	if i := m.Now(); i == nil || !slices.ContainsFunc(i.Workers, Available) {
 		return emptyHealth("no worker is available")
@@ -161,7 +162,7 @@ func (h *Health) assignBlame(in *meta.Instance) {
 // collectTimeout is the extra time allowed after the deadline to assemble partial results.
 const collectTimeout = 50 * time.Millisecond
 
-// healthIn queries the workers until ctx ends.
+// healthIn asks m's workers for their health. It stops waiting when ctx ends.
 func healthIn(ctx context.Context, c *client.Opened, m *meta.Module, began time.Time) Health {
 	told := make(chan Health, 1)
 	go func() {
@@ -285,7 +286,8 @@ func (h *Health) ask(ctx context.Context, c *client.Opened, m *meta.Module, bega
 	return nil
 }
 
-// missing returns the workers that are not running or have tasks that did not respond.
+// missing() returns the workers whose status is incomplete: either the worker is not running, or some of its tasks did
+// not respond.
 func missing(p *task.Program, workers []meta.Worker, late map[int]bool, began time.Time) []Missing {
 	silent, all := make([][]string, len(workers)), make([]int, len(workers))
 	for t := range p.Tasks {

@@ -37,7 +37,7 @@ const (
 // Group describes the replicas of one worker.
 type Group struct {
 	Worker int `json:"worker"`
-	// Condition is the worker's condition, except that a running worker may be UnderReplicated.
+	// Condition is the worker's condition. Here, a running worker can also be UnderReplicated.
 	Condition Condition `json:"condition"`
 	// Leader is the node of the leading replica, or "".
 	Leader string `json:"leader,omitempty"`
@@ -51,7 +51,7 @@ type Group struct {
 	Quorum   int       `json:"quorum"`
 	Replicas []Replica `json:"replicas"`
 
-	// irreparable is the advice for damaged replicas that cannot be replaced, or "".
+	// irreparable is advice for the operator if a damaged replica cannot be replaced. Otherwise it is "".
 	irreparable string
 }
 
@@ -94,7 +94,8 @@ func (r Replica) Failed() bool {
 	}, r.Condition)
 }
 
-// Leaders builds the value of Evidence.Leaders from the worker reports that belong to instance i.
+// Leaders extracts the reports of instance i's leading replicas, keyed by worker number. The result is meant for
+// Evidence.Leaders.
 func Leaders(i *meta.Instance, reports []telemetry.Worker) map[int]*telemetry.Group {
 	out := map[int]*telemetry.Group{}
 	for _, w := range reports {
@@ -177,8 +178,8 @@ func (e Evidence) followerCondition(r meta.Replica, seen *telemetry.Follower) Co
 		return Condition(r.State)
 	case seen == nil && r.Joining, seen != nil && !seen.Voter:
 		return Joining
-	// Without a report from the group's leader (seen == nil), the only source is the metadata in r. Do not trust the
-	// metadata if it claims that this follower leads, or if there is no lead conductor to keep it current.
+	// The leader has not reported on this follower, so only the conductors' metadata in r is available. That metadata
+	// may be stale in two cases: it still lists r as a leader, or the conductors have no leader.
 	case seen == nil && (r.Leads.Term > 0 || e.NoLeader):
 		return Unknown
 	case seen == nil || seen.InSync():
@@ -201,7 +202,7 @@ func NodeOf(i *meta.Instance, n int) string {
 	return i.Workers[n].Node
 }
 
-// workerIn returns the condition of worker n of instance i. The evidence must apply to that instance (see forInstance).
+// workerIn returns the condition of worker n of instance i. e must be the evidence for i, as returned by forInstance.
 func (e Evidence) workerIn(i *meta.Instance, n int) Condition {
 	switch w := i.Workers[n]; {
 	case impairedWorker(i, n) != "":
@@ -266,16 +267,16 @@ func Advice(groups []Group) (out []string) {
 		}
 		for _, r := range g.Replicas {
 			impaired[r.Node] = r.impairment
-			// Add the advice for this replica. Advice about an ongoing replacement implies progress, which only a
-			// leader can confirm. Omit such advice while the group is Unknown or Electing.
+			// Add the advice for this replica. Skip a replica that is being replaced if the group is Unknown or
+			// Electing. The advice would imply that the replacement is progressing, which only a leader can confirm.
 			if replacing := r.Condition == Joining || r.Condition == Damaged && r.Leaving; !replacing ||
 				g.Condition != Unknown && g.Condition != Electing && (stalled || g.irreparable == "") {
 				add(r.advice(stalled))
 			}
 		}
 		add(g.irreparable)
-		// If the group has no quorum (stalled), explain what to do if its failed replicas never return. Skip this if
-		// they are all damaged and g.irreparable has already given advice for them.
+		// stalled means that the group has no quorum. Explain what to do if its failed replicas never return. If every
+		// failed replica is Damaged, the advice in g.irreparable (if any) is enough.
 		if stalled && (g.irreparable == "" || slices.ContainsFunc(g.Replicas, func(r Replica) bool {
 			return r.Failed() && r.Condition != Damaged
 		})) {

@@ -78,8 +78,8 @@ func (l *limited) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// commandLine returns the command line for the worker's next process. It may block in Want.Command. That call is
-// canceled if the worker is asked to stop.
+// commandLine returns the command line for the worker's next process. The callback w.want.Command may block, so its
+// context is canceled if the worker is asked to stop.
 func (w *worker) commandLine() ([]string, error) {
 	if w.want.Command == nil {
 		return w.s.cfg.Command, nil

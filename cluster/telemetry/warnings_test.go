@@ -77,8 +77,8 @@ func TestTroublesOfSome(t *testing.T) {
 	}
 }
 
-// TestTroublesOfLongAgo checks that failures and slowness from before the first report are ignored, unless they
-// persist.
+// TestTroublesOfLongAgo checks that old problems cause no warning. Failures and slowness from before the first report
+// count only if they are still going on.
 func TestTroublesOfLongAgo(t *testing.T) {
 	for _, c := range []struct {
 		up      time.Duration
@@ -104,9 +104,9 @@ func TestTroublesOfLongAgo(t *testing.T) {
 	}
 }
 
-// TestUneven checks when Uneven reports the largest of several values as a hot spot. Among a few values, the largest
-// must make up at least half of the total. Among many, it must be far above the mean. Among thousands, its share must
-// also reach minHotShare.
+// TestUneven checks when Uneven reports the largest part of a total as a hot spot. With a few parts, the largest must
+// be at least half of the total. With many parts, it must be far above the mean. With thousands, its share must also
+// reach minHotShare.
 func TestUneven(t *testing.T) {
 	for _, c := range []struct {
 		parts int

@@ -138,7 +138,7 @@ func UntagAll(vs []any) ([]any, error) {
 const (
 	// tagPrefix starts every tag.
 	tagPrefix = "#__"
-	// FunctionTag starts the name of a function in a path. The tag is not allowed in a value.
+	// FunctionTag is the prefix that marks a string as a function name. It is allowed only in a path, not in a value.
 	FunctionTag = tagPrefix + "f"
 	// asText is the tag for a literal string. It escapes strings that themselves start with tagPrefix.
 	asText = tagPrefix + "K"
@@ -153,7 +153,7 @@ const (
 // are decoded as int64.
 var bits = map[byte]int{'L': 64, 'S': 16, 'B': 8}
 
-// untagString decodes a string that starts with #__, and returns any other string unchanged.
+// untagString decodes a tagged string, which starts with tagPrefix ("#__"). It returns any other string unchanged.
 func untagString(text string) (any, error) {
 	rest, ok := strings.CutPrefix(text, tagPrefix)
 	if !ok || rest == "" {

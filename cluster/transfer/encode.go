@@ -18,8 +18,8 @@ import (
 // characters, so it is safe to print.
 func Encode(b []byte, v any) []byte { return encode(b, v, 0) }
 
-// encodeRecord is like Encode, but for the top-level value of an exported line. It writes a List in tagged form,
-// because a Reader could mistake a plain JSON array for an array of records.
+// encodeRecord appends the JSON for a whole exported record to b. Unlike Encode, it wraps a List in an object under
+// listKey. Otherwise, a Reader could mistake the list for an array of separate records.
 func encodeRecord(b []byte, v any) []byte {
 	if _, ok := v.(*value.List); ok {
 		return append(encode(append(b, `{"`+listKey+`":`...), v, 1), '}')
@@ -28,8 +28,8 @@ func encodeRecord(b []byte, v any) []byte {
 }
 
 // maxJSONDepth limits the nesting of the generated JSON. Anything deeper is encoded as a single tagged string (see
-// appendExact). Without this limit, the JSON of a valid value could exceed value.MaxDepth, because each Set takes two
-// levels in JSON.
+// appendExact). The limit is needed because a Set takes two levels in JSON, so a valid value could produce JSON deeper
+// than value.MaxDepth.
 const maxJSONDepth = value.MaxDepth - 8
 
 func encode(b []byte, v any, depth int) []byte {
@@ -124,7 +124,7 @@ func appendExact(b []byte, v any) []byte {
 	return appendString(b, tagPrefix+"X", strings.TrimPrefix(value.Exact(v), value.ExactPrefix))
 }
 
-// appendString appends a tag and a string of valid UTF-8 as one JSON string.
+// appendString appends tag+s to b as a JSON string. s must be valid UTF-8.
 func appendString(b []byte, tag, s string) []byte {
 	b = append(append(b, '"'), tag...)
 	copied := 0

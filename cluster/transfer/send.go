@@ -88,7 +88,7 @@ func (d Depot) Send(ctx context.Context, next func() (Record, bool), report func
 	return w.complete
 }
 
-// feed sends records until the window is closed.
+// feed sends each record that next() returns. It stops when there are no more records or w is closed.
 func (d Depot) feed(w *window, next func() (Record, bool)) {
 	for {
 		r, ok := next()
@@ -180,7 +180,8 @@ func (w *window) release(f *flight) {
 	w.changed.Signal()
 }
 
-// close makes the window refuse further appends. Only the first call has an effect.
+// close makes the window refuse further appends. The argument is true if the end of the records was reached. Only the
+// first call has an effect.
 func (w *window) close(complete bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -78,8 +78,8 @@ func (h heap) gcPercent() int {
 }
 
 // memoryLimit returns the memory limit for the Go runtime, which is normally the budget. If the live data nearly fills
-// the budget, memoryLimit returns a higher limit, so that the garbage collector does not run continuously. The more
-// expensive the heap is to scan, the more space is added.
+// the budget, the limit is raised so that the garbage collector does not run continuously. The extra space grows with
+// the cost of scanning the heap.
 func (h heap) memoryLimit(budget uint64) uint64 {
 	needed := h.live + h.overhead + max(leastHeadroom, h.scanned/2, h.live/32)
 	needed += needed / 32 // add 3%, because the runtime aims that far below its limit

@@ -87,8 +87,8 @@ func (l *load) run(t *testing.T, unsure func(err error) bool) {
 	}
 }
 
-// advance waits until an append that started after this call has been acknowledged. Each appender may have one older
-// append in flight, so advance waits for several acknowledgments per appender.
+// advance waits until the load has made progress: a new append must start and be acknowledged. Each appender may still
+// have an older append in flight, so advance waits for several acknowledgments per appender.
 func (l *load) advance(t *testing.T) {
 	t.Helper()
 	if was := l.done.Load(); !eventually(func() bool { return l.done.Load() >= was+4*appenders }) {

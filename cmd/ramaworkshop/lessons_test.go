@@ -28,8 +28,8 @@ import (
 var _, _, _, _ = fmt.Sprint, time.Now, ops.Inc, aggs.Count
 `
 
-// TestLessonSamples checks that the lessons' Go samples run as written. Each test case is a program that supplies a
-// sample's context. In that program, a line "SAMPLE x" is replaced with the lesson's sample that contains x.
+// TestLessonSamples checks that the lessons' Go samples run as written. Each test case embeds samples in a complete
+// program. A line "SAMPLE x" is a placeholder for the sample that contains the text x.
 func TestLessonSamples(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ lesson, program, want string }{

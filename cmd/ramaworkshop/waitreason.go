@@ -24,8 +24,9 @@ func (r *targetFlags) explainDelay(cmd *cobra.Command, c *client.Opened, module 
 	return whenSlow(cmd, func(ctx context.Context) string { return r.whyWait(ctx, c, module) })
 }
 
-// whenSlow calls explain in the background once explainAfter has elapsed, and prints the explanation on standard error.
-// Call the returned function when the response arrives, to cancel the explanation.
+// whenSlow explains a slow request to the user. After the delay explainAfter, it runs the "explain" callback in the
+// background, and prints the result on standard error. Call the returned function when the response arrives, to cancel
+// the explanation.
 func whenSlow(cmd *cobra.Command, explain func(context.Context) string) (answered func()) {
 	ctx, cancel := context.WithCancel(cmd.Context())
 	over := make(chan struct{})

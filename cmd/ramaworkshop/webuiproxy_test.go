@@ -24,8 +24,8 @@ import (
 
 const proxyPrefix = "/ops/rama"
 
-// withPrefix starts a node that requires tokens and has an HTTP path prefix. It then launches a module whose name needs
-// escaping.
+// withPrefix starts a node that serves HTTP under proxyPrefix and requires tokens. It then launches a module whose name
+// needs escaping in a URL.
 func withPrefix(t *testing.T) (node *url.URL, token string) {
 	site, run := guardedNode(t, "--http-prefix", proxyPrefix+"/")
 	node, err := url.Parse(strings.TrimSuffix(site, proxyPrefix))
@@ -45,7 +45,8 @@ func withPrefix(t *testing.T) (node *url.URL, token string) {
 	return node, strings.TrimSpace(token)
 }
 
-// proxyTo starts a reverse proxy that terminates TLS. A request for a path outside proxyPrefix fails the test.
+// proxyTo starts a reverse proxy that terminates TLS. If strips is true, the proxy removes proxyPrefix from each path.
+// A request for a path outside proxyPrefix fails the test.
 func proxyTo(t *testing.T, node *url.URL, strips bool) *httptest.Server {
 	var forward http.Handler = &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 		r.SetURL(node)

@@ -16,7 +16,7 @@ func (p *Plan) String() string {
 	return b.String()
 }
 
-// Title returns a heading with the piece's round and input.
+// Title returns a heading that says when the piece runs, such as "round 1, once".
 func (p *Piece) Title() string {
 	for_ := "once"
 	if b := p.Nodes[0].Buffer; b != nil {

@@ -59,7 +59,7 @@ func when(ok bool) [][]any {
 	return nil
 }
 
-// hops are the partitioners.
+// hops maps the name of each partitioner to the tasks that it can reach.
 var hops = map[string]Reach{
 	"HashPartition": Some, "GlobalPartition": One, "AllPartition": All, "ShufflePartition": Any,
 }

@@ -51,18 +51,18 @@ type rowCall struct {
 	agg  *agg.Agg
 	args []any
 	outs []Bind
-	// multiRow is true if the aggregator emits multiple rows, as Limit does. The index field is true if each emitted
-	// row includes its row number.
+	// multiRow is true for an aggregator that emits several rows, such as Limit. The index field is true if each
+	// emitted row includes its row number.
 	multiRow, index bool
 }
 
 // pstateAggregation describes an aggregation into a PState.
 //
-// Normally, leaves has one Leaf per aggregator call, and all leaves have the same keys. If leaves is nil, the rows are
-// buffered and then written one at a time. In that case, raw lists the variables to buffer.
+// The "leaves" field normally has one Leaf per aggregator call, all with the same keys. If it is nil, the rows are
+// buffered and then written one at a time. The "raw" field then lists the variables to buffer.
 //
-// newVals lists the leaves that have a NewVal variable. After the writes, each of these variables is read from the
-// PState.
+// newVals lists the leaves (the aggregators of the Compound template) that have a NewVal variable. After the writes,
+// the value of each such variable is read from the PState.
 type pstateAggregation struct {
 	at      Pos
 	op      TransformOp
@@ -86,8 +86,8 @@ func (c *checker) batch(s *Batch) {
 	body := r.stmts(s.Body)
 	body = append(body, r.stmts(r.tempWrites)...)
 	plan, more := batch.New(batch.Block{At: string(s.At), Body: body, Outer: r.outer, Alone: alone})
-	// Report a planner error only if the checker found no errors in this Batch. Report only the first, because it
-	// leaves the planner's graph incomplete, and later errors are usually spurious.
+	// Report only the planner's first error, because its later errors are usually caused by the first. Report none if
+	// the checker has already found an error in this Batch.
 	if len(c.errs) == mistakes && len(more) > 0 {
 		if m := more[0]; m.Var != "" {
 			c.fail(&UnboundVarError{m.Var, m.Nearest, m.At, m.Text})
@@ -216,7 +216,8 @@ func (r *rowsOf) dryChecker() *checker {
 	return c
 }
 
-// checkAlone checks a statement in isolation, with all known variables bound, and returns its program.
+// checkAlone checks a statement in isolation, as if all variables in r.known were bound. p is the compiled statement.
+// The "known" result is the number of variables in p.names that were bound before the statement.
 func (r *rowsOf) checkAlone(s Stmt) (p *prog, live bitset, vars scope, known int) {
 	c := r.dryChecker()
 	p = c.prog
@@ -235,7 +236,7 @@ func (r *rowsOf) checkAlone(s Stmt) (p *prog, live bitset, vars scope, known int
 	return p, liveBlock(p.body, make(bitset, len(p.names)/64+1)), c.vars, known
 }
 
-// freeVars returns the free variables of a program.
+// freeVars returns the names of the variables that p uses but does not bind.
 func (r *rowsOf) freeVars(p *prog, live bitset) []string {
 	var out []string
 	for _, slot := range live.list() {

@@ -42,8 +42,8 @@ func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 				continue
 			}
 			if p, _, _, _ := r.checkAlone(&Call{At: s.At, Op: putOp{}, Args: l.Args}); p.async {
-				// Evaluate the arguments in a separate, earlier statement, because they may suspend the event. The
-				// write must not suspend, or a NewVal variable could be read before the write has happened.
+				// These arguments may suspend the event, so evaluate them in a separate statement before the write. If
+				// the write itself suspended, a NewVal variable could be read too early.
 				l.Args = operands.bind(l.Args)
 			}
 			ways = append(ways, slices.Concat(l.Way, l.Agg.Path(l.Args)))
@@ -103,9 +103,9 @@ func (r *rowsOf) keysOf(l Leaf) []string {
 	return keys
 }
 
-// deepestKeys returns the key variables to emit together with l.NewVal. These are the keys of l, unless they are a
-// prefix of the keys of another leaf with a NewVal. In that case, the longer list is returned. For example, leaves with
-// the keys [*a] and [*a *b] both get [*a *b].
+// deepestKeys returns the key variables to emit together with l.NewVal. Normally these are l's own keys. If another
+// leaf with a NewVal extends those keys, the result is that leaf's longer list. For example, leaves with the keys [*a]
+// and [*a *b] both get [*a *b].
 func (r *rowsOf) deepestKeys(l Leaf, leaves []Leaf) []string {
 	keys := r.keysOf(l)
 	for _, other := range leaves {
@@ -147,7 +147,7 @@ type operands struct {
 	stmts []*batch.Stmt
 }
 
-// bind returns the arguments with a variable in place of each expression.
+// bind returns a copy of args in which each expression is replaced by a variable that holds the expression's value.
 func (o *operands) bind(args []any) []any {
 	args = slices.Clone(args)
 	for i, a := range args {
@@ -208,11 +208,10 @@ func transformWith(e *path.Env, p *path.Compiled, args []any, v any) (any, error
 	return p.Transform(&path.Env{Host: e.Host, At: e.At, Args: args}, v)
 }
 
-// finishedCompoundOf is the variant of compoundOf for a template whose aggregators need a call of agg.Agg.Finish after
-// the last row.
+// finishedCompoundOf plans a CompoundOf whose aggregators need a final step (agg.Agg.Finish) after the last row.
 //
-// Each of these aggregators must be finished at every key that it has updated. The aggregation state is therefore a
-// List. Its first element is the value so far, and each further element is one aggregator's Set of updated keys.
+// Finish must be called for every key that such an aggregator has updated, so the aggregation state tracks those keys.
+// The state is a List: the value so far, followed by one Set of updated keys per aggregator.
 func (r *rowsOf) finishedCompoundOf(s *Call, o CompoundOp) []*batch.Stmt {
 	operands := &operands{r: r, at: s.At}
 	leaves := operands.bindKeys(o.Leaves)

@@ -13,8 +13,8 @@ import (
 // This file deduplicates retried appends. A receipt maps the ID of an append to the offset of the stored record.
 // Receipts are written in the same batch as their records. One storage row holds one client's receipts from one turn.
 //
-// A row is deleted when the client can no longer retry any of the row's appends (see AppendID.Floor). It is also
-// deleted when the client has been idle for receiptLife.
+// A row of receipts is deleted when the client can no longer retry any of the appends in it (see AppendID.Floor). The
+// row is also deleted when the client has been idle for receiptLife.
 
 // AppendID identifies an append across retries. The zero value means that the append has no ID.
 type AppendID struct {
@@ -33,7 +33,7 @@ var ErrExpired = errors.New("the append arrived after its client had stopped ret
 
 type receipts struct {
 	clients map[uint64]*clientReceipts
-	changed []*clientReceipts // clients with new receipts in this turn
+	changed []*clientReceipts // clients with receipts that SaveReceipts has not written yet
 	sweepAt int64
 }
 
@@ -43,7 +43,7 @@ type clientReceipts struct {
 	// rows has one element for each of the client's storage rows, oldest first. An element lists the Seq numbers of the
 	// receipts in that row.
 	rows [][]uint64
-	// unsaved lists the sequence numbers that were added in the current turn.
+	// unsaved lists the Seq numbers of the receipts that SaveReceipts has not written yet.
 	unsaved []uint64
 	// idleSince is the time of the client's last activity. For a client that was loaded from storage, it is 0 until
 	// sweepReceipts first runs.
@@ -107,7 +107,8 @@ func (p *Partition) Receipt(id AppendID) (offset int64, stored bool, err error) 
 	return offset, stored, err
 }
 
-// AddReceipt records the offset of an append. SaveReceipts must follow in the same turn.
+// AddReceipt records in memory the offset at which an append was stored. The caller must call SaveReceipts before the
+// task thread's current turn ends.
 func (p *Partition) AddReceipt(id AppendID, offset int64) {
 	c := p.receipts.client(id.Client)
 	if len(c.unsaved) == 0 {
@@ -140,7 +141,7 @@ func (p *Partition) SaveReceipts(b *storage.Batch, now int64) {
 	}
 }
 
-// deleteReceipts deletes a client's oldest row.
+// deleteReceipts deletes the oldest storage row of client c, and removes that row's receipts from memory.
 func (p *Partition) deleteReceipts(b *storage.Batch, c *clientReceipts) {
 	b.Delete(p.receiptKey(c.id, c.rows[0][0]))
 	for _, seq := range c.rows[0] {

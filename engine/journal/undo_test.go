@@ -53,8 +53,8 @@ func randomEntries(rng *rand.Rand, n int) []*journal.Entry {
 	return r.Entries()
 }
 
-// TestBack steps a fold backward and forward at random. It checks that the state always equals that of a new fold of
-// the same entries.
+// TestBack moves a journal.Fold backward and forward at random. At each position, its state must equal that of a new
+// Fold that has replayed the journal up to that position.
 func TestBack(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(40) {

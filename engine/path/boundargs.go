@@ -2,14 +2,15 @@ package path
 
 import "slices"
 
-// withArgs returns a wrapper for f that appends the values of args to the arguments of each call.
+// withArgs returns a function that calls f with extra trailing arguments: the values of args.
 func withArgs(f *Func, args []arg) *Func {
 	return &Func{Name: f.Name, Call: func(e *Env, as []any) (any, error) {
 		return f.Call(e, append(as, evalAll(e, args)...))
 	}}
 }
 
-// withBoundArgs returns a copy of the navigator in which n.Fn is a closure over n.Args.
+// withBoundArgs returns a copy of n whose function has n.Args built in, so that the arguments need not be passed
+// separately.
 //
 // Some navigators, such as SRangeDynamic, have two functions. Either function may be Indirect, meaning that it is
 // supplied as an argument at run time. Each Indirect function consumes one element of n.Args.
@@ -26,8 +27,9 @@ func (n Nav) withBoundArgs() Nav {
 	return n
 }
 
-// BindArgs returns a copy of a path, prepared for sending to another process. local(arg) reports whether an argument
-// cannot be encoded. If a navigator has such an argument, its Fn and Args are replaced with one closure.
+// BindArgs returns a copy of p that is prepared for sending to another process. The "local" callback returns true for
+// an argument that cannot be encoded. If a navigator has such an argument, BindArgs combines the navigator's Fn and
+// Args into one closure.
 func BindArgs(p []Nav, local func(arg any) bool) []Nav {
 	p = slices.Clone(p)
 	for i := range p {
@@ -43,8 +45,8 @@ func BindArgs(p []Nav, local func(arg any) bool) []Nav {
 	return p
 }
 
-// buildSRangeIndirect is like buildSRangeDynamic, but also accepts functions that are known only at run time (see
-// Func.Indirect).
+// buildSRangeIndirect compiles a range navigator whose bounds are computed by functions. Unlike buildSRangeDynamic, it
+// accepts functions that are known only at run time (see Func.Indirect).
 func buildSRangeIndirect(a at, n *Nav, next *chain) (*chain, error) {
 	b := n.withBoundArgs()
 	if len(b.Args) > 0 {

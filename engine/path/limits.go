@@ -22,8 +22,8 @@ const maxQuoted = 300
 var errEndless = fmt.Errorf("more than %d navigator steps were taken to reach one value: check for infinite "+
 	"recursion. To stop at a missing key, use the navigator Must instead of Key", MaxWay)
 
-// customLength is the number of steps that one custom navigator counts toward MaxWay. A custom navigator uses more
-// stack than a built-in one: it may be interpreted, and it calls the rest of the path.
+// customLength is the number of steps that a custom navigator adds to a path's length, which MaxWay limits. A custom
+// navigator counts extra because it needs more stack: it may be interpreted, and it calls the rest of the path.
 const customLength = 20
 
 // lengthOf returns an upper bound on the number of steps in the longest branch of a path.

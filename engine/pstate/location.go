@@ -7,7 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// spot identifies a stored structure by its position in the schema and its row key.
+// A spot identifies a structure that is stored in a PState. pl is the structure's position in the schema, and key is
+// its row key.
 type spot struct {
 	pl  *place
 	key []byte

@@ -31,12 +31,12 @@ type Job struct {
 // Run does the work. It may be called concurrently with the Node's methods.
 func (j *Job) Run() { j.err = j.run() }
 
-// lanes is the queued and running disk work.
+// lanes holds a node's queued and running disk jobs. Each Lane runs one job at a time.
 type lanes struct {
 	appends []logWrite
 	commits []committedEntry
-	// applyResponses holds the messages that tell Raft that the entries in "commits" have been applied. They are
-	// delivered after the apply job.
+	// applyResponses holds messages for Raft that confirm the application of the committed entries above. They are
+	// delivered when the apply job has finished.
 	applyResponses []*pb.Message
 	running        [2]bool
 	// unappliedChanges counts the membership changes that have been passed to Raft but not yet written to the store.
@@ -53,7 +53,8 @@ type lanes struct {
 	partsTerm uint64
 }
 
-// logWrite is Raft's request to write to the log, with the hard state at the time of the request.
+// logWrite is Raft's request to write to the log. hard is Raft's term, vote and commit index at the time of the
+// request.
 type logWrite struct {
 	*pb.Message
 	hard hardState
@@ -79,9 +80,8 @@ func (n *Node) queueAppend(m *pb.Message) {
 	n.appends = append(n.appends, logWrite{m, n.hard})
 }
 
-// queueApply queues committed entries for the apply job. It passes membership changes to Raft immediately. If a change
-// waited for the job, a snapshot could arrive in the meantime. The change would then overwrite the snapshot's newer
-// membership.
+// queueApply queues committed entries for the apply job. Membership changes are passed to Raft immediately. If a change
+// were delayed, it could overwrite the newer membership from a snapshot that arrived in the meantime.
 func (n *Node) queueApply(m *pb.Message) {
 	for _, e := range m.GetEntries() {
 		c := committedEntry{Entry: e}
@@ -89,8 +89,8 @@ func (n *Node) queueApply(m *pb.Message) {
 			change := &pb.ConfChangeV2{}
 			check(wrapDamaged(proto.Unmarshal(e.GetData(), change)))
 			n.members.conf = n.raw.ApplyConfChange(change)
-			// Read the membership's new generation number from the change's Context field. That field is empty when
-			// Raft leaves a joint configuration, so the generation stays the same.
+			// The change's Context field holds the membership's new generation number. Context is empty in the change
+			// with which Raft leaves a joint configuration; the generation then stays the same.
 			readNumbers(change.GetContext(), &n.members.generation)
 			c.members = new(n.members)
 			n.unappliedChanges++
@@ -110,8 +110,8 @@ func (n *Node) HasJob(lane Lane) bool {
 	case len(n.appends) == 0:
 		return false
 	}
-	// An ordinary log write can run now. A snapshot must wait until the apply lane is idle. The snapshot cannot starve,
-	// because Raft commits no further entries until it is installed.
+	// An ordinary log write can run now. Installing a snapshot must wait until all committed entries are applied. That
+	// wait is finite, because Raft commits no further entries until the snapshot is installed.
 	return raft.IsEmptySnap(n.appends[0].GetSnapshot()) || len(n.commits) == 0 && !n.running[ApplyLane]
 }
 
@@ -169,8 +169,8 @@ func (n *Node) logJob() *Job {
 		b := db.NewBatch()
 		defer b.Close()
 		if snapshot != nil {
-			// The term must be durable before the snapshot is installed. Keep the old commit index, because the store
-			// still holds the old log.
+			// Store the new Raft term durably before installing the snapshot. Keep the old commit index, because the
+			// store still holds the old log.
 			b.Set(voteKey, hardState{hard.term, hard.vote, stored.commit}.encode())
 			if err := db.Apply(b); err != nil {
 				return err
@@ -244,8 +244,8 @@ func (n *Node) applyJob() *Job {
 			return db.ApplyUnsynced(b)
 		}
 		for _, e := range entries {
-			// A new term begins. Discard any incomplete proposal, because the old leader's remaining parts will never
-			// arrive.
+			// This entry starts a new Raft term. Discard the collected parts of any multi-entry proposal, because the
+			// old leader will never send the rest.
 			if e.GetTerm() != partsTerm {
 				parts, partsTerm = nil, e.GetTerm()
 			}

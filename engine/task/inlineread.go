@@ -1,7 +1,7 @@
 package task
 
-// IsBrief reports whether m can run as a short turn without side effects. This requires that no timer is due, that the
-// PState is not migrating, and that the path is a simple lookup that calls no function.
+// IsBrief reports whether the read m can be answered quickly and without side effects. No timer may be due, and the
+// PState must not be migrating. The path must be a simple lookup that calls no function.
 func (th *Thread) IsBrief(m *Select, now int64) bool {
 	if at, timed := th.timers.next(); timed && at <= now {
 		return false

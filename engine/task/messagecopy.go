@@ -16,8 +16,7 @@ func MayBeLost(p *Program, sender int, m Message) bool {
 	return outside && ReplyOf(m) != nil
 }
 
-// CopyMessage returns a copy of a message, made by encoding and decoding it. The answer to the copy goes to the given
-// Reply.
+// CopyMessage copies m by encoding and decoding it. The copy's recipient sends its answer to the reply argument.
 func CopyMessage(p *Program, m Message, reply Reply) (Message, error) {
 	if kept := withReferences(m); kept != nil {
 		return kept, nil

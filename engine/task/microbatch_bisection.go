@@ -123,7 +123,7 @@ func (m *microbatch) narrow(p *Phase) (only string) {
 	return only
 }
 
-// describe formats a record's position and the start of its value for a message.
+// describe identifies a record for an error message, by its position and the start of its value.
 func (m *microbatch) describe(s *sourceCursor, offset int64) string {
 	text := fmt.Sprintf("the record at offset %d in partition %d of %s", offset, s.partition(m.t),
 		m.t.th.env.Program.Depots[s.Depot].Name)

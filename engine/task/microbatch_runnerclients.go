@@ -9,8 +9,8 @@ import (
 // failuresBeforeReport is the number of failed attempts after which waiting clients receive the error.
 const failuresBeforeReport = 3
 
-// countEventFailure counts an attempt in which an event failed. After several such attempts, it sends the error to the
-// waiting clients. The microbatch is retried in either case.
+// countEventFailure counts a microbatch attempt that failed in an event. After failuresBeforeReport such attempts, it
+// sends the error to the waiting clients. This does not stop the retries.
 func (r *runner) countEventFailure() {
 	r.eventFailures++
 	if r.unreportedFailures++; r.unreportedFailures >= failuresBeforeReport {
@@ -55,7 +55,7 @@ func (r *runner) answerPauses() {
 	r.pausing = nil
 }
 
-// handleProcessed answers m once m.N records have been processed.
+// handleProcessed handles a client's request to wait until the topology has processed m.N records.
 func (r *runner) handleProcessed(m *Processed) {
 	if done := r.Records; r.step < deciding && done >= m.N {
 		r.m.t.th.answer(m.Reply, done, nil)

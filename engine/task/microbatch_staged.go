@@ -10,10 +10,11 @@ import (
 // A microbatch's writes are stored in two steps. Each task first stages its writes in a separate key space. After the
 // runner commits, each task applies its staged writes to the PStates.
 //
-// A staged row is one entry in that key space. It holds the attempt's ID and version, followed by many writes.
+// A staged row is one key-value pair in storage. Its value holds the ID and version of a microbatch attempt, followed
+// by many of that attempt's writes.
 
-// stagedBytes is the approximate size of a staged row, which packs many of a microbatch's writes. Each turn applies one
-// such row.
+// stagedBytes is the approximate size of a staged row, which packs many of a microbatch's writes. A task applies one
+// such row per turn of its thread.
 const stagedBytes = 1 << 20
 
 // attempt identifies an attempt of a microbatch. ID increases with each commit, and Version with
@@ -33,7 +34,8 @@ func readAttempt(b []byte) (a attempt, rest []byte, err error) {
 	return attempt{long(0), long(8)}, b[16:], nil
 }
 
-// staged tracks a topology's staged rows on one task. The rows have sequence numbers in the range [first, next).
+// staged tracks the storage rows that hold a microbatch's writes until the writes are applied. It covers one topology
+// on one task. The rows have sequence numbers in the range [first, next).
 type staged struct {
 	prefix      []byte
 	first, next uint32
@@ -46,7 +48,7 @@ func (s *staged) key(n uint32) []byte {
 
 func (s *staged) any() bool { return s.first < s.next }
 
-// load finds the staged rows in storage.
+// load initializes s from the staged rows that already exist in db.
 func (s *staged) load(db *storage.DB) error {
 	it, err := db.Iter(s.prefix, storage.After(s.prefix))
 	if err != nil {
@@ -65,7 +67,8 @@ func (s *staged) load(db *storage.DB) error {
 	return err
 }
 
-// stage packs an attempt's writes into staged rows, and adds the rows to the destination batch.
+// stage saves the writes of a microbatch attempt so that applyNext can apply them later. It packs the writes into
+// storage rows, and adds those rows to the "to" batch.
 func (s *staged) stage(of attempt, writes, to *storage.Batch) {
 	s.of, s.first, s.next = of, 0, 0
 	row := of.append(nil)
@@ -100,7 +103,7 @@ const (
 	stagedRange
 )
 
-// applyNext applies the writes of the first staged row and deletes the row.
+// applyNext adds the writes that are packed in the first staged row to the "to" batch, and deletes that row.
 func (s *staged) applyNext(db *storage.DB, to *storage.Batch) error {
 	key := s.key(s.first)
 	row, ok, err := db.Get(nil, key)
@@ -142,8 +145,8 @@ func applyStagedWrite(b []byte, to *storage.Batch) (rest []byte, err error) {
 	return b, nil
 }
 
-// drop deletes the staged rows. It avoids a range deletion, because each one makes Pebble re-sort all range tombstones
-// in its memtable.
+// drop deletes the staged rows one by one. A range deletion would make Pebble re-sort all range tombstones in its
+// memtable.
 func (s *staged) drop(b *storage.Batch) {
 	for ; s.first < s.next; s.first++ {
 		b.Delete(s.key(s.first))

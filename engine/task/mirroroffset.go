@@ -18,8 +18,8 @@ func (p *Program) MirrorOffset(key, val []byte) (of *Mirror, partition int, offs
 		for _, s := range sources {
 			rest, ok := bytes.CutPrefix(key, ProgressKey(p.ID, task, topology, s.Object))
 			if mirror := p.Depots[s.Depot].Mirror; ok && len(rest) == 2 && mirror != nil {
-				// The last 8 bytes hold the highest offset, both for streams (appendProgress) and for microbatches
-				// (sourceCursor.save).
+				// val is a topology's saved progress. Its last 8 bytes hold the highest offset, both for streams (see
+				// appendProgress) and for microbatches (see sourceCursor.save).
 				of, partition = mirror, int(binary.BigEndian.Uint16(rest))
 				offset = int64(binary.BigEndian.Uint64(val[len(val)-8:]))
 			}

@@ -22,10 +22,11 @@ func unreadOr(err error) error {
 	return &Failure{Text: err.Error(), Cause: CauseUnread}
 }
 
-// unread handles a record that cannot be read from disk. It lists the record as failing, so that an operator can skip
-// it, and schedules a retry.
+// unread handles a failure to read the depot record at the given offset. It lists the record as failing, so that an
+// operator can skip it, and schedules a retry.
 //
-// The record blocks all later records in its partition. Clients that are waiting for those records receive an error.
+// An unreadable record blocks all later records in its partition. Clients that are waiting for those later records
+// receive an error.
 func (s *stream) unread(src *source, offset int64, err error) {
 	why := &Failure{Topology: s.prog.Name, Cause: CauseUnread, Text: fmt.Sprintf("cannot read the record at offset %d; "+
 		"later records in its partition are stored, but they will not be processed until this record becomes readable or "+
@@ -48,7 +49,8 @@ func (s *stream) unread(src *source, offset int64, err error) {
 	}
 }
 
-// readAgain clears the failure of a record that has become readable.
+// readAgain is called when the unreadable record (src.hole) has become readable. It removes the record from
+// src.failing.
 func (src *source) readAgain() {
 	if src.hole != nil {
 		delete(src.failing, src.hole.offset)
@@ -56,8 +58,7 @@ func (src *source) readAgain() {
 	}
 }
 
-// passHoles unblocks each source that was stuck at an unreadable record (src.hole), if that record has since been
-// skipped.
+// passHoles resumes each source whose unreadable record (src.hole) has been skipped.
 func (s *stream) passHoles() {
 	for i := range s.sources {
 		src := &s.sources[i]
@@ -71,15 +72,16 @@ func (s *stream) passHoles() {
 			continue
 		}
 		src.away.next = f.offset + 1
-		// Resume fetching from the mirror. A retry timer would normally do this, but no timer is set once the retries
-		// have been abandoned.
+		// The retries of this record were abandoned, so no retry timer will resume fetching from the mirror. Resume it
+		// here.
 		if f.givenUp {
 			s.pull(i)
 		}
 	}
 }
 
-// holeAt returns the first unreadable offset if err is a depot.ReadError, and otherwise the given offset.
+// holeAt returns the offset at which a depot read failed. If err is not a depot.ReadError, it falls back to the "at"
+// argument.
 func holeAt(err error, at int64) int64 {
 	var hole *depot.ReadError
 	if errors.As(err, &hole) {

@@ -6,7 +6,7 @@ import "slices"
 // copied nor visited.
 //
 // A []byte is the only kind of value that a Go program can modify in place. Every value that passes between a program
-// and the engine is therefore detached.
+// and the engine goes through Detach, so that the two never share a []byte.
 func Detach(v any) any {
 	if !holdsBytes(v) {
 		return v
@@ -61,8 +61,8 @@ func copyBytes(v any) any {
 	return v
 }
 
-// holdsBytes reports whether v may be or contain a []byte, at any depth. It takes constant time. It can still return
-// true after a collection's last []byte has been removed.
+// holdsBytes reports whether v is a []byte or contains one at any depth. It takes constant time. It can return a false
+// positive for a collection from which every []byte has been removed.
 func holdsBytes(v any) bool {
 	switch v := v.(type) {
 	case []byte:

@@ -17,7 +17,7 @@ const ExactPrefix = "exact:"
 //	exact:bank.Deposit{account: "ann", amount: 20.0, tags: #{1 2}}
 func Exact(v any) string { return string(appendValue([]byte(ExactPrefix), v, math.MaxInt, true)) }
 
-// ParseExact reads what Exact prints.
+// ParseExact parses a string that was produced by [Exact].
 func ParseExact(s string) (any, error) {
 	p := parser{rest: s, exact: true}
 	if p.took(ExactPrefix) {
@@ -28,8 +28,8 @@ func ParseExact(s string) (any, error) {
 	return nil, fmt.Errorf("%w at or before %s", ErrParse, position([]byte(s), len(s)-len(p.rest)))
 }
 
-// appendName appends the name of a record type or field. In exact mode, it quotes the name unless the name consists of
-// letters, digits, underscores and dots.
+// appendName appends the name of a record type or field. If exact is true, it quotes a name that is empty or has
+// characters other than letters, digits, underscores and dots.
 func appendName(b []byte, name string, exact bool) []byte {
 	special := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '_' && r != '.' }
 	if exact && (name == "" || strings.ContainsFunc(name, special)) {

@@ -48,7 +48,8 @@ func NameClash(t reflect.Type) error {
 		recordName(t))
 }
 
-// claimName registers t as the owner of its record name, unless the name already has an owner. It returns NameClash(t).
+// claimName reserves t's record name for t, unless another Go type has reserved it first. It returns the error from
+// NameClash(t), if any.
 func claimName(t reflect.Type) error {
 	if t.Name() == "" {
 		return nil
@@ -59,8 +60,8 @@ func claimName(t reflect.Type) error {
 		return nil
 	}
 	firstClash.CompareAndSwap(nil, &err)
-	// Warn only if both types come from compiled packages. An interpreted package, whose path has no slash, may just be
-	// a copy of the compiled one.
+	// Warn only if both types come from compiled packages, whose paths contain a slash. An interpreted type may just be
+	// a copy of the compiled type, which is not a real clash.
 	compiled := strings.Contains(t.PkgPath(), "/") && strings.Contains(owner.(reflect.Type).PkgPath(), "/")
 	if compiled && !refusesNamesakes.Load() && firstWarning(t) {
 		Warn(err.Error())
@@ -68,8 +69,8 @@ func claimName(t reflect.Type) error {
 	return err
 }
 
-// clashError turns an error from claimName into a conversion error. It returns nil unless RefuseNamesakes has been
-// called.
+// clashError decides whether a name clash (see claimName) fails a conversion. It returns a ConvertError if
+// RefuseNamesakes has been called, and nil otherwise.
 func clashError(clash error) error {
 	if clash == nil || !refusesNamesakes.Load() {
 		return nil

@@ -10,9 +10,9 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// rerunOutcomes runs the commands once for each possible placement of a rerun fault, which processes records twice.
-// After each run, it selects the given path from the to-do list, and checks that the list's owners match the users'
-// profiles. It returns the distinct results of the selects.
+// rerunOutcomes returns the distinct values that path can select from a to-do list when a fault makes records run
+// twice. It runs the commands once for each point at which the fault can occur. After each run, it also checks that the
+// list's owners match the users' profiles.
 func rerunOutcomes(t *testing.T, faults string, list UUIDValue, commands []any, path ...Nav) []string {
 	t.Helper()
 	outcomes := map[string]bool{}

@@ -13,7 +13,7 @@ type Terminal struct {
 	id, sequence, warehouse int64
 }
 
-// Terminal returns a terminal. IDs start at 0, and must not be reused with the same database.
+// Terminal creates one client's transaction generator. IDs start at 0, and must not be reused with the same database.
 func (s Scale) Terminal(id int64) *Terminal {
 	return &Terminal{scale: s, r: random{rand.New(rand.NewPCG(2, uint64(id)))}, id: id, warehouse: id%s.Warehouses + 1}
 }
@@ -44,7 +44,7 @@ func (t *Terminal) Next() any {
 
 func (t *Terminal) district(w int64) int64 { return w*districtsStride + t.r.between(1, districts) }
 
-// remote picks a warehouse: a remote one in the given percentage of calls, and otherwise the terminal's own.
+// remote returns another warehouse in the given percentage of calls, and otherwise the terminal's own warehouse.
 func (t *Terminal) remote(percent int) int64 {
 	if n := t.scale.Warehouses; n > 1 && t.r.IntN(100) < percent {
 		return (t.warehouse+t.r.Int64N(n-1))%n + 1

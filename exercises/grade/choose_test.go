@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// TestChoose checks that Choose accepts the correct constant or its quoted name, and explains every other answer.
+// TestChoose checks that Choose accepts the correct choice, given as a constant or as the constant's quoted name. Each
+// wrong answer must get an explanation.
 func TestChoose(t *testing.T) {
 	choices := []Choice{
 		{"NotAnswered", "", "unanswered", "Choose."},

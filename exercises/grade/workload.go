@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Workload is passed to the scenario that measures the cost of an answer. An exercise defines the scenario in
-// workload.go:
+// A Workload drives a scenario: a function that measures the cost of a learner's answer. An exercise defines its
+// scenario in workload.go:
 //
 //	func Workload(w *grade.Workload) {
 //		w.Launch(Chat, "messages in the room")
@@ -46,10 +46,10 @@ var scale = cost.Scale{Size: 100, LargeSize: 800, Tasks: 8, ManyTasks: 64}
 const (
 	// Probes is the number of times that Probe calls its function.
 	Probes int = 8
-	// SpreadKeys is the number of times that Spread calls each function.
+	// SpreadKeys is the number of times that [Workload.Spread] calls each function passed to it.
 	SpreadKeys int = 256
-	// maxWork is the total number of rows, hops and kilobytes at which a measurement is aborted. Unlike a timeout, this
-	// limit is deterministic. It is high enough to measure a design with quadratic cost.
+	// maxWork limits a measurement. The measurement is aborted when rows + hops + kilobytes reaches maxWork. Unlike a
+	// timeout, this limit is deterministic. It is high enough to measure a design with quadratic cost.
 	maxWork = 1_000_000
 )
 
@@ -138,8 +138,8 @@ func (w *Workload) Probe(name, noun string, f func(i int)) {
 	w.report.Operations = append(w.report.Operations, *op)
 }
 
-// Spread measures how evenly the work is distributed across the tasks. It calls each function in phases SpreadKeys
-// times, through Load. Each call should use a different key.
+// Spread measures how evenly the work is distributed across the tasks. It uses Load to call each of the given functions
+// SpreadKeys times. Each call should use a different key.
 //
 // Spread must be the scenario's last call. It has an effect only in the run with 64 tasks.
 func (w *Workload) Spread(phases ...func(i int)) {

@@ -17,7 +17,8 @@ func isPartitioner(name string) bool {
 	return !strings.HasPrefix(name, ".") && strings.HasSuffix(strings.TrimSuffix(name, "Of"), "Partition")
 }
 
-// dropStatements records a mutant for each partitioner, write and filter in a block. Each mutant omits that statement.
+// dropStatements creates mutants that each omit one statement of the block. The omitted statement is a partitioner, a
+// write or a filter.
 func (s *source) dropStatements(block *ast.CallExpr) {
 	for _, stmt := range block.Args {
 		operator := ""
@@ -56,7 +57,7 @@ func (s *source) accessOf(stmt ast.Node) (a access, hops bool) {
 	return a, hops
 }
 
-// insertHops records mutants that have an extra hop between two PState accesses. The hop leads back to the same task.
+// insertHops creates mutants that have an extra hop between two PState accesses. The hop leads back to the same task.
 // Its only effect is that the two accesses are no longer atomic.
 //
 // A microbatch commits all its writes together regardless of hops. In a microbatch topology, a hop is therefore
@@ -83,7 +84,8 @@ func (s *source) insertHops(block *ast.CallExpr) {
 	}
 }
 
-// inMicrobatch reports whether the current node is in a source that binds a microbatch, such as "%orders".
+// inMicrobatch reports whether the current syntax node is inside a Source call that binds a microbatch variable, such
+// as "%orders".
 func (s *source) inMicrobatch() bool {
 	return slices.ContainsFunc(s.stack, func(n ast.Node) bool {
 		if !strings.HasPrefix(s.callee(n), ".Source") {

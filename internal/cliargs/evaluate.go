@@ -19,8 +19,8 @@ import (
 const uuidForm = `[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`
 
 var (
-	// uuids matches a UUID or a whole string literal. Matching the literals lets replaceUUIDs skip the UUIDs inside
-	// them.
+	// The uuids pattern matches either a UUID or a whole string literal. Because a literal matches as a whole,
+	// replaceUUIDs can skip any UUIDs inside it.
 	uuids = regexp.MustCompile("\"(?:\\\\.|[^\"\\\\])*\"|`[^`]*`|\\b" + uuidForm + `\b`)
 	// uuidVarName matches the variable names that replaceUUIDs generates.
 	uuidVarName = regexp.MustCompile(`\buuid[0-9a-f]{32}\b`)
@@ -99,8 +99,8 @@ func evaluate(open, text, end string, source *bundle.Source) (any, []interp.Prob
 	return v.Interface(), nil, nil
 }
 
-// positionedError converts the compile problem p to an error. The message quotes the command-line argument, and marks
-// the problem with a caret.
+// positionedError converts p, a compile problem in a command-line argument, to an error. The message quotes the
+// argument's text and marks the problem with a caret.
 func positionedError(what, text string, p interp.Problem) error {
 	lines := strings.Split(text, "\n")
 	if p.File != argumentName {

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
-// TestCheckKeys checks that the message for a disallowed key lists the valid keys, and that there is no message if the
-// schema does not restrict keys.
+// TestCheckKeys checks the message for a key that the schema does not allow: it must list the valid keys. A schema that
+// allows any key must produce no message.
 func TestCheckKeys(t *testing.T) {
 	class := func(k value.Kind) *pstate.Schema { return &pstate.Schema{Class: k} }
 	mapOf := func(k, v *pstate.Schema) *pstate.Schema {

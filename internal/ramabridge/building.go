@@ -6,6 +6,6 @@ import "github.com/ramaworkshop/ramaworkshop/engine"
 // other value.
 var Description func(v any) any
 
-// Building takes a *rama.Topologies, and returns the engine.Module that is being defined through it. Call Building only
-// while the module's definition function is running.
+// Building returns the engine.Module under construction for a *rama.Topologies. Call it only while the module's
+// definition function is running.
 var Building func(topologies any) *engine.Module

@@ -60,8 +60,8 @@ func (s *Set) With(name, value string) *Set {
 	for _, form := range slices.SortedFunc(maps.Keys(labels), longestFirst) {
 		pairs = append(pairs, form, labels[form])
 	}
-	// Replace each label, such as "[secret NAME]", with itself. Otherwise, redacting a message twice would garble a
-	// label that happens to contain a secret's value.
+	// Protect labels that are already in the text, such as "[secret NAME]", by replacing each with itself. Otherwise,
+	// redacting a message twice would garble a label that happens to contain a secret's value.
 	for _, label := range labels {
 		pairs = append(pairs, label, label)
 	}
@@ -144,5 +144,5 @@ func Add(name, value string) {
 	processSecrets.Store(processSecrets.Load().With(name, value))
 }
 
-// String redacts from text the secrets that were registered with [Add].
+// String returns text with every secret that was registered with [Add] redacted.
 func String(text string) string { return processSecrets.Load().String(text) }

@@ -28,8 +28,8 @@ func Text(b []byte) []byte {
 	return bytes.ReplaceAll(b, []byte("\r\n"), []byte("\n"))
 }
 
-// FromUTF16 converts b to UTF-8 if it starts with a UTF-16 byte order mark, and otherwise returns b unchanged. It
-// drops the mark and an incomplete last code unit. Unlike [Text], it preserves line endings.
+// FromUTF16 converts b to UTF-8 if it starts with a UTF-16 byte order mark, and otherwise returns b unchanged. The
+// conversion drops the mark, and the last byte if the length is odd. Unlike [Text], it preserves line endings.
 func FromUTF16(b []byte) []byte {
 	if !bytes.HasPrefix(b, []byte{0xff, 0xfe}) && !bytes.HasPrefix(b, []byte{0xfe, 0xff}) {
 		return b
@@ -37,8 +37,8 @@ func FromUTF16(b []byte) []byte {
 	return decode(b[:len(b)&^1], encoding.Nop)
 }
 
-// decode converts b to UTF-8 from the encoding that its byte order mark names, or from fallback if it has no mark.
-// It returns b unchanged if the conversion fails.
+// decode converts b to UTF-8. The source encoding is given by b's byte order mark, or by fallback if there is no mark.
+// If the conversion fails, decode returns b unchanged.
 func decode(b []byte, fallback encoding.Encoding) []byte {
 	if text, _, err := transform.Bytes(unicode.BOMOverride(fallback.NewDecoder()), b); err == nil {
 		return text

@@ -38,8 +38,8 @@ type target struct {
 	worker int
 }
 
-// targetsLedBy finds, for each workload, a worker whose leader runs on the given node. The search starts at the
-// preferred worker index. Workloads that have no leader on the node are omitted.
+// targetsLedBy returns one target per workload: a worker whose leader runs on the given node. It tries the worker with
+// the index "preferred" first. Workloads that have no leader on the node are omitted.
 func (r *run) targetsLedBy(node string, preferred int) (targets []target) {
 	for _, l := range r.loads {
 		for n := range layout.Workers {
@@ -160,7 +160,8 @@ func (r *run) kill(ctx context.Context, s step, node, what string) error {
 	}
 	var pauses []string
 	for i, t := range targets {
-		if s.fault == "kill" { // other faults also call kill, but do not count toward Options.Kills
+		// Only the "kill" fault counts toward Options.Kills, although other faults run this code too.
+		if s.fault == "kill" {
 			t.pauses = append(t.pauses, acks[i].Return-killed)
 		}
 		pauses = append(pauses, fmt.Sprintf("%s %.2fs", t.name, (acks[i].Return-killed).Seconds()))

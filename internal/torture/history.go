@@ -30,8 +30,9 @@ type op struct {
 	// Depot and Record are set for an append. No two appends have the same Record.
 	Depot  string `json:"depot,omitempty"`
 	Record string `json:"record,omitempty"`
-	// The meaning of Value depends on the workload: the element added to a set, the value written to a register, or the
-	// amount transferred from the account Key to the account To. The models ignore an append whose Value is 0.
+	// The meaning of Value depends on the workload. For a set, it is the added element. For a register, it is the
+	// written value. For a bank transfer, it is the amount moved from account Key to account To. The consistency models
+	// ignore an append whose Value is 0.
 	Value int64  `json:"value,omitempty"`
 	To    string `json:"to,omitempty"`
 	// Rows is the number of PState rows that the record writes. Only the "bulk" workload sets it.
@@ -74,7 +75,7 @@ type history struct {
 	mu    sync.Mutex
 	ops   []*op
 	byKey map[string][]*op
-	// changed is the set of keys on which an operation has returned since the last call of takeChanged.
+	// changed is the set of keys that have had an operation finish since the last call of takeChanged.
 	changed map[string]bool
 	// reread is the index in ops at which the next call of takeWritten starts.
 	reread int
@@ -91,7 +92,7 @@ func (h *history) add(o *op) {
 	}
 }
 
-// begin records the start of an operation. The caller must call end to record the result.
+// begin records the start of an operation. The caller must record the result by calling the returned function.
 func (h *history) begin(o op) (end func(out outcome, result []int64, err error) op) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -145,9 +146,9 @@ func (h *history) takeWritten() map[string]bool {
 	return keys
 }
 
-// asOf returns a copy of the history for checking a backup. The argument is the backup's start time. Appends that
-// returned after that time get the outcome unknown, because the backup may or may not contain them. Call asOf after the
-// backup has finished.
+// asOf returns the history against which to check a backup. Call it after the backup has finished, and pass the
+// backup's start time. In the result, appends that returned after that time have an unknown outcome, because the backup
+// may or may not contain them.
 func (h *history) asOf(began time.Duration) *history {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -108,7 +108,7 @@ func checkNames(flag string, names, known []string) error {
 	return nil
 }
 
-// Command returns the command that repeats the fault schedule.
+// Command returns a shell command that repeats the run with the same schedule of faults.
 func (o Options) Command() string {
 	command := "ramaworkshop torture"
 	if o.Minutes > 0 {

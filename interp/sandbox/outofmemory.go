@@ -18,8 +18,8 @@ var memoryFault = regexp.MustCompile(
 // wantedMemory reports whether the child ran out of memory. The message argument is the fatal error, and text is the
 // whole crash output.
 //
-// A segmentation fault also counts if the child used more than half of its memory limit, because a failed allocation
-// can cause such a fault.
+// A failed allocation can cause a segmentation fault. Such a fault therefore counts as out of memory if the child had
+// used more than half of its memory limit.
 func (r *Run) wantedMemory(message, text string) bool {
 	limit := int64(or(r.box.MemoryMB, 512)) << 20
 	return r.status() == exitMemory || allocationFailure.MatchString(message) ||

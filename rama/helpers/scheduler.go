@@ -167,8 +167,8 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 		// the queue as soon as the append is durable, even if the handler has a backlog.
 		//
 		// The second source reads s.due. It removes the item from the queue if the item is still there, and then runs
-		// the handler. A hop to the same task commits the removal first. Otherwise, a failing handler could roll back
-		// the removal, and every tick would append the item again.
+		// the handler. Between these steps, it hops to the same task in order to commit the removal. Otherwise, a
+		// failing handler could roll back the removal, and every tick would append the item again.
 		t.Source(call.withPosition(s.tick), GenVar("*tick"),
 			source(dueItems, DepotAppend(s.due, L{slot, id, item}), take()))
 		t.Source(call.withPosition(s.due), Elems(slot, id, item),

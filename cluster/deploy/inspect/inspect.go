@@ -27,7 +27,7 @@ const (
 	ResponsePrefix = "ramaworkshop-response "
 )
 
-// Input is what a binary reads from standard input.
+// Input is the JSON that a module's binary reads from standard input when it is inspected.
 type Input struct {
 	// Node is the address of the node that runs the binary. TLSDir is that node's TLS directory.
 	Node    string          `json:"node"`
@@ -50,7 +50,7 @@ type Response struct {
 	Protocol string `json:"protocol"`
 	Error    string `json:"error,omitempty"`
 	Module   string `json:"module,omitempty"`
-	// Declarations is set if the Request had no Check. Otherwise Result is set.
+	// A successful response has Result if the Request had a Check, and Declarations otherwise.
 	Declarations *Declarations `json:"declarations,omitempty"`
 	Result       *Result       `json:"result,omitempty"`
 }
@@ -102,8 +102,8 @@ func (c *Check) Run(cluster *engine.Router, m *engine.Module) (r *Result, err er
 var errNoModule = errors.New("the source does not define a module: declare one in a package variable, such as var " +
 	`Words = Module("Words", func(setup *Setup, topologies *Topologies) { ... })`)
 
-// Select returns the module in the named package variable. The map is keyed by variable name. The name may have a
-// package qualifier, and may be "" if there is only one module.
+// Select picks one of a package's modules by the name of the Go variable that holds it. That name may have a package
+// qualifier. It may be "" if the package has only one module.
 func Select[M any](modules map[string]M, variable string) (m M, err error) {
 	own := variable[strings.LastIndex(variable, ".")+1:]
 	names := slices.Sorted(maps.Keys(modules))

@@ -161,8 +161,8 @@ func (b *builder) replaceStubs(mod *modfile.File) error {
 	return b.copyModule(mod, root)
 }
 
-// copyModule makes the build use temporary copies of go.mod and go.sum. It extends the copies with the entries of the
-// ramaworkshop library, which is in the given directory. Without these entries, the go command would download unrelated
+// copyModule makes the build use temporary copies of go.mod and go.sum. It adds the entries from the ramaworkshop
+// library's own go.mod and go.sum, which are in root. Without these entries, the go command would download unrelated
 // modules and query the checksum database.
 func (b *builder) copyModule(mod *modfile.File, root string) error {
 	text, err := os.ReadFile(filepath.Join(root, "go.mod"))

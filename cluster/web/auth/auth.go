@@ -103,8 +103,8 @@ func (d *Authorizer) tokenOf(r *http.Request) string {
 	return ""
 }
 
-// Require wraps the next handler so that requests need a token with the given role. To reject a request, it calls
-// fail(), which works like http.Error.
+// Require returns a handler that passes a request to next only if its token has the given role. It rejects other
+// requests through the "fail" callback, which works like http.Error.
 func (d *Authorizer) Require(
 	role meta.Role, next http.Handler, fail func(http.ResponseWriter, string, int),
 ) http.Handler {

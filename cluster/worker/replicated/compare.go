@@ -22,12 +22,12 @@ import (
 // The leader checks that all replicas have the same data. It compares one key range (a part) at a time, so that no
 // store snapshot stays open for long.
 //
-// For each part, the leader commits a log entry called a checkpoint. Each replica opens a snapshot (a storage.Export)
-// when it applies the checkpoint, so all snapshots show the same log position. The leader then asks each replica for a
-// digest of the part.
+// To compare a part (a key range), the leader commits a log entry called a checkpoint. Each replica opens a snapshot (a
+// storage.Export) when it applies the checkpoint, so all snapshots show the same log position. The leader then asks
+// each replica for a digest of the part.
 
 const (
-	// partBytes is the size of one part.
+	// partBytes is the amount of data that the replicas compare per checkpoint.
 	partBytes = 16 << 20
 	// checkpointLimit is how long a digest request waits for the replica to apply the checkpoint. It is also how long
 	// the replica keeps a snapshot open if no request arrives.
@@ -47,7 +47,7 @@ type checkpoint struct {
 	Diverged []uint64 `json:"diverged,omitempty"`
 }
 
-// compareState holds a replica's state for the comparison of data.
+// compareState is the state that a replica keeps for checking that all replicas hold the same data.
 type compareState struct {
 	// partMu ensures that the leader compares only one key range at a time. It is held for the duration of comparePart.
 	partMu sync.Mutex
@@ -56,9 +56,9 @@ type compareState struct {
 	undecided atomic.Bool
 
 	exporting sync.Mutex
-	export    *storage.Export // the store's snapshot for the checkpoint below, or nil
+	export    *storage.Export // the store's snapshot at the checkpoint in the "exported" field, or nil
 	exported  checkpoint
-	arrived   chan struct{} // closed when export is set
+	arrived   chan struct{} // closed once the export field holds a snapshot
 }
 
 func (r *Replica) lastCheckpoint() (c checkpoint, err error) {
@@ -188,8 +188,8 @@ func (t *term) commitCheckpoint(c checkpoint) error {
 	return t.propose(t.d.node.Split(b.Bytes()).Observed())
 }
 
-// compare compares this replica's data with the data of the active followers. It starts at the given key, and stops at
-// the first difference.
+// compare checks that this replica and the active followers hold the same data. It starts at the key "from", and stops
+// at the first difference. After each matching key range, it passes the time spent to the "step" callback.
 func (r *Replica) compare(ctx context.Context, t *term, from []byte, step func(time.Duration)) (c client.Checked) {
 	if t == nil {
 		return client.Checked{Error: errDeposed.Error()}

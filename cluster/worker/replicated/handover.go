@@ -79,7 +79,8 @@ func (l *leader) handOver(w *worker.Worker, to uint64) error {
 	return w.Leave(l.term.alive, true)
 }
 
-// transfer ends the term, and asks the replica with the given ID to take over. An ID of 0 means any replica.
+// transfer hands leadership to the replica with the given ID, which ends this leader's term. An ID of 0 means any
+// replica.
 func (l *leader) transfer(to uint64) {
 	l.driver.do(func(n *replica.Node, now int64) {
 		if n.Leading() == l.term.number {

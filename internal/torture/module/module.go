@@ -42,8 +42,9 @@ var Torture = Module("Torture", func(setup *Setup, topologies *Topologies) {
 		LocalTransform("$$registers", Key("*key"), TermVal("*value")),
 	)
 
-	// Each record stores *element in rows 0 to *rows-1 of $$rows, all in one event. The records of a task reuse the
-	// same rows, which bounds the amount of data. Each row keeps its maximum value, which makes the write idempotent.
+	// Each record makes many writes in one event: it stores *element in $$rows under every key from 0 to *rows-1. All
+	// records of a task use the same keys, which bounds the amount of data. Each key keeps its maximum value, which
+	// makes the write idempotent.
 	setup.DeclareDepot("*bulk", HashBy("key"))
 	bulk := topologies.Stream("bulk")
 	bulk.DeclarePState("$$bulk", MapSchema(String, SetSchema(Long)))

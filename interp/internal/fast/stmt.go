@@ -13,8 +13,8 @@ type loop struct{ next, exit *label }
 
 func (c *compiler) emit(do step) { c.fn.code = append(c.fn.code, instruction{do: do}) }
 
-// jump emits a jump to a label. The jump is taken only when the "unless" condition is false. Pass a nil condition for
-// an unconditional jump.
+// jump emits an instruction that jumps to a label if the condition is false. The condition is the "unless" argument. If
+// it is nil, the jump is unconditional.
 func (c *compiler) jump(to *label, unless func(*frame) int64) {
 	c.fn.code = append(c.fn.code, instruction{unless: unless, to: to})
 }
@@ -122,7 +122,7 @@ func (c *compiler) assign(lhs ast.Expr, tok token.Token, x expr) {
 	}
 }
 
-// values compiles e, the right side of an assignment. The left side has n variables.
+// values compiles e, the right side of an assignment to n variables. It returns the expressions to assign.
 func (c *compiler) values(e ast.Expr, n int) []expr {
 	if call, ok := e.(*ast.CallExpr); ok {
 		do, results := c.call(call)

@@ -50,8 +50,8 @@ var examples = []reflect.Type{
 	reflect.TypeFor[aChan](), reflect.TypeFor[aStruct](), reflect.TypeFor[*aStruct](), reflect.TypeFor[anInterface](),
 }
 
-// kindSizes returns the size of each kind's descriptor, excluding the method table. If a kind is missing from the map,
-// its descriptor is a plain abiType.
+// kindSizes returns the size of the runtime's type descriptor for each reflect.Kind, excluding the method table. A kind
+// that is missing from the map uses a plain abiType.
 var kindSizes = sync.OnceValues(func() (map[reflect.Kind]uintptr, error) {
 	plain := unsafe.Sizeof(abiType{})
 	want := *uncommonAt(abiOf(reflect.TypeFor[aBool]()), plain)

@@ -12,7 +12,7 @@ import (
 
 // The functions in this file escape text for Clojure. All text from the Go program passes through them.
 
-// str returns a string literal.
+// str returns s as a Clojure string literal.
 func str(s string) *form {
 	var b strings.Builder
 	b.WriteByte('"')

@@ -51,7 +51,7 @@ type meter struct {
 	group   *telemetry.Group
 }
 
-// meters computes throughput from consecutive activity samples.
+// The meters type computes each worker's throughput from consecutive activity samples.
 type meters struct {
 	last    *Activity
 	workers map[workerKey]meter
@@ -104,8 +104,8 @@ func (ms *meters) lookup(i *meta.Instance, n int) (meter, bool) {
 	return m, true
 }
 
-// refine updates the health evidence e with the latest activity sample, which is more recent. It records which workers
-// are silent, and the state of each worker's replicas. For an unreplicated module, it returns e unchanged.
+// refine returns e, updated with the latest activity sample, which is more recent than e. The sample shows which
+// workers are silent, and the state of each worker's replicas. For an unreplicated module, refine returns e unchanged.
 func (ms *meters) refine(e status.Evidence, m *meta.Module) status.Evidence {
 	i := m.Now()
 	if i == nil || !i.Replicated() || ms.last == nil {

@@ -45,8 +45,8 @@ func (s *Snapshot) conductorsElecting() bool {
 	return status.Nodes(s.Nodes).NoLeader() && 2*connected > voters
 }
 
-// replicaFaults is like status.ReplicaFaults, but says "unreachable" instead of "lost". Learners take "lost" to mean
-// that data was lost.
+// replicaFaults describes the faulty replicas in groups. It wraps status.ReplicaFaults to replace the word "lost" with
+// "unreachable", because learners take "lost" to mean data loss.
 func replicaFaults(groups []status.Group, failedOnly bool) []string {
 	groups = slices.Clone(groups)
 	for n := range groups {

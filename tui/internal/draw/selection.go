@@ -18,7 +18,7 @@ type Selection struct {
 	userSelected bool
 	entryRow     int // the row of the current entry, or -1
 
-	at    int    // the journal position at the last call of Follow, plus 1; 0 before the first call
+	at    int    // 1 + the n argument of the last Follow call; 0 before the first call
 	shown [2]int // {Row, pane height} at the time Row was last scrolled into view
 }
 

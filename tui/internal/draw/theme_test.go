@@ -13,8 +13,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// selected returns the colour that the given SGR parameters select on a terminal. It approximates faint text as halfway
-// between the text colour and the background.
+// selected returns the text colour that a terminal shows for params, the parameters of an SGR escape sequence. It
+// approximates faint text as halfway between the text colour and the background.
 func selected(t fataler, params string, ground colorful.Color) colorful.Color {
 	white, black := colorful.Color{R: 1, G: 1, B: 1}, colorful.Color{}
 	text := black

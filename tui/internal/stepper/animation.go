@@ -35,8 +35,9 @@ func (f *Animation) Running() bool { return f.frame < f.frames }
 // Len returns the number of messages in the animation.
 func (f *Animation) Len() int { return len(f.sent) }
 
-// Follow records the journal position of t. It stops the running animation if cancel is true or the position has
-// changed. It returns the previous position, and whether t has moved forward by 1 to maxAnimatedSteps entries.
+// Follow updates the animation to the journal position t.Pos. It stops a running animation if cancel is true or the
+// position has changed. The first result is the previous position. The second is true if t has moved forward, by at
+// most maxAnimatedSteps entries.
 func (f *Animation) Follow(t *Travel, cancel bool) (from int, forward bool) {
 	from, same := f.at, f.of == t
 	f.of, f.at = t, t.Pos
@@ -46,8 +47,8 @@ func (f *Animation) Follow(t *Travel, cancel bool) (from int, forward bool) {
 	return from, same && f.at > from && f.at-from <= maxAnimatedSteps
 }
 
-// Start animates the messages that were sent between the given journal position and the position that Follow last
-// recorded. It reports whether there is anything to animate.
+// Start animates the messages that were sent since the journal position "from". Call Follow first to set the current
+// position. Start reports whether there is anything to animate.
 func (f *Animation) Start(from, frames int) bool {
 	if f.sent = f.of.messagesSent(from, f.at); len(f.sent) == 0 || frames < 2 {
 		return false
@@ -67,7 +68,7 @@ func (f *Animation) Advance(seq int) bool {
 	return f.Running()
 }
 
-// has reports whether the message of an entry is being animated.
+// has() reports whether the message of journal entry e is being animated.
 func (f *Animation) has(e *journal.Entry) bool {
 	if f.Running() {
 		for _, s := range f.sent {
@@ -96,8 +97,8 @@ func (t *Travel) messagesSent(from, to int) []animatedMessage {
 	return out
 }
 
-// over() returns one element per visible row: the message that is passing over the row in the current frame, or nil.
-// lanes holds the task number of each row.
+// over() finds the message to draw on each visible row in the current frame. The result has nil for a row without a
+// message. lanes holds the task number of each row.
 func (f *Animation) over(lanes []int) []*animatedMessage {
 	out := make([]*animatedMessage, len(lanes))
 	if !f.Running() {

@@ -31,7 +31,7 @@ type Ran struct {
 	Repeat *Repeat
 }
 
-// FullOutput returns the output, followed by the description of the failure.
+// FullOutput returns the program's output, followed by the failure message (r.Wrong), if any.
 func (r Ran) FullOutput() string {
 	if r.Wrong == "" || r.Output == "" || strings.HasSuffix(r.Output, "\n") {
 		return r.Output + r.Wrong
@@ -96,7 +96,8 @@ func (r *Repeat) FaultAt(s Entries, e *journal.Entry, kind sched.FaultKind) (f s
 		case id < c.From || id > c.To || !c.Allows(kind):
 		case !kind.AfterWrite():
 			return sched.Fault{Kind: kind, Task: sched.AnyTask, N: c.N}, true
-		// Prefer the task of entry e. Other tasks can match too, because all tasks of a thread share one write.
+		// All tasks of a thread share one storage write, so the chances of several tasks can match. Prefer the one for
+		// e.Task.
 		case !ok || c.Task == e.Task:
 			f, ok = sched.Fault{Kind: kind, Task: c.Task, N: c.N}, true
 		}
@@ -121,7 +122,8 @@ func (r *Repeat) NextFault(n int, kind sched.FaultKind) int {
 	return next
 }
 
-// CycleFault is like NextFault, but wraps around to the beginning of the run.
+// CycleFault returns the next position after n at which a fault of the given kind can be injected. Unlike NextFault, it
+// wraps around to the beginning of the run.
 func (r *Repeat) CycleFault(n int, kind sched.FaultKind) int {
 	if next := r.NextFault(n, kind); next > 0 {
 		return next
@@ -129,7 +131,7 @@ func (r *Repeat) CycleFault(n int, kind sched.FaultKind) int {
 	return r.NextFault(0, kind)
 }
 
-// FaultsWith returns Faults with f appended.
+// FaultsWith returns the run's list of faults (r.Faults) with f appended.
 func (r *Repeat) FaultsWith(f sched.Fault) string {
 	if r.Faults == "" {
 		return f.String()

@@ -38,8 +38,8 @@ type Terminal struct {
 	Escape func(io.Writer) io.Writer
 	// Plain disables line editing and styles.
 	Plain bool
-	// Interrupts starts delivering Ctrl+C presses on the keys channel, until restore() is called. If the interactive
-	// argument is false, keys is nil.
+	// Interrupts is a function that starts catching Ctrl+C. Each press is sent on the keys channel, until the caller
+	// calls restore. If the interactive argument is false, keys is nil.
 	Interrupts func(ctx context.Context, interactive bool) (keys chan os.Signal, restore func(), err error)
 }
 
@@ -47,7 +47,7 @@ type Terminal struct {
 // been printed.
 var ErrFailed = errors.New("the input has errors")
 
-// repl is a prompt on a Terminal.
+// repl is a read-eval-print loop that runs on a Terminal.
 type repl struct {
 	evaluator
 	term Terminal
@@ -180,7 +180,8 @@ func (r *repl) runCommand(ctx context.Context, word, text string, lines <-chan l
 	return err
 }
 
-// step opens the stepper on the last call. If lines is not nil, the stepper reads its commands from that channel.
+// step opens the stepper on the journal of the latest input. If lines is not nil, the stepper reads its commands from
+// that channel.
 func (r *repl) step(ctx context.Context, lines <-chan line) error {
 	o, why, err := r.steps()
 	if err != nil || why != "" {

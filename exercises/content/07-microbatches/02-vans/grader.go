@@ -48,8 +48,8 @@ func (o *office) leavesEmpty() bool {
 	return vans() > before
 }
 
-// ask checks the answer to the multiple-choice question. leavesEmpty says whether the learner's module records empty
-// vans. If so, the choice NoVan is wrong.
+// ask checks the answer to the multiple-choice question. The choice NoVan is wrong if the learner's module records
+// empty vans, which the leavesEmpty argument indicates.
 func ask(t *grade.T, leavesEmpty bool) {
 	noVan := grade.Choice{Name: "NoVan", Text: NoVan}
 	if leavesEmpty {
@@ -76,7 +76,7 @@ type office struct {
 	c      *Cluster
 	begun  int64 // the journal ID of the last hop before the current load
 	van    int64 // the number of the current load's van
-	slow   bool  // hops take several seconds
+	slow   bool  // whether the simulator delays hops by several seconds
 	again  bool  // the current load is being retried after a crash
 	failed bool
 
@@ -96,8 +96,8 @@ func launch(t *grade.T) *office {
 	return o
 }
 
-// send appends parcels so that one microbatch processes them all. If the stop argument is n > 0, a crash is injected
-// before the nth event.
+// send appends the parcels in load so that one microbatch processes them all. A positive "stop" argument injects a
+// crash before the event with that number.
 func (o *office) send(stop int, load []string) {
 	ctx := o.t.Context()
 	// Advance the clock, so that this van's departure time differs from the launch time and from the previous
@@ -216,8 +216,8 @@ func (o *office) laterTime(ws []grade.Write) grade.Write {
 	return grade.Write{}
 }
 
-// writes() returns the writes to a van's entry in $$vans, in two lists. The first list holds the writes whose parcel
-// count is nil or 0. The second holds the rest.
+// writes() returns the writes to a van's entry in $$vans. The "made" list holds the writes that leave the parcel count
+// at nil or 0. The "counted" list holds the rest.
 func (o *office) writes(van int64) (made, counted []grade.Write) {
 	for _, w := range o.t.Writes("$$vans") {
 		switch {

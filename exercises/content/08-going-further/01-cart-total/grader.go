@@ -168,8 +168,8 @@ type mistake struct {
 
 func mistakes(customer string) []mistake {
 	count, cents, amounts, largest, all := 0, 0, 0, 0, 0
-	// The variable named once sums each distinct item cost only once. A query that wrongly drops duplicates returns
-	// this total.
+	// The "once" variable is the total with equal item costs counted only once. A query that wrongly drops duplicates
+	// returns this total.
 	once, seen := 0, map[int]bool{}
 	for _, i := range things {
 		all += i.Cents * i.Amount
@@ -230,7 +230,7 @@ func (s *shop) elsewhere(customer string) {
 	}
 }
 
-// refused diagnoses a launch error.
+// refused() explains to the learner why the module did not launch. text is the error message.
 func (s *shop) refused(text string) {
 	switch {
 	case strings.Contains(text, "*total is already bound"):
