@@ -125,7 +125,7 @@ func selectOutside(ctx context.Context) (f Figure, err error) {
 		return f, err
 	}
 	const count, requests = 10, 2000
-	keys := make([]string, 1000) // flood writes these keys below
+	keys := make([]string, 1000) // the keys that the flood function writes
 	for i := range keys {
 		keys[i] = fmt.Sprint("word-", i)
 	}

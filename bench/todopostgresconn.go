@@ -17,7 +17,7 @@ type postgresConn struct {
 	front  *pgproto3.Frontend
 }
 
-// open starts a session.
+// open connects to the PostgreSQL server and starts a session.
 func (p *postgres) open(ctx context.Context) (*postgresConn, error) {
 	socket, err := new(net.Dialer).DialContext(ctx, "tcp", fmt.Sprint("127.0.0.1:", p.port))
 	if err != nil {

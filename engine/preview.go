@@ -31,8 +31,8 @@ func (c *Router) Preview(
 	return v.(pstate.Preview), nil
 }
 
-// pstatePartition looks up a PState, and checks that it is not private and that the partition
-// exists.
+// pstatePartition returns a running module and the index of one of its PStates. It fails if the PState is private or
+// the partition does not exist.
 func (c *Router) pstatePartition(module, name string, partition int) (*running, int, error) {
 	r, err := c.module(module)
 	if err != nil {

@@ -54,7 +54,7 @@ func (c *Router) Close() error {
 	return nil
 }
 
-// running represents a launched module.
+// The running type holds the state of a launched module.
 type running struct {
 	prog   *task.Program
 	sender task.Sender
@@ -98,7 +98,7 @@ func (c *Router) names() []string {
 	return slices.Compact(names)
 }
 
-// Find returns nil if a module is running. Otherwise it returns the error that a call to the module would return.
+// Find checks that a module is running. If it is not, Find returns the error that a call to the module would return.
 func (c *Router) Find(module string) error {
 	_, err := c.module(module)
 	return err

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// Helpers returns the chapter's shared files that e's grader needs. The result is computed lazily, because all shared
-// files must be parsed.
+// Helpers returns the helper files that the exercise's grader needs from its chapter. The list is computed lazily,
+// because all of the chapter's helper files must be parsed.
 func (e *Exercise) Helpers() []File {
 	if e.helpers == nil {
 		return nil

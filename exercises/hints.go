@@ -33,8 +33,7 @@ func (e *Exercise) readText(text string) error {
 	headings := func(s string) [][]int {
 		return hintHeading.FindAllStringIndex(blankRanges(lessons.MaskCode(s), lessons.Comments(s)), -1)
 	}
-	// section returns the text of section i of s, starting at the offset in the last argument. The section ends at the
-	// next heading, at[i+1], or at the end of s.
+	// section returns the text of s from the given offset to the next heading (number i+1), or to the end of s.
 	section := func(s string, at [][]int, i, from int) string {
 		if i+1 < len(at) {
 			return s[from:at[i+1][0]]
@@ -103,9 +102,9 @@ func matchesCheck(target string, c grade.Check) bool {
 	return target == c.Code || ok && !unicode.IsLetter(next) && !unicode.IsDigit(next)
 }
 
-// CheckHints returns an error if a hint refers to an unknown check name or finding code. It collects the valid names
-// and codes from the given checks, the grader's source and the exercise's wrong answers. Pass the checks from grading
-// the solution.
+// CheckHints returns an error if a hint refers to an unknown check name or finding code. The argument is the list of
+// checks from grading the solution. Names and codes in the grader's source or in the exercise's wrong answers are also
+// valid.
 func (e *Exercise) CheckHints(checks []grade.Check) error {
 	if len(slices.Concat(e.hintTargets...)) == 0 {
 		return nil

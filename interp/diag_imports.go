@@ -89,8 +89,8 @@ func importAdviceFor(p string, deployed bool) string {
 	return ""
 }
 
-// importSentence returns a message that explains why package p cannot be imported and what to use instead. The second
-// argument is CheckOptions.Deployed.
+// importSentence returns a message that explains why package p cannot be imported and what to use instead. The deployed
+// flag selects the advice for a module that runs on a cluster.
 func importSentence(p string, deployed bool) string {
 	message := fmt.Sprintf("package %q cannot be imported here", p)
 	first, _, _ := strings.Cut(p, "/")
@@ -124,7 +124,7 @@ func importSentence(p string, deployed bool) string {
 }
 
 // isStandardRoot guesses whether the first element of an import path, such as "encoding", belongs to the standard
-// library. It returns true if the path of an importable package starts with that element.
+// library. It looks for an available package whose path starts with that element.
 func isStandardRoot(first string) bool {
 	return slices.ContainsFunc(Packages(), func(p string) bool { return p == first || strings.HasPrefix(p, first+"/") })
 }
@@ -177,7 +177,7 @@ func (c *checker) notImported(name string, pos token.Pos) (msg string, reported 
 	} else if exports(DSL, name) && !c.importedAt(pos, DSL) {
 		line, why = fmt.Sprintf("import . %q", DSL), name+" is declared by the DSL, which is not imported"
 	} else if exports(DSL, name) && c.forgotDotImport(pos) {
-		return "", true // the error at the import declaration reports the missing dot
+		return "", true // the missing dot is already reported at the import
 	} else {
 		return "", false
 	}
@@ -192,7 +192,8 @@ func (c *checker) notImported(name string, pos token.Pos) (msg string, reported 
 	return why + "; add " + line, false
 }
 
-// forgotDotImport reports whether the file at pos imports the DSL without a dot but never uses the package name.
+// forgotDotImport reports whether the file at pos probably meant to dot-import the DSL: it has an ordinary import of
+// the DSL that is never used.
 func (c *checker) forgotDotImport(pos token.Pos) bool {
 	file := c.fset.Position(pos).Filename
 	return slices.ContainsFunc(c.raw, func(e types.Error) bool {
@@ -200,8 +201,8 @@ func (c *checker) forgotDotImport(pos token.Pos) bool {
 	})
 }
 
-// memberOf returns the name after the dot that follows the identifier at pos. For the fmt in fmt.Println, it returns
-// "Println". It returns "" if no dot follows.
+// memberOf returns the selected name if the identifier at pos is followed by a dot, and "" otherwise. For the fmt in
+// fmt.Println, it returns "Println".
 func (c *checker) memberOf(name string, pos token.Pos) (member string) {
 	for _, n := range c.around(pos) {
 		if s, ok := n.(*ast.SelectorExpr); ok && s.X.Pos() == pos {

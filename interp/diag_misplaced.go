@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// This file explains arguments of the wrong kind in DSL calls, and suggests what to write instead.
+// This file diagnoses DSL calls that have the wrong kind of argument, and suggests what to write instead.
 
 // around() returns the syntax nodes that enclose pos, outermost first.
 func (c *checker) around(pos token.Pos) (out []ast.Node) {
@@ -174,8 +174,8 @@ func (c *checker) explainMicrobatchBinding(a argument, text string) string {
 		"statement", message, name, record)
 }
 
-// turned() detects a DSL call whose first two arguments are swapped. It returns an error message and the position of
-// the first argument. For any other error, the message is "".
+// turned detects a DSL call whose first two arguments are swapped. It returns an error message and the position of the
+// first argument. For any other error, the message is "".
 func (c *checker) turned(e types.Error) (msg string, at token.Pos) {
 	a, ok := c.argumentAt(e.Pos)
 	if !ok {
@@ -225,8 +225,8 @@ func isMisfit(msg string) bool {
 		strings.HasSuffix(msg, "(no value) used as value") || strings.HasSuffix(msg, "(type) is not an expression")
 }
 
-// isList reports whether t is a slice of the DSL type named by the "of" argument, such as "Nav". If that name is empty,
-// isList instead accepts a slice of any non-DSL interface type, such as []any.
+// isList reports whether t is a slice of the given DSL type, such as "Nav". An empty type name matches any interface
+// type outside the DSL, as in []any.
 func isList(t types.Type, of string) bool {
 	s, ok := t.(*types.Slice)
 	if !ok {
@@ -238,8 +238,8 @@ func isList(t types.Type, of string) bool {
 	return isDSL(s.Elem(), of)
 }
 
-// called() converts the direct Go call f(x) to the dataflow syntax Call(f, x), for use in a suggestion. ok is false if
-// e is not a direct call of a Go function.
+// called suggests the dataflow syntax Call(f, x) for the direct Go call f(x). It returns false if e is not a direct
+// call of a Go function.
 func (c *checker) called(e ast.Expr) (instead string, ok bool) {
 	call, ok := ast.Unparen(e).(*ast.CallExpr)
 	if !ok || c.info.Types[call.Fun].IsType() || c.info.Types[call.Fun].IsBuiltin() {
@@ -324,7 +324,7 @@ func (c *checker) explainNonNavigator(a argument, text, to string) string {
 	if msg := c.explainAggregatorInPath(a, text, to); msg != "" {
 		return msg
 	}
-	// writes is true if the argument is the last navigator of a transform. That navigator specifies the value to write.
+	// Check whether the argument is the last navigator of a transform, which specifies the value to write.
 	writes := (strings.Contains(to, "Transform") || to == "Path") && a.i > 0 && a.i == len(a.call.Args)-1
 	ended := a.i > 0 && slices.ContainsFunc(terminals, func(n string) bool {
 		name, _, _ := strings.Cut(c.text(a.call.Args[a.i-1]), "(")

@@ -10,8 +10,8 @@ import (
 type Reopened struct {
 	// Changed lists the new and redefined names. Removed lists the deleted names.
 	Changed, Removed []string
-	// Gone has a message for each declaration that was typed at the prompt and no longer compiles. These declarations
-	// have been removed.
+	// Gone has a message for each declaration that was removed because it no longer compiles. This affects only
+	// declarations typed at the prompt.
 	Gone []string
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// A variant is a modified solution of an exercise. The "code" and "says" fields are the error code and the message that
-// the grader should report. If both are empty, the variant must pass.
+// A variant is a modified solution of an exercise. The fields named code and says hold the expected finding code and
+// message. If both are empty, the variant must pass.
 type variant struct {
 	exercise, name string
 	imports        string   // import paths, separated by spaces

@@ -18,8 +18,8 @@ func CodeMistakes(e *exercises.Exercise) (solution, grader []dataflow.Mistake) {
 		Own: []exercises.File{{Name: ownFile, Text: e.Solution}}, Grader: e.GraderFor(e.Solution),
 	}
 	files, o := r.files()
-	// Normally, a name that the grader uses but nobody declares is reported as missing from the solution. Clear
-	// o.Required to report it as an error in the grader instead.
+	// Clear o.Required, so that an undeclared name in the grader is reported as the grader's error. Normally it is
+	// reported as a declaration that the solution lacks.
 	o.Required = nil
 	_, problems := interp.Check(files, o)
 	own, syntax := ownFiles(r.Own), isSyntax(problems)

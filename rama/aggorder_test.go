@@ -51,8 +51,8 @@ func boundForms(a func() *Expr) map[string]func(string) Stmt {
 	}
 }
 
-// allForms returns the query bodies of boundForms, plus bodies that use the aggregator with Into, Compound and
-// CompoundOf.
+// allForms returns a query body for each way to use the aggregator: bound to a variable (see boundForms), or with Into,
+// Compound or CompoundOf.
 func allForms(a func() *Expr) map[string]func(string) Stmt {
 	stored := func(write func(temp string) Stmt) func(string) Stmt {
 		return func(temp string) Stmt {

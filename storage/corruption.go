@@ -33,8 +33,8 @@ func damage(doing string, err error) error {
 	return fmt.Errorf("%s: %w", doing, err)
 }
 
-// The constant slowed is the backoff step for reads of corrupt data. Each such read sleeps one step longer than the
-// previous one, up to 100 steps. Without the delay, Pebble would retry its background work in a tight loop.
+// Reads of corrupt data are slowed down, so that Pebble does not retry its background work in a tight loop. Each such
+// read sleeps longer than the previous one by this step, up to 100 steps.
 const slowed = time.Millisecond
 
 // Damage returns the first corruption found in the store, or nil. Corruption is found by Scrub, by reads and by
@@ -56,8 +56,8 @@ func (db *DB) noteDamage(err error) {
 	}
 }
 
-// damaged() records the corruption and then backs off. Pebble calls it for each read of corrupt data, on the reading
-// goroutine.
+// The damaged method records a corruption, and then sleeps to slow down retries. Pebble calls it for each read of
+// corrupt data, on the reading goroutine.
 func (db *DB) damaged(info pebble.DataCorruptionInfo) {
 	db.noteDamage(corrupt{fmt.Errorf("%s is corrupt", info.Path)})
 	time.Sleep(slowed * time.Duration(min(db.reads.Add(1), 100)))

@@ -23,7 +23,7 @@ func ok(t *testing.T, err error) {
 	}
 }
 
-// fill applies count batches with one incompressible value each.
+// fill writes the given number of batches to db. Each batch has one random, incompressible value.
 func fill(t *testing.T, db *DB, from, count, size int) {
 	t.Helper()
 	random, val := rand.NewChaCha8([32]byte{}), make([]byte, size)
@@ -45,7 +45,7 @@ func crashCopy(t *testing.T, dir string) string {
 	return to
 }
 
-// newest returns the last log or manifest that an open store has synced.
+// newest returns the last write-ahead log that an open store has synced, or the last manifest if the flag is set.
 func newest(db *DB, manifest bool) (last extent) {
 	db.synced.mu.Lock()
 	defer db.synced.mu.Unlock()
@@ -137,12 +137,12 @@ func TestLogsOfClosedStoreMayBeDeleted(t *testing.T) {
 	}
 }
 
-// rebootedFS simulates a reboot. Open reads the boot ID only when it uses vfs.Default itself. With this wrapper, the
-// store has no boot ID and assumes that the machine has restarted.
+// rebootedFS makes a store assume that the machine has rebooted. Open reads the boot ID only if the file system is
+// vfs.Default, so wrapping the file system hides the ID.
 type rebootedFS struct{ vfs.FS }
 
-// TestTorn checks which kinds of damage at the end of a log make DB.Torn return true. The damaged writes are newer than
-// the SYNCED file, as can happen after a power loss.
+// TestTorn checks which kinds of damage at the end of a write-ahead log make DB.Torn return true. It simulates a power
+// loss: the damaged writes come after the position recorded in the SYNCED file.
 func TestTorn(t *testing.T) {
 	db := openForTest(t, Options{Dir: t.TempDir()})
 	fill(t, db, 0, 5, 100)

@@ -14,6 +14,6 @@ type (
 var (
 	// ErrNoPrints means that the run prints nothing.
 	ErrNoPrints = stepper.ErrNoPrints
-	// ErrPrintsLater means that the journal is truncated before the first print.
+	// ErrPrintsLater means that the journal was truncated before the program printed anything.
 	ErrPrintsLater = stepper.ErrPrintsLater
 )

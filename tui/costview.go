@@ -22,7 +22,7 @@ type costView struct {
 
 func (v *costView) move(d int) { v.cursor = max(0, min(v.cursor+d, v.limit)) }
 
-// selected returns the selected note, or nil.
+// selected returns the cost note under the cursor, or nil if there are no notes.
 func (v *costView) selected(a *attempt) *cost.Note {
 	if a == nil || a.cost == nil || len(a.cost.Notes) == 0 {
 		return nil
@@ -149,8 +149,8 @@ func operationLines(r *cost.Report, op *cost.Operation, w int) []string {
 	return lines
 }
 
-// growthLines draws four bars that show how counter c grows with the workload. The first two bars are the learner's
-// answer in the base run and in the scaled-up run. The last two are the reference solution in the same runs.
+// growthLines draws four bars that show how counter c grows with the workload. The first two show the cost of the
+// learner's module in the base run and in the scaled-up run. The last two show the same for the reference solution.
 func growthLines(op *cost.Operation, c cost.Counter, run cost.Run, what string, from, to, w int) []string {
 	values := []float64{
 		c.Of(op.In(cost.Base).Counts), c.Of(op.In(run).Counts), c.Of(op.ReferenceIn(cost.Base)), c.Of(op.ReferenceIn(run)),

@@ -237,7 +237,7 @@ func (b *bench) run() Ran {
 	return Ran{Output: b.output, Journal: b.travel.All, Again: b.again, Repeat: b.repeat}
 }
 
-// showFuture handles a futureMsg by showing the result of the simulated rerun.
+// showFuture shows the result of a simulated rerun of the program.
 func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	b := m.bench
 	if b == nil || b.main == 0 || b.main != msg.seq {

@@ -13,7 +13,7 @@ import (
 // values and journal entries.
 const maxListed = 8
 
-// fault injects a fault at the current entry and prints the outcome.
+// fault injects a fault at the current journal entry and prints the outcome.
 func (p *plain) fault(args []string) error {
 	switch {
 	case p.repeat == nil:

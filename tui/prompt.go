@@ -53,7 +53,7 @@ func NewPrompt(o PromptOptions) (p *Prompt, ok bool) {
 	}
 	t := terminal{o.In, o.Out, o.Env, false, o.Width, o.Height, o.Profile}
 	if f := fileOf(o.Out, os.Stdout); o.Width == 0 && f != nil {
-		if w, _, err := term.GetSize(f.Fd()); err != nil || w == 0 { // the prompt needs a known terminal width
+		if w, _, err := term.GetSize(f.Fd()); err != nil || w == 0 { // the terminal's width is unknown
 			return nil, false
 		}
 	}
@@ -313,7 +313,8 @@ func (m *promptEditor) put(text string, at int) {
 	}
 }
 
-// tab completes the word at the cursor, or cycles through the completions.
+// tab completes the word at the cursor, or cycles through the completions (forward if next is true). The bool result is
+// always true, which means that the key was handled.
 func (m *promptEditor) tab(next bool) (tea.Cmd, bool) {
 	text, at := m.textAndCursor()
 	line := text[strings.LastIndexByte(text[:at], '\n')+1 : at]

@@ -29,7 +29,7 @@ func (f *Folder) Route() *lessons.Route {
 	return nil
 }
 
-// SetRoute chooses a route by its ID. The progress is not affected.
+// SetRoute chooses a route through the course by its ID. The learner's progress is not affected.
 func (f *Folder) SetRoute(id string) error {
 	var ids []string
 	for _, r := range f.Routes() {

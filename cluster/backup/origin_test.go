@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// testOrigin builds an Origin from a short code. The code "ba" means cluster b, restored from a backup of cluster a.
-// The code "-" means an empty Origin, as written by earlier releases.
+// testOrigin builds an Origin from a shorthand string. For example, "ba" means cluster b, restored from a backup of
+// cluster a. "-" means an empty Origin, as written by earlier releases.
 func testOrigin(text string) Origin {
 	if text == "-" {
 		return Origin{}

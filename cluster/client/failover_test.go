@@ -106,7 +106,7 @@ func (c *fakeCluster) openClient(at *fakeNode, stalled time.Duration) *Opened {
 	return o
 }
 
-// awaitKnownNodes waits until a client knows the current addresses.
+// awaitKnownNodes waits until the client knows the current address of every node.
 func (c *fakeCluster) awaitKnownNodes(o *Opened) {
 	suite.Eventually(c.t, "the client knows all nodes", func() bool {
 		o.nodes.mu.Lock()

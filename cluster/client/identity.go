@@ -30,8 +30,8 @@ func (id Identity) Admit(c link.Caller) error {
 		return fmt.Errorf("invalid worker handshake: %w", err)
 	}
 	differ := func(a, b string) bool { return a != "" && b != "" && a != b }
-	// Workers and replicas are internal callers, and must present a node certificate. Check the peer ID as well as the
-	// greeting. Otherwise, a client could claim a worker's peer ID and displace that worker's connection.
+	// Workers and replicas must present a node certificate. Recognize them by their peer ID as well as by their
+	// greeting, so that a client cannot claim a worker's ID and displace that worker's connection.
 	internal := hi.Worker != nil || hi.Replica != 0 || hi.Copy != nil ||
 		strings.HasPrefix(c.ID, workerPrefix) || strings.HasPrefix(c.ID, replicaPrefix)
 	switch {

@@ -27,8 +27,8 @@ type module struct {
 	// retried with the next table.
 	parked []queuedMessage
 	latest *routeTable // the newest table, whether or not it is active
-	// The assumed table is a fallback that Cluster.Assume registers. It describes the module's objects, but has no
-	// connections. While there is no active table, awaitTable returns the fallback instead of blocking.
+	// The assumed table is a fallback route table, set by Cluster.Assume. It describes the module's objects, but has no
+	// connections. If no table is active, awaitTable returns this one instead of blocking.
 	assumed *routeTable
 	// expiryScheduled is set while the timer that expires queued messages is running.
 	expiryScheduled bool
@@ -66,7 +66,7 @@ func (m *module) awaitTable() (*routeTable, error) {
 	}
 }
 
-// notify wakes the goroutines that wait on m.changed. m.mu is held.
+// notify wakes the goroutines that wait on m.changed. The caller must hold m.mu.
 func (m *module) notify() {
 	close(m.changed)
 	m.changed = make(chan struct{})

@@ -19,10 +19,10 @@ type queuedMessage struct {
 	call  *appendCall // set once an append has been sent with an ID
 }
 
-// queueCheckInterval is the interval at which queued messages are checked.
+// queueCheckInterval is how often queued messages are checked for a timeout or a retry.
 const queueCheckInterval = time.Second
 
-// enqueue queues a message and starts the expiry timer if necessary. m.mu is held.
+// enqueue queues a message and starts the expiry timer if necessary. The caller must hold m.mu.
 func (m *module) enqueue(list *[]queuedMessage, w queuedMessage) {
 	if w.since.IsZero() {
 		w.since = time.Now()
@@ -45,8 +45,8 @@ func (m *module) expireQueued() {
 			return false
 		}
 		if feed, ok := reply.(engine.RemoteFeed); ok && feed.Established() {
-			// This request subscribes to a value, and the subscription was already working. Keep the request queued, so
-			// that the subscription survives a long outage.
+			// The request belongs to an established subscription. Keep it queued, so that the subscription survives a
+			// long outage.
 			return false
 		}
 		late = append(late, w)

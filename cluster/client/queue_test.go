@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// nowhere is a Map in which no worker ever becomes available.
+// nowhere is a fake worker locator (see Map) that never finds a worker.
 type nowhere struct{}
 
 func (nowhere) Place(ctx context.Context, _ string, _ uint64) (*Place, error) {

@@ -57,8 +57,8 @@ func (v *routeTable) unusable() bool {
 	return false
 }
 
-// outdated reports whether the route table should be rebuilt. This is the case if the table is unusable, if a
-// connection in v.silent has closed, or if the module's workers have changed.
+// outdated reports whether the route table should be rebuilt. This is the case if the table is unusable, if a worker
+// that never responded has disconnected, or if the module's workers have changed.
 func (v *routeTable) outdated() bool {
 	if v.unusable() || slices.ContainsFunc(v.silent,
 		func(w *workerConn) bool { return w != nil && !w.connectedTo(w.instance, w.Worker) }) {
@@ -70,7 +70,8 @@ func (v *routeTable) outdated() bool {
 	return err == nil && v.movedTo(place)
 }
 
-// movedTo reports whether p has a different instance or different worker processes than this table.
+// movedTo reports whether the module has moved: p lists a different instance or different workers than this route
+// table.
 func (v *routeTable) movedTo(p *Place) bool {
 	return p.Instance != v.place.Instance || !slices.Equal(p.Workers, v.place.Workers)
 }
@@ -98,8 +99,8 @@ func (v *routeTable) follow() {
 // drain waits up to a second for pending responses on the connections that the next route table does not reuse. The old
 // workers may reject requests, and waiting lets the client resend those requests in their original order.
 //
-// In a replicated module, an old leader may be frozen or unreachable, and never respond. After the timeout, drain
-// therefore closes such a module's connections to the old instance, so that the pending requests are retried.
+// If the module is replicated, an old leader may be frozen or unreachable, and never respond. So after the timeout,
+// drain closes the connections to the old instance, which makes the pending requests retry.
 func (v *routeTable) drain(next *routeTable) {
 	waits := func(w *workerConn) bool { return w != nil && !slices.Contains(next.conns, w) && w.conn.Load().Waits() }
 	for end := time.Now().Add(time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
@@ -114,7 +115,7 @@ func (v *routeTable) drain(next *routeTable) {
 	}
 }
 
-// end closes all of the table's connections with the given error.
+// end closes all of the route table's worker connections with the given error.
 func (v *routeTable) end(why error) {
 	for _, w := range slices.Concat(v.conns, v.silent) {
 		if w != nil {
@@ -151,8 +152,8 @@ func (v *routeTable) forward(w queuedMessage) {
 	way.conn.Load().Send(w.m)
 }
 
-// reply wraps a caller's task.Reply to retry a message. If the worker did not process the message, the wrapper resends
-// the message to the worker's replacement.
+// reply wraps the caller's task.Reply to add retries. If a worker did not process the message, the wrapper resends it
+// to that worker's replacement.
 type reply struct {
 	v  *routeTable
 	w  queuedMessage

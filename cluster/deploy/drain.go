@@ -30,7 +30,8 @@ func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, mov
 	if err := c.Mark(ctx, n.Name, direct, true); err != nil {
 		return err
 	}
-	// Read the state again, because a module may have been launched on the node just before c.Mark took effect.
+	// Read the cluster's state again, because a module may have been launched on the node just before the node was
+	// marked as drained.
 	if seen, err = c.Node().State(ctx, api.StateQuery{Fresh: true}); err != nil {
 		return err
 	}

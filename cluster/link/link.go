@@ -40,7 +40,7 @@ type Link struct {
 	stopLostTimer func() bool // stops the Options.Lost timer
 	err           error       // why the link has ended
 	peerReason    *closeError // the reason that is sent to the peer
-	mute          bool        // suppresses further calls to the handler
+	mute          bool        // if set, the handler gets no further calls
 
 	sending Conn // the connection on which a frame is being sent, or nil
 	turns   alternation
@@ -147,8 +147,8 @@ func (l *Link) removeWaiter(r roomWaiter) {
 	}
 }
 
-// confirm processes the peer's acknowledgment of all frames up to the given number. It drops those frames and wakes the
-// callers of Link.Room that can now proceed.
+// confirm handles the peer's acknowledgment of all frames up to the given number. It drops those frames from the
+// outbox, and wakes the callers of Link.Room for which there is now enough space.
 func (l *Link) confirm(number uint64) error {
 	full := !l.out.ready()
 	if err := l.out.confirm(number); err != nil {

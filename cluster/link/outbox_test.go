@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// TestOutboxMemory checks that the outbox uses about as much memory as its messages, and does not copy long ones.
+// TestOutboxMemory checks that the outbox allocates little more than the size of its messages, and does not copy long
+// messages.
 func TestOutboxMemory(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, c := range []struct {

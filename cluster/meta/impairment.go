@@ -32,7 +32,7 @@ type Impairments map[string]Impairment
 // Cut reports whether the link between two nodes is cut.
 func (all Impairments) Cut(a, b string) bool { return slices.Contains(all[a].CutFrom, b) }
 
-// Relieves reports whether a leader would escape an impairment by moving from the node "from" to the node "to".
+// Relieves reports whether moving a leader between the two nodes would free it from a stalled disk or a cut link.
 //
 // The destination must be reachable and have a healthy disk. (If all nodes share one stalled disk, no leader moves.) In
 // addition, either the current node's disk must have stalled, or the destination must have fewer cut links.
@@ -95,10 +95,11 @@ func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState
 	}
 }
 
-// Stragglers returns Reports that mark the module's stragglers as Lost, and the names of the stragglers' nodes.
+// Stragglers finds the replicas of an old instance that are slow to exit. It returns Reports that mark them as Lost,
+// and the names of their nodes.
 //
-// A straggler is a replica of the old instance that is slow to exit: a quorum of every replica group has already
-// exited. A straggler cannot commit writes, so the new instance need not wait for it.
+// A straggler is a replica of the old instance that is still running after a quorum of every replica group has exited.
+// It cannot commit writes, so the new instance need not wait for it.
 func (m *Module) Stragglers() (reports []*Report, nodes []string) {
 	i := m.Now()
 	if i == nil || !i.Leaving {

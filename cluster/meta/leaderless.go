@@ -20,8 +20,8 @@ func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 				i.markLost(m, node)
 			}
 		}
-		// Ignore uncommitted reports while the module is being launched, updated or scaled. Only the lead conductor may
-		// decide which workers serve during those operations.
+		// Ignore the workers' reports while the module is being launched, updated or scaled. During those operations,
+		// only the lead conductor may decide which workers serve.
 		if m.State != Running {
 			continue
 		}
@@ -45,7 +45,8 @@ func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 	return &next, used
 }
 
-// observe applies a replica's uncommitted Report to the instance. It returns true if anything changed.
+// observe applies a replica's Report to the instance before the conductors have committed that Report. It returns true
+// if anything changed.
 func (i *Instance) observe(r *Report) bool {
 	x := i.replica(r)
 	if x == nil || r.precedes(x.Worker) {

@@ -14,12 +14,12 @@ type Replica struct {
 	// ID identifies the replica within its Raft group, and is never reused. The ID is tied to the replica's data
 	// directory, and so stays the same across module updates.
 	ID uint64 `json:"id"`
-	// Worker describes the process. Its state is Serving while the replica takes part in its group, whether as the
-	// leader or as a follower.
+	// The embedded Worker describes the replica's process. The state Serving means that the replica takes part in its
+	// Raft group, as either the leader or a follower.
 	Worker
 	Leads Leadership `json:"leads,omitzero"`
-	// Opened identifies the last process that opened the replica's data directory, by its Worker.Incarnation. It is 0
-	// if the directory has never been opened.
+	// Opened is the Worker.Incarnation of the last process that opened the replica's data directory, or 0 if no process
+	// has opened it.
 	Opened uint64 `json:"opened,omitempty"`
 	// Damaged is set if the replica's data directory was found to be missing, corrupt or outdated. The process can keep
 	// running despite the damage, so its state may still be Serving.
@@ -28,7 +28,8 @@ type Replica struct {
 	// Leaving marks the old replica until it is removed.
 	Joining bool `json:"joining,omitempty"`
 	Leaving bool `json:"leaving,omitempty"`
-	// Reset is set on the surviving replica of a Rebuild. It is cleared when the group is complete again.
+	// Reset is set on the surviving replica while its Raft group is rebuilt after losing its quorum (see Rebuild). It
+	// is cleared when the group is complete again.
 	Reset Reset `json:"reset,omitzero"`
 }
 
@@ -218,7 +219,7 @@ func (x *Replica) applyReport(r *Report) {
 	x.Leads, x.Damaged = r.Leads, r.Damaged
 }
 
-// applyToReplica is Report.apply for a replicated instance.
+// applyToReplica applies a replica's report to the replicated instance i.
 func (r *Report) applyToReplica(d *draft, m *Module, i *Instance) error {
 	x := i.replica(r)
 	switch {

@@ -11,7 +11,7 @@ const maxSettingsBytes = 64 << 10
 
 var settingKey = regexp.MustCompile(`^[A-Za-z0-9][\w.-]*$`)
 
-// Check validates the settings and the description of the binary.
+// Check validates the deployment's settings and, for a compiled module, the description of its binary.
 func (d Deployment) Check() error {
 	if d.Binary != nil && (!ValidHash(d.Binary.Hash) || d.Binary.Size <= 0) {
 		return refuse(ErrSource, "invalid binary: expected a SHA-256 in hexadecimal and a positive size")

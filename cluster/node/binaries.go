@@ -20,8 +20,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
-// unusedBinaryAge is how long an unreferenced binary is kept after its upload. Every binary starts out unreferenced,
-// because the upload comes before the deployment.
+// unusedBinaryAge is how long an uploaded binary is kept if no module uses it. The grace period is needed because a
+// binary is uploaded before its module is deployed.
 const unusedBinaryAge = 15 * time.Minute
 
 func (f *dataDir) binaries() binaries.Store {
@@ -32,8 +32,8 @@ func (f *dataDir) binaries() binaries.Store {
 	return s
 }
 
-// checkBinary returns an error unless the caller may store and run the binary on this node. The binary's protocol
-// version is not checked, because it is unknown until the binary has run.
+// checkBinary checks that the caller may store and run the binary on this node. It skips the check of the protocol
+// version, which is unknown until the binary has run.
 func (n *Node) checkBinary(ctx context.Context, q *api.BinaryQuery) error {
 	if err := n.authorize(ctx, q.Proof); err != nil {
 		return err

@@ -21,8 +21,8 @@ const (
 	probeTick = 250 * time.Millisecond
 	// A disk counts as slow once a probe has taken slowTicks, and as stalled after stalledTicks.
 	//
-	// The two limits must be more than 2*probeEvery apart. This matters if nodes share a disk: each node must learn
-	// that the other nodes are slow too, before it reports its own disk as stalled.
+	// slowTicks and stalledTicks must be more than 2*probeEvery apart. If nodes share a disk, each node then learns
+	// that the others are slow too, before it reports its own disk as stalled.
 	slowTicks, stalledTicks = 6, 16
 	// A disk counts as slow when its diskJudge.score reaches slowScore, and stays slow until the score is back at 0. A
 	// probe that takes at least one tick adds 2 to the score. A faster probe subtracts 1.
@@ -35,7 +35,8 @@ type diskJudge struct {
 	slow  bool
 }
 
-// running returns the disk's condition during an unfinished probe, given the ticks that have passed so far.
+// running returns the disk's condition while a probe is still in progress. The argument is the probe's duration so far,
+// in units of probeTick.
 func (j *diskJudge) running(ticks int) meta.Disk {
 	switch {
 	case ticks >= stalledTicks:

@@ -50,8 +50,8 @@ type history struct {
 
 	written      int
 	acknowledged []string          // the token hash of each acknowledged command
-	states       map[uint64]string // the state seen at each version
-	versions     map[uint64]uint64 // the version seen at each log index
+	states       map[uint64]string // the cluster state observed for each state version
+	versions     map[uint64]uint64 // the state's version at each Raft log index
 }
 
 // round injects faults and then repairs everything. It wipes or restores the disk of only one conductor, which is all
@@ -170,7 +170,8 @@ func (h *history) write(limit time.Duration) (acknowledged bool) {
 	return acknowledged
 }
 
-// checkComplete checks that the state s includes the commands in h.acknowledged[:first].
+// checkComplete checks that the state s has not lost any acknowledged command. The last argument is the number of
+// commands to check, starting with the oldest.
 func (h *history) checkComplete(m *machine, s *meta.State, first int) {
 	for i, hash := range h.acknowledged[:first] {
 		if _, ok := s.Tokens[hash]; !ok {

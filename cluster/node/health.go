@@ -20,10 +20,10 @@ import (
 // even if the disk has stalled.
 
 const (
-	// The link to a peer is considered cut after cutRounds health polls in which the peer answers other nodes but not
-	// this node.
+	// cutRounds is the number of missed health polls after which the link to a peer is considered cut. A poll counts
+	// only if the peer still answers other nodes.
 	//
-	// The value must exceed 2, so that a crash does not look like a cut link. After a peer crashes, other nodes may
+	// cutRounds must exceed 2, so that a crash does not look like a cut link. After a peer crashes, other nodes may
 	// still report it as reachable for two polls.
 	cutRounds = 4
 	// If a peer stops answering, its last health report remains in use for keptRounds polls.
@@ -35,8 +35,8 @@ type peerHealth struct {
 	last api.Health
 	// silentRounds counts the health polls since the peer's last response.
 	//
-	// suspicion is a score for detecting a cut link. It rises when the peer answers another node but not this node, and
-	// falls otherwise.
+	// suspicion is a score for detecting a cut link. It rises in each poll in which the peer answers only other nodes,
+	// and falls in all other polls.
 	silentRounds, suspicion int
 	// inboundMisses counts how many times in a row the peer has reported that it cannot reach this node.
 	inboundMisses int
@@ -45,7 +45,7 @@ type peerHealth struct {
 // peersHealth holds a peerHealth for each other node, by name.
 type peersHealth map[string]peerHealth
 
-// next returns the state after one round of probes, given the probed nodes and their answers.
+// next returns the peers' health after one more round of polls, given the polled nodes and their answers.
 func (before peersHealth) next(self string, asked []string, answers map[string]api.Health) peersHealth {
 	witnessed := map[string]bool{}
 	for _, a := range answers {
@@ -88,8 +88,8 @@ func (all peersHealth) own() (h api.Health) {
 	return h
 }
 
-// unreachable reports whether a majority of the Raft voters cannot call this node. That majority must also be able to
-// elect a leader on its own.
+// unreachable reports whether a majority of the Raft voters have lost contact with this node, and could elect a leader
+// among themselves.
 //
 // Only this node can detect such a one-way failure, because it can still call the voters and read their health reports.
 // To the voters, this node appears to have crashed.
@@ -108,7 +108,8 @@ func (all peersHealth) unreachable(voters []string) bool {
 	})
 }
 
-// impairments combines the reports of all nodes. A link counts as cut if the node at either end reports it.
+// impairments lists the cluster's disk faults and cut links, based on the health reports of all nodes. A link counts as
+// cut if the node at either end reports it.
 func (all peersHealth) impairments(self string, own api.Health) meta.Impairments {
 	reports := map[string]api.Health{self: own}
 	for name, p := range all {
@@ -137,8 +138,8 @@ func (all peersHealth) impairments(self string, own api.Health) meta.Impairments
 // watchHealth keeps the impairments in the node's view (slow disks and cut links) up to date.
 //
 // watchHealth also suspends this node's conductor while the disk is stalled or the other voters cannot call this node.
-// If the conductor is the leader, this lets another node take over. Raft alone would keep the leader, because its
-// outgoing calls still succeed.
+// A suspended leader gives way to another node. Raft alone would not replace the leader, because the leader's outgoing
+// calls still succeed.
 func (n *Node) watchHealth(ctx context.Context) {
 	diskChanged := make(chan struct{}, 1)
 	n.run(func(ctx context.Context) {

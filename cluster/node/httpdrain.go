@@ -17,7 +17,7 @@ import (
 const (
 	// drainTime is how long running HTTP requests may take once the node is shutting down.
 	drainTime = 5 * time.Second
-	// replyTime is how long a canceled request may take to send its response.
+	// replyTime is how long the handler of a canceled request may take to send its response.
 	replyTime = time.Second
 	// lingerTime is how long idle connections stay open after the listener has closed. Without the delay, a connection
 	// could close just as a client sends a request. That client would not know whether the request was processed.
@@ -31,10 +31,10 @@ var errShuttingDown = errors.New("this node is shutting down")
 type webServer struct {
 	http.Server
 	listener net.Listener
-	limit    time.Duration // normally drainTime
+	limit    time.Duration // the time that requests get to finish; normally drainTime
 
 	cancelRequests context.CancelCauseFunc
-	draining       context.Context // done when new requests are refused
+	draining       context.Context // canceled when the server starts to refuse new requests
 	refuse         context.CancelFunc
 	// mu prevents calls to running.Add after draining has begun.
 	mu         sync.Mutex
@@ -96,7 +96,7 @@ func (s *webServer) enter() bool {
 	return true
 }
 
-// interruptible cancels the requests of a long-running handler as soon as drain is called.
+// interruptible wraps a long-running handler, so that its requests are canceled as soon as the server starts to drain.
 func (s *webServer) interruptible(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithCancelCause(r.Context())
@@ -106,8 +106,8 @@ func (s *webServer) interruptible(next http.Handler) http.Handler {
 	})
 }
 
-// drain refuses new requests, waits for the running ones and closes the port. It cancels requests that exceed the
-// limit, and reports whether all finished in time.
+// drain refuses new requests, waits for the running ones and closes the port. It cancels the requests that are still
+// running after s.limit, and reports whether all finished in time.
 func (s *webServer) drain() (finished bool) {
 	s.mu.Lock()
 	s.refuse()

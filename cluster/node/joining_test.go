@@ -127,7 +127,8 @@ func TestAdvertise(t *testing.T) {
 		}
 	}
 
-	// Check that a worker's published address has the advertised host instead of the host that the worker reported.
+	// Check that a worker's address is published with the node's Advertise host, not with the host that the worker
+	// reported.
 	c := config(t, "node1")
 	c.Advertise = "127.0.0.2"
 	n := open(t, c)

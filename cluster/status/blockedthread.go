@@ -6,7 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Frees returns advice on how to free the given blocked task threads by updating the module.
+// Frees returns advice on how a module update can unblock the given task threads.
 func Frees(held []task.Busy) string {
 	others, migrations := false, false
 	for _, b := range held {

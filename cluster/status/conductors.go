@@ -69,7 +69,7 @@ func diverge(p, q *meta.Progress) bool {
 	return p != nil && q != nil && p.StateIndex != 0 && p.StateIndex == q.StateIndex && p.Version != q.Version
 }
 
-// Divergence describes the fault if conductors disagree about the cluster's state, and returns "" otherwise.
+// Divergence returns an error message if the conductors disagree about the cluster's state, and "" otherwise.
 func Divergence(all []Conductor) string {
 	var versions []string
 	for _, c := range all {

@@ -11,8 +11,8 @@ const dirLevels = 3
 
 // makeDir creates a worker's directory and syncs the parent directories, so that the path survives a power loss.
 //
-// The parents are synced even if they already exist, because another worker or a crashed node may have created them
-// without syncing. Pebble, the storage engine, would not do that.
+// makeDir syncs the parent directories even if they already exist, which Pebble would not do. Another worker or a
+// crashed node may have created them without syncing.
 func makeDir(dir string, sync func(dir string) error) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err

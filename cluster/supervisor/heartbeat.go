@@ -26,9 +26,9 @@ func newHeartbeat() *heartbeat { return &heartbeat{pings: make(chan struct{}, 1)
 
 // watch probes a process until it exits or is asked to stop, and returns true if the process has to be killed.
 //
-// Probing starts once the process has printed its first "pong", which shows that it supports heartbeats. The limit is a
-// number of missed probes, not a duration. If the whole machine is suspended, the pause therefore counts as only one
-// miss.
+// Probing starts once the process has printed its first "pong", which shows that it supports heartbeats. The decision
+// to kill depends on the number of missed probes, not on elapsed time. Suspending the whole machine therefore counts as
+// only one miss.
 func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (kill bool) {
 	cfg := &w.s.cfg
 	limit := max(2, int(cfg.FreezeLimit/cfg.Heartbeat))

@@ -46,10 +46,10 @@ func OfTasks(module string) Key { return ofModule("tasks", module, "") }
 
 // Load is the resource usage of task threads and worker processes during an interval.
 type Load struct {
-	// Time is the length of the interval. For a module, it is the mean over its workers.
+	// Time is the length of the measured interval. A module's Time is the mean of its workers' intervals.
 	Time time.Duration
-	// Threads is the mean number of threads. Ran is their total run time, and Stored is their total storage wait
-	// time.
+	// Threads is the mean number of task threads. The Ran field is the total time that they spent running, and the
+	// Stored field is the total time that they waited for storage.
 	Threads     float64
 	Ran, Stored time.Duration
 	Turns       int64
@@ -72,7 +72,7 @@ type Summary struct {
 // reads it. Failed counts failed attempts, not records.
 type Totals struct{ Appended, Processed, Queries, Failed int64 }
 
-// Work holds a topology's metrics during an interval. Behind, Running and Failing are means.
+// Work holds a topology's metrics during an interval. The float64 fields are averages over the interval.
 type Work struct {
 	Time                                  time.Duration
 	Events, Hops, Writes, Records, Failed int64
@@ -135,8 +135,8 @@ func (p Point) Load() Load {
 
 // usage returns the mean memory and disk usage in bytes, for workers and follower replicas combined.
 //
-// The followers' values come with their own interval length. It can differ from the workers' interval length, because
-// only the followers keep reporting during an election.
+// The Point stores a separate interval length for the followers. It can differ from the workers' interval, because
+// during an election only the followers report.
 func (t *pointReader) usage() (memory, disk float64) {
 	memory, disk = t.mean(), t.mean()
 	t.time()
@@ -155,8 +155,8 @@ func (p Point) Summary() Summary {
 // for a Summary point.
 const loadFollowers, summaryFollowers = 8 + len(task.Histogram{}.Counts), 8
 
-// During converts a follower's usage over the duration d into points. The result has points for the follower's module
-// and for its node. inModule is the number of followers in that module, and onNode is the number on that node.
+// During converts one follower replica's resource usage over the duration d into time series points, for both its
+// module and its node. inModule and onNode are the total numbers of followers in that module and on that node.
 func (u Usage) During(d time.Duration, inModule, onNode int) map[Key]Point {
 	ms := d.Milliseconds()
 	point := func(at, followers int) Point {
@@ -191,8 +191,8 @@ func (p Point) Records() Records {
 // kilo is the unit of memory and disk sizes in a Point. The unit is KiB because sums in bytes could overflow.
 const kilo = 1 << 10
 
-// Since returns the points for the interval between two reports of a worker. The before argument is the earlier report,
-// or nil if the process has just started.
+// Since returns the time series points for the interval between an earlier report of the worker and w. Pass nil as the
+// earlier report if the process has just started.
 func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 	if before == nil {
 		before = &Worker{}
@@ -202,8 +202,8 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 	if ms <= 0 || w.Threads == nil {
 		return nil
 	}
-	// Each worker contributes only its part of the interval's length. When the points of all workers are added up, the
-	// parts sum to the true length.
+	// Divide the interval's length by the number of workers. When the points of all workers are added up, these parts
+	// then sum to the true length.
 	part := max(1, ms/int64(max(1, w.Workers)))
 	now, was := w.Sum(), before.Sum()
 	load := func(ms int64, whole int64) Point {
@@ -247,8 +247,8 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 	return out
 }
 
-// tasks returns, for each task, how much a counter has grown since the report "before". The "counted" function selects
-// the counter. If there is no earlier report, the growth is measured from 0.
+// tasks returns the growth of one counter for each task, between an earlier report and w. The function argument selects
+// the counter. If the earlier report is nil, the growth is measured from 0.
 func (w *Worker) tasks(before *Worker, counted func(t task.TaskStats) int64) Point {
 	out := make(Point, w.NumTasks)
 	for sign, of := range map[int64]*Worker{1: w, -1: before} {

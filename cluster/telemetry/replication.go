@@ -13,7 +13,7 @@ type Group struct {
 	Term uint64 `json:"term"`
 	// Leader is the ID of the leading replica.
 	Leader uint64 `json:"leader"`
-	// Last and Commit are indexes in the leader's log.
+	// Last is the index of the last entry in the leader's log. Commit is the index of the last committed entry.
 	Last      uint64     `json:"last_index"`
 	Commit    uint64     `json:"commit_index"`
 	Followers []Follower `json:"followers"`
@@ -47,7 +47,7 @@ type Replication struct {
 	Factor int
 	// UnderReplicated lists the workers that serve with fewer working replicas than Factor.
 	UnderReplicated []int
-	// Leaderless counts the workers without a leader, according to the recorded state.
+	// Leaderless counts the workers without a leader, according to the cluster's metadata.
 	Leaderless int
 	// Local lists the replicas on this node.
 	Local []Replica
@@ -87,8 +87,8 @@ func gauges(out chan<- prometheus.Metric, module string) func(d *prometheus.Desc
 	}
 }
 
-// addLagging adds the workers that have too few in-sync followers to r.UnderReplicated. That list is first built from
-// the cluster's metadata, but only the leaders' reports show which followers lag.
+// addLagging adds the workers that have too few in-sync followers to r.UnderReplicated. It uses the leaders' reports,
+// because the cluster's metadata does not show which followers lag.
 func (r *Replication) addLagging(leaders []Worker) {
 	for _, w := range leaders {
 		if w.Module == r.Module && w.Group != nil && w.Group.working() < r.Factor &&

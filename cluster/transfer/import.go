@@ -11,10 +11,10 @@ import (
 // the input is a JSON array. A range may include blank lines. A record that is in neither Stored nor Unknown was not
 // stored by this import.
 type Report struct {
-	// Records is the number of records in Stored.
+	// Records is the number of records that were stored.
 	Records int64  `json:"records"`
 	Stored  Ranges `json:"stored_ranges"`
-	// Unprocessed is the part of Stored for which a topology did not report success.
+	// Unprocessed holds the records that were stored, but for which a topology did not report success.
 	Unprocessed Ranges `json:"unprocessed_ranges"`
 	// The Unknown ranges hold the records that may or may not be in the depot.
 	Unknown        Ranges `json:"unknown_ranges"`
@@ -23,7 +23,7 @@ type Report struct {
 	// topologies do handle.
 	Unhandled    int64    `json:"unhandled"`
 	HandledTypes []string `json:"-"`
-	// FailedAt is the first line or element that failed, or 0.
+	// FailedAt is the position of the first input line or array element that failed, or 0 if none failed.
 	FailedAt int64 `json:"failed_at,omitempty"`
 	// Complete is true if every record was stored, except those that the caller asked to skip.
 	Complete bool `json:"complete"`
@@ -38,8 +38,9 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 	d.KeepGoing = false
 	complete := d.Send(ctx, r.Next, func(o *Outcome) {
 		stored, known := o.Stored()
-		// note() adds the current record to the ranges "in" if the condition "is" holds. *was remembers whether the
-		// previous record was added. If so, the last range is extended to the current record, across any blank lines.
+		// This helper adds the current record to a list of ranges if a condition holds. Its last argument remembers
+		// whether the previous record was added. If so, the last range is extended to the current record, across any
+		// blank lines.
 		note := func(in *Ranges, is bool, was *bool) {
 			if is {
 				in.add(o.At, *was && !o.afterSkip)

@@ -25,16 +25,16 @@ type peer struct {
 	link *link.Link // nil until the peer's address is first known
 	wait [][]byte
 
-	// fence is the lowest incarnation of the peer whose messages are accepted. fenceMu guards it, and is held for
-	// reading while messages are delivered.
+	// fence blocks messages from earlier runs of the peer: it is the lowest incarnation number that is accepted.
+	// fenceMu guards it, and is held for reading while messages are delivered.
 	fenceMu sync.RWMutex
 	fence   uint64
 }
 
 // send sends a message to the peer. It returns an error only if the message is too long.
 //
-// If the link has closed, send drops the message and returns nil. An error would make the message's records fail.
-// Instead, handleLost notifies the tasks, which retry those records.
+// If the link has closed, send drops the message and returns nil, because an error would fail the depot records that
+// caused the message. The tasks retry those records when handleLost reports the lost link.
 func (p *peer) send(b []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -76,7 +76,7 @@ func (p *peer) open() {
 	})
 	p.link = p.w.host.Dial(p.at.Address, client.WorkerID(p.w.cfg.Instance, p.i), hello, p)
 	for _, b := range p.wait {
-		_ = p.link.Send(b) // the link is new, so it has not ended
+		_ = p.link.Send(b) // the error can be ignored, because the link has just been opened
 	}
 	p.wait = nil
 }

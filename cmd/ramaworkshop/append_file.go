@@ -51,7 +51,7 @@ func (f *importFlags) add(cmd *cobra.Command) {
 		"limit for the keys and values in one imported record, or 0 for none; the default does not apply to JSON Lines")
 }
 
-// isImport reports whether the command line asks for an import.
+// isImport reports whether the append command should import records from a file or from standard input.
 func (f *importFlags) isImport(cmd *cobra.Command, args []string) (bool, error) {
 	set := cmd.Flags().Changed
 	switch {
@@ -265,8 +265,8 @@ func saveReport(text string) (file string, err error) {
 	return f.Name(), errors.Join(err, f.Close())
 }
 
-// report returns the message and the exit status for an import that stopped early. It formats ranges of records with
-// list(), which may abbreviate them. The command for resuming the import is never abbreviated.
+// report returns the message and the exit status for an import that stopped early. The list argument formats ranges of
+// records, and may abbreviate them. The command for resuming the import is never abbreviated.
 func (f *importFlags) report(
 	err error, out importResult, module string, skipped transfer.Ranges, list func(transfer.Ranges) string,
 ) (text string, code int) {

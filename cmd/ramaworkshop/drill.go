@@ -212,10 +212,10 @@ func (d drill) sendOrders(ctx context.Context, address string) (busiest int, err
 	return slices.Index(sizes, slices.Max(sizes)), nil
 }
 
-// inject completes the drill's fault and returns its location. For a node fault, it pauses or partitions the node. A
-// hot partition or a poison record needs no action, because sendOrders has already created it.
+// inject applies the drill's fault and returns its location. For a node fault, it pauses or partitions the node. A hot
+// partition or a poison record needs no action, because sendOrders has already created it.
 //
-// Except for a hot partition, inject waits until the status command would show the fault.
+// inject waits until the status command would show the fault, unless the fault is a hot partition.
 func (d drill) inject(ctx context.Context, nodes []string, busiest int) (where string, err error) {
 	const what = "the fault to take effect"
 	switch where = nodes[d.seed.place(len(nodes))]; d.seed.cause() {

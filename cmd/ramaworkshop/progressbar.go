@@ -16,7 +16,8 @@ type meter struct {
 	done, total atomic.Int64
 }
 
-// show starts displaying the meter if standard error is a terminal. Call hide() to stop and erase the meter.
+// show starts displaying the progress meter if standard error is a terminal. The returned function stops and erases the
+// meter.
 func (m *meter) show(noun string) (hide func()) {
 	line := newProgressLine(os.Stderr)
 	if line.screen == nil {

@@ -37,7 +37,8 @@ func TestPromptKeys(t *testing.T) {
 	w.press("\x04").awaitExit(0)
 }
 
-// TestPromptAndItsFile checks that the prompt reloads a file after it is saved, and can step through the last call.
+// TestPromptAndItsFile checks that the REPL reloads its source file when the file is saved. It also checks that the
+// user can step through the last call.
 func TestPromptAndItsFile(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "own.go")

@@ -100,7 +100,7 @@ func TestREST(t *testing.T) {
 		{"pstate/$$notes/selectOne", `["bo", "at", 20]`, 200, `"y"`},
 		{"pstate/$$notes/selectOne", `["bo", "at", ["sortedMapRange", 0, 15]]`, 200, `{"10":"x"}`},
 
-		// The error for a failed record states whether it was stored.
+		// If a record fails, the error must state whether the record was stored.
 		{"depot/*notes/append", `{"data": {"who": 7, "what": "x"}}`, 500,
 			`the record was stored, so retrying would create a duplicate; processing failed: topology keep: ..."stored":true}`},
 		{"depot/*astray/append", `{"data": 1}`, 500,

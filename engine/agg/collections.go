@@ -176,8 +176,8 @@ func addCount(m *value.Map, x, n any) (any, error) {
 
 type stepFunc = func(e *path.Env, acc any, args []any) (any, error)
 
-// collectionStep returns a step function whose state is a collection of type T. A nil state counts as empty,
-// and a state of another type is an error.
+// collectionStep wraps f as an aggregator's step function, whose accumulator is a collection of type T. A nil
+// accumulator counts as empty, and one of another type is an error.
 func collectionStep[T any](name, wants string, empty T, f func(c T, args []any) (any, error)) stepFunc {
 	return func(_ *path.Env, acc any, args []any) (any, error) {
 		c, ok := acc.(T)
@@ -192,7 +192,8 @@ func collectionStep[T any](name, wants string, empty T, f func(c T, args []any) 
 	}
 }
 
-// asCombine adapts a step function for use as a combine function.
+// asCombine turns an aggregator's step function into a function that combines two partial results. The second partial
+// result is passed as the step's argument.
 func asCombine(f stepFunc) func(e *path.Env, a, b any) (any, error) {
 	return func(e *path.Env, a, b any) (any, error) { return f(e, a, []any{b}) }
 }

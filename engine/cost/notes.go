@@ -7,12 +7,13 @@ import (
 	"strings"
 )
 
-// Note is advice about a cost that the reference solution avoids.
+// Note advises the learner about a cost that their module has and the reference solution avoids.
 type Note struct {
 	Code string `json:"code"`
 	Text string `json:"text"`
 	At   string `json:"at,omitempty"`
-	// Run and Operation say where the cost was measured. Operation is empty for HotTask and TooExpensive.
+	// The Run and Operation fields identify where the cost was measured. Operation is empty if Code is HotTask or
+	// TooExpensive.
 	Run       Run    `json:"run,omitempty"`
 	Operation string `json:"operation,omitempty"`
 
@@ -33,8 +34,8 @@ const (
 // solution.
 const noteThreshold = 3
 
-// Event returns the journal entry ID of the expensive event that the note describes, or 0 if there is none. The
-// argument must be a report of the same workload, run with a journal.
+// Event returns the journal entry ID of the expensive event that the note describes, or 0 if there is none. The given
+// report must come from a run of the same workload that recorded a journal.
 func (n Note) Event(recorded *Report) int64 {
 	op := recorded.Operation(n.Operation)
 	if op == nil {
@@ -92,7 +93,7 @@ func (r *Report) add(notes ...Note) {
 	}
 }
 
-// exceeds reports whether an operation costs far more than the reference in a run.
+// exceeds reports whether the counter c is far higher for op than for the reference solution, in the given run.
 func (c Counter) exceeds(op *Operation, run Run) bool {
 	own, ref := c.Of(op.In(run).Counts), c.Of(op.ReferenceIn(run))
 	return own >= noteThreshold*ref && own-ref >= c.noise
@@ -102,8 +103,8 @@ func (c Counter) exceeds(op *Operation, run Run) bool {
 // and one about messages.
 func (r *Report) dataNotes(op *Operation) (notes []Note) {
 	wasteful := func(c Counter) bool { return c.grows(op.In(Base).Counts, op.Counts) && c.exceeds(op, MoreData) }
-	// rows reports whether the row counter c deserves a note. It also checks the matching byte counter. Many small rows
-	// are not wasteful if the reference solution accesses as many bytes in one large row.
+	// rows reports whether the row counter c deserves a note. It consults the matching byte counter too, because many
+	// small rows are acceptable if the reference solution accesses as many bytes in one large row.
 	rows := func(c, bytes Counter) bool {
 		return wasteful(c) && (wasteful(bytes) || !bytes.grows(op.ReferenceIn(Base), *op.Reference))
 	}
@@ -141,8 +142,8 @@ func (r *Report) taskNotes(op *Operation) []Note {
 	// Report extra hops if there are at least twice as many as in the reference solution. The usual ratio,
 	// noteThreshold, is too lenient for hops.
 	//
-	// Also require a difference of 2.5 hops, so that two extra partitioners are tolerated. With many tasks, a
-	// partitioner averages almost one hop.
+	// Besides twice the reference solution's hops, require at least 2.5 extra hops. This tolerates two extra
+	// partitioners, each of which costs almost one hop when there are many tasks.
 	case own.Hops >= 2*ref.Hops && own.Hops >= ref.Hops+2.5 && !Hops.grows(op.In(Base).Counts, op.Counts):
 		return []Note{r.Note(op, ExtraHops, Hops, MoreTasks, versus)}
 	}
@@ -233,8 +234,8 @@ func (n Note) WithIdea(idea string) Note {
 	return n
 }
 
-// costliest returns the line with the highest value of the counter c. If growth is true, it instead returns the line
-// whose value has increased most since the base run.
+// costliest returns the source line with the highest value of the counter c. If growth is true, it instead returns the
+// line whose value has increased most since the base run.
 func costliest(c Counter, base, own Figures, growth bool) (line Line) {
 	if c.Name == Tasks.Name {
 		c = Hops

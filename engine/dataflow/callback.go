@@ -18,7 +18,7 @@ import (
 var (
 	// NewFn wraps a Callback in a *rama.Fn, the type in which users' Go code receives a dataflow function.
 	NewFn = func(c Callback) any { return c }
-	// Outside returns the host for code that runs outside any event.
+	// Outside returns the Host to use when a callback runs outside any event.
 	Outside = func() Host { return nil }
 )
 
@@ -42,7 +42,8 @@ type goFrame struct {
 // goCallStack is the estimated stack size, in bytes, of a Go function that calls back into dataflow.
 const goCallStack = 32 << 10
 
-// ToGo is like value.ToGo, but also converts function values. A converted function has no access to the current event.
+// ToGo converts a dataflow value to a Go value. Unlike value.ToGo, it also converts functions. A converted function has
+// no access to the current event.
 func ToGo(v any) any {
 	if IsFunction(v) {
 		return NewFn(Callback{Fn: v})
@@ -91,9 +92,8 @@ func (c Callback) call(args []any) (first any, rest []any, err error) {
 	return first, rest, err
 }
 
-// mayPassFunction reports whether a call of g may pass a function value to a parameter of interface type. Such a call
-// cannot use the fast paths for calling Go code. A variable such as *x is assumed not to hold a function, so that
-// ordinary calls stay fast.
+// mayPassFunction reports whether a call of g may pass a function value to an interface parameter, which rules out the
+// fast paths for Go calls. To keep ordinary calls fast, it assumes that variables such as *x never hold functions.
 func (c *checker) mayPassFunction(g *GoFunc, args []expr) bool {
 	var may func(x expr) bool
 	may = func(x expr) bool {
@@ -127,7 +127,8 @@ func (g *GoFunc) paramType(i int) reflect.Type {
 	return g.variadic
 }
 
-// callOn is like GoFunc.call, but the arguments may include functions. Those functions run in the current event of x.
+// callOn calls the Go function with arguments that may include function values. If g calls those functions, they run in
+// the current event of x.
 func (g *GoFunc) callOn(x *Exec, args []any) (out []any, err error) {
 	if !hasFunction(args) {
 		return g.call(args)
@@ -139,7 +140,8 @@ func (g *GoFunc) callOn(x *Exec, args []any) (out []any, err error) {
 	return out, err
 }
 
-// call1On is like callOn, but returns only the first result.
+// call1On calls the Go function and returns its first result. Any function values in args run in the current event of
+// x.
 func (g *GoFunc) call1On(x *Exec, args []any) (any, error) {
 	if !hasFunction(args) {
 		return g.call1(args)
@@ -147,7 +149,8 @@ func (g *GoFunc) call1On(x *Exec, args []any) (any, error) {
 	return x.apply1(g, args)
 }
 
-// callOn is like GoOp.call, but the arguments may include functions.
+// callOn calls the Go operation with arguments that may include function values. If the operation calls those
+// functions, they run in the current event of x.
 func (o *GoOp) callOn(x *Exec, args []any, emit func(stream string, vals []any) error) error {
 	if !hasFunction(args) {
 		return o.call(args, emit)
@@ -155,10 +158,10 @@ func (o *GoOp) callOn(x *Exec, args []any, emit func(stream string, vals []any) 
 	return withFunctions(x, o.fn, 1, args, func(args []any) error { return o.call(args, emit) })
 }
 
-// withFunctions helps to pass function values to the Go function g. It converts each function in args to the type of
-// the matching parameter, and then runs call with the converted arguments.
+// withFunctions prepares function-valued arguments for the Go function g. It converts each function in args to the type
+// of the matching parameter, and then passes the converted arguments to the callback.
 //
-// args[i] matches parameter i+skip of g. x is nil if g runs outside an event.
+// The first skip parameters of g have no value in args. The x argument is nil if g is called outside an event.
 func withFunctions(x *Exec, g *GoFunc, skip int, args []any, call func(args []any) error) (err error) {
 	from := &goFrame{}
 	if x != nil {
@@ -186,7 +189,7 @@ func withFunctions(x *Exec, g *GoFunc, skip int, args []any, call func(args []an
 	return call(args)
 }
 
-// toType converts the callback to a value for a parameter of type t.
+// toType converts the callback so that it can be passed to a Go parameter of type t.
 func (c Callback) toType(t reflect.Type) (any, error) {
 	if t.Kind() != reflect.Func {
 		if fn := NewFn(c); reflect.TypeOf(fn).AssignableTo(t) {
@@ -242,7 +245,7 @@ func (c Callback) callAs(t reflect.Type, in []reflect.Value) []reflect.Value {
 	return out
 }
 
-// callInto calls the function with Go values and stores its results in out.
+// callInto calls the callback with the given Go arguments, and stores its results in the out slice.
 func (c Callback) callInto(t reflect.Type, in, out []reflect.Value) error {
 	args := make([]any, len(in))
 	for i, v := range in {

@@ -7,14 +7,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// hop checks a partitioner.
+// hop checks a partitioner statement and adds its node to the dataflow graph.
 func (c *checker) hop(a *Call, o PartitionOp) {
 	if n := c.compileHop(a, o); n != nil {
 		c.addHop(n)
 	}
 }
 
-// compileHop compiles a partitioner. It returns nil after reporting an error.
+// compileHop compiles a partitioner. If the partitioner is invalid, it reports an error and returns nil.
 func (c *checker) compileHop(a *Call, o PartitionOp) *nHop {
 	n := &nHop{at: a.At, kind: o.Kind, on: target{slot: -1}}
 	var to Object
@@ -105,7 +105,7 @@ func (c *checker) hopSelect(a *Call, o *SelectOp) (done func()) {
 	return done
 }
 
-// leadingKey returns a path's first key, which determines the task that evaluates the path.
+// leadingKey returns the first key of the path nav. That key determines which task evaluates the path.
 func (c *checker) leadingKey(at Pos, kind Partitioner, nav []path.Nav) expr {
 	if len(nav) == 0 || nav[0].Name != "Key" || len(nav[0].Args) == 0 {
 		c.failf(at, "%s partitions by the first key of the path: start the path with Key", kind)

@@ -8,8 +8,9 @@ var looping struct {
 	at atomic.Pointer[Pos]
 }
 
-// Looping helps to locate an infinite loop. The counter n keeps increasing while any dataflow loop in this process is
-// running. The second result is the source position of a loop that ran recently.
+// Looping reports the activity of dataflow loops, so that the caller can locate an infinite loop. The counter n keeps
+// increasing while any loop in this process is running. The second result is the source position of a loop that ran
+// recently.
 func Looping() (n int64, at Pos) {
 	if p := looping.at.Load(); p != nil {
 		at = *p

@@ -18,7 +18,7 @@ type MaterializeOp struct{}
 
 func (MaterializeOp) callee() {}
 
-// nTemp creates a Temp.
+// nTemp is a dataflow node that creates a temporary PState (a Temp).
 type nTemp struct {
 	at   Pos
 	name string
@@ -29,12 +29,12 @@ func buildTemp(n *nTemp) step {
 	return func(f *frame) error { return failAt(n.at, f.bind(n.out, Temp{n.name, f.x.host.TempID()})) }
 }
 
-// singleValue marks a temporary PState that holds one value instead of rows. It appears in the checker.temps map, which
-// otherwise gives the number of values per row.
+// The checker.temps map gives the number of values per row of each temporary PState. The special entry singleValue
+// means that the PState holds one value instead of rows.
 const singleValue = -1
 
-// tempName returns the name of the Temp that receives a call's result, or "" if the result is bound
-// to ordinary variables.
+// tempName returns the name of the temporary PState that receives a call's result, or "" if the result is bound to
+// ordinary variables.
 func tempName(a *Call) string {
 	if len(a.Outs) == 1 && strings.HasPrefix(a.Outs[0].Var, "$$") {
 		return a.Outs[0].Var
@@ -71,7 +71,7 @@ func (r *rowsOf) declareTemp(a *Call, name string, size int) bool {
 	return false
 }
 
-// materialize plans a Materialize, which appends each row to a Temp.
+// materialize plans a Materialize statement, which appends each row to a temporary PState.
 func (r *rowsOf) materialize(a *Call) []*batch.Stmt {
 	name := tempName(a)
 	switch {
@@ -89,8 +89,8 @@ func (r *rowsOf) materialize(a *Call) []*batch.Stmt {
 	return r.step(&Call{At: a.At, Op: TransformOp{PState: name, Path: end}})
 }
 
-// toTemp rewrites an aggregator call whose result is saved in a Temp. The new call binds a generated variable, and a
-// statement after the aggregation stores that variable in the Temp.
+// toTemp rewrites an aggregator call whose result is saved in a temporary PState. The new call binds the result to a
+// generated variable. A statement after the aggregation then stores that variable in the PState.
 func (r *rowsOf) toTemp(a *Call, name string) *Call {
 	if !r.declareTemp(a, name, singleValue) {
 		return nil
@@ -103,7 +103,7 @@ func (r *rowsOf) toTemp(a *Call, name string) *Call {
 	return &out
 }
 
-// planTempSource plans a source that emits the rows of a Temp.
+// planTempSource plans a source that emits the rows that an earlier Batch saved with Materialize.
 func (r *rowsOf) planTempSource(a *Call, name string) []*batch.Stmt {
 	size, ok := r.c.temps[name]
 	_, here := r.temps[name]

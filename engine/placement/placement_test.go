@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestAssignments pins the placement formulas, because stored data depends on them. The counts are chosen so that the
-// incorrect shortcut task%Workers gives a different result.
+// TestAssignments checks that the assignment of tasks to threads and workers never changes, because stored data depends
+// on it. The layout is chosen so that the incorrect formula task%Workers would fail the test.
 func TestAssignments(t *testing.T) {
 	l := Layout{Tasks: 8, Threads: 3, Workers: 2}
 	threads, workers := []int{0, 1, 2, 0, 1, 2, 0, 1}, []int{0, 1, 0, 0, 1, 0, 0, 1}

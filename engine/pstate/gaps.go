@@ -10,7 +10,7 @@ import "github.com/ramaworkshop/ramaworkshop/storage"
 // entries. Later scans seek past the gap. Writes keep the gaps accurate. Gaps are only an optimization, so dropping one
 // is always safe.
 
-// maxGaps is the maximum number of gaps per view.
+// maxGaps limits how many gaps (key ranges known to be empty) are remembered for each View.
 const maxGaps = 4096
 
 // recordGap records that a view has no rows in the range g.
@@ -42,8 +42,8 @@ func (t *spans) addGap(g span) {
 	t.add(g)
 }
 
-// chargeSeek makes the gap g expire with use. Each seek past the gap reduces g.worth, and the gap is dropped at 0. Gaps
-// must expire because a compaction may have removed their dead entries, making the seek pointless.
+// chargeSeek reduces g.worth for one seek past the gap g, and drops the gap at 0. Gaps must expire in this way because
+// a compaction may have removed their dead entries, which makes seeking pointless.
 func (r *rows) chargeSeek(g *span) {
 	if g.worth -= longGap / 2; g.worth > 0 {
 		return
@@ -56,7 +56,8 @@ func (r *rows) chargeSeek(g *span) {
 	}
 }
 
-// settleGaps commits the gap changes of a finished batch if keep is true, and otherwise rolls them back.
+// settleGaps ends a batch's changes to the known empty key ranges (gaps). It commits the changes if keep is true, and
+// otherwise rolls them back.
 func (r *rows) settleGaps(keep bool) {
 	r.writes++
 	from, to := &r.gaps[0], &r.gaps[1]

@@ -18,7 +18,7 @@ var texts = []string{"", "\x00", "\x00\x00", "\x00\xff", "a", "a\x00", "a\x00\x0
 
 var point = value.RecordTypeOf("test.Point", "x", "y")
 
-// anyKey generates keys of all kinds that sort close together.
+// anyKey generates keys of all kinds. It picks similar values, so that the keys are close together in sort order.
 var anyKey = rapid.Custom(func(t *rapid.T) any {
 	text := rapid.SampledFrom(texts)
 	number := rapid.SampledFrom([]any{int64(0), int64(1), int64(-1), int64(255), int64(256), int64(math.MaxInt64),
@@ -185,7 +185,7 @@ func TestKeysStandApart(t *testing.T) {
 	}
 }
 
-// Check that a migration visits exactly the rows of the migrated location, for arbitrary keys.
+// Check that a migration visits exactly the rows in the migrated part of the PState, for arbitrary keys.
 func TestKeysStandApartInMigrations(t *testing.T) {
 	text := func() *schema { return migrated(class(value.KindString), "m", toText) }
 	for name, schemas := range map[string][2]func() *schema{

@@ -5,18 +5,20 @@ import "slices"
 // site is a candidate fault: a fault with an exact position that could have been injected into a run.
 type site struct {
 	Fault
-	// trace is a digest of the run's hops and writes, up to and including this site.
+	// trace is a hash of all hops and writes from the start of the run up to and including this fault site.
 	trace uint64
 }
 
 // siteLog records the points of a run (sites) at which a Search could inject another fault.
 type siteLog struct {
-	// kinds lists the kinds of fault for which sites are recorded. It is empty if recording is off.
+	// kinds lists the fault kinds whose possible injection points (sites) are recorded. It is empty if recording is
+	// off.
 	kinds  []Fault
 	sites  []site
 	trace  uint64
 	paused int
-	// injected[i] records the state of this log (trace and len(sites)) when the fault Plan.happened[i] occurred.
+	// injected has one entry for each fault in Plan.happened. The entry holds the trace value and the number of sites
+	// at the time of that fault.
 	injected []injection
 }
 
@@ -25,16 +27,16 @@ type injection struct {
 	sites int
 }
 
-// RecordSites makes the plan record every site at which one of the given faults could be injected. It ignores faults
-// that already have a position.
+// RecordSites makes the plan record every point of the run at which one of the given faults could be injected. It
+// ignores faults with a fixed position (N > 0).
 func (p *Plan) RecordSites(faults []Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.log.kinds = slices.DeleteFunc(slices.Clone(faults), func(f Fault) bool { return f.N > 0 })
 }
 
-// WithoutSites runs f without recording sites, so a Search places no faults inside f. The hops and writes of f are
-// still numbered as usual.
+// WithoutSites runs f without recording fault injection sites, so that a fault search injects nothing inside f. The
+// hops and writes of f are still numbered as usual.
 func (p *Plan) WithoutSites(f func()) {
 	pause := func(n int) {
 		p.mu.Lock()
@@ -46,7 +48,8 @@ func (p *Plan) WithoutSites(f func()) {
 	f()
 }
 
-// RandomSite returns one of the recorded sites, chosen by the seed, and false if there is none.
+// RandomSite uses the seed to pick one of the faults that could have been injected in this run. It returns false if
+// none was recorded.
 func (p *Plan) RandomSite() (Fault, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -56,10 +59,11 @@ func (p *Plan) RandomSite() (Fault, bool) {
 	return p.log.sites[p.rng.IntN(len(p.log.sites))].Fault, true
 }
 
-// addSites records the faults that could have been injected at the given Chances. Call it after choosing the faults
-// that are actually injected there.
+// addSites records every fault that is possible at the given injection points. Call it after choosing which faults to
+// inject there.
 //
-// For a hop, pass the destination task and one Chance. For a turn, pass one Chance for each task that wrote.
+// For a hop, pass the destination task and the hop's injection point (a Chance). For a turn, pass one Chance for each
+// task that wrote data.
 func (p *Plan) addSites(to int, at ...Chance) {
 	l := &p.log
 	if len(l.kinds) == 0 {
@@ -83,8 +87,8 @@ func (p *Plan) addSites(to int, at ...Chance) {
 			l.addReruns(f, at, first)
 			continue
 		}
-		// Record only one site per turn, even if several tasks wrote. The tasks share a thread, so the fault has the
-		// same effect whichever task triggers it.
+		// Record only one fault site per turn, even if several tasks wrote in that turn. The tasks share a thread, so
+		// the fault has the same effect on any of them.
 		i := slices.IndexFunc(at, func(c Chance) bool {
 			return c.Allows(f.Kind) && (f.Task == AnyTask || f.Task == c.Task)
 		})
@@ -94,9 +98,9 @@ func (p *Plan) addSites(to int, at ...Chance) {
 	}
 }
 
-// addReruns records the sites at which the Rerun fault f could follow a turn. If f.Records is 0, each possible record
-// count gets its own site, because the count can affect the result. Sites that are already in l.sites[first:] are
-// skipped.
+// addReruns records the points at which the Rerun fault f could be injected after a turn. If f.Records is 0, it records
+// one site for each possible number of rerun records, because that number can affect the result. It skips sites that
+// are already in l.sites[first:].
 func (l *siteLog) addReruns(f Fault, at []Chance, first int) {
 	for _, c := range at {
 		if !c.Allows(Rerun) || f.Task != AnyTask && f.Task != c.Task {
@@ -119,9 +123,8 @@ func sameEffect(a, b FaultKind) bool {
 	return a == b || crashes(a) && crashes(b)
 }
 
-// sitesAfter returns the sites of this run that follow the given site, or all sites if the argument is nil. The given
-// site was recorded by an earlier run. If the two runs differ in their hops or writes up to that site, sitesAfter
-// returns false.
+// sitesAfter returns this run's fault injection sites that follow last, a site from an earlier run. If last is nil, it
+// returns all sites. The second result is false if the two runs differ in their hops or writes up to that site.
 func (p *Plan) sitesAfter(last *site) (sites []site, same bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -135,7 +138,7 @@ func (p *Plan) sitesAfter(last *site) (sites []site, same bool) {
 	return p.log.sites[p.log.injected[i].sites:], true
 }
 
-// Abandoned reports whether a Search has ended the plan's simulations because they took too many turns.
+// Abandoned reports whether the plan's simulations have exceeded the turn limit that the fault search set.
 func (p *Plan) Abandoned() bool { return p.maxTurns > 0 && p.turns.Load() > p.maxTurns }
 
 // spend counts a turn against the plan's turn limit, and reports whether the turn may run.

@@ -48,7 +48,7 @@ func (r *simReplica) journal(e journal.Entry) {
 	}
 }
 
-// journalChange records the replica's changes since the given earlier status in the journal.
+// journalChange adds journal entries for the differences between the replica's earlier status and its current status.
 func (r *simReplica) journalChange(was replica.Status) {
 	g, is := r.w.g, &r.status
 	if g.env.Journal == nil {

@@ -10,8 +10,8 @@ import (
 // A program can freeze a simulation's clock with HoldAt. Ticks, stream retries and timeouts then wait until the program
 // calls Advance.
 //
-// Microbatch topologies also use timers, but must keep running, as they do on a real cluster. The simulation therefore
-// fires their timers early whenever no thread has work. The clock does not move.
+// Microbatch topologies depend on timers, but must keep running while the clock is frozen. The simulation therefore
+// fires their timers early whenever no thread has work, without moving the clock.
 
 // HoldAt sets the time of a simulation that has not started. From then on, only Advance moves the time.
 func (s *Sim) HoldAt(millis int64) {
@@ -38,23 +38,25 @@ func (s *Sim) readWall() {
 	}
 }
 
-// stallLimit limits how many times in a row Sim.skipWaits may fire timers early without any microbatch committing.
-// Without the limit, a failing topology would be retried forever, and the client's call would never return.
+// stallLimit keeps Sim.skipWaits from retrying a failing topology forever, which would block the client's call. It
+// limits how many times in a row timers may fire early while no microbatch commits.
 type stallLimit struct {
 	max, used int
-	committed int64 // the total number of committed microbatches at the last skip
+	committed int64 // total microbatch commits when timers last fired early
 }
 
 const (
-	// waitStalls is the stallLimit that applies while a client waits for an answer.
+	// waitStalls limits how often timers may fire early without a microbatch commit, while a client waits for an
+	// answer.
 	waitStalls = 200
-	// catchUpStalls is the stallLimit of one call of catchUp. It can be low, because the next call continues the work.
+	// catchUpStalls limits how often one call of catchUp may fire timers early while no microbatch commits. The limit
+	// can be low, because the next call continues the work.
 	catchUpStalls = 5
 )
 
 // catchUp lets the microbatch topologies process their backlog, so that a polling program sees the results. It has an
-// effect only after HoldAt or Release. It returns false if it reaches its turn limit (lastTurns). See skipWaits for the
-// recovering flag.
+// effect only after HoldAt or Release. If the recovering flag is set, it also skips the delays that follow a failure.
+// It returns false if it gives up after lastTurns turns.
 func (s *Sim) catchUp(ctx context.Context, recovering bool) bool {
 	// inCall > 0 means that this is a nested client call, made from a topology's Async function. Leave the catching up
 	// to the outermost call.
@@ -127,7 +129,7 @@ func (s *Sim) threads(yield func(*task.Thread) bool) {
 	}
 }
 
-// Held reports whether only Advance moves the time; see HoldAt.
+// Held reports whether HoldAt has frozen the clock, so that only Advance moves the time.
 func (s *Sim) Held() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

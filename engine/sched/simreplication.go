@@ -18,19 +18,21 @@ import (
 // Replication describes how the workers of a module are replicated.
 type Replication struct {
 	Workers, Factor int
-	// Previous is the retired pool that the new one replaces, or nil. The replicas restart on the disks of the retired
-	// pool.
+	// Previous is the retired pool on whose disks the new pool's replicas start. It is nil if no pool is being
+	// replaced.
 	Previous Pool
-	// Changes is the encoded batch that Env.Opened applies to the cluster's store, or nil.
+	// Changes is the encoded storage batch that commits the module's launch or update, or nil. Env.Opened applies the
+	// same batch to the cluster's store.
 	Changes []byte
 }
 
 // Safeguards lists protections that a test can disable through Sim.Disabled. The test can then verify that its checks
 // fail without the protection.
 type Safeguards struct {
-	// Fence makes a leader drop messages from earlier terms of other workers.
+	// Fence makes a leader drop the messages that other workers' former leaders have sent.
 	Fence bool
-	// Confirmation delays the results of a read-only turn until a quorum has confirmed the leader.
+	// Confirmation delays the results of a read-only turn until a quorum has confirmed that the replica is still the
+	// leader.
 	Confirmation bool
 }
 
@@ -173,7 +175,8 @@ func (g *simPool) settleReplicas() {
 	}
 }
 
-// stopReplicas closes the stores of the replicas. Their disks remain for the pool's successor.
+// stopReplicas closes the stores of the replicas. It keeps their simulated disks, so that the pool that replaces g can
+// reuse them.
 func (g *simPool) stopReplicas() {
 	for _, w := range g.workers() {
 		w.current, w.events, w.deferred = nil, nil, nil
@@ -184,11 +187,11 @@ func (g *simPool) stopReplicas() {
 	}
 }
 
-// replicaBurst is the largest number of steps that replicas take between two turns of threads.
+// replicaBurst is the maximum number of replica steps that the simulation runs before a task thread gets another turn.
 const replicaBurst = 12
 
-// stepReplicas runs the replica steps that are due: messages, disk jobs and timers. It runs a random number of steps,
-// unless the all flag is set. It reports whether any step ran.
+// stepReplicas runs replica steps that are due: messages, disk jobs and timers. It runs all of them if the flag is set,
+// and otherwise a random number. It reports whether any step ran.
 func (s *Sim) stepReplicas(all bool) (stepped bool) {
 	var due []*simWorker
 	for left := -1; left != 0; left-- {

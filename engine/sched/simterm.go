@@ -37,16 +37,16 @@ type proposal struct {
 	firstEntry int64
 }
 
-// proposalKey is the storage key for the number of the last proposal that a store has applied.
+// proposalKey is the key under which a store records the sequence number of its last applied Raft proposal.
 var proposalKey = storage.GroupKey("simulated proposal")
 
 var errTermOver = fmt.Errorf("%w (%w)", task.ErrCrashed, storage.ErrUnsure)
 
-// takeOver starts the worker's threads on a new leader.
+// takeOver starts the worker's threads on r, which has just become the leader.
 func (r *simReplica) takeOver() error {
 	w, g := r.w, r.w.g
 	if old := w.current; old != nil {
-		// Disconnect the deposed leader from the journal, because its further turns cannot take effect.
+		// Stop recording the previous leader in the journal, because its remaining turns cannot take effect.
 		old.env.Journal = nil
 	}
 	w.current, w.lastTerm = nil, r.leading()
@@ -85,8 +85,8 @@ func (r *simReplica) takeOver() error {
 	return nil
 }
 
-// resolveProposals determines the outcome of the proposals that the previous leader left unsettled. A proposal was
-// committed if the new leader, r, has it in its store.
+// resolveProposals determines which of the previous leader's pending Raft proposals (w.unsettled) were committed. A
+// proposal was committed if the new leader, r, has it in its store.
 func (r *simReplica) resolveProposals() error {
 	w := r.w
 	last, err := loadNumber(r.db, proposalKey)
@@ -110,8 +110,8 @@ func (t *simTerm) open() (threads []*task.Thread, err error) {
 	env := *g.env
 	env.DB, env.Spill, env.Transport, env.Opened = t.replica.db.Through(t), t.replica.db, t, nil
 	env.First, env.Seed = t.n<<13, topology.Mix(g.env.Seed+uint64(w.id)<<32+t.n)
-	// Use a start time of at least 1. The threads resume their unfinished records on a timer, and a timer set for time
-	// 0 never fires. This matters if the clock is frozen at 0.
+	// The start time must be at least 1, even if the clock is frozen at 0. Threads use a timer to resume their
+	// unfinished records, and a timer set for time 0 never fires.
 	env.Began = max(1, g.sim.now+g.sim.ahead)
 	env.Post = func(m task.Message) {
 		if !t.over && !g.over && !g.sim.ended {
@@ -164,8 +164,8 @@ func (t *simTerm) end() {
 	}
 }
 
-// propose appends a batch to the Raft log. The callback runs when the batch is committed, and must not call methods of
-// replica.Node.
+// propose appends a batch to the Raft log. The done callback runs when the batch is committed, and must not call
+// methods of replica.Node.
 func (t *simTerm) propose(p proposal, batch []byte, done func()) {
 	w, node := t.replica.w, t.replica.node
 	w.lastProposal++
@@ -182,7 +182,8 @@ func (t *simTerm) propose(p proposal, batch []byte, done func()) {
 	t.replica.collect()
 }
 
-// copyCommitted copies the proposals up to number n to the cluster's store.
+// copyCommitted applies the committed Raft proposals, up to number n, to the cluster's store. It removes them from
+// w.unsettled.
 func (w *simWorker) copyCommitted(n uint64) {
 	for ; len(w.unsettled) > 0 && w.unsettled[0].n <= n; w.unsettled = w.unsettled[1:] {
 		if b := w.unsettled[0].batch; b != nil {
@@ -191,7 +192,8 @@ func (w *simWorker) copyCommitted(n uint64) {
 	}
 }
 
-// deferCall returns a Raft callback that queues f for runDeferred. If the term ends while f is queued, f is not called.
+// deferCall wraps f for use as a Raft callback. The wrapper only queues f, and runDeferred calls it later, unless the
+// term has ended by then.
 func (t *simTerm) deferCall(f func()) func() {
 	w := t.replica.w
 	return func() {

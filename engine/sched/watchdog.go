@@ -48,8 +48,8 @@ func (g *realPool) lookForStuck() {
 	}
 }
 
-// Busy describes the events that block threads for longer than the given duration. It waits up to that long for the
-// running turns to end.
+// Busy describes the events that have blocked their threads for longer than the given duration. To find them, it waits
+// up to that duration for the current turns to end.
 func (g *realPool) Busy(within time.Duration) []task.Busy {
 	held := map[*threadLoop]int{} // each thread's current turn
 	for _, w := range g.here {
@@ -82,7 +82,7 @@ func (g *realPool) Busy(within time.Duration) []task.Busy {
 // isCommitting reports whether the turn has finished its dataflow and is waiting for storage.
 func (w *threadLoop) isCommitting() bool { return w.fate.Load() == counts }
 
-// turn returns the number of the running turn, or 0.
+// turn returns the number of the thread's current turn, or 0 if no turn is running.
 func (w *threadLoop) turn() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -31,7 +31,7 @@ const (
 	applying                      // tasks make their writes visible and apply the staged rows
 )
 
-// microbatch is a microbatch topology on one task.
+// microbatch holds one task's state for a microbatch topology.
 type microbatch struct {
 	topologyBase
 	prog   *Microbatch
@@ -46,7 +46,8 @@ type microbatch struct {
 	// tries counts the failed attempts that preceded the current one.
 	tries int
 	over  int64 // the ID of the last microbatch that the task knows to be committed
-	// primeReply is the task's reply to the priming phase. It is resent if the runner repeats its request.
+	// primeReply is the task's reply to the runner's request to start an attempt (the priming phase). It is resent if
+	// the runner repeats the request.
 	primeReply Ready
 	// staged tracks the writes that are stored but not yet applied.
 	staged staged
@@ -55,7 +56,7 @@ type microbatch struct {
 	// needsRefresh is set if the PStates' in-memory state lacks the applied writes. This happens if the task restarted
 	// between staging the writes and applying them.
 	allApplied, needsRefresh bool
-	// deferredPrime is a priming request that is waiting for records from a mirror.
+	// deferredPrime is a request to start a microbatch attempt. It is held here until the records from a mirror arrive.
 	deferredPrime *Phase
 	// notified is set once the task has told the runner about new records. notifyAcked is set once the runner has
 	// acknowledged that notification. Each new attempt clears both flags.
@@ -119,8 +120,8 @@ func (m *microbatch) touch() {
 	}
 }
 
-// came notifies the runner that a record has arrived in a source depot. It also calls touch, so that a new source's
-// start offset is stored in this turn.
+// came is called when a record arrives in a source depot, and notifies the microbatch runner. It also marks the
+// topology as active, so that this turn stores the start offset of any new source.
 func (m *microbatch) came() {
 	m.touch()
 	if !m.notified {
@@ -247,7 +248,7 @@ func (m *microbatch) emitRecords(e *Each) {
 	})
 }
 
-// body runs the statements of a source.
+// body runs the dataflow statements of one of the topology's sources.
 func (m *microbatch) body(b *Body) {
 	src := &m.shares[b.Source]
 	if m.t.th.env.Cost != nil {

@@ -1,6 +1,6 @@
 package task
 
-// optionHelp holds a short description of each option.
+// optionHelp maps the name of each dynamic option to a short description.
 var optionHelp = map[string]string{
 	"topology.stream.max.executing.per.task": "maximum number of records that one task processes at a time",
 	"topology.stream.timeout.seconds":        "timeout for one attempt to process a record",

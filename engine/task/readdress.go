@@ -7,7 +7,8 @@ type Heir struct {
 	PState func(pstate int) (int, error)
 	Stream func(stream int) (int, error)
 	Source func(stream, source int) (int, error)
-	// Microbatch and Query map topology indexes, as used by Program.Topology.
+	// The Microbatch and Query functions map a topology's old index to its new one. See Program.Topology for the
+	// numbering.
 	Microbatch, Query func(topology int) (int, error)
 }
 

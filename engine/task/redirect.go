@@ -27,8 +27,8 @@ func (s *Stored) Error() string {
 		s.Depot)
 }
 
-// Succeeded returns the error with which a worker answers m while a successor replaces the worker. The error is a
-// *Stored if m is an append whose record is already stored, and ErrMoved otherwise.
+// Succeeded returns the error that answers m when the worker is being replaced by a successor. The error is a *Stored
+// if m is an append whose record is already stored, and ErrMoved otherwise.
 func Succeeded(m Message) error {
 	if o, ok := m.(*owed); ok {
 		return &Stored{o.depot, o.w.task.ID, o.w.offset}
@@ -45,15 +45,16 @@ func Stores(m Message) bool {
 	return stores
 }
 
-// Redirect replaces m's Reply with to(oldReply). It does nothing if m has no Reply.
+// Redirect passes m's Reply to the given function, and replaces the Reply with the result. It does nothing if m has no
+// Reply.
 func Redirect(m Message, to func(was Reply) Reply) {
 	if a, ok := m.(asking); ok && *a.reply() != nil {
 		*a.reply() = to(*a.reply())
 	}
 }
 
-// Await is a request to wait until a stored record has been processed. It is answered like an Append. The answer omits
-// the ack values of topologies that finished before the Await arrived.
+// Await is a request to wait until an already stored record has been processed. Its answer is the same as for an
+// Append, but lacks the ack values of any topology that finished before the request arrived.
 type Await struct {
 	Task, Depot int
 	Offset      int64

@@ -13,15 +13,15 @@ import (
 // may therefore start from an older position. This engine stores progress and writes together, so reruns occur only
 // when injected.
 
-// MaxRerun is the largest number of records that a rerun can process again.
+// MaxRerun is the maximum number of records that a rerun fault can make a topology process a second time.
 const MaxRerun = 100
 
 // recentRecords lists the latest records of a task's stream sources, oldest first. A Rerun fault processes these
 // records again. Ticks and the records of NoRetry sources are not listed, because they run at most once.
 type recentRecords struct {
 	list []recentRecord
-	// rerun is the number of records in the pending rerun, or 0. The rerun starts when the task has no records in
-	// progress.
+	// rerun is the number of records that a pending Rerun fault will process again, or 0. The rerun starts when the
+	// task has no records in progress.
 	rerun int
 }
 
@@ -38,7 +38,8 @@ func (m *rerunRecords) Dest() int { return m.task }
 
 func (m *rerunRecords) run(t *Task) { t.rerun() }
 
-// Rerunnable returns the number of records available to Rerun on the given task. It is 0 unless Env.Reruns is set.
+// Rerunnable returns how many of a task's recent records can be processed again with Thread.Rerun. The result is 0
+// unless Env.Reruns is set.
 func (th *Thread) Rerunnable(task int) int {
 	if t := th.tasks[task]; t != nil {
 		return len(t.recent.list)
@@ -119,8 +120,8 @@ func (s *stream) moveBack(src *source, from int64) {
 	end, _ := s.books.Progress(src.index)
 	s.books.Rewind(src.index, from)
 	for offset := from; offset < end; offset++ {
-		// Mark a record as complete again if it is not in the list of recent records. Such a record was skipped, or
-		// dropped by a migration, and must not run now.
+		// The rewind also covers records that were skipped, or dropped by a migration. Those are missing from the list
+		// of recent records. Mark them as complete again, so that they do not run.
 		if s.recentIndex(src, offset) < 0 {
 			s.books.Complete(src.index, offset)
 		}

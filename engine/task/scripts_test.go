@@ -140,7 +140,7 @@ func (s *script) run(c *rama.Cluster, d *datadriven.TestData) {
 	}
 }
 
-// named is a Reply that prints its answer under a name.
+// named is a task.Reply that prints each answer, labeled with the request's name.
 type named struct {
 	s    *script
 	name string
@@ -227,7 +227,8 @@ func (g *scripted) Stop(error) (err error) {
 	return err
 }
 
-// turn runs one turn of a thread.
+// turn runs one turn of thread i. If crash is "before" or "after", the thread restarts before or after its batch is
+// stored.
 func (g *scripted) turn(i int, crash string) {
 	th, in := g.threads[i], g.in[i]
 	g.in[i] = nil

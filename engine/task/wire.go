@@ -35,7 +35,7 @@ func (w *wire) fail(err error) {
 	}
 }
 
-// end returns the first error. Trailing bytes are an error too.
+// end finishes decoding and returns the first error, if any. Unread input also counts as an error.
 func (w *wire) end() error {
 	if len(w.b) > 0 {
 		w.fail(ErrCodec)
@@ -84,8 +84,8 @@ func (w *wire) flag(v *bool) {
 	}
 }
 
-// count encodes or decodes the length of a sequence. Decoding rejects a length that exceeds the remaining input, so
-// each element must occupy at least one byte.
+// count encodes or decodes the length of a sequence. Each element must occupy at least one byte, because decoding
+// rejects a length that exceeds the number of remaining bytes.
 func (w *wire) count(n int) int {
 	if integer(w, &n); w.reads && (w.err != nil || n < 0 || n > len(w.b)) {
 		w.fail(ErrCodec)
@@ -201,8 +201,8 @@ func (w *wire) root(r *Root) {
 	r.Start, r.Traced = start&^tracedBit, start&tracedBit != 0
 }
 
-// tracedBit is set in the encoded Root.Start if the record is traced. Workers of earlier releases treat the bit as part
-// of Start, and so preserve it.
+// tracedBit marks a traced record. It is encoded in Root.Start, so that workers of earlier releases pass it on
+// unchanged as part of that field.
 const tracedBit = 1 << 63
 
 func (w *wire) path(c **path.Compiled) {

@@ -50,7 +50,7 @@ const (
 	Store   Kind = "store"   // writes became durable
 	Attempt Kind = "attempt" // a topology processed the record or its microbatch
 	Event   Kind = "event"   // dataflow ran on a task
-	Hop     Kind = "hop"     // the computation moved on, after the previous event's writes became durable
+	Hop     Kind = "hop"     // the computation moved to another task, after its writes became durable
 	Answer  Kind = "answer"  // the append was answered
 )
 
@@ -69,7 +69,7 @@ type Span struct {
 	// To is a Hop's destination task, and Why names the cause of the Hop.
 	To  int    `json:"to,omitempty"`
 	Why string `json:"why,omitempty"`
-	// Key is the printed partitioning key of an Append.
+	// Key is the record's partitioning key, as text. It is set for Append spans.
 	Key string `json:"key,omitempty"`
 	// Number is the attempt number, starting from 0.
 	Number int    `json:"number,omitempty"`
@@ -93,11 +93,11 @@ func duplicateID(event uint64) uint64 { return topology.Mix(event + 2) }
 
 // Link refers to a Span of another record.
 type Link struct {
-	// Module is the name of the linked record's module, or "" for the current module. The field named Of holds that
-	// module's storage ID.
+	// Module and Of identify the linked record's module, by name and by storage ID. The name is "" for the current
+	// module.
 	//
-	// A link to a record that this module appended to another module is incomplete: Offset is negative and Span is
-	// unset. The other module's trace has a complete link in the opposite direction.
+	// If the link points to a record that this module appended to another module, Offset is negative and Span is unset.
+	// Only the reverse link, in the other module's trace, is complete.
 	Module string `json:"module,omitempty"`
 	Of     uint32 `json:"of,omitempty"`
 	Record

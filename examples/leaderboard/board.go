@@ -18,7 +18,7 @@ type Board struct {
 	top          *QueryClient
 }
 
-// Rank is a player on the board.
+// Rank is one entry of the leaderboard: a player and that player's total.
 type Rank struct {
 	Player string
 	Total  int64

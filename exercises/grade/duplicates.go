@@ -26,7 +26,7 @@ const (
 type Duplicates struct {
 	Module *rama.ModuleDef
 	Depot  string
-	// Prepare, if not nil, appends the data that the records need.
+	// Prepare, if not nil, sets up any data that must exist before the test records are appended.
 	Prepare func(c *rama.Cluster) error
 	// Record returns the ith record. Records should differ only in their IDs.
 	Record func(i int) any
@@ -37,9 +37,9 @@ type Duplicates struct {
 // LateDuplicates checks that a module still recognizes a duplicate after many other records. A module that remembers
 // only the latest n IDs fails with the finding code "old-duplicate".
 //
-// LateDuplicates looks for n in two ways. It tries each integer constant up to 20,000 in the learner's source as n. It
-// also shrinks the module's bounded sets so that they overflow. If the source has no such constant and no bounded set,
-// the check passes without running the module.
+// LateDuplicates guesses the number of remembered IDs in two ways. It tries each integer constant up to 20,000 in the
+// learner's source. It also shrinks the module's bounded sets so that they overflow. If the source has neither such a
+// constant nor a bounded set, the check passes without running the module.
 //
 // Call LateDuplicates after checking that the module ignores an immediate duplicate. It returns true if the check
 // passes. Otherwise, it stops the grader and does not return.
@@ -76,9 +76,9 @@ func (t *T) LateDuplicates(check string, d Duplicates) bool {
 	return true
 }
 
-// findDedupLimit tests whether the module forgets old record IDs. For each candidate limit n, it appends more than n
-// records and then resends an early record. It returns the first limit at which the module fails to ignore the resent
-// record. The limits must be in ascending order. Errors are ignored, because the grader's other checks report them.
+// findDedupLimit tests whether the module remembers only its latest n record IDs, for each n in limits (in ascending
+// order). It appends more than n records and then resends an early one. It returns the first n at which the duplicate
+// takes effect. Errors are ignored, because the grader's other checks report them.
 func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit number, forgot bool) {
 	run := &T{ctx: t.ctx, seed: t.seed}
 	env := runenv.Get()
@@ -104,8 +104,7 @@ func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit n
 		return result, settled && err == nil
 	}
 	sent := 0
-	// Resend record i for limits[i], so that no record is resent twice. After a resend, the module may treat the
-	// record's ID as recent again.
+	// Resend a different record for each limit, because a resend may make the module remember that record's ID again.
 	for i, limit := range limits {
 		total := i + limit.n + windowMargin
 		before, ok := resultAfter(sent, total)

@@ -7,9 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// withReason prefixes a finding with its likely cause: the latest unresolved topology failure, if any. The second
-// argument is the finding's source position. If it is empty, withReason returns the position of the failing statement
-// instead.
+// withReason prefixes a finding with its likely cause: the latest unresolved topology failure, if any. It returns the
+// new text and the finding's source position. A finding without a position gets that of the failing statement.
 func (t *T) withReason(finding, at string) (string, string) {
 	e, why := t.unresolvedFailure()
 	if why == "" || strings.Contains(finding, e.Text) || strings.Contains(finding, why) {

@@ -24,7 +24,7 @@ var shiftedComparison = map[token.Token]token.Token{
 // pathFilters lists the navigators that only filter: they pass the current value on unchanged, or drop it.
 var pathFilters = strings.Fields("Pred PredEq PredLt PredLe PredGt PredGe Selected NotSelected")
 
-// mutate records the mutants of one node.
+// mutate records the mutants of one syntax tree node.
 func (s *source) mutate(n ast.Node) {
 	switch n := n.(type) {
 	case *ast.CallExpr:

@@ -25,6 +25,6 @@ type Deployment struct {
 	Node string
 }
 
-// Deployed is like [Module], but also makes d available to the module's definition function. Use it for a module that
-// is deployed or about to be deployed.
+// Deployed converts a *rama.ModuleDef to the engine's representation, and makes d available to the module's definition
+// function. Use it instead of [Module] for a module that is deployed or about to be deployed.
 var Deployed func(def any, d Deployment) (*engine.Module, error)

@@ -28,7 +28,8 @@ type Hindered struct {
 	found []dataflow.Mistake // the failures collected from closed clusters
 }
 
-// Opened registers a new cluster. It implements Settings.Opened.
+// Opened implements Settings.Opened by registering a new cluster. The argument is a function that lists the cluster's
+// failing topologies. Call the returned function when the cluster closes.
 func (h *Hindered) Opened(fails func(within time.Duration) []dataflow.Mistake) (closes func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -89,12 +90,12 @@ func appendNew(to, more []dataflow.Mistake) []dataflow.Mistake {
 	return to
 }
 
-// LastWords holds the diagnostics to show when a program exits or times out. Hindered lists the errors of topologies
-// that are still failing.
+// LastWords holds the diagnostics to show when a program exits or times out. Its Hindered field lists the errors of
+// topologies that are still failing.
 type LastWords struct{ Warnings, Hindered []dataflow.Mistake }
 
-// TellLast calls tell shortly before the deadline of ctx, with the program's warnings and failing topologies. It does
-// nothing if ctx has no deadline or is canceled first.
+// TellLast reports the program's warnings and failing topologies to the callback, shortly before the deadline of ctx.
+// It does nothing if ctx has no deadline or is canceled first.
 func (h *Hindered) TellLast(ctx context.Context, tell func(w LastWords)) {
 	limit, ok := ctx.Deadline()
 	if !ok {

@@ -37,8 +37,8 @@ func nodesExcept(except ...string) []string {
 // chooseVictims picks a random node to impair. The candidates are the node of a worker's leader replica, the node of a
 // follower replica, and the lead conductor.
 //
-// The second result is the other end of the link, for faults that cut a link. It is the leader's node, unless that node
-// is the one to impair. In that case, it is preferably the node that leads the next worker.
+// The peer result is the other end of the link, for faults that cut a link. It is normally the leader's node. If the
+// leader's node is itself being impaired, the peer is preferably the node that leads the next worker.
 func (r *run) chooseVictims(s step, leader string) (node, peer string) {
 	follower := pick(s.random, nodesExcept(leader))
 	node = pick(s.random, []string{leader, r.conductor, follower})
@@ -51,8 +51,8 @@ func (r *run) chooseVictims(s step, leader string) (node, peer string) {
 	return leader, peer
 }
 
-// impair impairs a node, or its link to a peer, and returns a function that undoes the fault. If the run ends before
-// that function is called, tearDown cleans up instead.
+// impair injects a fault into a node or its link to a peer, and returns a function that undoes the fault. If the run
+// ends before that function is called, tearDown cleans up instead.
 func (r *run) impair(ctx context.Context, s step, fault, node, peer string) (undo func() error, err error) {
 	if fault == cutLink {
 		r.logf("  cut the link between %s and %s", node, peer)
@@ -103,7 +103,7 @@ func (r *run) slowDown(ctx context.Context, d *disk, stall time.Duration) (undo 
 // still active when the cluster tries to move leadership back to the preferred replicas.
 func (s step) holdTime() time.Duration { return 3*time.Second + 5*s.linger }
 
-// impairOne impairs one node or link, and requires that the modules serve in the meantime.
+// impairOne impairs one node or link, and checks that the modules keep serving during the impairment.
 func (r *run) impairOne(ctx context.Context, s step, leader string) error {
 	node, peer := r.chooseVictims(s, leader)
 	began := time.Now()

@@ -24,8 +24,8 @@ type Declarations struct {
 }
 
 // Declare generates Go declarations for the given types and constants, and for every type that they refer to. The
-// constants are keyed by qualified name. Names from outside pkg get a package prefix, as in model_User. So do names
-// that are in the reserved list.
+// constants are keyed by qualified name. A name gets a package prefix, as in model_User, if it comes from outside pkg
+// or is in the reserved list.
 func Declare(pkg string, types []reflect.Type, constants map[string]any, reserved []string) *Declarations {
 	d := &declarer{pkg: pkg, names: map[reflect.Type]string{}, taken: map[string]bool{}, renamed: map[string]string{}}
 	for _, name := range append([]string{"rama", "ops", "any"}, reserved...) {

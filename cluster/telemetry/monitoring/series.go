@@ -77,7 +77,7 @@ func SummaryAt(at time.Time, p telemetry.Point) Summary {
 	return Summary{at, each(s.Appended), each(s.Processed), each(s.Queries), each(s.Failed), s.Behind, s.Memory, s.Disk}
 }
 
-// SummaryOf returns the series of a whole module.
+// SummaryOf returns the time series of a whole module's metrics.
 func SummaryOf(ctx context.Context, c engine.Client, module string, w Window) (Series[Summary], error) {
 	return series(ctx, c, telemetry.OfSummary(module), w, func(a timedPoint) (Summary, bool) {
 		return SummaryAt(a.began, a.Point), a.Summary().Time > 0
@@ -113,7 +113,7 @@ func Loads(ctx context.Context, c engine.Client, of telemetry.Key, w Window) (Se
 	})
 }
 
-// WorkOf returns the series of a topology.
+// WorkOf returns the time series of a topology's metrics.
 func WorkOf(ctx context.Context, c engine.Client, module, topology string, w Window) (Series[Work], error) {
 	return series(ctx, c, telemetry.OfTopology(module, topology), w, func(a timedPoint) (Work, bool) {
 		d := a.Work()
@@ -125,7 +125,7 @@ func WorkOf(ctx context.Context, c engine.Client, module, topology string, w Win
 	})
 }
 
-// RecordsOf returns the series of a depot.
+// RecordsOf returns the time series of a depot's metrics.
 func RecordsOf(ctx context.Context, c engine.Client, module, depot string, w Window) (Series[Records], error) {
 	return series(ctx, c, telemetry.OfDepot(module, depot), w, func(a timedPoint) (Records, bool) {
 		r := a.Records()

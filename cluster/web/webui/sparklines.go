@@ -93,7 +93,7 @@ func (h *histories) refresh(
 			got, err := status.Within(ctx, func() (history, error) { return fetch(ctx, m) })
 			h.mu.Lock()
 			defer h.mu.Unlock()
-			// Keep the old points on error. The sparkline then ends with a gap.
+			// If the refresh failed, keep the cached history. The sparkline then ends with a gap.
 			if err != nil {
 				got = h.of[m].history
 			}

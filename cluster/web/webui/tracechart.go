@@ -33,7 +33,7 @@ type flight struct {
 	Lost   bool
 }
 
-// moment is a time label above the lanes.
+// moment is a label on the time axis of the trace chart.
 type moment struct {
 	X    percents
 	Text string
@@ -137,7 +137,8 @@ func (p *picture) hop(
 	}
 }
 
-// time adds a time label at x, unless the label would overlap the previous label or the right edge.
+// time adds a label to the time axis at position x. It adds nothing if the label would overlap the previous label or
+// the right edge.
 func (p *picture) time(x percents, since int64) {
 	const room = 18 // a label's width, in percent of a narrow window
 	if n := len(p.Times); n > 0 && x-p.Times[n-1].X < room || x > 100-room {

@@ -59,7 +59,7 @@ func TestFailureLog(t *testing.T) {
 	l.add(task.FailedAttempt{Work: journal.Work{Topology: "sum"}, Microbatch: 4, Attempt: 1, Why: &task.Failure{Text: "no"}})
 	expect("topology sum, microbatch 4: attempt 1 failed: no")
 
-	// Check that add does not block and that memory stays bounded when the lines are not being read.
+	// Check that l.add does not block, and that memory stays bounded, even if nobody reads the log lines.
 	for offset := range int64(3 * maxFailures) {
 		now = now.Add(time.Second)
 		l.add(record(offset, 1, task.CauseThrown, "bad"))

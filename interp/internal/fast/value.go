@@ -15,8 +15,8 @@ type expr struct {
 	box func(*frame) any // the content of an interface
 	ref func(*frame) reflect.Value
 
-	// set compiles an assignment of x to this expression. The two expressions must have the same type. If this
-	// expression is not assignable, set is nil.
+	// set compiles an assignment that stores x in this expression, which must have the same type. The field is nil if
+	// this expression is not assignable.
 	set    func(x expr) step
 	slot   int           // the index of a variable in the frame
 	shared bool          // the value is stored outside the frame, where a call can change it
@@ -115,7 +115,7 @@ func passedValue(t reflect.Type, i int) expr {
 	return load(t, func(f *frame) reflect.Value { return f.values[i] })
 }
 
-// variable reserves a slot in the frame.
+// variable reserves a frame slot for a variable of type t, and returns the variable as an expression.
 func (c *compiler) variable(t reflect.Type) expr {
 	fn, e := c.fn, expr{typ: t}
 	switch {
@@ -159,7 +159,8 @@ func (c *compiler) reflected(x expr) func(*frame) reflect.Value {
 	}
 }
 
-// reflectedAs is like [compiler.reflected], but also requires that x is assignable to type t.
+// reflectedAs returns a function that evaluates x to a reflect.Value, which may point into the frame. x must be
+// assignable to type t.
 func (c *compiler) reflectedAs(x expr, t reflect.Type) func(*frame) reflect.Value {
 	require(x.typ.AssignableTo(t))
 	return c.reflected(x)

@@ -76,7 +76,7 @@ func (t *Type) SetElem(et reflect.Type) {
 	case reflect.Array:
 		(*abiArray)(d).slice = abiOf(reflect.SliceOf(et))
 		fallthrough
-	default: // channel, pointer and slice descriptors have the same prefix
+	default: // channel, pointer and slice descriptors store elem at the same offset
 		(*abiPointer)(d).elem = abiOf(et)
 	}
 }
@@ -106,7 +106,7 @@ type descriptor struct {
 	*abiType
 	size      uintptr // size of the kind-specific part
 	numParams int     // number of parameters and results of a function type
-	count     int     // capacity for methods
+	count     int     // the maximum number of methods
 }
 
 func newDescriptor(like reflect.Type, methods int) *descriptor {
@@ -186,8 +186,8 @@ func (d *descriptor) setMethods(ms []Method) error {
 		if err != nil {
 			return err
 		}
-		// A method has two entry points. The "code" entry is for calls through an interface. The "plain" entry is
-		// needed only for methods obtained from a reflect.Type, so it is left unset (-1).
+		// Set only the entry point for calls through an interface (the code field). The other entry point (the plain
+		// field) is needed only for methods obtained from a reflect.Type, so leave it unset (-1).
 		buf[i] = abiMethod{name: nameOffset(m.Name), typ: offset(unsafe.Pointer(abiOf(m.Type))),
 			code: offset(code), plain: -1}
 	}

@@ -54,8 +54,8 @@ func (t *translator) statement(s dataflow.Stmt) *form {
 			head := t.outputs(t.call("On", t.record(c.Record)), []dataflow.Bind{c.Bind})
 			f.add(spaced(located(c.At, head))).add(t.statements(c.Body)...)
 		}
-		// Mark the default branch of a SubSource as having no equivalent, because Rama documents default branches only
-		// for <<cond and <<switch.
+		// The default branch of a SubSource has no known Clojure equivalent, so mark it as missing. Rama documents
+		// default branches only for <<cond and <<switch.
 		if s.HasDefault {
 			f.add(spaced(list(t.missing("SubSource.Default")))).add(t.statements(s.Default)...)
 		}
@@ -130,8 +130,8 @@ func asSwitch(do *dataflow.Do) *dataflow.Cond {
 	return cond
 }
 
-// cases appends the branches of a Cond statement to f. The "shown" callback selects the part of each branch's condition
-// to print.
+// cases appends the branches of a Cond statement to f. The callback selects which part of each branch's condition is
+// printed.
 func (t *translator) cases(f *form, s *dataflow.Cond, shown func(cond any) any) *form {
 	for _, c := range s.Cases {
 		f.add(spaced(located(c.At, t.call("Case", t.argument(shown(c.Cond), nil))))).add(t.statements(c.Body)...)
@@ -144,7 +144,7 @@ func (t *translator) cases(f *form, s *dataflow.Cond, shown func(cond any) any) 
 
 func (t *translator) callStatement(c *dataflow.Call) *form {
 	f := t.expression(c)
-	var options []*form // an aggregator's options follow its outputs
+	var options []*form // in Clojure, an aggregator's options come after its outputs
 	if last := f.kids[len(f.kids)-1]; last.open == "" && len(last.kids) == 2 && last.kids[0].text == optionsKeyword {
 		f.kids, options = f.kids[:len(f.kids)-1], forms(last)
 	}
@@ -161,7 +161,7 @@ func (t *translator) callStatement(c *dataflow.Call) *form {
 
 func streamName(label string) *form { return atom(":" + symbol(label) + ">") }
 
-// outputs appends ":> *a *b" to f, unless nothing is bound.
+// outputs appends a statement's output variables to f, as in ":> *a *b". It appends nothing if no variable is bound.
 func (t *translator) outputs(f *form, outs []dataflow.Bind) *form {
 	if len(outs) == 0 || len(outs) == 1 && outs[0].Var == "" && len(outs[0].Keys)+len(outs[0].Elems) == 0 {
 		return f
@@ -206,7 +206,7 @@ func (t *translator) binding(b dataflow.Bind) *form {
 	return hashMap(append(entries, whole...)...)
 }
 
-// expression translates a call without its outputs. The result is a list.
+// expression translates a dataflow call to a Clojure list, without the call's output variables.
 func (t *translator) expression(c *dataflow.Call) *form {
 	switch o := c.Op.(type) {
 	case dataflow.Builtin:
@@ -365,8 +365,7 @@ func (t *translator) function(origin any) *form {
 		return t.def(o)
 	case *dataflow.GoFunc:
 		name := o.Name
-		// An anonymous function has a description, containing spaces, in place of a name. Do not use the description as
-		// a name.
+		// For an anonymous function, o.Name is a description that contains spaces, so it cannot serve as a name.
 		if strings.Contains(name, " ") {
 			name = ""
 		}
@@ -384,8 +383,8 @@ func (t *translator) function(origin any) *form {
 	return t.missing(typeName(origin))
 }
 
-// lambda translates an anonymous function, normally to a Clojure (fn ...) form. Rama does not allow that form inside
-// dataflow code. There, lambda defines a named local function in t.hoisted, and returns the name.
+// lambda translates an anonymous function. Outside dataflow code, the result is a Clojure (fn ...) form. Rama forbids
+// that form inside dataflow code, so there lambda adds a named local function to t.hoisted and returns its name.
 func (t *translator) lambda(names []string, body func(params []*form) *form) *form {
 	var params []*form
 	for _, n := range names {
@@ -434,7 +433,8 @@ func calleeOf(fn *path.Func, args []any) (dataflow.Callee, []any) {
 	return callee, args
 }
 
-// extraArgs translates the arguments that a navigator passes to its function after the visited value.
+// extraArgs translates the additional arguments of a navigator's function. They follow the first argument, which is the
+// visited value.
 func (t *translator) extraArgs(callee dataflow.Callee, args []any) []*form {
 	if op, ok := callee.(dataflow.Builtin); ok {
 		return t.operands(op.Name, append([]any{dataflow.Const{}}, args...))[1:]

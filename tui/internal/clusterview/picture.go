@@ -145,7 +145,8 @@ func (v *View) picture(w, h int) (lines []string) {
 	return append(lines, draw.Wrap(link, w)...)
 }
 
-// hasReplicaGlyph reports whether the process is drawn with a glyph that only replicas have.
+// hasReplicaGlyph reports whether the process is drawn with a replication status: leader, follower, electing or no
+// quorum.
 func (p process) hasReplicaGlyph() bool {
 	return p.sign.glyph == leaderGlyph || p.sign.glyph == followerGlyph || p.note == string(status.Electing) ||
 		p.note == string(status.NoQuorum)

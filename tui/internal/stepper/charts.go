@@ -37,8 +37,8 @@ const (
 	smoothingWindow   = 16
 )
 
-// curved reports whether to draw activity charts that are w cells wide. Charts require that no entries are hidden
-// (t.Covered), and that the run has enough entries.
+// curved reports whether activity charts should be drawn at width w. The journal must be fully visible (t.Covered is
+// false), and must have enough entries for that width.
 func (t *Travel) curved(w int) bool { return !t.Covered && w > 0 && len(t.All) >= minEntriesPerCell*w }
 
 func newRates(t *Travel, w int) rates {
@@ -71,7 +71,7 @@ func newRates(t *Travel, w int) rates {
 
 var levels = []rune("▁▂▃▄▅▆▇")
 
-// chart draws the rate over the whole run, and marks the given cell as the current position.
+// chart draws the activity chart of the whole run, and marks the given cell as the current position.
 func (r rate) chart(here int) string {
 	var before, after strings.Builder
 	for i, n := range r.cells {

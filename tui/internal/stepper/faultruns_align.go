@@ -19,7 +19,8 @@ type recordLocation struct {
 	partition, offset int64
 }
 
-// causeIndex computes the cause hash of each entry, in journal order.
+// causeIndex computes the hashes that identify journal entries across runs (see the cause type). It processes the
+// entries in journal order.
 type causeIndex struct {
 	names   []cause
 	times   map[cause]int
@@ -27,7 +28,7 @@ type causeIndex struct {
 	last    map[[2]string]cause // the hash of the last event, by {module, topology}
 }
 
-// causeHashes returns the cause hash of each entry.
+// causeHashes returns a hash for each entry, derived from the chain of entries that caused it.
 func (s Entries) causeHashes() []cause {
 	c := causeIndex{
 		names: make([]cause, 0, len(s)), times: map[cause]int{}, records: map[recordLocation]cause{},
@@ -118,8 +119,8 @@ type AlignedRow struct {
 // Identical reports whether both runs have the entry, with the same description.
 func (a AlignedRow) Identical() bool { return a.Pos[0] > 0 && a.Pos[1] > 0 && !a.differs }
 
-// align pairs the corresponding entries of two runs. The rows follow the order of the original run. An entry that only
-// the rerun has is placed after the rerun's previous entry.
+// align pairs the corresponding entries of two runs. The rows follow the order of the original run. If an entry occurs
+// only in the rerun, its row follows the row of the rerun's preceding entry.
 func align(original, rerun Entries) []AlignedRow {
 	at := make(map[cause]int, len(rerun))
 	for i, n := range rerun.causeHashes() {

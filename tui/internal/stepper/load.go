@@ -47,8 +47,8 @@ type keyLoad struct {
 	n     int
 }
 
-// newLoads prepares the load counters for the entries in s. It determines which partitioner or depot sent each event.
-// The earlier argument holds the entries before s; only its module launches and updates are used.
+// newLoads prepares the load counters for the journal entries in s, by finding the partitioner or depot that sent each
+// event. The first argument holds the entries that precede s, of which only module launches and updates are used.
 func newLoads(earlier, s Entries) *loads {
 	l := &loads{story: s, of: make([]*Load, len(s)), came: make([]*keyLoad, len(s))}
 	type place struct {
@@ -183,10 +183,11 @@ func (l *Load) busiest() int {
 	}
 	all, even := float64(l.all), float64(l.all)/float64(len(l.events))
 	most := float64(l.events[at])
-	// Ignore an imbalance that is small or could be random. The variable "even" is the mean load.
+	// The imbalance is too small to report if the busiest task has less than twice the mean load, and is also less than
+	// halfway from the mean to the total.
 	//
-	// Small means less than twice the mean, and less than halfway from the mean to the total. Random means within four
-	// standard deviations of the mean, plus a margin of four events for very small means.
+	// The imbalance could be random if the busiest task is within four standard deviations of the mean. Four more
+	// events are allowed, for very small means.
 	if most < min(2*even, (even+all)/2) || most < even+4*math.Sqrt(even)+4 {
 		return -1
 	}

@@ -124,15 +124,16 @@ type order struct{ shop, customer string }
 
 func (o order) record() M { return M{"shop": o.shop, "customer": o.customer} }
 
-// A market is the state of one test of the module. The given map holds each shop's invoice numbers. The least and most
-// maps bound each customer's order count. The count is not exact, because a retried order may be counted twice.
+// A market is the state of one test of the module. m.given holds each shop's invoice numbers. m.least and m.most are
+// bounds on each customer's order count, which is inexact because a retried order may be counted twice.
 type market struct {
 	t     *grade.T
 	c     *Cluster
 	tasks int
 	what  string
 	rush  bool
-	// If the stops field is n > 0, the grader injects a crash before the nth event that an order causes.
+	// If stops is positive, the grader injects a crash during an order: 1 crashes before the order's first event, 2
+	// before its second event, and so on.
 	stops       int
 	failed      bool
 	written     int // the number of writes that earlier tests left in the journal
@@ -140,7 +141,8 @@ type market struct {
 	least, most map[string]int
 }
 
-// takes() places an order. It then checks the invoice number and every customer's order count.
+// takes reports whether the module handles an order correctly. It places the order, and then checks the invoice number
+// and every customer's order count.
 func (m *market) takes(o order) bool {
 	var acks Acks
 	var err error
@@ -244,7 +246,8 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 	return false
 }
 
-// together() diagnoses a module that counts both shops and customers in $$orders, where their names can collide.
+// together diagnoses a module that stores the counts of both shops and customers in $$orders, where their names can
+// collide.
 func (m *market) together() bool {
 	for _, w := range m.t.Writes("$$orders")[m.written:] {
 		if len(w.Path) == 1 && Equal(w.Path[0], "north") {
@@ -256,9 +259,9 @@ func (m *market) together() bool {
 	return false
 }
 
-// countedPerTask reports whether the module wrongly keeps one invoice counter per task. It looks for two signs. First,
-// the invoice number equals the total orders of all shops on the task. Second, that number was written to a path that
-// contains neither the shop nor the customer.
+// countedPerTask detects a module that keeps one invoice counter per task instead of per shop. There are two signs.
+// First, the invoice number equals the total orders of all shops on the task. Second, that number was written to a path
+// that contains neither the shop nor the customer.
 func (m *market) countedPerTask(o order, number any) bool {
 	orders := 0
 	for shop, given := range m.given {
@@ -286,7 +289,7 @@ func (m *market) readNil() (at string) {
 	return at
 }
 
-// rushes() places many orders concurrently, over a slow network.
+// rushes tests the module with many concurrent orders over a slow network.
 func (m *market) rushes() bool {
 	var orders []order
 	var waiting []*Future
@@ -334,7 +337,7 @@ func (m *market) rushes() bool {
 	return m.counted("After 24 concurrent orders")
 }
 
-// counted() checks the order counts of all customers.
+// counted checks each customer's order count in $$orders.
 func (m *market) counted(what string) bool {
 	awaitBatches(m.t)
 	for _, customer := range []string{"alice", "bob", "carol"} {

@@ -62,8 +62,8 @@ var lastSerial int
 
 // newTicket returns a ticket with the next serial number.
 //
-// It sets the Serial field through JSON, because the field may not exist. Ticket is declared in the learner's file, and
-// files from earlier releases lack the field. Modules in such files are not required to handle duplicate tickets.
+// The Serial field is set through JSON, because the learner's Ticket type may lack it: exercise files from earlier
+// releases have no such field. Modules in those files need not handle duplicate tickets.
 func newTicket(car string, minutes int) Ticket {
 	lastSerial++
 	ticket := Ticket{Car: car, Minutes: minutes}
@@ -106,7 +106,8 @@ func (p *parking) fines(after time.Duration) []int {
 	return out
 }
 
-// right() advances the clock, and checks each car's number of fines. It also checks the PState $$until.
+// right reports whether each car has the expected number of fines after the clock has advanced. It also checks the
+// PState $$until.
 func (p *parking) right(after time.Duration, when string, want ...int) bool {
 	got := p.fines(after)
 	if !Equal(got, want) {
@@ -119,7 +120,7 @@ func (p *parking) right(after time.Duration, when string, want ...int) bool {
 	return Equal(got, want) && p.t.Spread(tasks, "$$until", "$$fines") && p.left(want)
 }
 
-// later() buys a ticket ten minutes after the module's launch, and checks that the ticket expires on time.
+// later checks that a ticket expires on time if it is bought ten minutes after the module's launch.
 func (p *parking) later() (ok bool) {
 	p.t.Pass(10 * time.Minute)
 	p.park(5)
@@ -162,7 +163,7 @@ func (p *parking) deadline() (ok bool) {
 	return ok
 }
 
-// renewed() checks that a car's new ticket replaces its unexpired old ticket.
+// renewed checks that a car's new ticket replaces its unexpired old ticket.
 func (p *parking) renewed() bool {
 	p.park(2)
 	p.t.Pass(90 * time.Second)
@@ -175,7 +176,7 @@ func (p *parking) renewed() bool {
 	return Equal(got, L{0, 1})
 }
 
-// survives() checks that an expired ticket causes exactly one fine, even if a fault interrupts the next tick. The fine
+// survives checks that an expired ticket causes exactly one fine, even if a fault interrupts the next tick. The fine
 // may come from a later tick.
 func (p *parking) survives() {
 	p.t.WithoutFaults(func() {
@@ -212,7 +213,7 @@ func many(fines int) string {
 	return fmt.Sprint(fines, " fines")
 }
 
-// left() checks which cars are left in $$until. They must be exactly the cars without a fine.
+// left checks that $$until holds exactly the cars without a fine.
 func (p *parking) left(fines []int) bool {
 	ok := true
 	until := p.t.Partitions("Parking", "$$until")
@@ -241,7 +242,7 @@ func (p *parking) left(fines []int) bool {
 	return ok
 }
 
-// diagnose explains wrong fines.
+// diagnose explains why the cars have the wrong numbers of fines.
 func (p *parking) diagnose(got, want []int) {
 	first := 0 // the index of the first car with a wrong number of fines
 	for got[first] == want[first] {
@@ -307,7 +308,7 @@ func (p *parking) diagnose(got, want []int) {
 	}
 }
 
-// nobody() diagnoses a module that has issued no fines by the expected time.
+// nobody diagnoses why the module has issued no fines by the expected time.
 func (p *parking) nobody() {
 	before := len(p.t.Hops())
 	if p.fines(2 * time.Hour)[0] > 0 {
@@ -360,7 +361,7 @@ func (p *parking) nobody() {
 	}
 }
 
-// everywhere() counts the AllPartition hops in p.t.Hops()[before:].
+// everywhere counts the AllPartition hops, starting at the given index of p.t.Hops().
 func (p *parking) everywhere(before int) int {
 	n := 0
 	for _, h := range p.t.Hops()[before:] {

@@ -36,8 +36,8 @@ func Grade(t *grade.T) {
 	})
 }
 
-// follows() reports whether the learner's Follow function sends the expected notifications when people join and leave a
-// chat room.
+// follows tests the learner's Follow function. It reports whether the expected notifications arrive when people join
+// and leave a chat room.
 func follows(t *grade.T, c *Cluster, room string) bool {
 	do := func(changes ...Change) {
 		for _, change := range changes {
@@ -114,8 +114,8 @@ func followsEmpty(t *grade.T, c *Cluster) bool {
 	return Equal(got, want)
 }
 
-// receive collects notifications from the channel. It stops at the end marker (a notification about a member named "the
-// last one"), or after 3 seconds of silence.
+// receive collects notifications from the channel. It stops after 3 seconds of silence, or at a notification that
+// contains the end marker "the last one".
 func receive(p *Proxy, told chan string) (got []string) {
 	for p != nil && p.Active() {
 		select {
@@ -131,8 +131,8 @@ func receive(p *Proxy, told chan string) (got []string) {
 	return got
 }
 
-// diagnose explains wrong notifications. The argument named proxy says whether Follow returned a proxy. The argument
-// named followed says whether that proxy watches the chat room.
+// diagnose explains why the notifications are wrong. The first bool argument is true if the learner's Follow function
+// returned a proxy. The second is true if that proxy watches the chat room.
 func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 	all := "," + strings.Join(got, ",") + ","
 	has := func(text string) bool { return strings.Contains(all, ","+text+",") }

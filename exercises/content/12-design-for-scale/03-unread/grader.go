@@ -17,7 +17,7 @@ const (
 	reminds = "a snooze becomes a reminder if messages are unread"
 )
 
-// Both rooms hash to the same task. The reader alice hashes to a different task.
+// The chat rooms kitchen and garden hash to the same task. The user alice hashes to a different task.
 var (
 	kitchen = HashingKeys("kitchen ", tasks)[(grade.TaskOf("alice", tasks)+1)%tasks]
 	garden  = HashingKeys("garden ", tasks)[grade.TaskOf(kitchen, tasks)]
@@ -141,7 +141,8 @@ func similarNames(t *grade.T) {
 			room, name := pair[0], pair[1]
 			c.send("*messages", message(room, name), message(room, "second"), message(room, "third"))
 			read, want := "second", 1
-			// Give colliding pairs different unread counts (1 and 2), so that a key collision causes a wrong result.
+			// If two pairs of user and room could share a key, give them different unread counts (1 and 2). A key
+			// collision then causes a wrong result.
 			if strings.HasSuffix(room, "y") || room == z {
 				read, want = name, 2
 			}
