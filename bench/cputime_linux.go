@@ -21,7 +21,7 @@ func cpuTime(pid int) (time.Duration, error) {
 
 // machineCPU returns the CPU time that all processes and the kernel have used since boot, or 0 if it is unknown.
 func machineCPU() time.Duration {
-	stat, _ := os.ReadFile("/proc/stat") // if the read fails, the function returns 0
+	stat, _ := os.ReadFile("/proc/stat") // on failure, stat is empty and machineCPU returns 0
 	var user, nice, system, idle, wait, irq, softIRQ time.Duration
 	_, _ = fmt.Sscanf(string(stat), "cpu %d %d %d %d %d %d %d", &user, &nice, &system, &idle, &wait, &irq, &softIRQ)
 	return (user + nice + system + irq + softIRQ) * 10 * time.Millisecond

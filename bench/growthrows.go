@@ -50,7 +50,8 @@ func (s *structures) do(ns ...path.Nav) error {
 	return s.p.Transform(c, &path.Env{})
 }
 
-// queue returns an operation that removes the first of 100 elements and appends a new one.
+// queue sets up a benchmark with a queue of 100 elements. Its operation removes the first element and appends a new
+// one.
 func queue(_ context.Context, size int) (op func() error, n int, end func(), err error) {
 	s, err := openStructures()
 	if err != nil {
@@ -92,8 +93,8 @@ func queue(_ context.Context, size int) (op func() error, n int, end func(), err
 	return op, 1, s.end, nil
 }
 
-// clearing returns an operation that creates and deletes a small subindexed map. Beforehand, it fills another map with
-// the given number of uncommitted entries.
+// clearing() sets up a benchmark whose operation creates and deletes a small subindexed map. The setup first writes
+// "size" uncommitted entries to another map.
 func clearing(_ context.Context, size int) (op func() error, n int, end func(), err error) {
 	s, err := openStructures()
 	if err != nil {
@@ -116,7 +117,8 @@ func clearing(_ context.Context, size int) (op func() error, n int, end func(), 
 	}, 1, s.end, nil
 }
 
-// watched returns an operation that writes one key. The size argument is the number of other keys that are watched.
+// watched() sets up a benchmark whose operation writes one key. The size argument is the number of other keys that are
+// being watched.
 func watched(_ context.Context, size int) (op func() error, n int, end func(), err error) {
 	s, err := openStructures()
 	if err != nil {

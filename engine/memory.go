@@ -29,7 +29,8 @@ func (cfg *Config) divideBudget() {
 	}
 }
 
-// threadLimits returns the per-thread memory limits for task.Env.Room and task.Env.Memory.
+// threadLimits returns the memory limits of one thread, given the number of threads. The results are the values for
+// task.Env.Room and task.Env.Memory.
 func (cfg *Config) threadLimits(threads int) (room int, m task.Memory) {
 	if cfg.Budget == 0 {
 		return cfg.Room, cfg.Memory

@@ -28,8 +28,8 @@ func (c *Router) CheckRestore(m *Module, l Launch) error {
 		sources = append(sources, mb.Sources...)
 	}
 	for _, s := range sources {
-		// Reject the source if the module that it mirrors was relaunched after the backup. A relaunch changes the
-		// source's stored name, so compile has assigned a new object number (s.Object >= known).
+		// Reject a source whose mirrored module was relaunched after the backup. Such a source has a new stored name,
+		// so its object number is one that the backup does not have (s.Object >= known).
 		if of := prog.Depots[s.Depot].Mirror; of != nil && s.Object >= known {
 			return fmt.Errorf("module %s has been launched again since the backup, so the saved offsets do not apply to its "+
 				"depot %s: restore %[1]s from its backup first", of.Module, of.Object)

@@ -46,7 +46,8 @@ func TestProofreadChecksOnlyVisibleText(t *testing.T) {
 	}
 }
 
-// exerciseWithHints returns an exercise that has a general hint, hints for two steps, and a hint for one finding.
+// exerciseWithHints returns an exercise with a general hint, hints for two steps, and a final hint. The lastTarget
+// argument says what the final hint is for, such as a finding code.
 func exerciseWithHints(t *testing.T, lastTarget string) *exercises.Exercise {
 	t.Helper()
 	c, err := exercises.Load(folder(map[string]string{
@@ -100,8 +101,7 @@ func TestHintsMustNameChecksThatExist(t *testing.T) {
 		}
 	}
 	for _, e := range exercises.All().Exercises {
-		// Test only the exercises that need a cluster, which are those with Commands. Proof validates the hints of the
-		// others.
+		// Skip the exercises without Commands, which need no cluster. Their hints are checked by Proof.
 		if e.Commands == "" {
 			continue
 		}

@@ -15,7 +15,7 @@ import (
 )
 
 // Proofread returns the problems in a course's texts, with their positions: likely misspellings, broken links and
-// references, and overlong lines. The wide callback returns the overlong lines of a text.
+// references, and overlong lines. The "wide" argument is a function that finds the overlong lines of a text.
 func Proofread(files fs.FS, wide func(text string) []string) ([]string, error) {
 	p := &proofreader{files: files, names: map[string]bool{}}
 	if err := p.read(); err != nil {

@@ -11,9 +11,9 @@ import (
 // This file explains calls that confuse two related DSL functions with different parameters, such as Compound and
 // CompoundOf.
 
-// pair() explains a call that confuses two related DSL functions, such as Compound and CompoundOf. If the error e is
-// about the number of arguments, and the arguments fit the related function, it returns a message that suggests that
-// function. Otherwise it returns "".
+// pair() explains an argument count error e that comes from confusing two DSL functions, such as Compound and
+// CompoundOf. If the call's arguments fit the other function, the result suggests that function. Otherwise the result
+// is "".
 func (c *checker) pair(e types.Error) string {
 	_, fn, ok := strings.Cut(e.Msg, " arguments in call to ")
 	fn, _, _ = strings.Cut(fn, "\n")

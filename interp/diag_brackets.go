@@ -23,9 +23,9 @@ var closers = map[token.Token]token.Token{
 // maxLayoutTokens limits the search for an unmatched bracket, which takes quadratic time.
 const maxLayoutTokens = 4000
 
-// unbalanced() finds the unmatched bracket in source that does not parse. This is needed because the parser often
-// reports its error many lines later. The function tries removing each bracket in turn. It blames the bracket without
-// which the other brackets and the indentation match best.
+// unbalanced() finds the unmatched bracket in source that does not parse. The parser often reports such an error many
+// lines too late. The function removes each bracket in turn, and scores how well the remaining brackets match the
+// indentation. It blames the bracket whose removal scores best.
 //
 // It returns the bracket's position and an error message. The message is "" if the brackets are balanced or the cause
 // is unclear.
@@ -41,8 +41,8 @@ func unbalanced(name string, text []byte) (at token.Position, sentence string) {
 		if !opens && !closes(s.tok) {
 			continue
 		}
-		// Keep the bracket whose removal gives the lowest penalty. If identical closing brackets on one line tie, keep
-		// the last.
+		// Blame the bracket whose removal gives the lowest penalty. In a tie between identical closing brackets on one
+		// line, blame the last one.
 		n := layoutPenalty(tokens, i)
 		if n < least || n == least && found != nil && !opens && found.tok == s.tok && found.at.Line == s.at.Line {
 			found, least = &tokens[i], n

@@ -30,8 +30,8 @@ func (s *Session) mark(c *Checked) {
 	s.marks = append(s.marks, p)
 }
 
-// position returns the source position of the statement that mark identifies. It searches all of the session's
-// programs.
+// position returns the source position of a statement, given the statement's number (mark). It searches all of the
+// session's programs.
 func (s *Session) position(mark int64) token.Position {
 	for _, p := range slices.Backward(s.marks) {
 		if n := mark - p.before; n > 0 && n <= int64(len(p.at)) {
@@ -57,7 +57,8 @@ func (s *Session) Variable(name string) (reflect.Value, bool) {
 	return reflect.Value{}, false
 }
 
-// id implements link.Kept.ID.
+// id returns an identifier for a package-level object that is the same in all of the session's programs. It implements
+// link.Kept.ID.
 func (s *Session) id(o types.Object) string {
 	switch {
 	case o.Pkg() == nil:
@@ -114,8 +115,8 @@ func (s *Session) needs(m *types.Func) string {
 	return strings.Join(ids, "+")
 }
 
-// DSL returns a DSL name as it must be typed at the prompt. It adds the prefix "rama." if the session cannot dot-import
-// the DSL because of a name conflict.
+// DSL returns a DSL name as it must be typed at the REPL prompt. It adds the prefix "rama." if a name conflict prevents
+// the session from dot-importing the DSL.
 func (s *Session) DSL(name string) string {
 	if s.qualifyDSL {
 		return "rama." + name

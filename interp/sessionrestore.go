@@ -40,7 +40,7 @@ func (s *Session) Open(files []File) ([]Problem, error) {
 	return problems, err
 }
 
-// declarationsOf returns the declarations in files that have passed Check.
+// declarationsOf returns the declarations in the given files. The files must have passed Check.
 func declarationsOf(files []File) (out []*def) {
 	for _, f := range files {
 		imports := map[string]string{}
@@ -66,9 +66,9 @@ func shadowsDSL(defs []*def) bool {
 	})
 }
 
-// Changes reports how the session's definitions have changed since the previous call. It returns the added or changed
-// definitions, and the sequence numbers of the removed ones. If "all" is true, the returned definitions are a full
-// snapshot instead.
+// Changes reports how the session's definitions have changed since the previous call. The "news" result lists the added
+// or changed definitions, and "gone" lists the sequence numbers of the removed ones. If "all" is true, "news" lists
+// every definition instead.
 func (s *Session) Changes() (news []Definition, gone []int, all bool) {
 	for _, n := range slices.Sorted(maps.Keys(s.defs.changed)) {
 		d := s.defs.changed[n]

@@ -29,7 +29,7 @@ type NameTable struct {
 
 // NameRow is a row of a NameTable.
 type NameRow struct {
-	Cells   []string // Markdown, one for each column
+	Cells   []string // the Markdown text of each column
 	Differs []string // Markdown notes on how Rama behaves differently
 }
 

@@ -16,10 +16,10 @@ type sessionJournal struct {
 	rec *journal.Recorder
 
 	mu          sync.Mutex
-	name        string        // the input that the journal belongs to
-	latestInput string        // the current or most recent input
-	before      *journal.Fold // the state before the input
-	last        int64         // the ID of the last entry before the input
+	name        string        // the name of the REPL input that the journal records
+	latestInput string        // the name of the current or most recent REPL input
+	before      *journal.Fold // the state before the recorded REPL input
+	last        int64         // the ID of the last journal entry before the REPL input
 	entries     []*journal.Entry
 	room        journal.Room
 	// These fields are set once the journal exceeds its size limit. Further entries are not stored. They are only
@@ -28,7 +28,7 @@ type sessionJournal struct {
 	omitted    int
 }
 
-// keptRecords is the number of records per depot partition that are retained from earlier inputs.
+// keptRecords is how many records from earlier REPL inputs are kept for each depot partition.
 const keptRecords = 1000
 
 func newSessionJournal() *sessionJournal {
@@ -66,7 +66,7 @@ func (s *sessionJournal) add(e *journal.Entry) {
 	}
 }
 
-// state returns a copy of the state after the entries so far.
+// state() returns a new Fold with all journal entries so far applied.
 func (s *sessionJournal) state() *journal.Fold {
 	f := journal.NewFold()
 	for _, e := range append(s.before.Entries(keptRecords), s.entries...) {
@@ -107,8 +107,8 @@ type journalHeader struct {
 	More            int
 }
 
-// send sends the journal to the parent process. It shifts all entry IDs so that the recorded input's first entry is 1.
-// IDs from earlier REPL inputs become negative.
+// send sends the journal to the parent process. It renumbers the entries, so that the recorded REPL input starts at ID
+// 1. Entries from earlier inputs get negative IDs.
 func (s *sessionJournal) send(l *sandbox.Link) error {
 	s.mu.Lock()
 	head := journalHeader{Name: s.name, Entries: len(s.entries), More: s.omitted}
@@ -124,8 +124,8 @@ func (s *sessionJournal) send(l *sandbox.Link) error {
 		return err
 	}
 	shifted := make([]*journal.Entry, 0, len(es)+len(before))
-	// Send the recorded entries (es) ahead of the entries that describe the earlier state. Later entries are the ones
-	// affected if the journal reaches its size limit.
+	// Send the recorded entries first, and then the entries that describe the earlier state. If the journal reaches its
+	// size limit, the recorded entries thus have priority.
 	for _, e := range append(es, before...) {
 		other := *e
 		for _, id := range []*int64{&other.ID, &other.Event, &other.Cause} {

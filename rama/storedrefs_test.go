@@ -76,8 +76,8 @@ func TestReferencesInVariables(t *testing.T) {
 			user["name"] = "Bo"
 			return user
 		})), AckReturn(L{LocalSelect("$$users", Key("a", "name")), ops.ToList("*set")})), L{"Bo", L{1, 2, 3}}},
-		// *set and *map are references into the PState, so they see a later write. The plain field "name" of *user
-		// keeps its old value.
+		// The variables *set and *map are references into the PState, so they reflect a later write. In contrast, the
+		// "name" field of *user is a plain value, so it does not change.
 		{Do(LocalTransform("$$users", Key("a"), TermVal(M{"name": "Bo", "tags": Set{4}})),
 			AckReturn(L{ops.Get("*user", "name"), ops.ToList("*set"), ops.Count("*map")})), L{"Ann", L{4}, 0}},
 		// A value can be written back to the location that it came from.
@@ -137,8 +137,8 @@ func TestReferencesCannotLeaveTheirTask(t *testing.T) {
 	})
 }
 
-// TestReferencesInMicrobatch uses a select with AllowYield, which reads from a snapshot. The select emits references to
-// subindexed sets. These references must read the live PState, not the snapshot.
+// TestReferencesInMicrobatch checks that references to subindexed sets read the live PState. The references come from a
+// select with AllowYield, which itself reads from a snapshot.
 func TestReferencesInMicrobatch(t *testing.T) {
 	const keys = 300
 	sets := M{}

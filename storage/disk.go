@@ -49,7 +49,8 @@ func (d *disk) modify(name string, f func() error) error {
 	return nil
 }
 
-// open is like disk.modify, for operations that return a writable file.
+// open runs f, an operation that opens a file for writing, and wraps the file. It handles errors as disk.modify does.
+// The log argument is true for a write-ahead log.
 func (d *disk) open(name string, log bool, f func() (vfs.File, error)) (vfs.File, error) {
 	if d.isOutside(name) {
 		return f()
@@ -201,7 +202,7 @@ type file struct {
 	tracked bool
 	extent  extent
 
-	size, synced int64 // bytes written so far, and at the last SyncData
+	size, synced int64 // bytes written so far; bytes written as of the last SyncData
 	// These fields apply to write-ahead logs. "reserved" is the preallocated disk space, and "length" is the file's
 	// length on disk. Pebble reuses old log files, so the file can be longer than the bytes written so far.
 	reserved, length int64
@@ -249,7 +250,7 @@ func (f *file) Sync() error { return f.modify(func() error { return f.recordSync
 // recordSync is called with the result of a sync. If the sync succeeded, it records the synced length in the file
 // SYNCED.
 func (f *file) recordSync(err error) error {
-	// A log of at most oldLogHeader bytes holds only an end marker. It has no data to lose, so it is not recorded.
+	// Skip a log of at most oldLogHeader bytes. Such a log holds only an end marker, so it has no data to lose.
 	if err != nil || !f.tracked || f.extent.length == f.size || f.size <= oldLogHeader {
 		return err
 	}
@@ -257,8 +258,8 @@ func (f *file) recordSync(err error) error {
 	return f.d.synced.record(f.extent)
 }
 
-// SyncData makes a log durable. It stops the DB if the log has been deleted, because the synced
-// data would be lost.
+// SyncData makes the file's data durable. If the file is a write-ahead log that has been deleted, SyncData stops the
+// DB, because the synced data would be lost.
 func (f *file) SyncData() error {
 	return f.modify(func() error {
 		if f.log {

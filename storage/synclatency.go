@@ -2,14 +2,14 @@ package storage
 
 import "runtime"
 
-// Every acknowledged write waits for a sync of the log. This file keeps those syncs short.
+// Every acknowledged write waits for a sync of the write-ahead log. The code in this file keeps those syncs short.
 
 const (
 	// smallSync is the largest sync, in bytes, that padWithZeros tries to speed up. A small sync spends most of its
 	// time on file system metadata.
 	smallSync = 64 << 10
-	// tableSync is the number of bytes written to a table between two syncs. Syncing a whole table at once would block
-	// the disk for several milliseconds, and delay the syncs of the log.
+	// tableSync is how many bytes are written to a table file between two syncs. Syncing a whole table at once would
+	// block the disk for several milliseconds, and delay the syncs of the write-ahead log.
 	tableSync = 128 << 10
 )
 
@@ -20,7 +20,7 @@ var zeros [256 << 10]byte
 func (f *file) reserve() {
 	for f.size > f.reserved {
 		n := min(max(f.reserved, 128<<10), 4<<20)
-		if f.File.Preallocate(f.reserved, n) != nil { // the next write reports the error
+		if f.File.Preallocate(f.reserved, n) != nil { // stop preallocating; the next write reports the error
 			n = 1 << 40
 		}
 		f.reserved += n

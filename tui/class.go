@@ -18,7 +18,7 @@ import (
 // ClassOptions configures WatchClass. Fields that also exist in Options have the same meaning.
 type ClassOptions struct {
 	Catalog *exercises.Catalog
-	// Read returns the current state of the class. It may block, and is never called concurrently.
+	// Read returns the current progress of the class's learners. It may block, and is never called concurrently.
 	Read func() *workshop.Class
 	// Print is used only in plain mode, where no screen is drawn. It is called with each result of Read.
 	Print func(*workshop.Class) error

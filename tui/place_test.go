@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// TestLookingAheadKeepsThePlace checks which lesson or exercise the course suggests next. The suggestion must not
-// change when the learner only browses ahead. It must change when the learner presses n or saves an answer.
+// TestLookingAheadKeepsThePlace checks that browsing ahead does not change which lesson or exercise the course suggests
+// next. Pressing n or saving an answer does change the suggestion.
 func TestLookingAheadKeepsThePlace(t *testing.T) {
 	next := func(h *harness) string { return h.course.items[h.course.next(h.progress)].id() }
 	h := newHarness(t, 80, 24)
@@ -27,7 +27,7 @@ func TestLookingAheadKeepsThePlace(t *testing.T) {
 		t.Errorf("after a look at an exercise %s is next, not %s", next(h), first)
 	}
 	h = newHarness(t, 80, 24)
-	for range 3 { // keep reading
+	for range 3 { // advance as a learner who is reading the course
 		h.press("n")
 	}
 	if next(h) == first {
@@ -62,8 +62,8 @@ func TestAddAndRemoveMain(t *testing.T) {
 	h.press("x").has("run 2")
 }
 
-// TestPassBehindAnOverlay passes an exercise while a hint or the help screen is open. The "passed" notice must name
-// keys that work on that screen.
+// TestPassBehindAnOverlay checks the "passed" notice when an exercise is passed while a hint or the help screen is
+// open. The notice must name keys that work on that screen.
 func TestPassBehindAnOverlay(t *testing.T) {
 	for _, c := range []struct{ key, say string }{{"h", "✓ passed. Press n to continue."}, {"?", "✓ passed. Press esc to close this view. Press n to continue."}} {
 		h := newHarness(t, 80, 24).open(countsID).press(c.key)

@@ -13,8 +13,8 @@ import (
 // suggests that its holder has been suspended.
 const lockTime = 20 * time.Second
 
-// locked calls do() while holding the folder's lock. The lock excludes other processes and goroutines. The operating
-// system releases it if the process dies.
+// locked() calls the given function while holding the folder's lock. The lock excludes other processes and goroutines.
+// The operating system releases the lock if the process dies.
 func (f *Folder) locked(do func() error) error {
 	unlock, err := f.lock()
 	if err != nil {

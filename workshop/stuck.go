@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// A learner counts as stuck after some time without progress. StuckAttempts is the number of distinct failed attempts
-// at which that time limit is halved.
+// StuckAttempts is a number of distinct failed attempts. A learner normally counts as stuck after some time without
+// progress. After this many attempts, half that time is enough.
 const StuckAttempts = 6
 
 // CompileFinding is the finding code of a file that does not compile.
@@ -27,11 +27,11 @@ const maxTried = 99
 type Plateau struct {
 	Since  time.Time `json:"since"`
 	Passed int       `json:"passed"`
-	// Tried holds a fingerprint of each different version that compiled.
+	// Tried holds a fingerprint of each distinct version of the answer that compiled.
 	Tried []string `json:"tried"`
 }
 
-// trackPlateau updates the record's Plateau after a failed verdict.
+// trackPlateau updates r.Plateau after the learner's program p has failed grading.
 func (r *Record) trackPlateau(p program, checks []grade.Check) {
 	passed := 0
 	for _, c := range checks {
@@ -68,7 +68,7 @@ func (p program) fingerprint() string {
 // progress. The "after" argument is the time without progress at which a learner normally counts as stuck.
 func (at *Position) stuck(exportedAt *time.Time, after time.Duration) (bool, time.Duration) {
 	switch {
-	case exportedAt == nil: // the oldest format has only the number of attempts
+	case exportedAt == nil: // the oldest export format has no timestamps, so judge by the attempts alone
 		return at.Attempts >= StuckAttempts, 0
 	case at.Since == nil:
 		return false, 0

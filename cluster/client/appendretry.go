@@ -58,7 +58,8 @@ func (ids *appendIDs) identify(a *task.Append, call *appendCall) (depot.AppendID
 	return depot.AppendID{Client: ids.client, Seq: call.seq, Floor: floor}, call
 }
 
-// retry reports whether the append may be sent again after an attempt got no answer. c may be nil.
+// retry reports whether the append may be sent again. The "why" argument is the error of the attempt that got no
+// answer. If c is nil, the result is false.
 func (c *appendCall) retry(why error) bool {
 	if _, known := task.AppendOutcome(why); c == nil || known || time.Since(c.began) > unavailableTimeout {
 		return false
@@ -69,8 +70,8 @@ func (c *appendCall) retry(why error) bool {
 	return true
 }
 
-// Answer implements task.Reply. If a retry fails with "not stored", Answer reports "outcome unknown" instead. The
-// reason is that the earlier attempt, whose response was lost (c.lost), may have stored the record.
+// Answer implements task.Reply. If a retry fails with "not stored", Answer reports "outcome unknown" instead. An
+// earlier attempt got no response (see c.lost), so that attempt may have stored the record.
 func (c *appendCall) Answer(v any, err error) {
 	c.done.Store(true)
 	if err == nil || c.lost == nil {
@@ -109,9 +110,9 @@ func (v *routeTable) identify(w *queuedMessage, to *workerConn) error {
 // allDeduplicate reports whether all workers can deduplicate retried appends. During a rolling upgrade, workers of an
 // earlier release may lack that feature.
 func (v *routeTable) allDeduplicate(before *routeTable) bool {
-	// An unavailable worker (w == nil) cannot report whether it deduplicates. Assume that it does in two cases. The
-	// first is a replicated module, because every release with replication deduplicates. The second is that all workers
-	// in the previous route table deduplicated.
+	// An unavailable worker (w == nil) cannot report whether it deduplicates appends. Count it as deduplicating if the
+	// module is replicated, because every release with replication deduplicates. Do the same if all workers in the
+	// previous route table deduplicated.
 	assumed := v.place.Replicas != nil || before != nil && before.deduplicates
 	for _, w := range v.conns {
 		if w == nil && !assumed || w != nil && !w.prog.Deduplicates {

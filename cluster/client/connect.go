@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// connect connects to a module's workers and returns a new route table. The last argument is the previous table, or
-// nil. Its connections are reused for the workers whose process has not changed.
+// connect connects to a module's workers and returns a new route table. The "before" argument is the previous table, or
+// nil. If a worker's process has not changed, its previous connection is reused.
 func (m *module) connect(ctx context.Context, place *Place, before *routeTable) (*routeTable, error) {
 	v := &routeTable{m: m, place: place}
 	// The goroutine below cancels this attempt if the module's list of workers changes, because the old workers may

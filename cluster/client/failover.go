@@ -25,8 +25,8 @@ type failoverTiming struct {
 	refresh time.Duration
 	// The stalled field is the response timeout, after which the client looks for another node.
 	stalled time.Duration
-	// The remember field is how long the client keeps the address of a node that is no longer listed. The node may
-	// still exist, because a list from a newly started peer is incomplete.
+	// The remember field is how long the client keeps a node's address after the node disappears from the node list.
+	// The node may still exist, because a peer that has just started returns an incomplete list.
 	remember time.Duration
 }
 
@@ -110,7 +110,7 @@ func (a *failover) start(ctx context.Context) error {
 		return err
 	}
 	a.cluster = seen.State.Cluster
-	_, _ = a.refresh(ctx, a.currentNode()) // a.watch repeats a failed refresh
+	_, _ = a.refresh(ctx, a.currentNode()) // if this fails, a.watch retries it
 	a.watching.Go(a.watch)
 	return nil
 }
@@ -122,8 +122,8 @@ func (a *failover) currentNode() *selectedNode {
 	return a.current
 }
 
-// choose makes the node at address the current node. Calls in flight are repeated there. The first argument is the node
-// to replace. If that node is no longer current, choose does nothing.
+// choose switches from the node "was" to the node at the given address. Calls in flight are repeated on the new node.
+// If "was" is no longer the current node, choose does nothing.
 func (a *failover) choose(was *selectedNode, address string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -292,7 +292,7 @@ func (a *failover) stateAt(ctx context.Context, address string) (*api.Seen, erro
 	return seen, err
 }
 
-// failOver replaces the given node. It probes all nodes concurrently, and switches to the first other node that
+// failOver switches away from the given node. It probes all nodes concurrently, and chooses the first other node that
 // answers. It returns the probed addresses.
 func (a *failover) failOver(ctx context.Context, from *selectedNode) []string {
 	addresses := a.addresses()

@@ -10,7 +10,7 @@ import (
 type Greeting struct {
 	// Wire is the caller's version of the message format (task.WireVersion).
 	Wire int `json:"wire"`
-	// Catalog is the newest version of the catalog format that the caller can read. Version 0 is the original format. A
+	// Catalog is a version number: the newest catalog format that the caller can read, or 0 for the original format. A
 	// catalog describes a module's objects.
 	Catalog  int    `json:"catalog,omitempty"`
 	Module   string `json:"module"`
@@ -34,9 +34,9 @@ type Greeting struct {
 	Lasts   time.Duration `json:"lasts,omitempty"`
 	// Copy requests the data of the listed tasks, which the calling worker is taking over.
 	Copy []int `json:"copy,omitempty"`
-	// CopyFor accompanies Copy. It is the instance number of the calling worker.
+	// CopyFor is the instance number of the worker that requests a Copy.
 	CopyFor uint64 `json:"copy_for,omitempty"`
-	// CopyVerified accompanies Copy. It requests extra messages with which the caller can verify the copied data.
+	// CopyVerified is used together with Copy. It requests extra messages that let the caller verify the copied data.
 	CopyVerified bool `json:"copy_verified,omitempty"`
 	// Check requests only a verification of the data. See AskCheck.
 	Check *Check `json:"check,omitempty"`

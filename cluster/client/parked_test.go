@@ -19,8 +19,8 @@ import (
 
 // shop is a test fixture with a client and a two-worker module named Shop. It runs in virtual time.
 //
-// The fixture also serves as the client's Map. It does not notify the client when an address changes, so the client
-// must poll.
+// The fixture also implements Map, through which the client looks up worker addresses. It sends no notification when an
+// address changes, so the client must poll.
 type shop struct {
 	t     *testing.T
 	net   link.Memory
@@ -208,8 +208,8 @@ func TestAppendWithoutWorkers(t *testing.T) {
 	}
 }
 
-// TestSilentWorkerOutlivesFailedConnect checks that a failure of module.connect does not close an existing link to a
-// silent worker. A worker is silent until it sends its first message.
+// TestSilentWorkerOutlivesFailedConnect checks that the link to a silent worker stays open when a later module.connect
+// fails. A worker is silent until it sends its first message.
 func TestSilentWorkerOutlivesFailedConnect(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")

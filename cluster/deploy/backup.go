@@ -16,7 +16,7 @@ func (c *Cluster) Backup(ctx context.Context, module, dir string) (*backup.Summa
 	return c.backUp(ctx, module, dir, false)
 }
 
-// BackupShared is like Backup, but also accepts a directory that other clusters use.
+// BackupShared is like Backup, but dir may also be used for the backups of other clusters.
 func (c *Cluster) BackupShared(ctx context.Context, module, dir string) (*backup.Summary, error) {
 	return c.backUp(ctx, module, dir, true)
 }

@@ -101,9 +101,8 @@ func (f *logFollower) next(file string) error {
 // initialTailBytes is how many bytes of a log are shown initially.
 const initialTailBytes = 64 << 10
 
-// tail returns the end of a file, and the file's size. With known == false, it returns the last lines. With known ==
-// true, it returns everything after the given offset. If the offset is past the end, the log was rotated, and tail
-// reads from the start.
+// tail returns the end of a file, and the file's size. If "known" is true, it reads from the given offset. Otherwise it
+// reads only the last lines. An offset past the end means that the log was rotated, so tail then reads from the start.
 func tail(file string, from int64, known bool) ([]byte, int64, error) {
 	r, err := os.Open(file)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -3,7 +3,7 @@ package meta
 // This file defines the values that the CLI and the workers pass to each other. The conductors store these values as
 // opaque JSON, so the encodings must stay backward compatible.
 
-// Args are the arguments of an instance's workers.
+// Args holds the arguments that are passed to the workers of a module instance.
 type Args struct {
 	// Module is the name of the package variable that holds the module.
 	Module string `json:"module"`
@@ -11,8 +11,8 @@ type Args struct {
 	// lists the depots and PStates to delete.
 	After  []byte   `json:"after,omitempty"`
 	Delete []string `json:"delete,omitempty"`
-	// Restore is an instance number. The workers of that instance load their data from a backup. A later instance may
-	// inherit these Args, but has a different number and so ignores the field. The Restore action sets the field.
+	// Restore is the number of the instance whose workers load their data from a backup. A later instance that inherits
+	// these Args ignores the field, because its own number differs. The field is set by the Restore action.
 	Restore uint64 `json:"restore,omitempty"`
 }
 

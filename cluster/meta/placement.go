@@ -11,7 +11,8 @@ import (
 // load maps each node that accepts new workers to the number of worker processes on it.
 type load map[string]int
 
-// loadOf counts the processes on the given nodes, except those of the named module.
+// loadOf counts the processes on each of the given nodes. The "without" argument names a module whose processes are not
+// counted.
 func (d *draft) loadOf(nodes []string, without string) load {
 	l := load{}
 	for _, n := range nodes {

@@ -16,7 +16,7 @@ type Position struct {
 	Term      uint64 `json:"term"`
 	LastTerm  uint64 `json:"last_term"`
 	LastIndex uint64 `json:"last_index"`
-	// Voters is the latest configuration in the log.
+	// Voters lists the voters of the latest Raft configuration in the log.
 	Voters []Member `json:"voters"`
 }
 

@@ -50,7 +50,8 @@ type stream struct {
 	end  context.CancelFunc
 }
 
-// Self returns the Side of this process, or nil if Variable is not set.
+// Self returns this process's Side of the simulated partitions. It returns nil if the environment variable
+// RAMAWORKSHOP_CUT is not set.
 var Self = sync.OnceValue(func() *Side {
 	node, folder, ok := strings.Cut(os.Getenv(Variable), "=")
 	if !ok {
@@ -82,7 +83,7 @@ func LinkName(a, b string) string { return min(a, b) + "+" + max(a, b) }
 // IsolatedNodes lists the marker files in the partition directory. Each name is either an isolated node or a
 // disconnected pair of nodes (see LinkName).
 func IsolatedNodes(folder string) []string {
-	entries, _ := os.ReadDir(folder) // without the folder, no node is isolated
+	entries, _ := os.ReadDir(folder) // if the folder is missing, no node is isolated
 	var out []string
 	for _, e := range entries {
 		out = append(out, e.Name())

@@ -63,7 +63,7 @@ func (n *Node) identityOptions() []grpc.DialOption {
 	}
 }
 
-// dialMember implements conductor.Service.Dial.
+// dialMember returns a connection to another conductor. It implements conductor.Service.Dial.
 func (n *Node) dialMember(ctx context.Context, to meta.Member) (context.Context, grpc.ClientConnInterface, error) {
 	peer, err := n.peer(to.Address)
 	if err != nil {
@@ -72,8 +72,8 @@ func (n *Node) dialMember(ctx context.Context, to meta.Member) (context.Context,
 	return metadata.AppendToOutgoingContext(ctx, calleeHeader, to.ID), peer.Conn, nil
 }
 
-// checkCluster refuses calls that are meant for another node, and calls from nodes of another cluster or epoch. A node
-// that belongs to no cluster yet accepts calls from any node in its gossip member list.
+// checkCluster refuses calls that are meant for another node, and calls from nodes of another cluster or epoch. Until
+// this node has joined a cluster, it accepts calls from any node in its gossip member list.
 func (n *Node) checkCluster(ctx context.Context) error {
 	md, _ := metadata.FromIncomingContext(ctx)
 	header := func(name string) string { return strings.Join(md.Get(name), "") }
@@ -99,8 +99,8 @@ func (n *Node) checkCluster(ctx context.Context) error {
 // onlyNodes lists the calls that only nodes may make.
 const onlyNodes = "Vouch Leave Survey " + conductor.ServiceName
 
-// authorizeCall rejects calls from nodes of other clusters, and node-only calls from clients. Without TLS, any local
-// process may make node-only calls.
+// authorizeCall rejects calls from nodes of other clusters. It also rejects a client's call of a method in onlyNodes.
+// Without TLS, any local process may call those methods.
 func (n *Node) authorizeCall(ctx context.Context, method string) error {
 	if err := n.checkCluster(ctx); err != nil {
 		return err

@@ -28,7 +28,8 @@ func serving(t *testing.T, handler func(s *webServer) http.Handler) (*webServer,
 	return s, "http://" + l.Addr().String()
 }
 
-// fetch returns the status and body of a response, or "refused". The client must come from ownClient.
+// fetch sends a request, and returns the response's status code and body. It returns "refused" if the connection is
+// refused. The client must come from ownClient.
 func fetch(c *http.Client, method, url string) string {
 	r, err := http.NewRequest(method, url, nil)
 	if err != nil {
@@ -117,8 +118,8 @@ func TestDrainAnswersEveryAppend(t *testing.T) {
 	appenders.Wait()
 }
 
-// TestDrainIsBounded checks that an interruptible request, such as a profile, does not delay the shutdown, and that
-// other requests delay it only up to the limit.
+// TestDrainIsBounded checks how long a running request can delay the shutdown. An interruptible request, such as a
+// profile, must not delay it at all. Any other request may delay it only up to the time limit.
 func TestDrainIsBounded(t *testing.T) {
 	t.Parallel()
 	for _, interruptible := range []bool{true, false} {

@@ -12,19 +12,19 @@ import (
 )
 
 const (
-	// round is the longest pause between two checks of the view.
+	// round is the longest pause between two checks of this node's view of the cluster.
 	round = 250 * time.Millisecond
 	// peerTimeout is the timeout for a request that a peer answers itself, without forwarding it.
 	peerTimeout = 2 * time.Second
 	// leaderGrace is how long a node waits for a leader. The node then logs that there is none, and starts its workers
 	// anyway.
 	//
-	// It is also how long uncommitted worker reports stay in use after an election, which gives the new leader time to
-	// commit them.
+	// After an election, the node also keeps using uncommitted worker reports for this long. That gives the new leader
+	// time to commit them.
 	leaderGrace = 3 * time.Second
 )
 
-// viewTracker keeps the view of a node current.
+// viewTracker keeps a node's view of the cluster up to date.
 type viewTracker struct {
 	*Node
 	// syncedLeader is the ID of the leader that the local conductor has caught up with, or "".
@@ -43,7 +43,8 @@ func (n *Node) track(ctx context.Context) {
 	now := time.Now()
 	t := &viewTracker{Node: n, startedAt: now, lastWithLeader: now, lastWithoutLeader: now}
 	for ctx.Err() == nil {
-		// If the view may be stale, for example after the process was paused, synchronize with the leader again.
+		// This node's view of the cluster may be stale, for example if the process was paused. If so, clear
+		// syncedLeader to force another synchronization with the leader.
 		if v, _ := t.view(); !v.confirmed || time.Since(v.checkedAt) > peerTimeout {
 			t.syncedLeader = ""
 		}
@@ -54,8 +55,8 @@ func (n *Node) track(ctx context.Context) {
 	}
 }
 
-// followLocal updates the view from the local conductor. It succeeds only if that conductor is the leader or is keeping
-// up with the leader.
+// followLocal updates this node's view of the cluster from the local conductor. It returns true only if that conductor
+// is the leader or is keeping up with the leader.
 func (t *viewTracker) followLocal(ctx context.Context) bool {
 	began := time.Now()
 	c := t.conductor()
@@ -90,8 +91,8 @@ func (t *viewTracker) lagging() bool {
 	return v.health.Disk != ""
 }
 
-// followRemote updates the view from the leader, and returns false if it cannot reach one. A node uses it if the local
-// conductor is missing, is not a voter, or is behind.
+// followRemote updates this node's view of the cluster from the leader. It returns false if no leader is reachable. It
+// is the fallback when the local conductor is missing, is not a voter, or is behind.
 func (t *viewTracker) followRemote(ctx context.Context) bool {
 	began := time.Now()
 	was, _ := t.view()
@@ -129,8 +130,8 @@ func (t *viewTracker) followRemote(ctx context.Context) bool {
 	return true
 }
 
-// findLeader returns the node that claims to be the leader, or the zero member. It first asks the previous leader,
-// whose ID is passed in.
+// findLeader returns the node that claims to be the leader, or the zero member. The "last" argument is the ID of the
+// previous leader, which is asked first.
 func (t *viewTracker) findLeader(ctx context.Context, last string) (member, meta.Progress) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -169,8 +170,8 @@ func (t *viewTracker) recordLeader(at time.Time, leader meta.Member, voters []me
 	return v
 }
 
-// survey updates the view while there is no leader. It adopts the newest state that any node has, and collects the
-// status of every node's workers.
+// survey updates this node's view of the cluster while there is no leader. It adopts the newest state that any node
+// has, and collects the status of every node's workers.
 func (t *viewTracker) survey(ctx context.Context) {
 	began := time.Now()
 	t.lastWithoutLeader = began

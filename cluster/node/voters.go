@@ -17,8 +17,8 @@ func (m member) voter() meta.Member {
 	return meta.Member{ID: m.ID, Address: m.RPC, Name: m.Name}
 }
 
-// nameOf returns the name of a voter, or a prefix of its ID if the name is unknown. Earlier releases did not store the
-// names of voters.
+// nameOf returns the name of a voter. The name can be unknown, because earlier releases did not store it. In that case,
+// nameOf returns the start of the voter's ID.
 func nameOf(v meta.Member, nodes []member) string {
 	if i := slices.IndexFunc(nodes, func(m member) bool { return m.ID == v.ID }); i >= 0 {
 		return nodes[i].Name
@@ -97,8 +97,8 @@ func (t *maintainer) removalReason(v meta.Member, nodes []member) string {
 	return ""
 }
 
-// handOver transfers leadership before the node stops, so that the other conductors need not wait for an election
-// timeout. The node stays a voter.
+// handOver transfers the Raft leadership to another conductor before this node stops. The other conductors then need
+// not wait for an election timeout. This node stays a voter.
 func (n *Node) handOver() error {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
@@ -117,8 +117,8 @@ func (n *Node) handOver() error {
 	return err
 }
 
-// Leave implements api.Service, and does nothing. A stopping node of an earlier release calls Leave to be removed from
-// the voters, but stopped nodes now remain voters.
+// Leave implements api.Service, but does nothing. Nodes of earlier releases call it when they stop, to give up their
+// vote. In this release, a stopped node remains a voter.
 func (n *Node) Leave(context.Context, *api.Leaver) (api.Empty, error) { return api.Empty{}, nil }
 
 // Remove implements api.Service.

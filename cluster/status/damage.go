@@ -27,8 +27,8 @@ func DamagedCopies(m *meta.Module) (count int) {
 	return count
 }
 
-// DamageWarning returns a warning line for a health check if the named module has damaged data. An empty name selects
-// all modules.
+// DamageWarning returns a warning line if a module has damaged data. It is used by health checks. If module is "", all
+// modules are checked.
 func DamageWarning(s *meta.State, module string) string {
 	count := 0
 	for name, m := range s.Modules {

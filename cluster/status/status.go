@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Rows returns the rows of all modules, sorted by name.
+// Rows returns one status row for each module, sorted by module name.
 func Rows(seen *api.Seen) []Row {
 	rows := []Row{}
 	for _, name := range slices.Sorted(maps.Keys(seen.State.Modules)) {
@@ -64,7 +64,7 @@ func (m Module) WorkerCondition(i *meta.Instance, n int) Condition {
 	return Evidence{NoLeader: m.NoLeader}.Worker(n, i.Workers[n])
 }
 
-// GroupsOf describes the replicas of one of the module's instances. It returns nil at replication factor 1.
+// GroupsOf describes the replica groups of the module instance i. It returns nil at replication factor 1.
 func (m Module) GroupsOf(i *meta.Instance) []Group {
 	if i.Number == m.Instance {
 		return m.Groups

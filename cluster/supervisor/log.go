@@ -143,8 +143,8 @@ func (l *logFile) scanForPanic(p []byte) {
 	}
 }
 
-// note writes a message from the supervisor to the worker's log. It also discards the worker's buffered output. That
-// buffer supplies the reason when a process exits, and must not keep the output of an earlier process.
+// note writes a message from the supervisor to the worker's log. It also clears the worker output that is kept in
+// memory. Otherwise, an earlier process's output could be reported as the reason why the next process exits.
 func (l *logFile) note(format string, args ...any) {
 	l.mu.Lock()
 	l.panicLine, l.tail, l.line = "", nil, nil

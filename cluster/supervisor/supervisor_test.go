@@ -226,7 +226,8 @@ func TestLeave(t *testing.T) {
 	}
 }
 
-// TestNeededAgain checks that a stopped worker restarts with its previous source if the caller of Set omits the source.
+// TestNeededAgain checks that the supervisor remembers a stopped worker's source code. A later Set can restart the
+// worker without passing the source again.
 func TestNeededAgain(t *testing.T) {
 	s, dir := supervised(t)
 	w := want(dir, 1, "source")

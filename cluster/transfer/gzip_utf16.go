@@ -116,7 +116,7 @@ func (u *utf16Reader) Read(b []byte) (int, error) {
 	return u.out.Read(b)
 }
 
-// convert converts one character.
+// convert converts the next character from UTF-16 to UTF-8.
 func (u *utf16Reader) convert() error {
 	at := u.offset
 	r, err := u.unit()

@@ -12,15 +12,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Format is the layout of an input.
+// Format says how the records are laid out in an input file.
 type Format string
 
 const (
 	// Auto selects Array if the input is a single array, and Lines otherwise.
 	Auto Format = "auto"
-	// Lines is a sequence of records. Each starts on a new line, and may span several lines.
+	// In the Lines format, each record starts on a new line. A record may span several lines.
 	Lines Format = "lines"
-	// Array is one array whose elements are the records.
+	// In the Array format, the input is one JSON array whose elements are the records.
 	Array Format = "array"
 )
 
@@ -32,7 +32,7 @@ func (f Format) Unit() string {
 	return "line"
 }
 
-// Record is a record of an input.
+// Record is one record that a Reader has read.
 type Record struct {
 	Value any
 	// At is the position of the record in the input: its range of lines, or its element number in an array.
@@ -53,14 +53,14 @@ type Reader struct {
 	NoTags bool
 	// MaxValues limits the number of keys and values in a record, to bound memory use. 0 means no limit.
 	MaxValues int
-	// If TrustLines is set and the format is Lines, MaxValues applies only to the first record. That one check catches
-	// a huge JSON document that is imported as a single record by mistake.
+	// TrustLines makes the reader check MaxValues only on the first record, if the format is Lines. Checking that
+	// record is enough to catch a huge JSON document that is imported as one record by mistake.
 	TrustLines bool
 	// MaxMemory limits the estimated memory, in bytes, for decoding and sending one record. 0 means no limit.
 	MaxMemory int64
 
 	s           *scanner
-	filters     []string // the shell commands that turn the input into plain UTF-8
+	filters     []string // shell commands that convert the input to plain UTF-8, for use in advice
 	skip        Ranges
 	element     int64 // the number of the last element read
 	begun, done bool

@@ -31,7 +31,8 @@ func inUTF16(text string, order binary.AppendByteOrder) string {
 	return string(b)
 }
 
-// transcript lists the records of an input as NUMBERS=VALUE, and its error as NUMBER!MESSAGE.
+// transcript reads all records and describes them in one string. A record appears as POSITION=VALUE, and an error as
+// POSITION!MESSAGE. A position consists of line or element numbers.
 func transcript(in io.Reader, format Format, skip Ranges) string {
 	r, err := NewReader(in, format, skip)
 	if err != nil {

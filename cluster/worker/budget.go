@@ -20,7 +20,7 @@ const (
 	// DefaultBudget is large enough for three things at once: the longest possible response, full caches, and the write
 	// buffers needed for full throughput.
 	DefaultBudget Budget = 640 << 20
-	// MinBudget leaves room for the process itself and for the buffers of fixed size.
+	// MinBudget is the smallest budget. It leaves room for the process itself and for the fixed-size buffers.
 	MinBudget Budget = 128 << 20
 )
 

@@ -342,7 +342,7 @@ type discardHandler struct{}
 func (discardHandler) Receive(*link.Link, [][]byte) {}
 func (discardHandler) Gone(*link.Link, error)       {}
 
-// caller handles an incoming link from a client or another worker.
+// The caller type handles an incoming link from a client or another worker.
 type caller struct {
 	w    *Worker
 	conn *remote.Conn
@@ -416,8 +416,8 @@ func (w *Worker) pause() {
 
 // notifyPeerLost notifies every task of the module that messages to a peer may have been lost.
 //
-// That includes the tasks on other workers, although they may already know of the peer's crash. This worker may have
-// forwarded their events to the dead peer after they handled the crash.
+// Tasks on other workers are notified too, even if they have already handled the peer's crash. Since then, this worker
+// may have forwarded more of their events to the dead peer.
 func (w *Worker) notifyPeerLost() {
 	for t := range w.part.Program.Tasks {
 		w.part.Deliver(&task.Broken{Task: t})

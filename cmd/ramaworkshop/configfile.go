@@ -24,7 +24,8 @@ type flagValue struct {
 	// The from field says where the value was set: FILE:LINE, the name of an environment variable, or the flag.
 	from   string
 	inFile bool
-	// err is set if the value is invalid. The error is ignored if another source overrides the value.
+	// err is set if the value is invalid. The error is ignored if the value is overridden, for example by a
+	// command-line flag.
 	err error
 }
 

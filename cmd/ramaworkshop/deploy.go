@@ -49,8 +49,8 @@ func newDeploy(f *flags) *cobra.Command {
 			if l.Replication < 1 {
 				return fmt.Errorf("--replication-factor must be at least 1, but got %d", l.Replication)
 			}
-			// By default, use as many workers as the replication factor, so that each node with a replica can lead one
-			// worker. There cannot be more workers than threads.
+			// By default, the number of workers equals the replication factor, so that each node with a replica can be
+			// the leader of one worker. The number of threads is the upper limit.
 			if !cmd.Flags().Changed("workers") {
 				l.Workers = max(1, min(l.Threads, l.Replication))
 			}

@@ -65,8 +65,8 @@ func (x *trial) launch() {
 		"--workers", "3")
 }
 
-// awaitModule waits until the module Visits satisfies the given condition, and returns true. It returns false if it
-// first receives from the "over" channel, which signals the end of the operation under test.
+// awaitModule returns true as soon as the module Visits satisfies the given condition. It returns false if the
+// operation under test ends first, as signaled on the "over" channel.
 func (x *trial) awaitModule(what string, is func(m *meta.Module) bool, over <-chan error) bool {
 	x.Helper()
 	var after uint64
@@ -102,8 +102,8 @@ func served3(m *meta.Module) bool {
 	return true
 }
 
-// underLoad runs happens() while clients are appending. It then checks that the module has counted every acknowledged
-// append.
+// underLoad calls the given function while clients are appending. It then checks that the module has counted every
+// acknowledged append.
 func (x *trial) underLoad(what string, happens func()) {
 	x.Helper()
 	l := &load{c: x.client, end: make(chan struct{})}
@@ -156,7 +156,7 @@ func (x *trial) counts(what string) {
 func (x *trial) kill(node int, workersOnly bool) {
 	pid := x.pids()[node]
 	if workersOnly {
-		_ = exec.Command("pkill", "-KILL", "-P", fmt.Sprint(pid)).Run() // the node may have no workers
+		_ = exec.Command("pkill", "-KILL", "-P", fmt.Sprint(pid)).Run() // pkill fails if the node has no workers
 		return
 	}
 	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {

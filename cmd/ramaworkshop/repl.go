@@ -105,7 +105,7 @@ func packageAt(path string) (out []exercises.File, err error) {
 	return out, nil
 }
 
-// consoles configures the prompt pane of the terminal UI.
+// consoles returns the options for the REPL pane of the terminal UI.
 func (f *flags) consoles() tui.ConsoleOptions {
 	open := func(ctx context.Context, file string, say func(tui.Said)) (_ tui.Console, _ []string, err error) {
 		o := repl.Options{

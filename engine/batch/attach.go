@@ -28,8 +28,8 @@ type body struct {
 	final    *Stmt // the partitioner at which all branches are joined (see finalHop)
 	agg      *Stmt // the first aggregator, once it has been planned
 	lost     map[string]string
-	// unground lists the *___ variables (see isDelayed) that an outer join may set to nil. Other nullable variables are
-	// recognized by their ** prefix.
+	// unground lists the delayed variables (prefix *___, see isDelayed) that an outer join may set to nil. Variables
+	// with the prefix ** can be nil too, but need not be listed.
 	unground          []string
 	reportedNoJoinKey bool // a missing join key has already been reported
 	hops              int
@@ -46,7 +46,7 @@ type branch struct {
 // effect.
 type pendingHop struct {
 	hop *Stmt
-	n   int // position in program order
+	n   int // the hop's position in program order
 }
 
 // place is a point in the graph from which a branch can continue.
@@ -302,7 +302,7 @@ func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	return inScope
 }
 
-// markDelayedNullable adds the delayed variables of br (see isDelayed) to b.unground, because they can now be nil. It
+// markDelayedNullable records in b.unground that the delayed variables (see isDelayed) of branch br can now be nil. It
 // is called when br becomes the optional side of an outer join.
 func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	for _, v := range without(inScope, b.unground) {
@@ -318,8 +318,8 @@ func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	}
 }
 
-// reportSharedDelayed records an error because two inputs bind the delayed variable v (see isDelayed). A shared
-// variable is a join key. Join keys must not be nullable, but v is.
+// reportSharedDelayed records the error that two inputs of a join both bind the delayed variable v (see isDelayed).
+// That would make v a join key, which is not allowed because an outer join can set v to nil.
 func (b *body) reportSharedDelayed(s *Stmt, v string) {
 	b.errorf(s, "%s is bound by two inputs, but it cannot be a join key because it can be nil in an outer join: give "+
 		"it a different name in one of the inputs, such as %s", v, b.unusedName(v))
@@ -350,8 +350,8 @@ func (b *body) reportUnbound(s *Stmt, v, why string) {
 	b.mistakes = append(b.mistakes, Mistake{At: s.At, Var: v, Nearest: near.Name(v, names), Text: why})
 }
 
-// needs returns the subset of vars that is bound inside the block. It records an error for each variable that is not
-// bound anywhere.
+// needs() returns those of vars that are bound inside the Batch block. It records an error for each variable that is
+// not bound anywhere.
 func (b *body) needs(s *Stmt, vars []string) []string {
 	vars = without(vars, b.outer)
 	known := slices.DeleteFunc(slices.Clone(vars), func(v string) bool { return !b.bound(v) })

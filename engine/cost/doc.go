@@ -1,4 +1,4 @@
-// Package cost counts what the operations of a simulated cluster cost.
+// Package cost measures the cost of operations, such as appends and queries, in a simulated cluster.
 //
 // An operation is all the work caused by one depot record, microbatch, query or client select. The engine reports each
 // event to a Meter. The Meter keeps totals for each operation and for each dataflow statement. Summarize turns the

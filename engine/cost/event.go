@@ -39,7 +39,7 @@ type access struct {
 type Place struct {
 	Module      string
 	Task, Tasks int
-	// At is the position of the source or partitioner at which the event starts.
+	// At is the position in the code of the Source or partitioner at which the event starts.
 	At string
 	// Entry is the ID of the event's journal entry, or 0 if it has none.
 	Entry int64

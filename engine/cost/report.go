@@ -30,14 +30,15 @@ type Line struct {
 	At     string `json:"at"`
 	PState string `json:"pstate,omitempty"`
 	Counts
-	// Event is the journal entry of the statement's most expensive event, or 0 if the run has no journal.
+	// Event is the ID of the journal entry for the statement's most expensive event. It is 0 if the run has no journal.
 	Event int64 `json:"event,omitempty"`
 }
 
-// Operation is the cost of one kind of operation.
+// Operation holds the costs of one kind of work, such as processing a type of record or answering a query.
 type Operation struct {
 	Module string `json:"module"`
-	// Name is a depot and a record type ("*events Post"), a query ("query total") or a PState ("select $$counts").
+	// Name describes the operation. It names a depot and a record type ("*events Post"), a query ("query total"), or a
+	// selected PState ("select $$counts").
 	Name  string `json:"name"`
 	Count int    `json:"count"`
 	Counts
@@ -47,7 +48,8 @@ type Operation struct {
 	// only for an exercise.
 	Noun   string  `json:"noun,omitempty"`
 	Growth *Growth `json:"growth,omitempty"`
-	// Reference and ReferenceGrowth are Counts and Growth for the reference solution.
+	// Reference and ReferenceGrowth hold the Counts and the Growth of the same operation in the exercise's reference
+	// solution.
 	Reference       *Counts `json:"reference,omitempty"`
 	ReferenceGrowth *Growth `json:"reference_growth,omitempty"`
 }
@@ -83,11 +85,11 @@ type Report struct {
 	// Scale and the following fields are set only for an exercise.
 	Scale            *Scale   `json:"scale,omitempty"`
 	ReferenceBalance *Balance `json:"reference_balance,omitempty"`
-	// Savings are sentences about the operations that cost less than in the reference solution.
+	// Savings describes each operation that costs less than in the reference solution, as a sentence.
 	Savings []string `json:"savings,omitempty"`
 }
 
-// Operation returns the operation with a name, or nil.
+// Operation returns the operation with the given name, or nil if there is none.
 func (r *Report) Operation(name string) *Operation {
 	if i := slices.IndexFunc(r.Operations, func(o Operation) bool { return o.Name == name }); i >= 0 {
 		return &r.Operations[i]

@@ -25,7 +25,7 @@ func (r *rowsOf) mayChangeTask(p *prog) bool {
 			case *nFrag:
 				callee := localIn(q.body, n.slot)
 				if name := q.names[n.slot]; callee == nil && q == p && slices.Index(q.names, name) == n.slot {
-					callee = r.locals[name] // the variable was bound before the statement
+					callee = r.locals[name] // the callee was defined before the statement p
 				}
 				return callee == nil || moves(callee)
 			}
@@ -35,7 +35,8 @@ func (r *rowsOf) mayChangeTask(p *prog) bool {
 	return moves(p)
 }
 
-// localIn returns the LocalFn or LocalOp that a block binds to a slot, or nil if there is none.
+// localIn returns the compiled LocalFn or LocalOp that block b assigns to the given variable slot, or nil if there is
+// none.
 func localIn(b *block, slot int) *prog {
 	for _, n := range blocksOf(b) {
 		if l, ok := n.(*nLocal); ok && l.slot == slot {

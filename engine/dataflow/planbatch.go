@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// build compiles the plan to programs: one for each piece, and one for each aggregation into a
+// build compiles a Batch's plan. It creates one program for each batch.Piece, and one for each aggregation into a
 // PState.
 func (r *rowsOf) build() {
 	b := r.block
@@ -91,7 +91,7 @@ func (r *rowsOf) table(buf *batch.Buffer, t batch.Table) *table {
 	return out
 }
 
-// write compiles the program that stores a group's results in a PState.
+// write compiles the program that stores the aggregated values of one group of rows in a PState.
 func (r *rowsOf) write(keys []string, to *pstateAggregation, parts []int) *write {
 	w := &write{parts: parts}
 	var in []Bind
@@ -158,8 +158,8 @@ func sameNav(a, b path.Nav) bool {
 		})
 }
 
-// rowOf describes the input of the piece that starts at n. The result "in" lists the variables of each input row. The
-// result "first" lists the selects that must run before the piece, to bind its NewVal variables.
+// rowOf describes the rows that enter the batch.Piece starting at n. The "in" result lists the variables of each row.
+// The "first" result lists selects that bind NewVal variables, and must run before the piece's own statements.
 func (r *rowsOf) rowOf(n *batch.Node) (in []Bind, first []Stmt) {
 	add := func(vars []string) {
 		for _, v := range vars {
@@ -229,8 +229,8 @@ func (r *rowsOf) newValues(t batch.Table) (out []Stmt) {
 	return out
 }
 
-// pieceWriter converts a piece to a sequence of statements, with anchors where its branches split
-// and merge.
+// pieceWriter converts one part of a Batch's graph (a batch.Piece) to a sequence of statements. It adds anchors where
+// branches split and merge.
 type pieceWriter struct {
 	*rowsOf
 	into   map[*batch.Buffer]*buffer
@@ -241,7 +241,8 @@ type pieceWriter struct {
 	at *batch.Node
 }
 
-// linearize orders a piece's nodes so that each directly follows its predecessor, where possible.
+// linearize orders the nodes of a batch.Piece so that, where possible, each node directly follows its predecessor in
+// the graph.
 func linearize(nodes []*batch.Node) []*batch.Node {
 	var out []*batch.Node
 	var follow func(n *batch.Node)
@@ -282,7 +283,7 @@ func (w *pieceWriter) fusedIntoPuts(n *batch.Node) bool {
 	return kids > 0
 }
 
-// predecessor returns the node before n, skipping partitioners that are fused into puts.
+// predecessor returns the node before n. It skips partitioners that have no statement of their own (see fusedIntoPuts).
 func (w *pieceWriter) predecessor(n *batch.Node) *batch.Node {
 	f := n.From[0]
 	for w.fusedIntoPuts(f) {
@@ -335,8 +336,8 @@ func (w *pieceWriter) node(n *batch.Node) {
 	case batch.Merge:
 		var names []string
 		for _, f := range n.From {
-			// Use only the inputs that belong to this piece. A Merge node can also have inputs from other pieces, and
-			// each of those pieces generates its own Unify.
+			// Skip the inputs that are outside the part of the graph being written (a batch.Piece). Their own pieces
+			// each generate a separate Unify.
 			if slices.Contains(w.nodes, f) {
 				names = append(names, w.places[f])
 			}
@@ -432,8 +433,8 @@ func (w *pieceWriter) hopOf(n *batch.Node) *Call {
 	return w.parts[n.Stmt].stmt.(*Call)
 }
 
-// put checks a statement that adds rows to a buffer. o.put is nil in a dummy statement, such as the one that
-// analyzeArgs builds.
+// put compiles a statement that adds rows to a buffer. The field o.put is nil if the statement is a dummy, such as the
+// one that analyzeArgs builds.
 func (c *checker) put(a *Call, o putOp) {
 	n := &nPut{at: a.At, put: o.put, args: c.exprs(a.At, a.Args)}
 	if o.partitioner != nil {

@@ -28,13 +28,13 @@ type resultOp struct{}
 func (QueryOp) callee()  {}
 func (resultOp) callee() {}
 
-// nResult returns the result of a query.
+// nResult is the compiled statement that returns a query's result.
 type nResult struct {
 	at Pos
 	x  expr
 }
 
-// nQuery invokes a query topology.
+// nQuery is a compiled statement that invokes a query topology.
 type nQuery struct {
 	at     Pos
 	object Object
@@ -217,7 +217,7 @@ func (q *Query) Run(x *Exec, h Host, args []any) error {
 // At returns the query's source position.
 func (q *Query) At() Pos { return q.prog.at }
 
-// result checks the last statement of a query.
+// result() compiles the last statement of a query, which emits the query's result.
 func (c *checker) result(a *Call) { c.add(&nResult{a.At, c.expr(a.At, a.Args[0])}) }
 
 // query checks a call of a query topology.
@@ -268,7 +268,7 @@ func buildQuery(n *nQuery, k step) step {
 	})
 }
 
-// TempState is the value of a Temp on one task.
+// TempState holds one task's value of a temporary PState (a Temp).
 type TempState struct{ v any }
 
 // Select implements State.

@@ -13,7 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
 )
 
-// roundTrip encodes entries with one Encoder, and decodes them with one Decoder.
+// roundTrip encodes entries with one Encoder, and decodes them with one Decoder. It returns the decoded entries, their
+// encoded size in bytes, and the result of Encoder.Note.
 func roundTrip(t *testing.T, es []*journal.Entry) (out []*journal.Entry, size int, note string) {
 	t.Helper()
 	var enc journal.Encoder
@@ -126,7 +127,7 @@ func TestFit(t *testing.T) {
 	for i := range 1000 {
 		m, es = m.Set(int64(i), int64(i)), append(es, int64(i))
 	}
-	for range 40 { // exhaust the budget
+	for range 40 { // use up the size budget, so that the next entry is truncated
 		room.Fit(&journal.Entry{New: huge})
 	}
 	e := &journal.Entry{New: value.NewList(es...), Old: m, Vals: []any{value.NewSet(es...), "short"}}

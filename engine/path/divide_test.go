@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestDivide checks that a path is split at its first client-side function, even if the function is in a nested path. A
-// path must not be split after a navigator that collects values.
+// TestDivide checks that a path is split at its first client-side function, even if the function is in a nested path.
+// The split must not come after a navigator that collects values.
 func TestDivide(t *testing.T) {
 	key := Nav{Name: "Key", Args: []any{"k"}}
 	call := func(name, fn string) Nav { return Nav{Name: name, Fn: &Func{Name: fn}} }

@@ -2,13 +2,14 @@ package path
 
 import "github.com/ramaworkshop/ramaworkshop/engine/value"
 
-// A Tracker is a Struct that may know its size without a scan.
+// A Tracker is a Struct that can report whether it knows its size without a scan.
 type Tracker interface {
-	// TracksLen reports whether the cost of Len is independent of the number of elements.
+	// TracksLen reports whether Len takes constant time.
 	TracksLen() bool
 }
 
-// Beginning returns a truncated copy of v, like value.Beginning. It also accepts stored structures.
+// Beginning truncates v to about *left bytes of printed text, and subtracts the bytes used from *left. Unlike
+// value.Beginning, it also accepts a stored structure (a Struct).
 func Beginning(v any, left *int) (any, error) {
 	s, stored := v.(Struct)
 	if !stored {

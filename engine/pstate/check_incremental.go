@@ -26,8 +26,8 @@ func (p *Partition) onlyEdited(s *Schema, v any, at []any) bool {
 	return p.mig == nil && s.checkEdited(steps{nav: p.doing.nav}, p.doing.args, v, at, false)
 }
 
-// checkEdited implements onlyEdited for the transform path t. The fork argument is true if t is one branch of a
-// MultiPath.
+// checkEdited checks the parts of v that the transform path t has changed. A true result means that they match the
+// schema, and false is inconclusive. The fork argument is true if t is one branch of a MultiPath.
 func (s *Schema) checkEdited(t steps, args []any, v any, at []any, fork bool) bool {
 	// "made" becomes true if a NilToVal navigator may have inserted an unvalidated default value.
 	made := false
@@ -69,8 +69,8 @@ func (s *Schema) checkEdited(t steps, args []any, v any, at []any, fork bool) bo
 	}
 }
 
-// elementAt returns the element of v at the key k, and the element's schema. The schema is nil if the element does not
-// exist. The last result reports whether s allows k as a key of v.
+// elementAt looks up the key k in v. It returns the element's schema and the element. That schema is nil if the element
+// does not exist. The "known" result reports whether the schema s allows k as a key of v.
 func (s *Schema) elementAt(v, k any) (in *Schema, e any, known bool) {
 	switch v := v.(type) {
 	case *value.Map:

@@ -44,7 +44,7 @@ const (
 // NewEncodedCache returns a cache of about the given size.
 func NewEncodedCache(bytes int) *EncodedCache {
 	c := &EncodedCache{}
-	ring := bytes / cacheShards / 10 * 9 // the rest is for the index
+	ring := bytes / cacheShards / 10 * 9 // leave a tenth for the index
 	chunk := min(max(ring/4, 64), 64<<10)
 	for i := range c.shards {
 		c.shards[i].chunks, c.shards[i].chunkSize = make([][]byte, max(ring/chunk, 2)), uint64(chunk)

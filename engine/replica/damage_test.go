@@ -8,20 +8,22 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// roles returns the leader and the two followers of a settled group.
+// roles waits for the group to settle, and returns the IDs of the leader and the two followers.
 func (g *group) roles() (leader, a, b uint64) {
 	leader = g.settle().id
 	return leader, leader%3 + 1, (leader+1)%3 + 1
 }
 
-// startInDoubt starts a replica as if its store had a torn (partially written) last write. See doubt.go.
+// startInDoubt starts a replica that is "in doubt" (see doubt.go), as if the last write to its store had been only
+// partially written.
 func (g *group) startInDoubt(id uint64) {
 	g.start(id)
 	g.nodes[id].doubt = doubt{true, map[uint64]voteRequest{}}
 }
 
-// loseAckedWrites leaves the leader with the only copy of some acknowledged writes. It stops follower b, commits the
-// writes, and stops the other two replicas. It then rolls back the disk of follower a.
+// loseAckedWrites leaves the leader with the only copy of some acknowledged writes. Follower b misses the writes
+// because it is stopped. Follower a loses them because its disk is rolled back. Afterwards, all three replicas are
+// stopped.
 func (g *group) loseAckedWrites() (leader, a, b uint64) {
 	leader, a, b = g.roles()
 	g.commit(10)

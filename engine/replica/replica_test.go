@@ -17,8 +17,8 @@ var (
 	firstSeed = flag.Uint64("first-seed", 1, "seed of the first run")
 )
 
-// torment runs a workload under random faults. A crash keeps only a percentage of the data that the replica has not
-// synced to disk. The percentage is picked at random from the unsynced arguments.
+// torment runs a workload under random faults. The "unsynced" arguments are percentages. Each crash picks one at
+// random, and keeps that much of the data that the replica has not synced to disk.
 func torment(g *group, unsynced ...int) {
 	g.loss = 0.02
 	for range 6000 {
@@ -290,7 +290,7 @@ func TestReset(t *testing.T) {
 	g.commit(10)
 	g.stop(2)
 	g.stop(3)
-	g.want(1, 2, 3, g.add()) // leaves a membership change in the log that is not committed
+	g.want(1, 2, 3, g.add()) // this membership change reaches the log, but cannot commit
 	g.runUntil("the leader steps down", func() bool { return survivor.Leading() == 0 })
 	g.want(1, g.add(), g.add())
 	for range 2 { // check that repeating Reset does not remove the new members

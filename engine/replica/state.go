@@ -28,10 +28,10 @@ var (
 // position identifies a log entry.
 type position struct{ index, term uint64 }
 
-// membership is the configuration of a group.
+// membership is the Raft configuration of a group: the replicas that belong to it.
 type membership struct {
 	conf *pb.ConfState
-	// generation is the Members.Generation for which the last change was proposed.
+	// generation is the version number of this configuration: the Members.Generation of the last membership change.
 	generation uint64
 }
 

@@ -9,7 +9,7 @@ import (
 // Role is a replica's role in its group.
 type Role string
 
-// The roles.
+// The roles that a replica can have in its Raft group.
 const (
 	RoleLeader    Role = "leader"
 	RoleCandidate Role = "candidate"
@@ -24,19 +24,20 @@ type Status struct {
 	// Term is the current Raft term. Vote is the candidate that this replica voted for in the term, or 0. Leader is the
 	// term's leader, or 0 if unknown.
 	Term, Vote, Leader uint64
-	// Last, Commit and Applied are log indexes.
+	// Last, Commit and Applied are the indexes of the last log entry, the last committed entry and the last applied
+	// entry.
 	Last, Commit, Applied uint64
-	// Tail holds the terms of the last few log entries, starting with the entry at index Last.
+	// Tail holds the Raft terms of the last few log entries, newest first.
 	Tail Tail
 
 	// Followers and the fields below are set only on a leader.
 
 	Followers []Follower
-	// Settled is 0 until the group consists of exactly the voters requested with SetMembers. It is then the Generation
-	// of that request.
+	// Settled is the Generation of the last SetMembers request, once the group consists of exactly the requested
+	// voters. Until then it is 0.
 	Settled uint64
-	// Unwanted means that the caller should now call HandOver. It is set when all members requested with SetMembers
-	// have become voters, and this leader is not one of them.
+	// Unwanted is true if this leader is no longer wanted in the group, so the caller should call HandOver. It is set
+	// once all members requested with SetMembers are voters, if this leader is not among them.
 	Unwanted bool
 }
 

@@ -19,7 +19,7 @@ const (
 	// the leader and will vote for another replica. The follower itself campaigns at a random time between one and two
 	// timeouts.
 	electionTimeout = 300
-	// patientTimeout replaces electionTimeout after SetPatient.
+	// patientTimeout is the longer election timeout that SetPatient turns on.
 	patientTimeout = 5000
 	// activeFor is how long a follower counts as active after its last message.
 	activeFor = 1000
@@ -42,10 +42,10 @@ const (
 )
 
 type timers struct {
-	ticking                      bool // the replica runs the leader's timers
+	ticking                      bool // true while the replica runs a leader's timers
 	tickAt, forgetAt, campaignAt int64
-	// resignAt is the time at which the leader resigns if its handover has not succeeded. writeLimit is the deadline of
-	// the running log write.
+	// resignAt is when the leader resigns if it has not managed to hand over the leadership. writeLimit is the deadline
+	// for the log write in progress.
 	resignAt, writeLimit int64
 	eagerUntil           int64
 	// writeLast is the index of the last entry that is being written to disk. tickLast is the index of the log's last
@@ -65,7 +65,7 @@ type timers struct {
 	retired           bool
 	patient           bool
 
-	// contact is the time of each member's last message.
+	// contact maps each member's ID to the time of its last message.
 	contact map[uint64]int64
 	// recentCommit holds the commit index at the last few ticks, oldest first.
 	recentCommit [8]uint64
@@ -103,7 +103,7 @@ func (n *Node) resetElectionTimer() {
 	}
 }
 
-// updateTimers switches between the timers of a leader and those of the other roles.
+// updateTimers resets the timers when this replica becomes the leader (leads is true) or stops being the leader.
 func (n *Node) updateTimers(leads bool) {
 	if leads == n.ticking {
 		return
@@ -130,8 +130,8 @@ func (n *Node) noteContact(m *pb.Message) {
 		}
 	case t == pb.MsgVote && m.GetTerm() > n.hard.term, t == pb.MsgTimeoutNow,
 		t == pb.MsgPreVoteResp && !m.GetReject() && n.role == raft.StatePreCandidate:
-		// Another election is starting. To avoid disrupting it, restart this replica's election timer, and stop the
-		// early campaigns of Config.Preferred.
+		// An election is starting. To avoid disrupting it, restart this replica's election timer. If this is a
+		// preferred replica (see Config.Preferred), also stop its eager campaigning.
 		n.eagerUntil = 0
 		n.resetElectionTimer()
 	}
@@ -157,7 +157,7 @@ func (n *Node) slowerThanFollowers() bool {
 	return n.diskDelay >= slowDisk
 }
 
-// Retire stops the replica from campaigning. It still votes and stores entries.
+// Retire stops the replica from running for leader. The replica still votes and stores entries.
 func (n *Node) Retire() { n.retired = true }
 
 // SetPatient turns a much longer election timeout on or off. Turn it on while the leader is preparing to serve, because
@@ -171,7 +171,7 @@ func (n *Node) SetPatient(now int64, on bool) {
 	}
 }
 
-// NextTimer returns the time at which Tick must be called next. Any other call can change it.
+// NextTimer returns the time at which Tick must be called next. Any other call on the Node can change this time.
 func (n *Node) NextTimer() int64 {
 	switch {
 	case n.err != nil:
@@ -230,8 +230,8 @@ func (n *Node) tickFollower(due int64) {
 	if n.now < n.campaignAt {
 		return
 	}
-	// Campaign only if no log write is pending, because the previous campaign may still be waiting to store this
-	// replica's own vote.
+	// Campaign only if no log write is pending. A pending write may be this replica's vote for itself from the previous
+	// campaign.
 	if !n.retired && !n.running[LogLane] && len(n.appends) == 0 {
 		if n.role == raft.StateCandidate {
 			n.lostElections++

@@ -10,7 +10,7 @@ type Fault struct {
 	Kind FaultKind
 	// Task is the task whose write triggers the fault, or AnyTask.
 	Task int
-	// N is the fault's position: the Nth write of the task or the Nth hop, depending on Kind. It starts at 1.
+	// N says when the fault occurs: at the task's Nth write or at the Nth hop, depending on Kind. Counting starts at 1.
 	N int
 	// Records is the number of records that a Rerun fault processes again. If it is 0, the number is chosen at random,
 	// or by a Search.

@@ -2,8 +2,8 @@ package sched
 
 import "github.com/ramaworkshop/ramaworkshop/engine/task"
 
-// borrow tries to run a client's read on the caller's goroutine, and reports whether it succeeded. The task thread must
-// be asleep and the read must be brief. Waking the thread would take longer than such a read.
+// borrow tries to run a client's read on the caller's goroutine, and reports whether it did. It does so only if the
+// task thread is asleep and the read is brief. Waking the thread would take longer than such a read.
 func (w *threadLoop) borrow(m task.Message) bool {
 	read, ok := m.(*task.Select)
 	// A read on a replica cannot run inline, because it has to wait for a quorum.

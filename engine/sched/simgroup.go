@@ -24,13 +24,14 @@ type simWorker struct {
 	// Node.
 	deferred []func()
 
-	// current holds the threads of the leader that serves clients and other workers. It is nil during a failover.
+	// current holds the task threads that run on the current leader. They serve clients and other workers. It is nil
+	// during a failover.
 	current *simTerm
-	// lastTerm is the highest term in which a replica has taken over.
+	// lastTerm is the highest Raft term in which a replica has taken over as the leader.
 	lastTerm uint64
-	// unsettled holds the proposals made in lastTerm whose outcome is still unknown.
+	// unsettled lists the writes that were proposed to Raft during lastTerm, and whose outcome is still unknown.
 	unsettled []proposal
-	// lastProposal is the number of the most recent proposal.
+	// lastProposal is the sequence number of the last write that was proposed to Raft.
 	lastProposal uint64
 }
 
@@ -88,7 +89,7 @@ func (r *simReplica) openStore() (err error) {
 	return err
 }
 
-// start starts the replica from its disk. A preferred replica campaigns first.
+// start starts the replica from its disk. If "preferred" is true, the replica runs for leader before the others do.
 func (r *simReplica) start(preferred bool) (err error) {
 	if err := r.openStore(); err != nil {
 		return err
@@ -116,7 +117,7 @@ func (r *simReplica) stop() {
 	r.w.events = slices.DeleteFunc(r.w.events, func(e replicaEvent) bool { return e.to == r })
 }
 
-// leading returns the term in which the replica may serve, or 0.
+// leading() returns the Raft term in which the replica may serve as the leader, or 0 if it may not serve.
 func (r *simReplica) leading() uint64 {
 	if r.node == nil {
 		return 0
@@ -208,7 +209,8 @@ func (r *simReplica) nextTimer() int64 {
 	return at
 }
 
-// step handles one event or timer that is due, and reports whether there was one. It does not affect any thread.
+// step handles one replica event or Raft timer that is due, and reports whether there was one. It does not affect the
+// module's task threads.
 func (w *simWorker) step() bool {
 	if e, ok := w.takeEvent(); ok {
 		switch r := e.to; {
@@ -263,8 +265,8 @@ func (w *simWorker) takeEvent() (e replicaEvent, ok bool) {
 	return e, false
 }
 
-// forceStep takes a step if one is due. Otherwise it advances the group's clock to the next step, without changing the
-// simulation's clock.
+// forceStep handles one event or timer that is due. If none is due, it advances the group's clock to the next one,
+// without changing the simulation's clock.
 func (w *simWorker) forceStep() {
 	if !w.step() {
 		wait, _ := w.nextWait()

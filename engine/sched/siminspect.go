@@ -37,7 +37,7 @@ func (g *simPool) Inspector(until time.Time) task.Sender { return &inspector{g, 
 // Busy implements Pool. It returns nil, because a simulation can be inspected only between turns.
 func (g *simPool) Busy(time.Duration) []task.Busy { return nil }
 
-// Stats implements Pool. It returns nil if a turn does not end in time.
+// Stats implements Pool. It waits for the simulator to finish its current turn, and returns nil if that wait times out.
 func (g *simPool) Stats(within time.Duration) []task.Stats {
 	var out []task.Stats
 	g.sim.betweenTurns(time.Now().Add(within), func() {
@@ -50,8 +50,8 @@ func (g *simPool) Stats(within time.Duration) []task.Stats {
 	return out
 }
 
-// betweenTurns calls f between two turns. If the running turn does not end by the deadline, f is not
-// called.
+// betweenTurns calls f while no simulated thread is running a turn. If the current turn does not end by the deadline, f
+// is not called.
 func (s *Sim) betweenTurns(until time.Time, f func()) {
 	over := time.NewTimer(time.Until(until))
 	defer over.Stop()
@@ -65,7 +65,7 @@ func (s *Sim) betweenTurns(until time.Time, f func()) {
 			return
 		}
 		select {
-		case s.looks <- func() { f(); close(done) }: // the goroutine that runs the turns calls f
+		case s.looks <- func() { f(); close(done) }: // hand f to the goroutine that is running the simulation
 			<-done
 			return
 		case <-idle.C:
@@ -75,8 +75,8 @@ func (s *Sim) betweenTurns(until time.Time, f func()) {
 	}
 }
 
-// shows runs one function that another goroutine has submitted through betweenTurns, if any is waiting. The caller must
-// hold s.mu.
+// shows() runs one function that is waiting in s.looks, if there is any. Other goroutines submit these functions
+// through betweenTurns. The caller must hold s.mu.
 func (s *Sim) shows() {
 	select {
 	case f := <-s.looks:

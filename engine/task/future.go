@@ -58,7 +58,7 @@ func (f *Future) GiveUp() { f.gaveUp.Store(true) }
 // GivenUp reports whether GiveUp has been called.
 func (f *Future) GivenUp() bool { return f.gaveUp.Load() }
 
-// Abandoned reports whether the caller has stopped waiting for r.
+// Abandoned reports whether the sender of a request has stopped waiting for the reply r.
 func Abandoned(r Reply) bool {
 	f, ok := r.(interface{ GivenUp() bool })
 	return ok && f.GivenUp()

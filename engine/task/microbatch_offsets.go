@@ -21,7 +21,8 @@ type sourceCursor struct {
 	id       int64
 	from, to int64
 	changed  bool // modified since it was last stored
-	// During a search for a failing record (see bisection), the attempt covers only the offsets [first, end).
+	// bisecting is true during the search for a failing record (see bisection). The microbatch then covers only the
+	// offsets [first, end).
 	bisecting  bool
 	first, end int64
 	// ticks counts the ticks that no microbatch has consumed.
@@ -95,7 +96,7 @@ func (s *sourceCursor) save(b *storage.Batch) {
 	}
 }
 
-// next returns the first unprocessed offset. The argument is the ID of the last committed microbatch.
+// next returns the first unprocessed offset. The "done" argument is the ID of the last committed microbatch.
 func (s *sourceCursor) next(done int64) int64 {
 	if s.id <= done {
 		return s.to
@@ -103,15 +104,15 @@ func (s *sourceCursor) next(done int64) int64 {
 	return s.from
 }
 
-// take assigns new records to the microbatch with the given ID, up to the given count and size. All pending ticks count
-// as a single tick.
+// take assigns new records to the microbatch with the given ID. The "most" argument limits their number, and "bytes"
+// limits their size. For a tick depot, all pending ticks count as one.
 func (s *sourceCursor) take(id int64, most, bytes int) {
 	switch {
 	case s.id >= id:
 	case s.depot != nil:
 		from := max(s.to, s.depot.Start())
 		to := min(s.depot.End(), from+int64(most))
-		// Ignore an error here, because the attempt reports it when it reads the records.
+		// Ignore an error here. The microbatch reports the error later, when it reads the records.
 		if upto, err := s.depot.Upto(from, to, bytes); err == nil {
 			to = upto
 		}
@@ -131,9 +132,8 @@ func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
 	if s.mirror != nil && records > 0 {
 		rs, _ := s.mirror.Records(from, to)
 		records = int64(len(rs))
-		// If fetching has paused, claim that more records are waiting, so that the runner starts another microbatch.
-		// Without another microbatch, this task might never learn that the current one has committed. Its full buffer
-		// would then never be freed.
+		// If the mirror has stopped fetching, report more records, to force another microbatch. Otherwise this task
+		// might never learn that the current microbatch has committed, and would never free the mirror's full buffer.
 		more = !s.mirror.asking
 	}
 	return records, more || s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()

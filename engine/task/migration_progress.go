@@ -5,8 +5,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
-// Migrations requests the progress of a module's migrations on a task. The answer is a []Migrating
-// in declaration order, including finished migrations.
+// Migrations is a message that asks a task for the progress of its migrations. The answer is a []Migrating in
+// declaration order, which includes finished migrations.
 type Migrations struct {
 	Task  int
 	Reply Reply

@@ -12,8 +12,8 @@ type Transport interface {
 	// Send sends messages, in order, to a thread in another process. It must not block or retain
 	// the slice.
 	Send(thread int, ms []Message)
-	// Quiet is polled during shutdown once the local tasks are idle. It notifies the other
-	// processes, and reports whether all of them are idle too.
+	// Quiet notifies the other processes that the local tasks are idle, and reports whether those processes are idle
+	// too. It is polled during shutdown.
 	Quiet() bool
 }
 
@@ -23,8 +23,8 @@ func (e *Env) IsLocal(thread int) bool { return e.Transport == nil || e.Transpor
 // Deliver passes a message from another process to its task.
 func (e *Env) Deliver(m Message) { e.Post(m) }
 
-// Broken notifies a task that another process of the module has crashed. The task fails its in-flight records and
-// queries immediately, instead of waiting for their timeouts.
+// Broken is a message that notifies a task that another process of the module has crashed. The task then fails its
+// in-flight records and queries immediately, instead of waiting for their timeouts.
 type Broken struct{ Task int }
 
 // Dest implements Message.

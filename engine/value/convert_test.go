@@ -225,7 +225,7 @@ type embedsFilter struct {
 	filter
 }
 
-// collectWarnings returns the warnings that are issued until the test ends.
+// collectWarnings captures all warnings until the test ends. It returns a pointer to the growing list.
 func collectWarnings(t *testing.T) *[]string {
 	var out []string
 	old := value.Warn
@@ -303,8 +303,8 @@ func TestBinaryRecord(t *testing.T) {
 	}
 }
 
-// Check that a record from an earlier release can still be read. Such a record has only the type's exported fields, and
-// no BinaryField with the output of MarshalBinary.
+// Check that a record from an earlier release can still be read. Such a record has only the type's exported fields. It
+// lacks BinaryField, in which newer releases store the output of MarshalBinary.
 func TestBinaryRecordOfEarlierRelease(t *testing.T) {
 	warnings := collectWarnings(t)
 	old := value.NewRecord(value.RecordTypeOf("value_test.filter", "k"), int64(3))

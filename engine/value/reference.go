@@ -15,8 +15,8 @@ type Reference interface {
 	Unreadable() error
 }
 
-// referenceLevels is an artificial nesting depth that marks a Reference. It is far above any real depth. A collection's
-// depth therefore shows, without a search, whether the collection may contain a Reference.
+// referenceLevels is the nesting depth that a Reference pretends to have. No real value is nested this deeply. A
+// collection with a smaller depth therefore contains no Reference, and need not be searched.
 const referenceLevels = 1 << 20
 
 // ReferenceIn returns the first Reference in v, which may be v itself, or nil if there is none.

@@ -54,8 +54,8 @@ type structPlan struct {
 	index  []int
 	// unexported lists the unexported fields, except those named _ or tagged `rama:"-"`.
 	unexported []int
-	// withBinary is the record type with BinaryField added. It is nil unless the type has MarshalBinary and
-	// UnmarshalBinary.
+	// withBinary is the struct's record type plus the field BinaryField. It is set only if the struct has the methods
+	// MarshalBinary and UnmarshalBinary.
 	withBinary *RecordType
 	// hidden is true if the struct has fields, but none is exported. hiddenReason is the error message for such a
 	// struct.
@@ -63,8 +63,8 @@ type structPlan struct {
 	hiddenReason string
 	// refused, if not empty, is the reason why the type cannot be used as a value.
 	refused string
-	// claim reserves the record name for this type, by calling claimName on first use. It returns an error if the name
-	// is taken.
+	// claim reserves this type's record name, and returns an error if the name is taken. Only its first call runs
+	// claimName.
 	claim func() error
 }
 
@@ -123,8 +123,8 @@ func isImported(t *RecordType) bool {
 	return strings.Contains(t.Name, ".") && !strings.HasPrefix(t.Name, "main.")
 }
 
-// suggestFix returns advice for fixing an error about the struct type t. The change argument describes an edit to the
-// type. For an imported type, which the user may be unable to edit, a workaround is suggested first.
+// suggestFix returns advice for an error about the struct type t. The "change" argument is a sentence that says how to
+// edit the type. The user may be unable to edit an imported type, so in that case the advice starts with a workaround.
 func suggestFix(t *RecordType, change string) string {
 	if !isImported(t) {
 		return change
@@ -151,7 +151,7 @@ func RecordTypeFor(t reflect.Type) (rt *RecordType, ok bool) {
 		return nil, false
 	}
 	p := planOf(t)
-	_ = p.claim() // FirstNameClash reports the error later
+	_ = p.claim() // if the name is taken, FirstNameClash reports that later
 	return p.record, true
 }
 

@@ -46,8 +46,8 @@ func TestSimBoard(t *testing.T) { simtest.Each(t, board) }
 // this seed, such an event once ran a Batch twice.
 func TestLateBatch(t *testing.T) { simtest.One(t, 454, board) }
 
-// TestRunnerStartsWhileApplying checks that no record is missed if the runner restarts during a microbatch's applying
-// phase. With this seed, a task notifies the runner of new records, and the runner then restarts.
+// TestRunnerStartsWhileApplying checks that no record is missed if the microbatch runner restarts during the applying
+// phase. With this seed, the runner restarts after a task has notified it of new records.
 func TestRunnerStartsWhileApplying(t *testing.T) { simtest.One(t, 19122189, board) }
 
 func board(t *testing.T, seed int64, sim *sched.Sim) {

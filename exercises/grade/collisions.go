@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// explainCollision checks whether a key collision made the run fail. If so, it replaces the run's finding. In a
-// collision, the module concatenates record fields into a string key, and two different records get the same key. Only
-// the records since the last launch are examined.
+// explainCollision replaces the finding of a failed run if the cause was a key collision. In a collision, the module
+// concatenates record fields into a string key, and two different records get the same key. Only the records since the
+// last launch are examined.
 //
 // The writes alone often do not show a collision, because the module drops the second record as a duplicate. So
 // explainCollision infers from the writes how keys are built, and then computes the key of every record.
@@ -129,8 +129,8 @@ func (r keyedRecord) field(name string) string {
 const maxFormats = 20
 
 // inferFormat guesses how the learner's module builds PState paths from record fields, for example as room + ":" + id.
-// A format fits if its last key joins several fields, and it produces all the given paths from one depot's records.
-// inferFormat returns the format and those records, or nil if no format fits.
+// The format must produce all the given paths from the records of one depot, and its last key must join several fields.
+// inferFormat returns the format and that depot's records, or nil if it finds no such format.
 //
 // Candidate formats come from matching paths[0] against records[:before], the records that existed when that path was
 // written. The newest of these records is the most likely source, so it is tried first.
@@ -146,7 +146,7 @@ func inferFormat(paths [][]string, records []keyedRecord, before int) (pathForma
 			}
 			last := format[len(format)-1]
 			if len(last) == 1 && last[0].field != "" {
-				return nil, nil // the key is a single field
+				return nil, nil // the key is a single field, not a concatenation
 			}
 			if len(last.fields()) < 2 {
 				break

@@ -14,12 +14,13 @@ import (
 type Drill struct {
 	// Cause is "poison record", "hot partition", "paused node" or "network partition".
 	Cause string
-	// Where is a node or a task, such as "node2" or "task 3".
+	// Where is the location of the fault: a node or a task, such as "node2" or "task 3".
 	Where string
 	At    time.Time
 }
 
-// Drill returns the cluster's latest drill, or the zero Drill if there is none.
+// Drill returns the cluster's latest drill (a fault that was injected for practice), or the zero Drill if there is
+// none.
 func (d *Deployed) Drill() (Drill, error) {
 	c, err := local.At(d.folder)
 	if err != nil {
@@ -29,8 +30,8 @@ func (d *Deployed) Drill() (Drill, error) {
 	return Drill(drill), err
 }
 
-// Backlog returns the number of records that a module's topologies have not processed, including failing ones. It
-// returns an error unless all workers respond.
+// Backlog returns the number of records that a module's topologies have not processed, including records that keep
+// failing. It returns an error if any worker does not respond.
 func (d *Deployed) Backlog(module string) (records int64, err error) {
 	m, err := d.state.Module(module)
 	if err != nil {

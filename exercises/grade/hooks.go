@@ -17,7 +17,7 @@ type answerFacts struct {
 	locals    []*variable // the local variables of module functions; each call adds its own
 	globals   map[string]string
 	numbers   []number
-	setLimit  number // the limit of the largest bounded set
+	setLimit  number // the largest size limit that was passed to Hooks.SetLimit
 	capSets   bool
 }
 
@@ -45,7 +45,8 @@ type variable struct {
 // and each call registers new local variables.
 const maxLocals = 1000
 
-// Reset discards all registrations. An earlier file may have left some behind, if it failed before calling Run.
+// Reset discards all registered variables and constants. A previously graded file may have left some behind, if it
+// failed before calling Run.
 func (Hooks) Reset() { answer = answerFacts{} }
 
 // Variable registers a pointer to a package variable, or to a local variable of a module's function.
@@ -69,15 +70,15 @@ func (Hooks) TaskGlobal(at, name string) {
 	answer.globals[name] = at
 }
 
-// Number registers an integer constant.
+// Number registers an integer constant from the learner's source.
 func (Hooks) Number(at string, n int64) {
 	if n <= maxWindow {
 		answer.numbers = append(answer.numbers, number{at, int(n)})
 	}
 }
 
-// SetLimit registers the capacity that the learner gave a bounded set, and returns the capacity to use. LateDuplicates
-// uses this hook to shrink the set.
+// SetLimit registers the capacity that the learner gave a bounded set, and returns the capacity to use. The result can
+// be smaller, because LateDuplicates tests the module with a shrunken set.
 func (Hooks) SetLimit(at string, limit int) int {
 	hooksMu.Lock()
 	defer hooksMu.Unlock()

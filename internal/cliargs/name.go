@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// Depot checks that a depot name on the command line starts with "*". A missing "*" often means that the shell has
-// expanded the name as a file pattern. The error therefore suggests one of the given depots, in quotes.
+// Depot checks that a depot name on the command line starts with "*". If "*" is missing, the shell has often expanded
+// the name as a file pattern. The error therefore recommends single quotes, with a name from depots as the example.
 func Depot(name string, depots []string) error {
 	if strings.HasPrefix(name, "*") {
 		return nil
@@ -17,8 +17,8 @@ func Depot(name string, depots []string) error {
 		"so use single quotes, as in %s", name, suggestName("*", name, depots))
 }
 
-// PState checks that a PState name on the command line starts with "$$". A missing "$$" often means that the shell has
-// replaced it with a process ID. The error therefore suggests one of the given PStates, in quotes.
+// PState checks that a PState name on the command line starts with "$$". If "$$" is missing, the shell has often
+// replaced it with a process ID. The error therefore recommends single quotes, with a name from pstates as the example.
 func PState(name string, pstates []string) error {
 	if strings.HasPrefix(name, "$$") {
 		return nil

@@ -111,7 +111,7 @@ func TestNoServiceWithoutQuorum(t *testing.T) {
 	c := replicatedLedger(t)
 	last := leader(t, c, 0)
 	others := []*clustertest.Replica{c.Replicas("Ledger", 0)[last.ID%3], c.Replicas("Ledger", 0)[(last.ID+1)%3]}
-	_, err := c.PartitionInfo(t.Context(), "Ledger", "*routed", 0) // connects the client
+	_, err := c.PartitionInfo(t.Context(), "Ledger", "*routed", 0) // this call only makes the client connect
 	must(t, errors.Join(err, others[0].Kill(), others[1].Kill()))
 
 	var quorum atomic.Bool
@@ -257,8 +257,8 @@ func TestSeal(t *testing.T) {
 	}
 	must(t, <-copied)
 
-	// Check that the sealed worker 0 does not resume serving. Instead of sleeping before the check, wait for two
-	// elections in worker 1.
+	// Worker 0 is sealed, so it must not resume serving. To let time pass before checking this, restart the leader of
+	// worker 1 twice.
 	replicas := slices.Concat(c.Replicas("Ledger", 0), c.Replicas("Ledger", 1))
 	for range 2 {
 		at := -1

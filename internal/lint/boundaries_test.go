@@ -50,7 +50,8 @@ func importGraph(t *testing.T) map[string][]string {
 	return graph
 }
 
-// importChain returns a chain of imports from pkg to a package at or below target, or nil if there is none.
+// importChain returns a chain of imports that leads from pkg to the target package or one of its subpackages. It
+// returns nil if there is none.
 func importChain(graph map[string][]string, pkg, target string, visited map[string]bool) []string {
 	if visited[pkg] {
 		return nil

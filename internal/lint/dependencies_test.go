@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// slowPackages each add several percent to the time of the first build, so the command must not depend on them.
+// slowPackages lists packages that ramaworkshop must not depend on. Each would add several percent to the time of the
+// first build.
 var slowPackages = []struct{ path, instead string }{
 	{"github.com/redis/go-redis", "github.com/gomodule/redigo"},
 	{"github.com/jackc/pgx/v5/pgtype", "only pgproto3, because pgx and pgconn import pgtype"},

@@ -12,7 +12,7 @@ type Meters struct {
 	all []*cost.Meter
 }
 
-// Add implements Settings.Metered.
+// Add adds a cluster's meter to the collection. Use it as the Settings.Metered callback.
 func (m *Meters) Add(meter *cost.Meter) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

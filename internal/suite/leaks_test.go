@@ -15,8 +15,8 @@ func TestFindLeaks(t *testing.T) {
 		t.Errorf("with a blocked goroutine: %v", err)
 	}
 
-	// Keep the goroutine blocked until goleak.Find has timed out twice, to check that findLeaks waits longer than a
-	// single Find.
+	// Unblock the leaked goroutine only after goleak.Find has timed out twice. This checks that findLeaks waits longer
+	// than a single Find.
 	go func() {
 		for range 2 {
 			if goleak.Find(before) == nil {

@@ -44,7 +44,7 @@ type model interface {
 	final(key string, ops []op, last op) *Violation
 }
 
-// split returns the appends that may have had an effect, and the successful reads.
+// split separates ops into appends and reads. It drops the rejected appends and the unsuccessful reads.
 func split(ops []op) (appends, reads []op) {
 	for _, o := range ops {
 		switch {

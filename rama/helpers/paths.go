@@ -71,8 +71,8 @@ func orZero(cursor any) any {
 	return cursor
 }
 
-// atMost converts a page size to a value for RangeOptions.Max. It replaces 0 and nil with -1, which selects nothing,
-// because Max treats 0 and nil as "no limit".
+// atMost converts a page size to a value for RangeOptions.Max. A size of 0 or nil should select nothing, but Max treats
+// those values as "no limit". They are therefore replaced with -1.
 func atMost(n any) any {
 	const none = -1
 	switch {

@@ -76,8 +76,8 @@ func (a *pageRequest) modules() (string, any, error) {
 		rows = append(rows, moduleRow{Row: recorded.Row(m), module: m, readings: &readings{}})
 	}
 	sortModules(rows)
-	// Separate the modules that the page will show from the others. The shown modules are queried first, because a page
-	// may query only a limited number of workers.
+	// Split the modules into those that the page will show and the rest. One page load may query only a limited number
+	// of workers, so the shown modules go first.
 	var shown, others []*meta.Module
 	for _, r := range rows {
 		if matches(r.searchText(), find) && len(shown) < mostModules {

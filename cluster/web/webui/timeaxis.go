@@ -22,7 +22,7 @@ func zoneOf(r *http.Request) *time.Location {
 	if zone, err := time.LoadLocation(name); err == nil && name != "" {
 		return zone
 	}
-	// Fall back to the offset, because the node may have no time zone database.
+	// Fall back to the numeric UTC offset, because the node may have no time zone database.
 	minutes, err := strconv.Atoi(offset)
 	if err != nil || minutes < -24*60 || minutes > 24*60 {
 		return time.Local

@@ -29,7 +29,7 @@ type driver struct {
 	changed chan struct{} // closed when state changes
 }
 
-// state is the part of a replica's status that other goroutines wait for.
+// The state type holds the parts of a replica's status whose changes other goroutines can wait for.
 type state struct {
 	// term is the current leadership term, or nil if this replica is not the leader.
 	term     *term

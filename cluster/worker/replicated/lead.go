@@ -27,7 +27,7 @@ const (
 	fillBegun, fillDone = 1, 2
 )
 
-// closeLimit is how long the threads of a deposed Worker may take to finish their turns.
+// closeLimit is how long a Worker's threads may take to finish their turns after the replica has lost the leadership.
 const closeLimit = 10 * time.Second
 
 // lead runs a Worker for each term in which the replica is the leader.
@@ -97,8 +97,8 @@ func (l *leader) run() error {
 
 	l.report(meta.Starting)
 	defer l.cfg.Leads(meta.Leadership{})
-	// Pass the term's context instead of ctx, so that the goroutine keeps running during a shutdown. If an impaired
-	// leader could not hand over then, the shutdown would wait for the leader's stalled work.
+	// Use the term's context instead of ctx, so that an impaired leader can still hand over during a shutdown.
+	// Otherwise the shutdown would wait for that leader's stalled work.
 	go l.handOverWhenImpaired(l.term.alive)
 	if err := l.prepare(ctx); err != nil {
 		return err
@@ -121,7 +121,8 @@ func (l *leader) run() error {
 	return l.serve(w)
 }
 
-// prepare waits until the Worker may start.
+// prepare makes the group's data ready for the Worker to start. It records the instance number, loads any initial data,
+// and waits while the data is sealed.
 func (l *leader) prepare(ctx context.Context) error {
 	shared, instance := l.config.Term, l.config.Instance
 	last, err := shared.Number(lastInstance)
@@ -186,9 +187,9 @@ func (l *leader) fill(ctx context.Context) error {
 	}
 }
 
-// unseal keeps a new leader from serving data that a scaling operation has already copied to a successor instance. The
-// key worker.Seal marks a group in that state. If the scaling is abandoned, unseal clears the key and returns.
-// Otherwise it blocks until ctx ends.
+// unseal blocks a new leader while its group is sealed. A group is sealed (see worker.Seal) when a scaling operation
+// has copied its data to a successor instance, so it must not serve that data. If the scaling is abandoned, unseal
+// removes the seal and returns. Otherwise it blocks until ctx ends.
 func (l *leader) unseal(ctx context.Context) error {
 	successor, err := l.config.Term.Number(worker.Seal)
 	for err == nil && successor != 0 {

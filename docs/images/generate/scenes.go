@@ -44,7 +44,7 @@ func (r *recorder) demo() {
 	r.pictures["demo.svg"] = t.svg("Saving an answer, reading the verdict and stepping backward")
 }
 
-// cost records the cost report of an answer that is correct but wasteful.
+// cost() takes a screenshot of the cost report for an answer that is correct but wasteful.
 func (r *recorder) cost() {
 	e := exercises.All().Find("cart-total")
 	t := r.open(e.ID, 104, 37)
@@ -83,8 +83,8 @@ func Main(ctx context.Context) error {
 }
 `
 
-// cluster records two pictures of a replicated module under load: the web UI, and the Cluster pane after a node is
-// killed.
+// cluster() takes two screenshots of a replicated module under load. One shows the web UI, and the other shows the
+// Cluster pane after a node is killed.
 func (r *recorder) cluster() {
 	defer r.run(r.command(context.WithoutCancel(r.ctx), "cluster", "down"))
 	site := regexp.MustCompile(`http://\S+`).FindString(r.run(r.command(r.ctx, "cluster", "up")))

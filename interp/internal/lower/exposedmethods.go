@@ -14,8 +14,8 @@ var wellKnown = []string{
 	"Write", "WriteString", "WriteTo", "ReadFrom", "ReadRune", "UnreadRune",
 }
 
-// wanted() returns a predicate that decides, by name, which interpreted methods are callable from compiled code.
-// Normally, a name must appear in a known interface, because compiled code calls methods through interfaces.
+// wanted() returns a predicate on method names. It selects the interpreted methods that compiled code can call.
+// Compiled code calls methods through interfaces, so normally only the names in a known interface are selected.
 func (l *lowerer) wanted() func(string) bool {
 	// Expose all methods in a REPL session (cfg.Ran is set), because a later input can call any method. Do the same if
 	// the program uses templates, because templates call methods by name.

@@ -73,7 +73,7 @@ type eface struct {
 }
 
 func abiOf(t reflect.Type) *abiType {
-	// The data word of a reflect.Type points to the descriptor.
+	// A reflect.Type is an interface value whose data pointer is the address of the runtime's type descriptor.
 	return (*abiType)((*eface)(unsafe.Pointer(&t)).data)
 }
 

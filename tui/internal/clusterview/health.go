@@ -70,7 +70,8 @@ func pollConnected[S any](
 	}
 }
 
-// sampleHealth asks the workers of all modules about their topologies.
+// sampleHealth asks the workers of all modules about the health of their topologies. The "complete" result is true if
+// every worker that was asked has responded.
 func sampleHealth(ctx context.Context, c *client.Opened, s *meta.State) (all map[string]status.Health, complete bool) {
 	all, complete = map[string]status.Health{}, true
 	for name, m := range s.Modules {

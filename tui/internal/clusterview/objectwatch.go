@@ -18,9 +18,9 @@ import (
 // Limits and timeouts for sampling the contents of a depot or PState.
 const (
 	maxPartitions   = 64
-	maxRecords      = 5   // the latest records of a depot partition
-	maxElements     = 50  // the first elements of a PState partition
-	maxElementBytes = 500 // formatted bytes per element
+	maxRecords      = 5   // how many of a depot partition's latest records are sampled
+	maxElements     = 50  // how many of a PState partition's first elements are sampled
+	maxElementBytes = 500 // the size limit of one formatted element
 )
 
 const (
@@ -34,7 +34,7 @@ var (
 	errSilent   = errors.New("none of the module's workers is responding")
 )
 
-// modules is the part of a cluster client that sampling needs.
+// The modules interface lists the methods of a cluster client that objectSampler uses.
 type modules interface {
 	Modules(ctx context.Context) ([]string, error)
 	Program(module string) (*task.Program, error)
@@ -76,8 +76,8 @@ func (f Local) follow(ctx context.Context, n int, tell func(Object)) error {
 	for {
 		began := time.Now()
 		o, err := l.sample(ctx)
-		// The cluster may be down if the request for module names is still pending, or if no objects were found. In
-		// that case, f.address returns an error.
+		// Check whether the cluster is down, in which case f.address fails. The symptoms are an unanswered request for
+		// the module names, or a sample without objects.
 		if err == nil && (l.names.pending != nil || o.Err == errNoObject) {
 			_, err = f.address()
 		}
@@ -117,7 +117,7 @@ type asyncRequest[A any] struct {
 	err     error
 }
 
-// ask starts a request, unless one is in flight.
+// ask calls the question function in the background, unless the previous call is still pending.
 func (l *asyncRequest[A]) ask(asking *sync.WaitGroup, question func() (A, error)) {
 	if l.pending != nil {
 		return
@@ -211,7 +211,7 @@ func (l *objectSampler) failingRecords(ctx context.Context, module string) (all 
 	return all, err
 }
 
-// partition reads a partition of an object.
+// partition reads a sample of partition i of the depot or PState o.
 func (l *objectSampler) partition(ctx context.Context, o *Object, i int) (p Partition, err error) {
 	if o.Schema != "" {
 		p.Preview, err = l.c.Preview(ctx, o.Module, o.Name, i, maxElements, maxElementBytes)
@@ -268,7 +268,7 @@ func (l *objectSampler) objects(ctx context.Context) ([]Object, error) {
 func objectsOf(p *task.Program) []Object {
 	var all []Object
 	for _, d := range p.Depots {
-		if d.Mirror == nil && d.Every == 0 { // a tick depot stores nothing
+		if d.Mirror == nil && d.Every == 0 { // skip mirrors and tick depots, which store nothing
 			all = append(all, Object{Module: p.Name, Name: d.Name, All: p.Partitions(d.Global)})
 		}
 	}

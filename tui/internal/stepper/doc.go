@@ -1,7 +1,7 @@
 // Package stepper moves through the journal of a run, and draws the panes that show the run at one position.
 //
 // A [Travel] is a position in a journal. Position n is the state after the first n entries, so position 0 is the start
-// of the run. [PartitionsView], [PStatesView], [JournalView] and [SourceView] draw that state.
+// of the run. [PartitionsView], [PStatesView], [JournalView] and [SourceView] draw the state at the current position.
 //
 // A view derives its contents from the Travel, and stores only presentation state such as its scroll offset. The
 // contents at a position are therefore the same whether the user stepped forward or backward. Journal entries are never
@@ -11,6 +11,6 @@
 // [FaultRuns] compares a run with a rerun that has an injected fault. It pairs the entries of the two runs by cause,
 // because the fault shifts their positions.
 //
-// The package handles no keys, starts no goroutines and has no timers. Those are left to package tui. The plain mode of
-// package tui also reuses this package's descriptions of entries.
+// Key handling, goroutines and timers are all left to package tui. Its plain mode also reuses the descriptions of
+// journal entries from this package.
 package stepper

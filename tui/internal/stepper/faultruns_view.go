@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// FaultRunsView shows FaultRuns side by side, or one run at a time on a narrow screen.
+// FaultRunsView shows the original run and the run with a fault side by side. On a narrow screen, it shows one run at a
+// time.
 type FaultRunsView struct {
 	*FaultRuns
 	// Side is the selected run: Original or Faulty.
@@ -224,7 +225,8 @@ func (v *FaultRunsView) finalStateSummary() string {
 	return more + "Identical in both runs: " + strings.Join(v.SamePStates, ", ")
 }
 
-// placeRow draws one PState location with its final value in each run.
+// placeRow draws one PState location with its final value in each run, w columns wide. If "both" is true, each run gets
+// its own half of the row. If "here" is true, the row is under the cursor.
 func (v *FaultRunsView) placeRow(p Difference, w int, both, here bool) string {
 	name := p.PState
 	if p.Path != "" {
@@ -248,7 +250,8 @@ func (v *FaultRunsView) placeRow(p Difference, w int, both, here bool) string {
 	return v.mark(here) + draw.Fit(name+value(Original), col-2) + sign + draw.Truncate(name+value(Faulty), col)
 }
 
-// journalRow draws an aligned row of journal entries.
+// journalRow draws one row of the comparison of two journals, w columns wide. If "both" is true, it shows the runs side
+// by side. If "here" is true, the row is under the cursor.
 func (v *FaultRunsView) journalRow(a AlignedRow, w int, both, here bool) string {
 	sign := "   "
 	switch {
@@ -265,7 +268,8 @@ func (v *FaultRunsView) journalRow(a AlignedRow, w int, both, here bool) string 
 	return v.mark(here) + draw.Fit(v.entryCell(a, Original, col-2), col-2) + sign + v.entryCell(a, Faulty, col)
 }
 
-// entryCell draws one side of an aligned row in w cells.
+// entryCell draws the journal entry that one run (Original or Faulty) has in the given row. The result is w columns
+// wide.
 func (v *FaultRunsView) entryCell(a AlignedRow, side, w int) string {
 	n := a.Pos[side]
 	s := v.Journals[side]

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Replicate gives an instance three workers at replication factor 3, in term 2. Their replicas are placed round-robin
-// on the given number of nodes, starting at index firstNode.
+// Replicate gives an instance three workers with three replicas each, in Raft term 2. The replicas are placed
+// round-robin on the given number of nodes, starting at index firstNode.
 func Replicate(i *meta.Instance, nodes, firstNode int) {
 	i.Replication, i.Workers, i.Replicas = 3, make([]meta.Worker, 3), make([][]meta.Replica, 3)
 	i.Assignments = []meta.Assignment{{Worker: 0}, {Worker: 1}, {Worker: 2}}

@@ -105,8 +105,8 @@ func readLines(in io.Reader) <-chan line {
 	return out
 }
 
-// lineReader passes input lines to the stepper. It returns EOF after the stepper's quit command, so that the remaining
-// lines go to the prompt.
+// lineReader passes input lines to the stepper. It returns EOF after the stepper's quit command, so that the REPL gets
+// the remaining lines.
 type lineReader struct {
 	quit  bool
 	lines <-chan line

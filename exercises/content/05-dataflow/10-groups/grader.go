@@ -181,8 +181,8 @@ type office struct {
 	mails   map[string]L
 	nested  bool // the groups are deeply nested
 
-	// The journal also holds the events of earlier tests. These fields are the numbers of entries to skip: written for
-	// $$inbox, put for *members, and sent for *mails.
+	// These fields count the journal entries of earlier tests, which must be skipped. "written" counts writes to
+	// $$inbox, "put" counts *members records, and "sent" counts *mails records.
 	written, put, sent int
 }
 
@@ -353,7 +353,7 @@ func contains(all L, v any) bool {
 	return false
 }
 
-// mistake diagnoses a wrong inbox.
+// mistake() explains why a person's inbox does not hold the expected mail.
 func (o *office) mistake(what, text, person string, got []any, want L) {
 	d := func(w grade.Write, code, text string, args ...any) {
 		o.t.DiagnoseAt(w.At, w.Event, code, what+", "+text, args...)

@@ -178,11 +178,11 @@ func (d *deployed) runs(name, launch string) (ok bool) {
 	return ok
 }
 
-// This constant is a sample size, in records. The samples show how the depot *reads is distributed across tasks.
+// This constant is the sample size, in records, for measuring how the depot *reads is distributed across tasks.
 const some = 500
 
-// shares() shows how the depot *reads is distributed across tasks. It samples the oldest records and the newest
-// records, and returns the per-task counts of each sample. It also returns the time of the newest record.
+// shares() counts the records of the depot *reads on each task. The "first" result counts a sample of the oldest
+// records, and "latest" counts a sample of the newest. The "last" result is the time of the newest record.
 func (d deployed) shares() (first, latest []int, last time.Time) {
 	type read struct {
 		at   int64
