@@ -47,7 +47,8 @@ func deployed(ctx context.Context, workers int) (*Cluster, func() error, error) 
 	return c, end, err
 }
 
-// deployedOn is like deployed, but takes a node configuration and also returns the node.
+// deployedOn starts a node with the configuration cfg in this process, and deploys the Words module to it. It returns a
+// client, the node and a cleanup function.
 func deployedOn(ctx context.Context, cfg node.Config, workers int) (*Cluster, *node.Node, func() error, error) {
 	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
 	if err != nil {

@@ -17,8 +17,8 @@ func (a *countingElsewhere) Module(string) (*task.Program, task.Sender, error) {
 }
 
 // TestUpdatedWorkerDoesNotWaitForOtherModules checks that a worker does not contact other modules when it starts after
-// an update. Otherwise, two modules that are updated at the same time could deadlock. The worker need not validate
-// other modules' mirrors, because the client has already done so.
+// an update. Otherwise, two modules that are updated at the same time could deadlock. The client, not the worker,
+// checks that other modules' mirrors remain valid.
 func TestUpdatedWorkerDoesNotWaitForOtherModules(t *testing.T) {
 	open := func(others Elsewhere) *Cluster {
 		c, err := New(Config{Elsewhere: others})

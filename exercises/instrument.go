@@ -106,9 +106,9 @@ func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 				in.calls = append(in.calls, in.watch(id))
 			}
 		}
-		// Register the integer constants in d, because the module may use one to limit how many record IDs it
-		// remembers. Skip Main. If the file declares task globals, also skip helper functions: their constants are
-		// probably just the sizes of caches.
+		// Register the integer constants in d, because one of them may limit how many record IDs the module remembers.
+		// Do not look in Main. If the file declares task globals, do not look in helper functions either, where
+		// constants are probably cache sizes.
 		if fn, ok := d.(*ast.FuncDecl); !ok || fn.Name.Name != "Main" && (!hasGlobals || definesModule(fn.Type)) {
 			in.registerNumbers(d)
 		}

@@ -224,7 +224,8 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 	if !changed {
 		return t, nil, nil
 	}
-	// A variable was redeclared with another type. Remove the declarations that depend on it and no longer compile.
+	// A variable was redeclared with another type. Recheck the declarations that depend on the variable, and remove
+	// those that no longer compile.
 	for olds := s.defs.dependencies(nil, s.defs.dependents(d.names)); len(olds) > 0; {
 		c, _ := s.check(olds, nil)
 		gone := s.findBroken(c, olds)
@@ -415,7 +416,8 @@ func (s *Session) findBroken(c *checker, olds []*def) map[*def]string {
 	return out
 }
 
-// dropBroken returns defs without the broken declarations, and adds a message about each dropped one to t.Gone.
+// dropBroken removes from defs the declarations that no longer compile, which are the keys of the gone map. It adds a
+// message to t.Gone for each one, and returns the remaining declarations.
 func (s *Session) dropBroken(gone map[*def]string, defs []*def, t *Typed) (left []*def) {
 	for _, d := range defs {
 		why, ok := gone[d]

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// unmentioned is a program that never refers to its package-level type Tile. This can happen in a program that only
-// reads stored records. Main creates a Tile record from a local type with the same name.
+// unmentioned is a program that declares the package-level type Tile but never uses it. The same can happen in a
+// program that only reads stored records. To get a Tile record, Main uses a local type with the same name.
 const unmentioned = `package main
 
 import (

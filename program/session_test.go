@@ -52,7 +52,7 @@ func newPrompt(t *testing.T, grace time.Duration, files ...exercises.File) *prom
 	return p
 }
 
-// run runs an input with a timeout.
+// run runs text as REPL input, with the given timeout.
 func (p *prompt) run(text string, within time.Duration) string {
 	p.t.Helper()
 	ctx, cancel := context.WithTimeout(p.t.Context(), within)
@@ -142,8 +142,8 @@ func TestSessionBeginsAgain(t *testing.T) {
 	p.wants("T{1}.Next()", "T{n: 2}")
 }
 
-// TestSessionSteps checks the journal that a REPL session provides to the stepper. The journal must describe the most
-// recent input that ran dataflow, and include the state before that input.
+// TestSessionSteps checks the journal that a REPL session provides to the stepper. The journal must cover the last REPL
+// input that ran dataflow code. It must also include the state from before that input.
 func TestSessionSteps(t *testing.T) {
 	file := exercises.File{Name: "own.go", Text: []byte(`package main
 

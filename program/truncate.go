@@ -17,7 +17,7 @@ const (
 	maxCompared = 1 << 20
 )
 
-// short truncates a message to maxText.
+// short truncates a message to maxText bytes.
 func short(s string) string { return upTo(s, maxText) }
 
 func upTo(s string, most int) string {

@@ -55,8 +55,8 @@ func TestNoSlipsInSolutions(t *testing.T) {
 	}
 }
 
-// TestSlipIsTheFinding omits the * from a variable name in a solution, which causes a warning. The grader's finding
-// must start with that warning and point to main.go.
+// TestSlipIsTheFinding checks the report of a likely typo ("slip"): a variable name without its *. The typo causes a
+// warning. The grader's finding must start with that warning and point to main.go.
 func TestSlipIsTheFinding(t *testing.T) {
 	e := exercises.All().Find("mend-the-counts")
 	for _, with := range []string{`HashPartition("k1")`, `HashPartition("k2")`} {

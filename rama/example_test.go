@@ -11,7 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// declareGuestbook declares a module that maps each guest's lowercase name to its most recent spelling.
+// declareGuestbook declares a module that stores the names of guests. The key is the name in lowercase, and the value
+// is the name as it was last appended.
 func declareGuestbook(setup *rama.Setup, topologies *rama.Topologies) {
 	setup.DeclareDepot("*guests", rama.Random)
 	s := topologies.Stream("sign")

@@ -200,9 +200,8 @@ func TestUnreadableRecords(t *testing.T) {
 	}
 }
 
-// firstUnreadable waits until the topology "late" is blocked by an unreadable record, and returns that record. It
-// ignores records before the given offset. If that offset is positive and the topology's record count exceeds it,
-// firstUnreadable stops waiting and returns nil.
+// firstUnreadable waits until the topology "late" is blocked by an unreadable record whose offset is >= from. It
+// returns that record. If from > 0 and $$count > from, the topology has made progress, and firstUnreadable returns nil.
 func firstUnreadable(t *testing.T, c *Cluster, module string, from int64) *task.FailingRecord {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); time.Now().Before(end); time.Sleep(time.Millisecond) {

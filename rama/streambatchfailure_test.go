@@ -11,7 +11,7 @@ import (
 )
 
 // TestStreamBatchErrors checks the errors of a failed streaming batch. The record that caused the failure gets the
-// original error. The other records get an error that says that another record failed.
+// original error. The errors of the other records blame "another record".
 func TestStreamBatchErrors(t *testing.T) {
 	c, _ := simulatedOn(t, 1)
 	launched(t, c, sourced(SourceOptions{}, nil, Keys("*n"), inc("*n"), If(ops.Eq("*n", 1), Throw("bad"))), 1)

@@ -21,8 +21,8 @@ func (db *DB) Through(c Committer) *DB {
 // Replicated reports whether db was returned by Through, so that its writes are replicated.
 func (db *DB) Replicated() bool { return db.log != nil }
 
-// Confirm returns nil if all reads so far have seen the latest committed data. For a replicated DB (see [DB.Through]),
-// it checks with a quorum that no other replica has taken over. Reads from an unreplicated DB are never stale.
+// Confirm checks that no read so far was stale. A replicated DB (see [DB.Through]) asks a quorum whether another
+// replica has taken over. Reads from an unreplicated DB are never stale.
 func (db *DB) Confirm() error {
 	if err := db.fail.get(); err != nil || db.log == nil {
 		return err

@@ -20,8 +20,8 @@ import (
 // The second step runs after writes have stopped. The two sides compare a running checksum of the stream. This covers
 // the writes since the snapshots, and takes constant time.
 //
-// The following constants are the first byte of each verification message. An encoded batch always starts with a zero
-// byte instead.
+// Each verification message starts with one of these bytes. That distinguishes it from an encoded batch, which always
+// starts with a zero byte.
 const (
 	positionMessage = 'P' // marks the snapshot position; carries the module ID
 	digestMessage   = 'D' // carries the digest of the source's snapshot
@@ -31,9 +31,10 @@ const (
 // ErrCopyDiffers means that the verification of a Copy has failed.
 var ErrCopyDiffers = errors.New("the copy differs from the original")
 
-// Verify starts the verification of the copy. It computes a digest of the source data, which Next then returns as a
-// message. Intake.Verified compares that digest with the destination's. Call Verify after Caught has returned true,
-// while another goroutine keeps calling Next.
+// Verify starts the verification of the copy. It computes a digest of the source data, and queues the digest as a
+// message for c.Next. Intake.Verified compares it with the destination's digest.
+//
+// Call Verify after c.Caught has returned true. Another goroutine must keep calling c.Next meanwhile.
 func (c *Copy) Verify(ctx context.Context) {
 	thaw := c.db.Freeze()
 	snapshot := c.db.Snapshot()
@@ -124,7 +125,8 @@ func (db *DB) Intake(tasks []int) *Intake {
 	return in
 }
 
-// Take handles the next result of Copy.Next or Copy.Checksum. It takes ownership of the slice.
+// Take processes the next message from the source of the copy: a result of Copy.Next or Copy.Checksum. The caller must
+// not reuse the slice.
 func (in *Intake) Take(message []byte) error {
 	switch {
 	case len(message) == 5 && message[0] == positionMessage && !in.begun:

@@ -25,7 +25,7 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// chunk is the result of parseChunk.
+// chunk describes one chunk of a write-ahead log or manifest, as parsed by parseChunk.
 type chunk struct {
 	// belongsToFile is set if the chunk's header was written for this file. It is false for zeros, and for stale data
 	// in a recycled log.
@@ -76,8 +76,9 @@ const (
 	holedTail                  // a damaged part, followed by more intact chunks
 )
 
-// scanChunks returns the length of the intact part of a log or manifest. The log argument is the log's number, or 0 for
-// a manifest. The record callback, if not nil, receives the beginning of each intact record.
+// scanChunks reads a write-ahead log or a manifest. It returns the length of the intact part, and the kind of data that
+// follows. The log argument is the log's number, or 0 for a manifest. The optional record callback receives the
+// beginning of each intact record.
 func scanChunks(r io.Reader, log uint32, record func(start []byte)) (intact int64, rest tailKind, err error) {
 	// The end of a block is padding if it is too short for a chunk header.
 	padding := manifestHeader

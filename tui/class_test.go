@@ -20,8 +20,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// writeLearner writes the exported progress file of learner n. The passed argument is the number of exercises passed.
-// The learner has been failing the next exercise for n%12 minutes.
+// writeLearner writes the exported progress file of learner n. The learner has passed the given number of exercises,
+// and has been failing the next one for n%12 minutes.
 func writeLearner(t testing.TB, dir string, n, passed int) {
 	all, now := exercises.All().Exercises, time.Now()
 	var records []string

@@ -166,8 +166,8 @@ func (m *model) heard(msg tea.Msg) tea.Cmd {
 		}
 		r := msg.of
 		r.said.mu.Lock()
-		// Add the saved input history (r.said.typed) to m.texts, unless an earlier prompt has already done so
-		// (m.recalls). All prompts share m.texts.
+		// The first prompt loads the input history from r.said.typed into m.texts, which all prompts share. m.recalls
+		// records that the history has been loaded.
 		if r.said.typed != nil && !m.recalls {
 			m.recalls, m.texts = true, append(r.said.typed, m.texts...)
 			r.write.o.Typed = m.texts
@@ -307,8 +307,8 @@ func (m *model) backToPrompt() {
 	m.bench, m.prompts = m.bench.from, true
 }
 
-// minPromptWidth is the width that the prompt needs. If less remains next to the leftmost pane, the prompt covers that
-// pane too.
+// minPromptWidth is the minimum width of the prompt. If the space beside the leftmost pane is narrower, the prompt
+// covers that pane too.
 const minPromptWidth = 60
 
 // replRect returns the area of the prompt, which normally covers all panes. The first pane stays visible if it has the

@@ -95,8 +95,8 @@ func (a arrangement) tile(t tiling, r rect) []placed {
 // minBoxHeight is the minimum height of a box, including its border.
 const minBoxHeight = 7
 
-// topHeight divides h lines between two stacked parts, and returns the height of the upper part. Lines that one part
-// does not need go to the other part. If both need more than their share, a focused text pane takes precedence.
+// topHeight divides h lines between two stacked parts, and returns the height of the upper part. If one part needs less
+// than its share, the other part gets the spare lines. If both need more, a focused text pane takes precedence.
 func (a arrangement) topHeight(t tiling, h int) int {
 	need := func(t tiling) (lines int, preferred bool) {
 		if p := a.place(t.tabs); t.parts == nil && a.needs[p.id] > 0 {

@@ -155,7 +155,7 @@ func TestAnswersInBothForms(t *testing.T) {
 func TestWorkFollowsExercise(t *testing.T) {
 	for name, c := range map[string]struct {
 		moves []string // pairs of old and new paths within the course
-		notes string   // the chapter directory that has the learner's notes afterward
+		notes string   // the chapter directory in which the learner's notes must end up
 	}{
 		"chapter renamed":  {[]string{"01-one", "01-intro"}, "01-intro"},
 		"and renumbered":   {[]string{"01-one", "03-intro"}, "02-intro"},

@@ -49,7 +49,7 @@ func steps(t *testing.T, f *workshop.Folder, e *exercises.Exercise, all ...strin
 	}
 }
 
-// TestUndoAndRedo checks that redo restores the file contents that undo replaced, even if those contents were never
+// TestUndoAndRedo checks that redo brings back the file as it was before an undo, even if that version was never
 // graded.
 func TestUndoAndRedo(t *testing.T) {
 	f := open(t, t.TempDir())

@@ -17,7 +17,7 @@ const heartbeat = time.Minute
 // publisher exports a learner's progress to the shared directory, using at most one background goroutine. That
 // goroutine holds no lock while it writes, so an unresponsive network drive blocks nothing else.
 type publisher struct {
-	write func(name string, b []byte, perm fs.FileMode) error // replaces durable.WriteFile in tests
+	write func(name string, b []byte, perm fs.FileMode) error // a test hook that replaces durable.WriteFile
 
 	mu      sync.Mutex
 	pending bool          // set if another export is due
@@ -49,7 +49,8 @@ func (f *Folder) Publish() {
 	}
 }
 
-// next reports whether another export has been requested. If not, the background goroutine that calls it must exit.
+// next reports whether another export is pending, and clears the flag. If next returns false, the calling goroutine
+// must exit.
 func (p *publisher) next() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -65,7 +66,7 @@ func (p *publisher) next() bool {
 // changed during the write. The caller must then publish again, because this write may have overwritten a newer export
 // from another process.
 func (f *Folder) publishOnce() (stale bool) {
-	s, _ := f.settings() // Open has already reported a damaged settings file
+	s, _ := f.settings() // ignore the error, which Open has already reported
 	if s.Share.Dir == "" {
 		return false
 	}

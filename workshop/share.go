@@ -48,9 +48,9 @@ type Sharing struct {
 	Problem string `json:"problem,omitempty"`
 }
 
-// Sharing returns the state of sharing. It does not access the shared directory.
+// Sharing reports whether and where the learner's progress is shared. It does not access the shared directory.
 func (f *Folder) Sharing() Sharing {
-	s, _ := f.settings() // Open has already reported a damaged settings file
+	s, _ := f.settings() // ignore the error, which Open has already reported
 	if s.Share.Dir == "" {
 		return Sharing{}
 	}
@@ -58,7 +58,7 @@ func (f *Folder) Sharing() Sharing {
 	return Sharing{f.sharedFile(s.Share), s.Name, string(problem)}
 }
 
-// String describes the state in sentences that are safe to print.
+// String tells the learner whether progress is being shared. Control characters in the result are escaped.
 func (s Sharing) String() string {
 	switch {
 	case s.File == "":
@@ -83,7 +83,7 @@ func (f *Folder) Share(dir string) error {
 	if err != nil {
 		return err
 	}
-	s, _ := f.settings() // Open has already reported a damaged settings file
+	s, _ := f.settings() // ignore the error, which Open has already reported
 	previous := s.Share
 	s.Share, s.FolderID = shareTarget{dir, rand.Text()}, cmp.Or(s.FolderID, rand.Text())
 	if err := withShareTimeout(func() error { return f.writeShared(s) }); err != nil {

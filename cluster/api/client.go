@@ -108,7 +108,7 @@ func (c *Client) State(ctx context.Context, q StateQuery) (*Seen, error) {
 	return withRetry(ctx, func(ctx context.Context) (*Seen, error) { return c.StateNow(ctx, q) })
 }
 
-// StateNow is like State but does not retry. Nodes use it to forward requests.
+// StateNow requests the cluster's state once, without the retries of Client.State. Nodes use it to forward requests.
 func (c *Client) StateNow(ctx context.Context, q StateQuery) (*Seen, error) {
 	return call[*Seen](ctx, c, "State", &q)
 }

@@ -73,11 +73,11 @@ type StateQuery struct {
 	Log bool `json:"log,omitempty"`
 	// Tokens requests the access tokens along with the state.
 	Tokens bool `json:"tokens,omitempty"`
-	// Observed is the value of Seen.Observed in the previous response. Callers that send messages to workers set this
-	// field.
+	// Observed echoes Seen.Observed from the previous response. It is set by callers that use the state to route
+	// messages to workers.
 	//
-	// If Observed is set, the long poll also ends when Seen.Observed changes. In addition, the response keeps the
-	// addresses of workers on unreachable nodes while the cluster has no leader.
+	// Setting Observed has two effects. First, the long poll also ends when Seen.Observed changes. Second, while the
+	// cluster has no leader, the response still includes the addresses of workers on unreachable nodes.
 	Observed *uint32 `json:"observed,omitempty"`
 	Hops     int     `json:"hops,omitempty"` // how many times the request has been forwarded
 }
@@ -98,8 +98,8 @@ type Seen struct {
 	// Leader is the name of the node that is the Raft leader, or "" if there is none. Without a leader, the state
 	// cannot change.
 	Leader string `json:"leader,omitempty"`
-	// Observed is a digest of the node's own additions to State, or 0 if there are none. A node adds observations that
-	// Raft has not committed, such as a worker restart while there was no leader.
+	// Observed is a digest of the uncommitted information that this node has added to State, or 0 if there is none. An
+	// example is a worker restart that the node saw while there was no Raft leader.
 	Observed uint32 `json:"observed,omitempty"`
 }
 
@@ -227,8 +227,8 @@ type Drainage struct {
 	Drained bool   `json:"drained"`
 }
 
-// SurveyQuery is the request of Service.Survey. The Position field requests the node's Raft position, and the Health
-// field requests its health. Without either field, the node returns its cluster state if State.Version > After.
+// SurveyQuery is the request of Service.Survey. Set Position to get the node's Raft position, and Health to get its
+// health. If neither is set, the node returns its cluster state, provided that State.Version > After.
 type SurveyQuery struct {
 	After    uint64 `json:"after,omitempty"`
 	Position bool   `json:"position,omitempty"`

@@ -30,8 +30,8 @@ func Send(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest, to 
 		return err
 	}
 	for _, c := range all {
-		// Ignore the error. A worker closes its link as soon as it has read Start, so Send can fail even though the
-		// message was delivered.
+		// Ignore the error. A worker closes its link as soon as it has read the Start message, so c.Send can fail even
+		// after a successful delivery.
 		_ = c.Send(ctx, Start, nil)
 	}
 	for _, c := range all {

@@ -17,8 +17,8 @@ import (
 // This file finds the leader among the replicas of each worker. The client subscribes to all replicas, and each replica
 // announces when it starts or stops serving as leader.
 //
-// The client mainly uses the conductors to look up the replicas' addresses. The conductors record the leaders too, but
-// only after a delay, and only while a quorum of conductors is running.
+// The client looks up the replicas' addresses at the conductors. The conductors also record which replica leads, but
+// they learn that late, and only while they have a quorum.
 
 // Announcement is the JSON message in which a replica tells subscribed clients whether it is serving as leader.
 type Announcement struct {
@@ -28,7 +28,7 @@ type Announcement struct {
 	Serving     bool   `json:"serving"`
 }
 
-// ReplicaID returns a replica's peer ID on links.
+// ReplicaID returns the ID by which package link knows a replica.
 func ReplicaID(instance uint64, worker int, replica uint64) string {
 	return fmt.Sprintf(replicaPrefix+"%d of %s", replica, WorkerID(instance, worker))
 }
@@ -52,8 +52,8 @@ type leaderMap struct {
 // trackedModule holds the state of one replicated module. Its fields are guarded by leaderMap.mu.
 type trackedModule struct {
 	name string
-	// The reported field is the latest Place from the conductors. The place field is a copy, updated with the leaders
-	// that the replicas have announced.
+	// Both fields say where the module's workers are. "reported" is the latest answer from the conductors. "place" is a
+	// copy of that answer, updated with the leaders that the replicas have announced.
 	reported, place *Place
 	subscriptions   map[replicaAt]*subscription
 	changed         chan struct{}
@@ -172,7 +172,8 @@ func (l *leaderMap) subscribe(t *trackedModule, place *Place) {
 	l.update(t)
 }
 
-// update recomputes t.place from t.reported and the replicas' latest announcements. The caller holds l.mu.
+// update recomputes where the module's leaders are (t.place). It combines the conductors' information (t.reported) with
+// the replicas' latest announcements. The caller holds l.mu.
 func (l *leaderMap) update(t *trackedModule) {
 	next := *t.reported
 	next.Workers = slices.Clone(next.Workers)
@@ -210,7 +211,7 @@ type subscription struct {
 	Announcement
 }
 
-// dial opens the link. l.mu is held.
+// dial opens the link to the replica. The caller must hold s.l.mu.
 func (s *subscription) dial() {
 	hello, _ := json.Marshal(Greeting{ // cannot fail
 		Wire: task.WireVersion, Module: s.t.name, Instance: s.at.instance, Identity: s.at.identity, Subscribe: true,

@@ -89,8 +89,8 @@ type resolver struct{ c *Conductor }
 // ServerAddr implements raft.ServerAddressProvider. The result always includes the member's ID, which Dial needs to
 // verify the peer.
 //
-// ServerAddr never returns an error, because Raft would then fall back to the address in its configuration. Addresses
-// that earlier releases stored there do not include the ID.
+// ServerAddr never returns an error. After an error, Raft would use the address in its configuration, and that address
+// lacks the ID if an earlier release stored it.
 func (r resolver) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	m := meta.Member{ID: string(id)}
 	if r.c.cfg.AddressOf != nil {

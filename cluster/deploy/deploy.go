@@ -28,8 +28,8 @@ type Launched struct {
 	Tasks, Threads, Workers, Replication int
 }
 
-// Launch is a shorthand for LaunchCode, for an interpreted module without settings. The name argument is the package
-// variable that holds the module.
+// Launch launches an interpreted module without settings, and waits until it runs (see LaunchCode). The name argument
+// is the package variable that holds the module.
 func (c *Cluster) Launch(ctx context.Context, s *bundle.Source, name string, l Launched) (*meta.Module, error) {
 	return c.LaunchCode(ctx, &Code{Source: s, Variable: name}, l)
 }
@@ -89,7 +89,7 @@ func (c *Cluster) Update(ctx context.Context, code *Code, del []string) (*meta.M
 	update := &meta.Update{Module: m.name, Source: m.source, Args: args, Needs: m.Needs}
 	update.Binary, update.Settings = m.binary, check.Settings
 	if !m.Migrates {
-		// Allow a rollback to the previous version by setting update.Back. This is possible only without a migration,
+		// If the update has no migration, allow a rollback by setting update.Back. A migration rules out a rollback,
 		// because the previous version cannot read migrated data.
 		var back meta.Args
 		if err := json.Unmarshal(now.Now().Args, &back); err != nil {
@@ -157,7 +157,8 @@ func (c *Cluster) do(ctx context.Context, module string, a meta.Action) (*meta.M
 	return m, mayContinue(err, module)
 }
 
-// mayContinue annotates a connection error to say that the operation may still be running.
+// mayContinue adds a note to a connection error: the operation may still be running on the cluster. Other errors are
+// returned unchanged.
 func mayContinue(err error, module string) error {
 	if !errors.Is(err, api.ErrUnreachable) {
 		return err

@@ -75,8 +75,8 @@ func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
 	return nil
 }
 
-// checkOffsets checks how far the backed-up module had read in other modules' depots (b.Mirrors). It fails if such a
-// depot now ends before that offset, because the restored module would skip new records.
+// checkOffsets checks the offsets that the backed-up module had reached in the depots of other modules (b.Mirrors). It
+// fails if an offset is now past the end of its depot, because the restored module would skip new records.
 func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err error) {
 	partitions := map[[2]string][]engine.Partition{}
 	for _, read := range b.Mirrors {

@@ -25,8 +25,8 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 		return nil, err
 	}
 	scale := &meta.Scale{Module: module, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication}
-	// Fetch the module's metadata from the current workers, for use by the new ones. Skip this if the module is not
-	// serving, because the conductors will reject the Scale command anyway.
+	// If the module is serving, fetch its metadata from the current workers, for use by the new ones. If it is not
+	// serving, the conductors will reject the Scale command anyway.
 	if now := m.Now(); now != nil && m.State == meta.Running && now.Serves() {
 		var args meta.Args
 		if err := json.Unmarshal(now.Args, &args); err != nil {

@@ -77,7 +77,8 @@ func (c *Cluster) pollBacklog(ctx context.Context, s *meta.State, module string)
 	}
 }
 
-// readings converts r to a list of Reading values. The map gives the number of unprocessed records for each topology.
+// readings lists the topologies and depot subscriptions that an update has removed or added. The map argument holds
+// each topology's number of unprocessed records.
 func readings(r *engine.Readings, left map[string]int64) []Reading {
 	var out []Reading
 	for _, g := range r.Gone {

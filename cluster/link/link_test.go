@@ -337,7 +337,8 @@ func TestDecidesOnce(t *testing.T) {
 	})
 }
 
-// TestRoom checks that Room returns when the caller's threshold is reached, and can be canceled.
+// TestRoom checks that Link.Room blocks until the unacknowledged data has shrunk to the given number of bytes, and that
+// the wait can be canceled.
 func TestRoom(t *testing.T) {
 	bubble(t, func(t *testing.T, w *hostPair) {
 		next := make(chan struct{})

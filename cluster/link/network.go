@@ -18,8 +18,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
-// preface is the first data that each side of a tcpConn sends. Its length equals that of the HTTP/2 preface. Earlier
-// releases serve only gRPC, and wait for that many bytes before they reject a connection.
+// preface is the first data that each side of a tcpConn sends. It is exactly as long as the HTTP/2 preface, so that an
+// earlier release rejects it promptly. Such a release serves only gRPC, and waits until it has read that many bytes.
 //
 // Each side sends one frame after the preface. The dialer sends its node's name, for simulated partitions (see
 // netfault.Side.Agent). The listener sends its reason for refusing the connection, if any.
@@ -93,7 +93,8 @@ func (c *tcpConn) receiveText() (string, error) {
 	return string(bytes.TrimSuffix(b, []byte("\n"))), err
 }
 
-// readPreface reads until it has the whole preface or finds a mismatch.
+// readPreface reads until it has the whole connection preface or finds a mismatch. It returns the bytes read, and
+// whether they equal the preface.
 func readPreface(r io.Reader) (read []byte, ours bool, err error) {
 	read = make([]byte, 0, len(preface))
 	for err == nil && len(read) < len(preface) && string(read) == preface[:len(read)] {

@@ -29,7 +29,8 @@ func TestPorts(t *testing.T) {
 	}
 }
 
-// TestWhoseProcess checks that a process is identified by the cluster's directory in its command line, not by its PID.
+// TestWhoseProcess checks how a cluster recognizes its own processes: by the cluster's directory in their command
+// lines, and not by their PIDs.
 func TestWhoseProcess(t *testing.T) {
 	all := table{
 		{pid: 1, args: "init"},

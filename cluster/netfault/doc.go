@@ -8,6 +8,6 @@
 //
 // A partition can also separate just two nodes (see [LinkName]). That kind of partition does not block gossip.
 //
-// The CLI and client programs are not nodes, so they always reach both sides. If the variable is not set, the package
-// has no effect.
+// The CLI and client programs are not nodes, so they always reach both sides of a partition. If the environment
+// variable is not set, the package has no effect.
 package netfault

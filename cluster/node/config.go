@@ -49,7 +49,7 @@ type Config struct {
 	Encrypt, TLSDir string
 	Version         string
 	Log             *slog.Logger
-	// Worker is the command of a worker process.
+	// Worker is the command line that starts a worker process.
 	Worker []string
 	// AllowNative lets the node store and execute the binaries of compiled modules.
 	AllowNative bool

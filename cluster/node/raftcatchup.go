@@ -19,17 +19,17 @@ import (
 )
 
 // Raft is safe only if a member never loses its term, vote or log. Restoring a data directory from a backup rolls all
-// three back. A restored node therefore does not open its conductor until it has obtained every committed entry. The
-// node copies the leader's log. If there is no leader, it takes the newest log among all voters.
+// three back. A restored node must therefore obtain every committed entry before it starts its conductor. It copies the
+// leader's log or, if there is no leader, the newest log among all voters.
 
 // markerPrefix begins the name of the marker file, which reveals whether the data directory was copied. At each start,
 // the node creates a marker and records the file's changeTime. A copy of the file has a different changeTime, which the
 // next start detects.
 const markerPrefix = "started-"
 
-// detectCopy sets identity.Restored if the data directory is a copy, such as a restored backup. It also sets the flag
-// if the write-ahead log is torn, because acknowledged writes may be missing in both cases. It then creates a new
-// marker file for the next start.
+// detectCopy sets identity.Restored if acknowledged writes may be missing. That is the case if the data directory is a
+// copy, such as a restored backup, or if the write-ahead log is torn. detectCopy then creates a new marker file for the
+// next start.
 func (f *dataDir) detectCopy() error {
 	who := f.identity()
 	copied := false
@@ -40,9 +40,9 @@ func (f *dataDir) detectCopy() error {
 		}
 		copied = err != nil || changeTime(st) != who.MarkerTime
 	} else if len(who.Others) > 0 {
-		// The directory has no marker, so it comes from an earlier release. In those releases, a stopping node left the
-		// Raft group, so the last node to stop became the only voter. Such a node must wait for its peers instead of
-		// electing itself. Treating its directory as a copy has that effect.
+		// The directory has no marker, so an earlier release wrote it. In those releases, a node left the Raft group
+		// when it stopped, so the last node to stop became the only voter. If this is that node, treat its directory as
+		// a copy. The node then waits for its peers instead of electing itself.
 		p, err := conductor.PositionOf(f.db)
 		if err != nil {
 			return err
@@ -113,7 +113,8 @@ func (t *maintainer) catchUp(ctx context.Context) {
 	}
 }
 
-// replaceLog brings a restored node's Raft log up to date. It returns an error if that is not yet possible.
+// replaceLog brings this node's Raft log up to date after its data directory was restored from a copy. It returns an
+// error if that is not yet possible.
 func (t *maintainer) replaceLog(ctx context.Context) error {
 	own, err := conductor.PositionOf(t.data.db)
 	if err != nil {
@@ -122,9 +123,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 	ask := func(c *api.Client, ctx context.Context, m member) (*api.Surveyed, error) {
 		a, err := c.Survey(ctx, api.SurveyQuery{Position: true})
 		if errors.Is(err, api.ErrUnsupported) {
-			// The peer runs an earlier release, from which no Raft log can be copied. That does not matter if the peer
-			// is not the leader and its log is no longer than this node's. In that case, count the peer as having
-			// responded.
+			// The peer runs an earlier release and cannot send its Raft log. Accept an empty response if that log is
+			// not needed: the peer is not the leader, and it has at most as many entries as this node.
 			if p, err := c.Conducts(ctx); err == nil && !p.Leads && p.Entries <= own.LastIndex {
 				return &api.Surveyed{ID: m.ID}, nil
 			}
@@ -170,8 +170,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 			return fmt.Errorf("%d of %d voters have lost their logs, so the latest changes may be lost", len(lost),
 				len(best.Voters))
 		}
-		// The best log may list only one voter even though this node has peers. Such a log may have been written before
-		// the peers were added, or after they had stopped. Do not trust it until enough nodes have responded.
+		// Be careful if the best Raft log lists only one voter although this node has peers. The log may date from
+		// before the peers were added, or from after they had stopped. Wait until enough nodes have responded.
 		if need := max(t.cfg.Expect, 2); len(best.Voters) <= 1 && len(t.seeds()) > 0 && len(heard) < need {
 			return fmt.Errorf("too few other nodes have responded: got %d, need at least %d", len(heard)-1, need-1)
 		}

@@ -31,15 +31,18 @@ type view struct {
 	// nodes. The lost field lists the nodes that are down.
 	reports []meta.Report
 	lost    []string
-	// The health field holds this node's own measurements. The impaired field combines the measurements of all nodes.
+	// health holds this node's own health measurements. impaired lists the impaired nodes, based on the measurements of
+	// all nodes.
 	health   api.Health
 	impaired meta.Impairments
-	// unreachable is set while this node can call a majority of the voters, but they cannot call it.
+	// unreachable is set during a one-way network failure: this node can reach a majority of the voters, but those
+	// voters cannot reach this node.
 	unreachable bool
-	// routingState is used to locate workers. It is the committed state, with view.reports and view.impaired applied.
+	// routingState is used to locate workers. It is the committed state, updated with the information in the fields
+	// "reports" and "impaired".
 	//
-	// displayState is like routingState, but also marks the workers of lost nodes as Lost. They are not marked in
-	// routingState, because a client may still be able to reach them.
+	// displayState is routingState with one difference: the workers of lost nodes are marked as Lost. Routing ignores
+	// the loss of a node, because a client may still be able to reach the node's workers.
 	//
 	// digest is a hash of the differences between state and routingState, or 0 if there are none.
 	routingState, displayState *meta.State
@@ -110,8 +113,8 @@ func (vs *views) update(change func(*view)) {
 // view returns the current view, including all commands that the local conductor has applied.
 func (n *Node) view() (*view, <-chan struct{}) {
 	v, changed := n.views.get()
-	// Adopt the local conductor's state if the view already has a state and the conductor's is newer. An empty view
-	// must not start from the conductor's state, which is outdated while a restarted conductor replays its log.
+	// Update the view if the local conductor has a newer state. Leave an empty view empty: the conductor may have just
+	// restarted, and its state is outdated until it has replayed its log.
 	if c := n.conductor(); c != nil && v.state != nil && c.State().Version > v.state.Version {
 		n.views.update(func(v *view) { v.learn(c.State()) })
 		return n.views.get()
@@ -119,8 +122,8 @@ func (n *Node) view() (*view, <-chan struct{}) {
 	return v, changed
 }
 
-// await waits for a view of the cluster that is ready and satisfies the "wanted" function. After the timeout, it
-// settles for any view that is ready.
+// await waits until the node's view of the cluster is ready and wanted(view) returns true. After the timeout, it
+// accepts any view that is ready.
 func (n *Node) await(ctx context.Context, timeout time.Duration, wanted func(*view) bool) (*view, error) {
 	late := time.NewTimer(timeout)
 	defer late.Stop()
@@ -142,7 +145,8 @@ func (n *Node) await(ctx context.Context, timeout time.Duration, wanted func(*vi
 	}
 }
 
-// refresh brings the view up to date with every acknowledged command. It requires a leader.
+// refresh fetches the state from the leader, so that the view includes every acknowledged command. hops is how many
+// times the request has already been forwarded.
 func (n *Node) refresh(ctx context.Context, hops int) (err error) {
 	began := time.Now()
 	var s *meta.State

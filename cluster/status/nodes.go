@@ -18,8 +18,8 @@ func (all Nodes) NoLeader() bool {
 	return !slices.ContainsFunc(all, func(n api.Node) bool { return n.Leader })
 }
 
-// votersKnown reports whether the Voter fields in the list are filled in. They are not if the node that produced the
-// list has no Raft configuration or runs an earlier release.
+// votersKnown reports whether the Voter fields in the list are filled in. The fields are all false if the list came
+// from a node that has no Raft configuration, or that runs an earlier release.
 func (all Nodes) votersKnown() bool {
 	return slices.ContainsFunc(all, func(n api.Node) bool { return n.Voter })
 }
@@ -84,7 +84,7 @@ type NodeRow struct {
 	Leaders  int `json:"leading_replicas,omitempty"`
 }
 
-// Rows returns a row for each node, with the node's numbers of replicas and leaders. The state may be nil.
+// Rows returns a table row for each node. The row counts the replicas and the leaders on that node. s may be nil.
 func (all Nodes) Rows(s *meta.State) []NodeRow {
 	replicas, leaders := map[string]int{}, map[string]int{}
 	for _, m := range cmp.Or(s, &meta.State{}).Modules {

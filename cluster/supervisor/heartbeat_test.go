@@ -80,7 +80,8 @@ func TestFrozenWorkerIsRestarted(t *testing.T) {
 	}
 }
 
-// TestProbes runs the watch method for one process in virtual time.
+// TestProbes checks how the supervisor's heartbeat probes (the watch method) treat one worker process. It runs in
+// virtual time.
 func TestProbes(t *testing.T) {
 	type probed struct {
 		*heartbeat
@@ -153,7 +154,8 @@ func TestProbes(t *testing.T) {
 // longer than FreezeLimit.
 func TestStalledNodeKillsNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		// Simulate the pause with a logger that blocks watch for an hour at its first warning.
+		// Simulate a pause of the node with a logger that blocks for an hour. The watch method stalls when it logs its
+		// first warning.
 		s := &Supervisor{cfg: Config{
 			Log:       slog.New(slog.NewTextHandler(stalling{}, &slog.HandlerOptions{Level: slog.LevelWarn})),
 			Heartbeat: time.Second, FreezeLimit: 30 * time.Second,

@@ -62,9 +62,9 @@ func WayOf(told []Traced) Way {
 	return w
 }
 
-// correctSkew shifts the times of the steps to compensate for clock skew between machines. A message (hop) must be sent
-// before the event that it causes begins, so the opposite order reveals skew. Skew smaller than the message latency
-// cannot be detected.
+// correctSkew shifts the times of the steps to compensate for clock skew between machines. It detects skew when an
+// event seems to begin before the hop that caused it was sent. Skew smaller than the message latency cannot be
+// detected.
 func (w *Way) correctSkew(workers int) {
 	led := map[uint64]Step{}
 	for _, s := range w.Steps {

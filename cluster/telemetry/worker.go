@@ -25,8 +25,8 @@ type Worker struct {
 	Disk   int64 `json:"disk"`
 	// MemoryBudget is the worker's memory budget in bytes. Workers of older releases have none, and report 0.
 	MemoryBudget int64 `json:"memory_budget,omitempty"`
-	// Depots[i] is the name of the depot that task.Stats.Depots[i] describes. Topologies matches task.Stats.Topologies
-	// in the same way.
+	// Depots and Topologies describe the entries of each thread's statistics. For example, Depots[i] is the name of the
+	// depot in Threads[t].Depots[i].
 	Depots     []string     `json:"depots"`
 	Topologies []Topology   `json:"topologies"`
 	Threads    []task.Stats `json:"threads"`

@@ -20,10 +20,10 @@ type scanner struct {
 	// text is the JSON of the most recently scanned value, and end is the line number on which that value ends.
 	text []byte
 	end  int64
-	// unclosed is set if the scanner abandoned a one-line value because the next line started a new value. This happens
-	// when a line lacks its closing bracket.
+	// unclosed is set if a one-line JSON value lacks its closing bracket. The scanner detects this when the next line
+	// starts a new value.
 	unclosed bool
-	// maxValues and maxMemory are copied from the Reader.
+	// maxValues and maxMemory limit the size of one record. They are copied from the Reader.
 	maxValues int
 	maxMemory int64
 	// maxTextLen is the current limit on len(text). The limit shrinks with each key or value in the record, because

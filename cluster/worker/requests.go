@@ -13,7 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// requests applies the worker's memory budget to one client's requests and results.
+// The requests type handles one client's requests, and counts them and their results against the worker's memory
+// budget.
 type requests struct {
 	w *Worker
 	l *link.Link
@@ -41,8 +42,8 @@ func (r *requests) take(m task.Message) {
 	}
 }
 
-// TryReceive implements link.Immediate, so it must not block. A full inbox would block it. It therefore declines the
-// message if any inbox would become more than half full.
+// TryReceive implements link.Immediate and must not block. Delivery to a full inbox blocks, so TryReceive returns false
+// if the message would make any inbox more than half full.
 func (c *caller) TryReceive(l *link.Link, message []byte) bool {
 	for _, in := range c.w.inboxes {
 		if in.received.Load()-in.handled.Load()+int64(len(message)) > in.limit/2 {
@@ -74,12 +75,12 @@ func (r *requests) sendParts(to task.Reply) task.SendParts {
 }
 
 const (
-	// fewBytes is an allowance for each client's undelivered results. Up to this size, they do not count against the
-	// worker's memory budget.
+	// fewBytes is how many bytes of results may be on their way to a client without counting against the worker's
+	// memory budget.
 	fewBytes = 256 << 10
-	// A large result occupies part of the memory budget until it is delivered, which can block other selects. These
-	// timeouts limit that wait: stalledClient if the delivery makes no progress, and slowClient in total. After a
-	// timeout, the other selects proceed, even if the worker then exceeds its budget.
+	// These timeouts limit how long a select's result counts against the memory budget while it is sent to a client.
+	// Other selects may be waiting for that memory. stalledClient limits the time without progress, and slowClient
+	// limits the total time. After a timeout, the other selects proceed, even if the worker then exceeds its budget.
 	stalledClient, slowClient = 2 * time.Second, 10 * time.Second
 )
 

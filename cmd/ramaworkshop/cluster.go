@@ -122,7 +122,7 @@ func newClusterStart(f *flags) *cobra.Command {
 	return cmd
 }
 
-// reportSecrets warns about secrets whose environment variables are unset now, but were set at an earlier start of the
+// reportSecrets warns if the environment variable of a secret is unset, although it was set at an earlier start of the
 // cluster.
 func (f *flags) reportSecrets(cmd *cobra.Command, c *local.Cluster, started []string) error {
 	if len(started) == 0 {

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// failure is an error with its own exit code and JSON form, for scripts.
+// failure is an error that also carries an exit code and a JSON representation. Both are meant for scripts.
 type failure struct {
 	error
 	code int

@@ -45,7 +45,7 @@ func createOutput(ctx context.Context, name string, perm fs.FileMode) (*output, 
 	return o, nil
 }
 
-// writeOutput creates an output file, calls write, and finishes the file.
+// writeOutput creates an output file, lets the callback write to it, and closes it with output.finish.
 func writeOutput(ctx context.Context, name string, perm fs.FileMode, write func(o *output) error) error {
 	o, err := createOutput(ctx, name, perm)
 	if err != nil {
@@ -153,8 +153,8 @@ func (o *output) compressByName() {
 
 func (o *output) isStdout() bool { return o.f == os.Stdout }
 
-// finish closes the output. The err argument is the result of writing. If err is nil, any temporary file replaces the
-// target. Otherwise the temporary file is discarded. finish returns the first error.
+// finish closes the output. The caller passes its write error, if any. If err is nil and the output went to a temporary
+// file, that file replaces the target. After an error, the temporary file is discarded. finish returns the first error.
 func (o *output) finish(err error) error {
 	if z, ok := o.Writer.(*gzip.Writer); ok && err == nil {
 		err = z.Close()

@@ -130,7 +130,7 @@ func parseDays(text string) (time.Duration, error) {
 	return d, nil
 }
 
-// expiry formats a token's expiry time. For a token that never expires, it returns the "otherwise" string.
+// expiry formats a token's expiry time. If the token never expires, it returns the second argument.
 func expiry(t meta.Token, otherwise string) string {
 	if t.Until == nil {
 		return otherwise

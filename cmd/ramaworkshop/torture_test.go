@@ -51,8 +51,8 @@ func runTorture(t *testing.T, program string, status int, args ...string) (repor
 
 func TestTorture(t *testing.T) {
 	suite.OnlyLong(t)
-	// Two kills are enough to cover every kind of fault. Each round injects every kind once, so the first round is
-	// complete by the second kill.
+	// --kills 2 makes the run long enough to cover every kind of fault. Each round injects every kind once, so the
+	// second kill comes after a complete round.
 	report := runTorture(t, "ramaworkshop", 0, "--kills", "2", "--workloads", "bank,set,register",
 		"--faults", "kill,pause,partition,depose,wipe,restart,replay")
 	if len(report.Faults) != 7 {
@@ -109,8 +109,8 @@ func TestTortureCatchesBrokenBuild(t *testing.T) {
 		{"broken_fence", "replay", "set", []string{"unfenced"}, nil},
 		{"broken_readindex", "depose", "set,register", []string{"stale", "nonlinearizable"}, nil},
 		{"broken_copy", "factor", "bulk", []string{"lost"}, []string{"stale"}},
-		// With this bug, a leader can lose committed entries that an undamaged follower still has. A "diverged"
-		// violation is therefore allowed too.
+		// The bug broken_logcheck can make a leader lose committed entries that an undamaged follower still has. The
+		// run may therefore also report a "diverged" violation.
 		{"broken_logcheck", "flip-log", "set", []string{"lost"}, []string{"stale", "diverged"}},
 	}
 	var tags []string

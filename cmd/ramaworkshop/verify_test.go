@@ -39,7 +39,7 @@ func (c *replicatedTally) damageFiles(dir, pattern string) {
 	}
 }
 
-// replaced() waits until worker 0 has a new replica, compared with the instance "before". It also waits until all dirs
+// replaced waits until worker 0 has a replica that it lacks in the given earlier instance. It also waits until all dirs
 // have been deleted.
 func (c *replicatedTally) replaced(before *meta.Instance, dirs ...string) *meta.Instance {
 	c.Helper()

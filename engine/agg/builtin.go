@@ -17,7 +17,7 @@ func Get(name string) *Agg {
 	return nil
 }
 
-// Names returns the names that Get knows.
+// Names returns the names of the built-in aggregators. Each can be passed to Get.
 func Names() []string {
 	out := make([]string, len(builtins))
 	for i, a := range builtins {
@@ -116,8 +116,8 @@ func named(name string, f func(caller string, a, b any) (any, error)) func(a, b 
 
 // minOrMax returns the step function of aggs.Min or aggs.Max. f picks the smaller or larger of two values.
 //
-// The first row has no previous value to be compared with. It is compared with itself, so that f still checks its type.
-// If a Long and a Double are equal, the result is the Long.
+// For the first row, the state a is nil. The value b is then compared with itself, so that f still checks b's type. If
+// a Long and a Double are equal, the result is the Long.
 func minOrMax(name string, f func(caller string, a, b any) (any, error)) func(a, b any) (any, error) {
 	return func(a, b any) (any, error) {
 		if a == nil {

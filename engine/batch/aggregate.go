@@ -61,8 +61,8 @@ func (b *body) aggregate(aggs []*Stmt) {
 	}
 }
 
-// dropOverriddenHops drops the pending partitioners of br. The caller is about to repartition the rows, so those hops
-// would be wasted.
+// dropOverriddenHops drops the partitioners in br.pendingHops. They would be wasted, because the caller is about to
+// repartition the rows.
 //
 // Broadcasts (AllPartition) are kept and added to the graph. They duplicate rows, so dropping them would change the
 // result.
@@ -71,8 +71,8 @@ func (b *body) dropOverriddenHops(br *branch) {
 	b.flushHops(br)
 }
 
-// aggregationKeys decides how rows are partitioned for aggregation. It returns the GroupBy keys and true if rows must
-// be hashed by those keys. It returns false if the block's last partitioner routes the rows.
+// aggregationKeys decides how rows are partitioned for aggregation. If the rows must be hashed by the GroupBy keys, it
+// returns those keys and true. If the block's last partitioner routes the rows, it returns false.
 //
 // The atOnce argument is true if the last partitioner directly precedes the aggregators.
 func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, byGroupKeys bool) {
@@ -118,8 +118,8 @@ func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, byGrou
 
 // colocates reports whether the partitioner s sends all rows with equal keys to the same task.
 //
-// A broadcast (Reach == All) qualifies only if atOnce is true, meaning that s directly precedes the aggregators. A
-// statement in between could emit different rows on each task.
+// For a broadcast (Reach == All), the result depends on atOnce, which says whether s directly precedes the aggregators.
+// A statement between s and the aggregators could emit different rows on each task.
 func (s *Stmt) colocates(keys, outer []string, atOnce bool) bool {
 	return s.Reach == One || s.Reach == All && atOnce || s.Reach == Some && isSubset(without(s.Needs, outer), keys)
 }
@@ -129,7 +129,7 @@ func allCombine(aggs []*Stmt) bool {
 	return !slices.ContainsFunc(aggs, func(a *Stmt) bool { return !a.Combines || a.Local })
 }
 
-// tables groups aggregators that have the same keys into one table.
+// tables assigns the aggregators to tables. Aggregators with the same keys share a table.
 func tables(aggs []*Stmt) []Table {
 	var ts []Table
 	for _, a := range aggs {
@@ -180,8 +180,8 @@ func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 func (b *body) continueFromTotal(br *branch, total *Buffer, aggs []*Stmt) {
 	b.agg = aggs[0]
 	out := &branch{place: place{end: total.rows}}
-	// Clear the old branches before calling b.bind, which rejects a nullable (**) variable that any branch already
-	// binds. An aggregator's output is allowed to reuse such a name.
+	// Clear the old branches first, so that an aggregator's output can reuse the name of a nullable (**) variable.
+	// b.bind rejects such a name while any branch still binds it.
 	b.branches, b.inactive = nil, nil
 	var has []string
 	for _, a := range aggs {

@@ -7,21 +7,21 @@ type NodeKind uint8
 
 // The kinds of nodes.
 const (
-	// Start emits one row without variables, on the task where the block is called.
+	// A Start node emits one row without variables, on the task where the block is called.
 	Start NodeKind = iota
-	// Rows emits the contents of a buffer, on the task that holds it.
+	// A Rows node emits the contents of a buffer, on the task that holds the buffer.
 	Rows
-	// Do runs a statement.
+	// A Do node runs a statement.
 	Do
-	// Out continues from a named output stream of a statement.
+	// An Out node continues from a named output stream of a statement.
 	Out
-	// Merge combines the rows of several nodes.
+	// A Merge node combines the rows of several nodes.
 	Merge
 	// A Go node sends each row to the task that is chosen by a hash of Node.Vars.
 	Go
 	// A Put node stores the values of Node.Vars in a buffer on the current task.
 	Put
-	// Return leaves a SubBatch and binds its outputs in the enclosing block.
+	// A Return node leaves a SubBatch, and binds the SubBatch's outputs in the enclosing block.
 	Return
 )
 
@@ -31,11 +31,11 @@ type Node struct {
 	Kind NodeKind
 	From []*Node // predecessors; only a Merge has more than one
 
-	Stmt   *Stmt // set for Do, Out and Return
-	Stream int   // set for Out
+	Stmt   *Stmt // set if Kind is Do, Out or Return
+	Stream int   // set if Kind is Out
 	Vars   []string
-	Buffer *Buffer // set for Rows and Put
-	Side   int     // for Put: the index of the join side or table
+	Buffer *Buffer // set if Kind is Rows or Put
+	Side   int     // if Kind is Put, the index of the join side or table
 
 	to      []*Node
 	inScope []string // variables in scope after the node
@@ -50,11 +50,11 @@ type BufferKind uint8
 
 // The kinds of buffers.
 const (
-	// Join collects the rows of all sides of a join.
+	// A Join buffer collects the rows of all sides of a join.
 	Join BufferKind = iota
-	// Partial holds a task's partial aggregates before they are partitioned.
+	// A Partial buffer holds one task's partial aggregates, before they are sent to the Total buffer.
 	Partial
-	// Total holds the final aggregates.
+	// A Total buffer holds the final aggregates.
 	Total
 )
 

@@ -10,10 +10,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// index numbers the groups of a buffer, in order of first appearance. A group is identified by its list of keys.
+// An index assigns a number to each group of a buffer, in order of first appearance. A group is identified by its list
+// of keys.
 type index struct {
-	// Both maps give the group number for a list of keys. A list of one string is stored in plain, under the string
-	// itself, which avoids a copy. Any other list is serialized by keyOf and stored in encoded.
+	// Both maps give the group number for a list of keys. If the list is a single string, that string is its key in the
+	// plain map, which avoids a copy. Any other list is serialized by keyOf, and the result is its key in the encoded
+	// map.
 	plain, encoded map[string]int
 	buf            []byte
 }
@@ -41,8 +43,8 @@ func keyOf(b []byte, keys []any) []byte {
 	return b
 }
 
-// lookupOrAdd returns the number assigned to a list of keys. A new list gets the next free number, and fresh is then
-// true.
+// lookupOrAdd returns the group number for a list of keys. If the list is new, it assigns the next free number and
+// returns fresh == true.
 func (x *index) lookupOrAdd(keys []any) (n int, fresh bool) {
 	if len(keys) == 1 {
 		if s, isString := keys[0].(string); isString {
@@ -94,7 +96,7 @@ type Groups struct {
 	nextKey []byte
 	// readBack is true if the newest group in memory was read back from disk, and false if it started empty.
 	readBack bool
-	expected int // see Expect
+	expected int // the expected number of groups; see Expect
 }
 
 // Expect hints that the table will have about n groups. On reaching n/8 groups, the table allocates space for all n,
@@ -134,7 +136,7 @@ func (g *Groups) Put(e *path.Env, row []any) error {
 	return g.spillIf(full, err)
 }
 
-// Combine merges a group's partial states from another table.
+// Combine merges partial results from another table into the group with the given keys.
 func (g *Groups) Combine(e *path.Env, keys []any, parts []any) error {
 	n := g.Len()
 	accs, full, err := g.group(e, keys)
@@ -153,7 +155,7 @@ func (g *Groups) Combine(e *path.Env, keys []any, parts []any) error {
 	return g.spillIf(full, nil)
 }
 
-// group returns the accumulators for keys, and reports whether the table must now spill to disk.
+// group returns the accumulators of the group with the given keys. full is true if the table must now spill to disk.
 func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err error) {
 	i, fresh := g.index.lookupOrAdd(keys)
 	if !fresh {
@@ -191,7 +193,7 @@ func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err erro
 			return nil, false, err
 		}
 	}
-	// Count the group against the memory budget (g.room.Most), but as no more than 1/64 of it. Without this cap, one
+	// Charge the group's size to the memory budget, g.room.Most. Cap the charge at 1/64 of the budget. Otherwise one
 	// large group could exceed the budget, and the table would spill after every row.
 	return accs, g.charge(all, g.room.Most/64), nil
 }

@@ -61,7 +61,7 @@ func run(p program, plan *Plan, n int, seed uint64) (*tasks, error) {
 	return ts, nil
 }
 
-// begin emits the initial rows of a piece on a task.
+// begin starts a piece of the plan on a task. It emits the rows of the piece's first node.
 func (ts *tasks) begin(pc *Piece, task int) error {
 	first := pc.Nodes[0]
 	buf := first.Buffer
@@ -155,7 +155,7 @@ func (ts *tasks) table(buf *Buffer, task int) []*Groups {
 	return ts.groups[task][buf]
 }
 
-// follow passes a row to the successors of its node within the piece.
+// follow passes the row in m to each successor of m.node within m.piece.
 func (ts *tasks) follow(m message) error {
 	for _, n := range m.piece.Nodes {
 		if slices.Contains(n.From, m.node) && !(n.Kind == Out) {

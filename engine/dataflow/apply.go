@@ -112,14 +112,14 @@ func (x *Exec) setHost(h Host) Host {
 	return old
 }
 
-// inPath runs a function that a path has called, and makes PStates read-only for the duration. A write would be unsafe,
-// because the path may be in the middle of traversing a PState.
+// inPath runs a callback of a path. PStates are read-only while the callback runs, because the path may be in the
+// middle of traversing one.
 func (x *Exec) inPath(call func() (any, error)) (any, error) {
 	defer x.setHost(x.setHost(readOnlyHost{x.host}))
 	return call()
 }
 
-// readOnlyHost is a Host that rejects writes to PStates. Functions that are called by a path run on it.
+// readOnlyHost is a Host that rejects writes to PStates. It is used while a path runs a callback.
 type readOnlyHost struct{ Host }
 
 var errWriteInPath = errors.New("a function that is called by a path cannot write to a PState: move the write to a " +
@@ -131,7 +131,8 @@ func (readOnlyHost) Clear(Pos, Ref) error                                { retur
 // detach returns a copy of the closure v. The copy cannot use PStates, depots or task globals. Values other than
 // closures are returned unchanged.
 //
-// Closures in the path of a mirror select must be detached, because that path runs outside the current event.
+// A select on a mirror (another module's PState) runs its path outside the current event. The closures in such a path
+// must be detached.
 func detach(v any) any {
 	if c, ok := v.(*Closure); ok {
 		return &Closure{prog: c.prog, captured: c.captured, detached: true}
@@ -154,16 +155,15 @@ func (detachedHost) Clear(Pos, Ref) error                                       
 func (detachedHost) DepotAppend(Pos, Object, int, any, AckLevel, *Message) error  { return errDetached }
 func (detachedHost) Bound(Pos, []string, []any)                                   {}
 
-// TaskGlobal and Temp reject access by panicking, because they cannot return an error. The caller recovers the panic
-// and reports it.
+// TaskGlobal and Temp panic with errDetached, because their signatures have no error result. The caller recovers the
+// panic and reports it.
 func (detachedHost) TaskGlobal(Object) any { panic(errDetached) }
 func (detachedHost) Temp(uint64) State     { panic(errDetached) }
 
 // stateAccess returns an error if the host h forbids access to PStates. It checks write access if the write argument is
 // true, and read access otherwise.
 //
-// State values, such as test PStates, need this explicit check, because they are accessed directly and not through the
-// host.
+// Code that accesses a State value directly, such as a test PState, bypasses the host and must call stateAccess itself.
 func stateAccess(h Host, write bool) error {
 	switch h := h.(type) {
 	case detachedHost:

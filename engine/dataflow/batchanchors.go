@@ -8,8 +8,8 @@ import (
 )
 
 // This file lets a Batch use an anchor that is defined inside a conditional. The planner treats the conditional as a
-// single step, and cannot see the anchor. So if a later statement uses the anchor, the compiler declares it as an
-// output stream of that step.
+// single step, and cannot see inside it. If a later statement uses the anchor, the compiler therefore exposes the
+// anchor as an output stream of that step.
 
 // batchAnchors holds the anchors that are defined so far in a Batch or a SubBatch.
 type batchAnchors struct {
@@ -93,8 +93,8 @@ func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	}
 }
 
-// streamAnchor returns the anchor name of the output stream n, a batch.Out node. For an anchor nested in a conditional,
-// this is the name that the user wrote. For the output stream of a call, it is a generated name.
+// streamAnchor returns the name of the anchor from which the batch.Out node n continues. If the anchor is nested in a
+// conditional, the user chose the name. If it marks an output stream of a call, the name is generated.
 func (w *pieceWriter) streamAnchor(n *batch.Node) string {
 	if st := n.Stmt.Streams[n.Stream]; st.Nested {
 		return st.Place

@@ -10,8 +10,8 @@ import (
 // dead returns the number of deleted or overwritten entries that scans have skipped.
 func (s *state) dead() int { return s.p.Reads().Dead }
 
-// Check that finding the head of a queue does not rescan the removed elements: scans may step over each deleted entry
-// only a few times. This must hold in every view, and also if one batch removes many elements.
+// TestQueue checks that finding the head of a queue stays cheap as elements are removed: scans step over each deleted
+// entry at most a few times. This must hold in every view of the PState, and also if one batch removes many elements.
 func TestQueue(t *testing.T) {
 	for name, each := range map[string]int{"a batch each": 1, "one batch": 20000} {
 		s := open(t, mapOf(str, sub(mapOf(long, long))))

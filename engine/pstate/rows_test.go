@@ -12,9 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestRowsAreAMap checks the rows type against a plain map. It applies the same random writes, deletes, clears and
-// commits to both. The committed view, the pending view and their snapshots must match the map. The sequences are long
-// enough to create gaps (see gaps.go).
+// TestRowsAreAMap checks that the type "rows" behaves like a plain map. It applies the same random writes, deletes,
+// clears and commits to both. The committed view, the pending view and their snapshots must match the map. The test
+// makes enough changes to create gaps (see gaps.go).
 func TestRowsAreAMap(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		db, err := storage.Open(storage.Options{MemTable: 1 << 20})

@@ -17,8 +17,8 @@ type scan struct {
 	lo, hi   string
 	backward bool
 	lastKey  string // the last key returned, or ""
-	writes   int    // r.writes when the scan started
-	counted  int    // the iterator's Passed count at the last call of entriesExamined
+	writes   int    // the value of r.writes when the scan started
+	counted  int    // the value of it.Passed() when entriesExamined was last called
 
 	it    *storage.Iter // nil if the range is known to be empty
 	key   string        // the iterator's current key
@@ -31,7 +31,7 @@ type scan struct {
 
 	gaps       spansView
 	gap        *span // the next gap in scan order, cached until it is passed
-	noMoreGaps bool  // no gaps remain
+	noMoreGaps bool  // set if no gaps remain ahead of the scan
 }
 
 // scan visits the rows with lo ≤ key < hi, in ascending or descending order.
@@ -95,7 +95,7 @@ func (r *rows) newScan(lo, hi string, backward bool, v View) (*scan, error) {
 
 func (s *scan) close() {
 	s.r.release()
-	// Ignore the error. An iterator failure ends the iteration, and s.next checks for errors at the end.
+	// Ignore the error from closeIter. If the iterator failed during the scan, s.next has already reported it.
 	s.closeIter()
 }
 
@@ -183,12 +183,12 @@ func (s *scan) entriesExamined() int {
 	return n
 }
 
-// longGap is the minimum number of consecutive dead entries that a scan records as a gap. One seek costs about as much
-// as stepping over half that many entries.
+// longGap is the number of consecutive dead entries at which a scan records them as a gap, so that later scans can seek
+// past them. A seek costs about as much as stepping over longGap/2 entries.
 const longGap = 32
 
-// maybeRecordGap records a gap if the scan skipped at least longGap dead entries on its way to the row k. An empty k
-// means the end of the range.
+// maybeRecordGap records the key range that the scan has just crossed as a gap, if the range held at least longGap dead
+// entries. k is the key of the row that the scan reached, or "" if the scan reached its end.
 func (s *scan) maybeRecordGap(k string, dead int) {
 	if dead >= longGap && s.writes == s.r.writes {
 		g := span{s.lo, s.hi, dead}
@@ -302,8 +302,8 @@ func (s *scan) afterMove(g *span, limited bool) {
 
 // seekBefore tries to move to the last row before a gap, given the gap's lower bound. It reports whether it succeeded.
 //
-// If the bound equals keyAfter(k), the wanted row has the key k, and a forward seek to k finds it. A backward seek
-// would be slower, because it steps over all older versions of the row.
+// This is a shortcut for a gap that starts directly after a key k, that is, at keyAfter(k). A forward seek to k then
+// finds the row. A backward seek would be slower, because it steps over all older versions of the row.
 func (s *scan) seekBefore(gap string) bool {
 	k := gap[:len(gap)-1]
 	if keyAfter(k) != gap || k < s.lo {
@@ -325,7 +325,8 @@ func (s *scan) stepPending() {
 	s.afterPendingMove()
 }
 
-// seekPending is like seek, for the pending rows.
+// seekPending moves the iterator over pending rows to the given key. A forward scan lands on the first row at or after
+// the key, and a backward scan on the last row before it.
 func (s *scan) seekPending(to string) {
 	s.pendingValid = s.pending.Seek(to)
 	switch {

@@ -53,14 +53,13 @@ func (g *simPool) trackWatch(m task.Message) task.Message {
 	return m
 }
 
-// rewatch restores the watches that thread th lost in a crash. It calls th directly instead of sending a message. A
-// message might never be handled, because the simulation does not run while the program only reads a proxy.
+// rewatch restores the watches that thread th lost in a crash. It calls th directly, because a message would wait until
+// the simulation runs again. That never happens if the program only reads a proxy.
 func (g *simPool) rewatch(th *task.Thread) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if w := g.watches[id]; w.lost && g.env.Program.ThreadOf(w.watch.Task) == th.ID {
 			w.lost = false
-			// Give the thread a copy of the Watch, because a module update overwrites the PState index in the thread's
-			// Watch.
+			// Give the thread its own copy of the Watch, because a module update changes that copy's PState index.
 			watch := w.watch
 			th.Inspect(&watch)
 		}

@@ -7,7 +7,7 @@ type backlog struct {
 	in    map[int]bool
 }
 
-// behind adds src to the backlog of sources with unread records. The source stays in the backlog until it has caught
+// behind() adds src to the backlog of sources with unread records. The source stays in the backlog until it has caught
 // up.
 func (s *stream) behind(src *source) {
 	if s.backlog.in[src.index] {
@@ -20,8 +20,8 @@ func (s *stream) behind(src *source) {
 	s.backlog.queue = append(s.backlog.queue, src.index)
 }
 
-// catchUpNext wakes the backlog's sources in round-robin order. If the topology has capacity for n more records, it
-// wakes at most n sources.
+// catchUpNext resumes the sources that have unread records, in round-robin order. If the topology has capacity for n
+// more records, at most n sources are resumed.
 func (s *stream) catchUpNext() {
 	b := &s.backlog
 	if len(b.queue) == 0 {

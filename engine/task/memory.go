@@ -21,7 +21,7 @@ type Memory struct {
 // rowBudget divides the thread's row cache among its PState partitions. Each partition gets an equal reserve, and the
 // rest is shared. The reserves total at most a quarter of the cache.
 //
-// A partition cannot evict another partition's rows, so without a reserve it might get no cache at all.
+// The reserve guarantees each partition some cache. It is needed because a partition cannot evict the rows of others.
 func (e *Env) rowBudget() pstate.Budget {
 	if e.Memory.Rows == 0 {
 		return pstate.NewBudget(pstate.SharedBytes, pstate.OwnBytes, e.Memory.Encoded)

@@ -7,7 +7,8 @@ import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 
 // Phase is the message with which the runner asks a task to run one phase of a microbatch attempt.
 //
-// A Phase with Step == resting is not a request. It acknowledges the task's Ready notification that has the same Root.
+// A Phase with Step == resting requests no work. The runner sends it to acknowledge a task's Ready message. Both
+// messages have the same Root.
 type Phase struct {
 	Task  int
 	Root  Root
@@ -30,15 +31,15 @@ type Ready struct {
 	From int
 	// Start identifies the current run of the task's thread. It changes when the thread restarts.
 	Start uint64
-	// Records is the number of the task's records in the attempt.
+	// Records is the number of records that this task contributes to the microbatch attempt.
 	Records int64
 	// Ticks is true if a tick depot has fired.
 	Ticks bool
 	// More is true if further records are waiting.
 	More  bool
 	Wrote bool
-	// The Only field describes the record if a bisection attempt covers exactly one record on this task. Otherwise it
-	// is empty.
+	// Only is used while the runner bisects a microbatch to find a failing record. If the attempt covers exactly one
+	// record on this task, Only describes that record. Otherwise it is empty.
 	Only string
 	Fail *Failure
 }
@@ -57,7 +58,8 @@ type Each struct {
 	Root       Root
 	ID         uint64
 	Source     int
-	// Part selects one of the mirror partitions that the task reads.
+	// Part is used if the source is a mirror depot. The task may read several of that depot's partitions, and Part
+	// selects one.
 	Part   int
 	Frames *dataflow.Message
 	At     int64

@@ -24,9 +24,9 @@ func recoverMicrobatch(db *storage.DB, b *storage.Batch, module uint32, task, ob
 		return err
 	}
 	s := staged{prefix: storage.ObjectPrefix(module, task, storage.SpaceStaged, object)}
-	// Skip the staged rows if there is no proof that their attempt committed. One proof is the runner's stored decision
-	// (done.attempt), which only task 0's worker has. The other proof is that some rows have already been applied
-	// (s.first > 0).
+	// Apply the staged rows only if their attempt is known to have committed. That is known in two cases. Either the
+	// attempt equals done.attempt, the commit decision that is stored only on task 0's worker. Or s.first > 0, which
+	// means that some of the rows are already applied.
 	if err := s.load(db); err != nil || s.of != done.attempt && s.first == 0 {
 		return err
 	}

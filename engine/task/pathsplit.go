@@ -9,15 +9,15 @@ import (
 // the client defines. The path is therefore split at the first client-defined function: the worker evaluates the
 // prefix, and the client evaluates the rest.
 
-// Divide splits a path into a prefix that the module evaluates and a suffix for SelectOnClient. The
-// suffix is nil if the path is not split.
+// Divide splits a path into two parts. The module evaluates the prefix, and the client evaluates the suffix with
+// SelectOnClient. The suffix is nil if the module can evaluate the whole path.
 func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err error) {
 	if !p.Elsewhere {
 		return c, nil, nil
 	}
 	a, b := path.Divide(c.Nav(), func(f *path.Func) bool { return dataflow.BuiltinFunc(f.Name) == nil })
-	// Send the whole path, because no suffix could be split off. Sending fails if the path contains a client-defined
-	// function.
+	// The path could not be split, so return all of it as the prefix. If it contains a client-defined function, sending
+	// it to the worker will fail.
 	if b == nil {
 		return c, nil, nil
 	}
@@ -27,8 +27,8 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 	return prefix, suffix, err
 }
 
-// SelectOnClient evaluates rest, the suffix of a path that Divide has split. vs holds the values that the task selected
-// with the prefix.
+// SelectOnClient finishes a select whose path was split by Divide. vs holds the values that the task selected with the
+// prefix. SelectOnClient evaluates the suffix (rest) on each of them.
 func (p *Program) SelectOnClient(rest *path.Compiled, vs []any, task int, env ClientEnv) ([]any, error) {
 	x := dataflow.NewExec()
 	var out []any
@@ -57,10 +57,10 @@ func goOnFrom(vs []any, rest *path.Compiled, x *dataflow.Exec) ([]any, error) {
 	return out, nil
 }
 
-// clientHost is the dataflow.Host for path functions that run on the client. It uses the ID of the task that evaluated
-// the path's prefix.
+// clientHost is the dataflow.Host for the functions of a path that run in the client. Its task field is the task that
+// evaluated the first part of the path.
 type clientHost struct {
-	dataflow.Host // nil: these functions cannot access state or change tasks
+	dataflow.Host // always nil, because a path's functions cannot access state or change tasks
 	p             *Program
 	task          int
 	env           ClientEnv
@@ -75,7 +75,7 @@ func (h *clientHost) Microbatch() int64                   { return 0 }
 func (h *clientHost) Print(_ dataflow.Pos, text string)   { h.env.Print(text) }
 func (h *clientHost) Bound(dataflow.Pos, []string, []any) {}
 
-// ClientEnv is what the functions in a path can use when a client runs them.
+// ClientEnv is the environment for the functions of a path that run in the client.
 type ClientEnv struct {
 	NowMillis func() int64
 	NewUUID   func() any

@@ -14,8 +14,8 @@ import (
 // A checkpoint row holds the full progress: the first unprocessed offset, and the ranges of processed offsets after it.
 // A delta row holds only the offsets that one turn completed.
 //
-// Delta rows avoid rewriting many ranges in every turn. Once the delta rows hold more offsets than the progress has
-// ranges, a new checkpoint replaces them.
+// Delta rows avoid rewriting many ranges in every turn. A new checkpoint replaces them once their offsets outnumber the
+// ranges that the checkpoint would hold.
 
 // saved counts a source's delta rows and the offsets in them. A delta row is an incremental update to the source's
 // stored progress.
@@ -30,7 +30,8 @@ func (s *stream) saveProgress(b *storage.Batch) {
 	for _, i := range s.books.Changed() {
 		if src := &s.sources[i]; src.depot != nil {
 			s.saved[i].save(b, src.key, s.books, i, src.Retry)
-		} else if src.away != nil { // a mirror's progress is small enough to store in full; see pullPending
+		} else if src.away != nil {
+			// The source reads a mirror depot. Its progress is small (see pullPending), so always store it in full.
 			s.saved[i].checkpoint(b, src.key, s.books, i, src.Retry)
 		}
 	}
@@ -79,7 +80,8 @@ func (w *saved) load(db *storage.DB, key []byte, books *topology.Books, source i
 		return false, err
 	}
 	books.Start(source, next, done...)
-	// Skip the search for incremental rows. They are written only for progress that has at least ManySpans ranges.
+	// The stored progress is complete if it has fewer than ManySpans ranges. Only larger progress has incremental
+	// updates (delta rows).
 	if len(done) < topology.ManySpans {
 		return true, nil
 	}
@@ -101,7 +103,8 @@ func (w *saved) load(db *storage.DB, key []byte, books *topology.Books, source i
 func appendProgress(b []byte, books *topology.Books, source int, mode Retry) []byte {
 	next, done := books.Progress(source)
 	b = binary.BigEndian.AppendUint64(b, uint64(next))
-	// Omit the processed ranges, because AllAfter retries every record after the first unprocessed one.
+	// In the retry mode AllAfter, omit the processed ranges (done). That mode retries every record from the offset
+	// "next" onward.
 	if mode == AllAfter {
 		return b
 	}

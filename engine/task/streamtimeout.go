@@ -23,8 +23,8 @@ func (s *stream) expire() {
 
 // giveUp fails the records whose processing began at or before the given time.
 //
-// Records that began in this turn are exempt. They have sent no message that could be lost, and the turn is about to
-// store their writes.
+// giveUp skips the records whose processing began in the current turn. They have not yet sent a message that could be
+// lost, and the turn is about to store their writes.
 func (s *stream) giveUp(upto int64, why Cause, text string) {
 	s.touch()
 	for t := s.books.Oldest(); t != nil && t.Began <= upto && t.Turn != s.t.th.turn; t = s.books.Oldest() {

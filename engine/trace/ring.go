@@ -80,7 +80,8 @@ func (r *Ring) Within(depot string, partition int, from, to int64) []Record {
 	return out
 }
 
-// Add adds a span and its children. It replaces an unfinished span that has the same ID.
+// Add adds the span s and its children (caused) to a record's trace. If the trace has an unfinished span with the same
+// ID, s replaces it.
 func (r *Ring) Add(of Record, s Span, caused ...Span) {
 	r.mu.Lock()
 	t := r.open(of)
@@ -97,7 +98,7 @@ func (r *Ring) Add(of Record, s Span, caused ...Span) {
 	}
 }
 
-// unfinishedAttempt is the failure recorded for an attempt that never ended because its thread crashed.
+// unfinishedAttempt is the error message for an attempt that never ended because its thread crashed.
 const unfinishedAttempt = "the attempt did not finish, and another attempt has started"
 
 // add adds s and its child spans to the trace. It returns the spans that this call has completed.
@@ -150,7 +151,8 @@ func (r *Ring) All() []Trace {
 		t.Spans = slices.DeleteFunc(slices.Clone(t.Spans), func(s Span) bool {
 			return s.Kind != Append && s.Kind != Attempt && s.Kind != Answer
 		})
-		// Skip a trace that has none of these spans, because it started in another process.
+		// Keep the trace only if spans remain. A trace without Append, Attempt or Answer spans started in another
+		// process.
 		if len(t.Spans) > 0 {
 			out = append(out, t)
 		}
@@ -158,7 +160,7 @@ func (r *Ring) All() []Trace {
 	return out
 }
 
-// Of returns a record's trace, which has no spans if the record is unknown.
+// Of returns the trace of a record. If the record is unknown, the trace has no spans.
 func (r *Ring) Of(of Record) Trace {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -47,7 +47,8 @@ func clicks(t *testing.T) *engine.Module {
 	return m
 }
 
-// run appends clicks in a simulation, lets all of them be processed, and returns the traces.
+// run appends ten clicks in a simulation with the given faults, and lets the module process them. oneIn is the sampling
+// option "depot.trace.one.in". The first result holds the traces.
 func run(t *testing.T, seed uint64, oneIn int64, faults sched.Faults) ([]trace.Trace, sched.Had, int64) {
 	t.Helper()
 	sim := sched.NewSim(seed)

@@ -7,8 +7,8 @@ import (
 	"github.com/tinylib/msgp/msgp"
 )
 
-// rowMax is the largest number of entries for which readMap interns a map's keys. Small maps usually represent rows
-// with named fields, so many of them have the same keys.
+// readMap interns the keys of maps that have at most rowMax entries. Such small maps are usually rows with named
+// fields, so the same keys recur.
 const rowMax = 32
 
 // readMap reads the n entries of a map.

@@ -21,8 +21,8 @@ const (
 // ErrTooDeep is returned for a value that is nested deeper than MaxDepth.
 var ErrTooDeep = fmt.Errorf("a value can be nested at most %d levels deep", MaxDepth)
 
-// levelsOf returns an upper bound on the nesting depth of v. It is exact unless elements have been
-// removed.
+// levelsOf returns an upper bound on the nesting depth of v. The bound can be too high only if elements have been
+// removed from a collection.
 func levelsOf(v any) int {
 	switch v := v.(type) {
 	case *List:
@@ -48,8 +48,7 @@ func levelsOf(v any) int {
 	return 0
 }
 
-// levelsAround returns a collection's nesting depth after the values vs are added. The levels argument is the current
-// depth.
+// levelsAround returns the nesting depth that a collection has once it contains vs. levels is its depth without vs.
 func levelsAround(levels int, vs []any) int {
 	for _, v := range vs {
 		levels = max(levels, 1+levelsOf(v))

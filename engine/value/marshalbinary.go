@@ -23,8 +23,9 @@ func hasBinaryMethods(t reflect.Type) bool {
 	return p.Implements(marshalerType) && p.Implements(unmarshalerType)
 }
 
-// fromMarshaler converts a struct that has MarshalBinary and UnmarshalBinary methods. The resulting record holds the
-// exported fields. If those fields miss some data, the record also holds the marshaled bytes in BinaryField.
+// fromMarshaler converts a struct that has MarshalBinary and UnmarshalBinary methods to a record. The record holds the
+// exported fields. If those fields do not capture all of the struct's data, the record also holds the marshaled bytes
+// in BinaryField.
 func fromMarshaler(r reflect.Value, p *structPlan, w walk) (any, error) {
 	var incomplete []int
 	vals := make([]any, len(p.index), len(p.index)+1)
@@ -63,8 +64,9 @@ func fromMarshaler(r reflect.Value, p *structPlan, w walk) (any, error) {
 	return fromFields(r, p, w) // fromFields warns about the dropped data
 }
 
-// binaryInstead tries MarshalBinary after the ordinary conversion of r has failed. It returns a record that holds only
-// the marshaled bytes. If r's type lacks MarshalBinary or UnmarshalBinary, it returns the original failure.
+// binaryInstead is the fallback for a Go value r that could not be converted in the ordinary way. It returns a record
+// that holds only the output of MarshalBinary. If r's type lacks MarshalBinary or UnmarshalBinary, it returns the
+// original failure.
 func binaryInstead(r reflect.Value, failure error) (any, error) {
 	t := r.Type()
 	var e *ConvertError
@@ -96,9 +98,9 @@ func binaryInstead(r reflect.Value, failure error) (any, error) {
 
 // marshal calls MarshalBinary on a copy of r.
 //
-// It returns ok == false if the method is promoted from an embedded field, because such a method encodes just that
-// field. That is sufficient if no other field needs encoding. In that case, pass the field's index as the second
-// argument to allow the method. Otherwise pass -1.
+// A MarshalBinary that is promoted from an embedded field encodes just that field, so marshal normally rejects it and
+// returns ok == false. To accept the method of one embedded field, pass that field's index as the second argument. This
+// is correct if no other field needs encoding. Otherwise pass -1.
 //
 // Reflection does not reveal whether a method is promoted, so marshal guesses. It assumes promotion if an embedded
 // field is nil, or has the same encoding as the whole struct.
@@ -112,7 +114,8 @@ func marshal(r reflect.Value, only int) (data []byte, ok bool, err error) {
 		if !f.Anonymous {
 			continue
 		}
-		// NewAt gives access to an embedded field of an unexported type.
+		// Use reflect.NewAt, because the embedded field may have an unexported type, which reflect would not let us
+		// access.
 		part := reflect.NewAt(f.Type, p.Elem().Field(i).Addr().UnsafePointer())
 		if k := f.Type.Kind(); k == reflect.Pointer || k == reflect.Interface {
 			if part = part.Elem(); part.IsNil() && f.Type.Implements(marshalerType) {
@@ -170,9 +173,9 @@ func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 	return true, nil
 }
 
-// storeChanged overwrites the exported fields of dst that differ from the record r. It is called after UnmarshalBinary
-// has filled dst. A field can differ if MarshalBinary omits it, or if a transform changed it after the record was
-// marshaled.
+// storeChanged copies fields from the record r to the struct dst, wherever their values differ. It is called after
+// UnmarshalBinary has filled dst. A field can differ because MarshalBinary omits it, or because a transform changed it
+// after the record was marshaled.
 func storeChanged(dst reflect.Value, r *Record) error {
 	p := planOf(dst.Type())
 	for i, f := range p.index {

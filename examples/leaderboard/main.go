@@ -33,7 +33,7 @@ const help = `  PLAYER GAME POINTS   record a play
   quit                 exit the program
 `
 
-// start runs the backend and executes the commands that it reads from in.
+// start opens the leaderboard in dir. It then reads commands from the reader and executes them.
 func start(ctx context.Context, dir string, in io.Reader, out io.Writer) error {
 	b, err := OpenBoard(ctx, dir)
 	if err != nil {

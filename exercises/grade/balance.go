@@ -31,8 +31,8 @@ func (t *T) Shares(tasks int, pstates ...string) (held bool) {
 // Spread checks that the given PStates are partitioned by their top-level keys across the module's tasks. It catches a
 // learner who avoids partitioning by declaring everything Global.
 //
-// Call it after the other checks have passed. Use it only if the exercise asks for partitioning, because keeping small
-// data on one task is otherwise a valid design.
+// Call Spread after the other checks have passed. Use it only if the exercise asks for partitioning. In other
+// exercises, keeping a small amount of data on one task is a valid design.
 func (t *T) Spread(tasks int, pstates ...string) (held bool) {
 	t.Check("the data is spread across the tasks", func(c *C) {
 		for _, name := range pstates {
@@ -64,7 +64,7 @@ func (t *T) onlyOnTask0(pstate string, tasks int) (last Write, ok bool) {
 	return last, len(homes) > 1
 }
 
-// checkDepotKeys fails c if a depot's HashBy key is missing from all of the depot's records.
+// checkDepotKeys fails the check c if a depot is partitioned with HashBy(key), but none of its records has that key.
 func (t *T) checkDepotKeys(c *C) {
 	first, keyed := map[string]*journal.Entry{}, map[string]bool{}
 	t.entries(journal.Append, func(e *journal.Entry) {

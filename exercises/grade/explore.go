@@ -31,7 +31,7 @@ import (
 // Each failed check lists the injected faults and links to the first fault. If a check has already failed before the
 // call, Explore stops the grader immediately. If the search runs out of time, the result is CouldNotJudge.
 //
-// Runs are faster if the scenario reads the journal (Writes, Hops and so on) only after it has found a wrong result.
+// To keep the runs fast, a scenario should read the journal (Writes, Hops and so on) only to explain a wrong result.
 func (t *T) Explore(faults string, k int, scenario func(t *T)) (runs int) {
 	if statusOf(t.checks) != Passed {
 		t.stop("")
@@ -128,7 +128,8 @@ type trial struct {
 	reason string
 }
 
-// recorded returns the journal's entries so far. During Explore, it also notes that the scenario needs a journal.
+// recorded returns the journal's entries so far. During Explore, it also sets wantedJournal, so that a run without a
+// journal is repeated with one.
 func (t *T) recorded() []*journal.Entry {
 	if t.trial != nil {
 		t.trial.wantedJournal = true
@@ -141,7 +142,8 @@ type exploration struct {
 	parent   *T
 	ctx      context.Context
 	scenario func(t *T)
-	// alwaysRecord makes every run record a journal. It is set once a passing run has read the journal.
+	// alwaysRecord makes every run record a journal. It is set once the scenario turns out to need the journal even in
+	// a passing run.
 	alwaysRecord bool
 	failed       *T // the last run that failed
 }
@@ -195,17 +197,18 @@ func (x *exploration) runOnce(tr *sched.Trial, record bool) *T {
 	return t
 }
 
-// rerunExplanation is appended to the finding of a check that failed in a run with the fault "rerun".
+// rerunExplanation explains the fault "rerun" to the learner. It is appended to the message of a check that fails under
+// that fault.
 const rerunExplanation = "In a rerun, a stream topology processes records again that it had already finished. " +
 	"Rama can do this after a failover, even to a record with only one event, because it saves a stream's progress " +
 	"separately from its writes."
 
-// adoptFailedRun reports the failed run of a search as the grader's own result.
+// adoptFailedRun makes a failed run of a fault search the result of the grader t.
 func (t *T) adoptFailedRun(failed *T, r sched.SearchResult) {
 	checks, passedBefore := failed.checks, len(t.checks) > 0
 	switch {
-	// The run did not finish, so the fault search shut down its cluster. Report only that, because the shutdown may
-	// have caused the run's checks to fail.
+	// The run never finished, so the fault search shut down the run's cluster. Replace the run's checks with one that
+	// says so. They may have failed only because of the shutdown.
 	case errors.Is(r.Err, sched.ErrAbandoned):
 		checks = []Check{{
 			Name: "it runs to completion", Status: NotYet, Code: "endless",

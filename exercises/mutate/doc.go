@@ -3,8 +3,8 @@
 // reveals a gap in the grader, unless the exercise allows the change. In that case, the author records the mutant as
 // equivalent.
 //
-// [Mutants] generates mutants from syntax alone, and only in the code that the learner writes. A [Tester] grades them
-// and compares the outcomes with the exercise's [EquivalentFile].
+// [Mutants] generates the mutants, using syntax alone. It mutates only the code that the learner has to write. A
+// [Tester] grades the mutants and compares the outcomes with the exercise's [EquivalentFile].
 //
 // Mutant.Key contains no line number, so the keys in an [EquivalentFile] remain valid when other code changes.
 package mutate

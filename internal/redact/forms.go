@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// escapes are the encodings that programs apply to a secret.
+// escapes lists the ways in which a program may escape a secret before printing it, such as URL encoding.
 var escapes = append([]func(string) string{
 	url.PathEscape,
 	func(s string) string { return (&url.URL{Path: s}).EscapedPath() },
@@ -40,8 +40,8 @@ func jsonString(s string, escapeHTML bool) string {
 	return unquoted(strings.TrimSuffix(b.String(), "\n"))
 }
 
-// forms returns the plain and encoded strings in which a secret may appear. It omits strings that contain a line break,
-// because logs are processed line by line.
+// forms returns the plain and encoded variants of a secret that may appear in output. It omits strings that contain a
+// line break, because logs are processed line by line.
 func forms(value string) map[string]bool {
 	// A program may clean up a secret before printing it, so collect these variants too: the value without line breaks,
 	// and each line on its own. Also try trimming white space and quotes.

@@ -60,8 +60,8 @@ func (s session) readBack(ctx context.Context, written op) error {
 	return nil
 }
 
-// requireService checks that the modules become available again after a fault that started at the given time. It
-// repeats the check for as long as the callback returns true. The longest outage is added to the report.
+// requireService checks that the modules become available again after a fault. began is the time at which the fault
+// started. The check is repeated while more() returns true. The longest outage is added to the report.
 func (r *run) requireService(ctx context.Context, fault string, began time.Time, more func() bool) error {
 	var longest time.Duration
 	for {
@@ -88,7 +88,7 @@ func (r *run) requireService(ctx context.Context, fault string, began time.Time,
 	return nil
 }
 
-// trueFor returns a function that returns true until d has elapsed.
+// trueFor returns a condition that holds for the duration d, starting now.
 func trueFor(d time.Duration) func() bool {
 	end := time.Now().Add(d)
 	return func() bool { return time.Now().Before(end) }

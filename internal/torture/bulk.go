@@ -18,9 +18,9 @@ const (
 	bulkDepot = "*bulk"
 	// bulkRate is the maximum number of operations per second in the "bulk" workload, whose operations are expensive.
 	bulkRate = 6
-	// bulkMemory is the workers' memory budget for the "bulk" workload. It is the smallest budget allowed, which makes
-	// it easy to exercise Pebble's handling of large batches. Pebble treats a batch as large if it fills half a write
-	// buffer. With this budget, that is 4.8 MB, or about 23,000 rows.
+	// bulkMemory is the workers' memory budget for the "bulk" workload. The workload tests how Pebble handles large
+	// batches, meaning those that fill half a write buffer. This is the smallest budget allowed, so a batch is already
+	// large at 4.8 MB, or about 23,000 rows.
 	bulkMemory = "128MB"
 	// manyRows is enough rows for Pebble to treat the batch as large (see bulkMemory).
 	manyRows = 30_000
@@ -60,8 +60,9 @@ func newLadder(perSecond int, sizes ...int) *sizeCycle {
 	return l
 }
 
-// take returns the next size in the cycle, or 0 if the allowance does not cover it. The allowance starts at l.sizes[0],
-// and grows by l.perSecond for each elapsed second. Passing ahead=true adds one full cycle (l.total) to the allowance.
+// take returns the next size in the cycle. It returns 0 if that size would exceed the allowed total. The allowed total
+// starts at l.sizes[0], and grows by l.perSecond for each elapsed second. If ahead is true, one more full cycle
+// (l.total) is allowed.
 func (l *sizeCycle) take(elapsed time.Duration, ahead bool) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -126,8 +127,8 @@ func checkRows(ctx context.Context, s session) error {
 	return nil
 }
 
-// compareRows checks got, which is one task's partition of $$rows, against the appends in ops. A stored append o writes
-// o.Value to the first o.Rows rows. Each row must hold the highest value that was written to it.
+// compareRows checks one task's partition of $$rows (got) against the appends in ops. Each append o that reached the
+// depot writes o.Value to the first o.Rows rows. A row must hold the highest value that was written to it.
 func compareRows(task int, ops []*op, got map[int64]int64) *Violation {
 	var want []int64
 	for _, o := range ops {

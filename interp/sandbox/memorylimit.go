@@ -4,10 +4,10 @@ import (
 	"runtime/debug"
 )
 
-// kernelLimit is a multiplier. The kernel lets the process use this many times the program's memory limit.
+// kernelLimit is the ratio of the hard memory limit, which the kernel enforces, to the program's memory limit.
 //
-// The kernel needs a higher limit, because it also counts freed and reserved memory. The margin also lets the sandbox's
-// own memory check fire first, which gives a better error message.
+// The kernel's limit must be higher, because the kernel also counts freed and reserved memory. The margin also lets the
+// sandbox's own memory check fire first, which gives a better error message.
 const kernelLimit = 2
 
 // garbage is the GOGC percentage of the child process. The high value favors speed over memory: a user is waiting for

@@ -5,8 +5,8 @@
 //	aggs.Sum("*cents").Into("$$total")
 //	Compound("$$sales", M{"*country": L{aggs.Count(), aggs.Sum("*cents")}})
 //
-// An empty location starts with the aggregator's initial value. The cost of an update does not
-// depend on how much the location already holds.
+// If the PState has no value at that location yet, the aggregator starts from its initial value. The cost of an update
+// does not depend on how much the location already holds.
 package aggs
 
 import "github.com/ramaworkshop/ramaworkshop/rama"
@@ -63,7 +63,7 @@ func VecAgg(v any) *rama.Expr { return e("VecAgg", v) }
 // Merge merges Maps. If a key occurs more than once, the latest value wins.
 func Merge(m any) *rama.Expr { return e("Merge", m) }
 
-// Remove deletes the value at its location.
+// Remove deletes the PState value at the location where the aggregator is applied.
 //
 //	Compound("$$sessions", M{"*user": aggs.Remove()})
 func Remove() *rama.Expr { return e("Remove") }
@@ -76,7 +76,7 @@ type TopOptions struct {
 	Ascending bool
 }
 
-// TopMonotonic is a List of the first n elements of a ranking. If several elements have the same ID, only the
+// TopMonotonic ranks the elements and keeps the top n in a List. If several elements have the same ID, only the
 // best-ranked one is kept. An element's rank should therefore only improve over time, as with a score that only grows.
 // Elements with equal sort keys are ordered by their own values, smallest first.
 //

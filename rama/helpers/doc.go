@@ -28,10 +28,10 @@ import (
 // declaration describes a call to a Declare function, such as DeclareIDs.
 type declaration struct {
 	name string // the PState's name
-	at   string // the position of the call
+	at   string // the source position of the user's Declare call
 }
 
-// declare checks the arguments that every Declare function has.
+// declare validates the two arguments that all Declare functions share: the PState's name and the topology.
 func declare(name string, t Topology) declaration {
 	d := declaration{name, AtDeclaration(name)}
 	if base, ok := strings.CutPrefix(name, "$$"); !ok || base == "" {
@@ -49,6 +49,6 @@ func (d declaration) failf(format string, args ...any) {
 	panic(&DefinitionError{At: d.at, Reason: fmt.Sprintf(format, args...)})
 }
 
-// withPosition attributes the declaration of a depot or PState to the user's call of the helper, so that errors point
-// to the user's code. It takes the name of the depot or PState, and returns it unchanged.
+// withPosition returns the name of a depot or PState unchanged. As a side effect, it gives the name the source position
+// at which the user called the helper, so that errors point to the user's code.
 func (d declaration) withPosition(object string) string { return AtName(d.at, object) }

@@ -87,7 +87,7 @@ func (p Package) module(variable string) (*rama.ModuleDef, error) {
 	return inspect.Select(modules, variable)
 }
 
-// load is a process.Loader.
+// load returns the module that the named package variable defines. It implements process.Loader.
 func (p Package) load(_ []byte, variable string, d ramabridge.Deployment, _ io.Writer) (*engine.Module, error) {
 	def, err := p.module(variable)
 	if err != nil {

@@ -20,8 +20,8 @@ type fileSummary struct {
 	hasInit, module bool
 	// The refers field maps each of the file's functions, methods and variables to the names that its declaration uses.
 	refers map[string][]string
-	// The state set lists the ways in which other code could modify this file's variables. The entry "=x" means that
-	// assigning to x modifies it. The entry "x" means that any use may modify x, as with a map or a pointer.
+	// state holds this file's variables that other code could modify. A variable x is listed as "=x" if only an
+	// assignment modifies it. It is listed as "x" if any use may modify it, as with a map or a pointer.
 	state set
 	// initializers lists the variable initializers that call a function.
 	initializers []initializer
@@ -120,8 +120,8 @@ func (d *fileSummary) addVariables(f *ast.File, spec *ast.ValueSpec, own string)
 // references returns the package-level names and selectors that a syntax node uses.
 func references(f *ast.File, code ast.Node) (refers []string) {
 	add := func(prefix string, e ast.Expr) {
-		// Record only package-level names. Such a name is either unresolved (id.Obj is nil) or declared in the file's
-		// scope.
+		// Record only package-level names. The parser leaves such a name unresolved (id.Obj is nil), or resolves it to
+		// the file's scope.
 		if id, ok := ast.Unparen(e).(*ast.Ident); ok && (id.Obj == nil || id.Obj == f.Scope.Lookup(id.Name)) {
 			refers = append(refers, prefix+id.Name)
 		}

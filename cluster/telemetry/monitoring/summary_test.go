@@ -71,7 +71,8 @@ func TestFollowersAreCounted(t *testing.T) {
 	}
 }
 
-// TestEarlierPoint checks that a point from an earlier release can be read, although it lacks the followers' usage.
+// TestEarlierPoint checks that a telemetry.Point from an earlier release can be read. Such a point lacks the memory and
+// disk usage of follower replicas.
 func TestEarlierPoint(t *testing.T) {
 	p := make(telemetry.Point, 30)
 	p[0], p[28], p[29] = 1000, 5000, 7000

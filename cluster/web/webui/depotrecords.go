@@ -46,8 +46,9 @@ const (
 	growthWindow      = time.Minute
 )
 
-// grown returns the number of records that each partition of a depot has gained recently. It compares the given record
-// counts with those from earlier page views. It returns nil if there are too few new records to detect a hot partition.
+// grown returns how many records each partition of a depot has gained recently. It compares the current record counts
+// (now) with those from earlier page views. The result is nil until there are enough new records to detect a hot
+// partition.
 func (w *depotCache) grown(depot string, now []float64) []float64 {
 	at := time.Now()
 	w.mu.Lock()

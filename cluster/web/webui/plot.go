@@ -154,7 +154,8 @@ type bars struct {
 	Says string
 }
 
-// mostBars is the largest number of bars. If there are more values, each bar shows the highest of several values.
+// mostBars is the maximum number of bars in a chart. If there are more values, each bar covers several values and shows
+// the highest.
 const mostBars = 256
 
 // barsOf draws a bar for each value. The part argument says what a bar represents, such as "Task". The chart is empty
@@ -166,7 +167,8 @@ func barsOf(values []float64, title, part string, u unit) bars {
 	return drawBars(values, title, part, u)
 }
 
-// drawBars is like barsOf, but draws the chart even if all values are 0.
+// drawBars draws a bar chart of at least two values. Unlike barsOf, it does so even if all values are 0. The part
+// argument says what a bar represents, such as "Task".
 func drawBars(values []float64, title, part string, u unit) bars {
 	if len(values) < 2 {
 		return bars{}

@@ -13,7 +13,7 @@ import (
 // maxLogLines is the maximum number of log lines on a page.
 const maxLogLines = 1000
 
-// logBody is the log of a worker.
+// logBody holds the data for showing a worker's log on a page.
 type logBody struct {
 	worker
 	// The On field holds the worker's process history and log, as fetched from its node. The Silent field is the error
@@ -21,8 +21,8 @@ type logBody struct {
 	On     *api.Worker
 	Silent string
 	Find   string
-	// The Other field names the node that stores the log. It is set only if the log is shown on a page of its own,
-	// rather than as part of the worker's page.
+	// Other is the name of the node that stores the log. It is set on the standalone log page, and is "" on the
+	// worker's page.
 	Other string
 }
 

@@ -105,7 +105,7 @@ func (l *failureLog) allow(f task.FailedAttempt, id string) (ok bool, suppressed
 	return ok, suppressed
 }
 
-// write sends the lines to the node until ctx ends.
+// write copies the queued log lines to out, which the node reads. It returns when ctx ends.
 func (l *failureLog) write(ctx context.Context, out io.Writer) {
 	for {
 		select {

@@ -26,8 +26,8 @@ import (
 // Config configures a Replica.
 type Config struct {
 	ID uint64
-	// Worker is the configuration for the worker that runs while this replica leads. Worker.Dir and Worker.Incarnation
-	// refer to the replica's process.
+	// Worker configures the worker that runs while this replica is the leader. Its Dir and Incarnation fields are those
+	// of the replica's process.
 	Worker worker.Config
 	Module *engine.Module
 	Launch engine.Launch
@@ -50,7 +50,7 @@ type Config struct {
 	// CheckEvery is the pause between background checks of the replica's files. The pause between comparisons of the
 	// replicas' data is twice as long.
 	CheckEvery time.Duration
-	// KeepLog is passed to replica.Config.
+	// KeepLog is how many bytes of applied log entries are kept for replicas that fall behind (see replica.Config).
 	KeepLog int64
 }
 
@@ -77,7 +77,7 @@ type Replica struct {
 	driver    *driver
 	transport *transport
 	server    link.Switch
-	// reset is the request to rebuild the group that this replica applied at startup, if any.
+	// reset is a request to rebuild the replica group. It is set if the replica applied such a request at startup.
 	reset meta.Reset
 
 	// Both contexts are canceled when the replica fails or is closed. leadCtx is also canceled by Leave.
@@ -94,12 +94,12 @@ type Replica struct {
 	leaderLeft context.CancelFunc
 	closing    sync.Once
 
-	checks sync.WaitGroup // running checks, which read the store
+	checks sync.WaitGroup // tracks the checks that are still reading the store
 	compareState
 
 	mu           sync.Mutex
 	group        Group
-	groupChanged chan struct{} // closed when group or the health changes
+	groupChanged chan struct{} // closed when the group or the replica's health changes
 }
 
 // ErrStorage means that a replica cannot use its disk. The other replicas are not affected.
@@ -164,8 +164,8 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	return r, nil
 }
 
-// claim checks that the store belongs to this replica and has not lost data. The "opened" argument is the incarnation
-// number of the last process that opened the store, according to the conductors. It is 0 for a new replica.
+// claim checks that the store belongs to this replica and has not lost data. The argument comes from the conductors: it
+// is the incarnation of the last process that opened the store, or 0 for a new replica.
 func (r *Replica) claim(opened uint64) error {
 	dir := r.cfg.Worker.Dir
 	id, err := replica.StoredID(r.db)
@@ -243,8 +243,8 @@ func (r *Replica) SetGroup(g Group) {
 		if m.Leaving {
 			continue
 		}
-		// Leave the Raft membership unchanged until every replica is recorded as having opened its store. Without that
-		// record, a replica that later loses its store would look like a new replica.
+		// Leave the Raft membership unchanged until the metadata shows that every replica has opened its store
+		// (m.Opened != 0). Otherwise, a replica that later loses its store would be mistaken for a new replica.
 		if m.Opened == 0 {
 			members = replica.Members{}
 			break
@@ -270,7 +270,7 @@ func (r *Replica) watchGroup() (Group, <-chan struct{}) {
 }
 
 const (
-	// handOverLimit is how long a leaving leader waits for its successor.
+	// handOverLimit is how long a leader that is shutting down waits for a new leader to take over.
 	handOverLimit = time.Second
 	// leaderLimit is how long a follower that is shutting down waits for its leader to finish. It must be less than the
 	// 10 seconds that the supervisor allows for a shutdown.

@@ -114,7 +114,7 @@ func (t *transport) send(m replica.Message) bool {
 	return o != nil && o.link.Connected() && o.link.Waiting() < mostQueued && o.link.Send(m.Data) == nil
 }
 
-// askDigest asks another replica for its digest at a checkpoint.
+// askDigest asks another replica for the digest of its data as of the given checkpoint.
 func (t *transport) askDigest(ctx context.Context, to meta.Replica, checkpoint uint64) client.Checked {
 	cfg := &t.r.cfg
 	return client.AskCheck(ctx, t.host, to.Address, client.ReplicaID(cfg.Worker.Instance, cfg.Worker.Worker, to.ID),

@@ -6,7 +6,7 @@ import (
 )
 
 // call compiles a call or a conversion. It returns a step that performs the call, and one expression for each result.
-// The step may be nil if there is only one result. The result's expression then performs the call itself.
+// If there is only one result, the step may be nil. In that case, evaluating the result performs the call.
 func (c *compiler) call(e *ast.CallExpr) (do step, results []expr) {
 	if sel, ok := e.Fun.(*ast.SelectorExpr); ok {
 		return c.reflectCall(c.method(c.expr(sel.X), sel.Sel.Name), c.exprs(e.Args), e.Ellipsis.IsValid())
@@ -43,9 +43,9 @@ func (c *compiler) exprs(list []ast.Expr) []expr {
 	return out
 }
 
-// mayModifyEarlierArg reports whether a call in an argument list could change an earlier argument. For example, in f(x,
-// g()), g could assign to the package variable x. In compiled Go, f would then receive the new value of x. Such calls
-// must use reflectCall, which has the same behavior.
+// mayModifyEarlierArg reports whether evaluating one argument could change an earlier argument. For example, in f(x,
+// g()), g could assign to the package variable x. Compiled Go would pass the new value of x to f. To get the same
+// behavior, f must be called through reflectCall.
 func mayModifyEarlierArg(args []expr, syntax []ast.Expr) bool {
 	shared := false
 	for i, a := range args {

@@ -24,9 +24,9 @@ type form struct {
 	open, close string
 	kids        []*form
 	layout      layout
-	head        int    // the number of children on the first line of a stacked or broken form
+	head        int    // for the layouts stacked and broken: the number of children on the first line
 	gap         bool   // true to print a blank line before the form, unless it starts a body
-	at          string // the position of the Go code, or ""
+	at          string // the position of the form's Go source code, or ""
 	line        string // the cached result of form.flat
 }
 

@@ -49,14 +49,13 @@ func TestClusterChanges(t *testing.T) {
 	}
 }
 
-// healthy returns a snapshot of tuitest.Cluster.
+// healthy returns a snapshot of a healthy cluster, the fixture tuitest.Cluster.
 func healthy() Snapshot {
 	nodes, state := tuitest.Cluster()
 	return Snapshot{At: tuitest.Clock(0), Nodes: nodes, State: state}
 }
 
-// nextSnapshot returns a copy of a snapshot, modified by the change function. The copy's timestamp is second s of the
-// test clock.
+// nextSnapshot copies a snapshot and applies the change function to the copy. The copy's time is tuitest.Clock(s).
 func nextSnapshot(was Snapshot, s int, change func(now *Snapshot, words *meta.Module)) Snapshot {
 	now := Snapshot{At: tuitest.Clock(s), Nodes: append([]api.Node{}, was.Nodes...)}
 	now.State = tuitest.NextState(was.State)

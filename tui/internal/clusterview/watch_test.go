@@ -87,8 +87,8 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	watchUnversionedChange(t, false, 0)
 }
 
-// While the cluster has no leader, a node reports its own observations of workers. After an election, the node drops
-// them without changing the metadata's version. Check that the watch notices this change.
+// Check that the watch notices a change that leaves the metadata's version the same. While the cluster has no leader, a
+// node reports the worker states that it observes itself. The change is that the node stops doing so after an election.
 func TestWatchNodeDropsObservations(t *testing.T) {
 	t.Parallel()
 	watchUnversionedChange(t, true, 1)

@@ -102,7 +102,8 @@ func (b stepBranch) formatVisited(keys *valueview.KeyColors) string {
 	return text
 }
 
-// stepBranches returns a branch for each step, with the visited values as children.
+// stepBranches converts the steps of a path to the branches of a tree view. A branch's children are the values that its
+// step visited.
 func stepBranches(steps []path.Step) []valueview.Branch {
 	var out []valueview.Branch
 	before := 1

@@ -18,7 +18,7 @@ func (r *repl) loadHistory() []string {
 	return texts
 }
 
-// prompt runs the interactive loop. Ctrl+C interrupts the running input without exiting.
+// prompt runs the interactive loop. Ctrl+C interrupts the code that is running, but does not end the loop.
 func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
 	keys, back, err := r.term.Interrupts(ctx, true)
 	if err != nil {

@@ -99,7 +99,7 @@ func (r *radio) batched() bool {
 	return err == nil
 }
 
-// play appends plays in one microbatch, and checks the counts.
+// play appends the given Play records in one microbatch, and checks the counts.
 func (r *radio) play(ps ...Play) {
 	r.loads++
 	r.t.Together(r.c, Plays, func() {
@@ -116,7 +116,7 @@ func (r *radio) play(ps ...Play) {
 	r.look(r.t.Faults() != "")
 }
 
-// look compares the stored counts with the expected counts.
+// look compares the stored counts with the expected counts. stopped is true if a fault was injected.
 func (r *radio) look(stopped bool) {
 	name, when := "each play is counted once", "After playing %d of the test songs"
 	if stopped {
@@ -177,7 +177,7 @@ func (r *radio) kind() {
 	r.t.Check("the microbatch topology named count maintains both counts", func(k *grade.C) { k.Fail(code, "%s", text) })
 }
 
-// afterStop diagnoses a count that is wrong only after a fault.
+// afterStop diagnoses a count that is wrong only after a fault. The argument is true if the count is too high.
 func (r *radio) afterStop(more bool) {
 	switch {
 	case r.t.Reran() && more && !r.batched():
@@ -207,7 +207,7 @@ func (r *radio) miscounted(pstate, key string, got, want int) {
 	if r.t.DiagnoseSign() {
 		return
 	}
-	var ws []grade.Write // the writes of the key
+	var ws []grade.Write // the writes to this key
 	for _, w := range r.t.Writes(pstate) {
 		if len(w.Path) > 0 && Equal(w.Path[0], key) {
 			ws = append(ws, w)
@@ -312,7 +312,7 @@ func (r *radio) strayed(pstate, key string, w grade.Write) {
 		key, w.Task)
 }
 
-// refused diagnoses a launch error.
+// refused() explains to the learner why the module failed to launch.
 func (r *radio) refused(err error) {
 	text := err.Error()
 	switch {

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// These are chat rooms and their users. The kitchen and the garden hash to the same task, as do "alice" and "dave".
-// Sharing a task exposes a module that omits the room or the user from a PState key.
+// These are chat rooms and their users. The kitchen and the garden hash to the same task. "alice" and "dave" also share
+// a task. These collisions expose a module that omits the room or the user from a PState key.
 var (
 	kitchen, garden = nameOn("kitchen", "alice", 1), nameOn("garden", "alice", 1)
 	attic           = nameOn("attic", "alice", 2)
@@ -78,7 +78,7 @@ func (c *chat) joins(who, room string) bool {
 	return c.overviews(fmt.Sprintf("%s joined the room %q", who, room))
 }
 
-// says() sends a message, and checks the results of the queries "room" and "overview".
+// says sends a chat message. It then checks the results of the queries "room" and "overview".
 func (c *chat) says(room, id, text string) (ok bool) {
 	c.append("*messages", M{"room": room, "id": id, "text": text})
 	again, adjacent := c.ids[id], c.last == id
@@ -201,8 +201,8 @@ func (c *chat) burst() (ok bool) {
 	return ok && c.overviews(what)
 }
 
-// survives() sends two messages while a fault is injected, and checks that each is stored once. Either order is
-// accepted, because a retry may reorder the messages.
+// The survives scenario sends two messages while a fault is injected, and checks that each is stored once. Either order
+// is accepted, because a retry may reorder the messages.
 func (c *chat) survives() (ok bool) {
 	t := c.t
 	store(t, c.c.Depot("Chat", "*joins"), M{"who": "alice", "room": kitchen})

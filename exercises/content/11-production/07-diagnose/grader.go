@@ -44,8 +44,8 @@ func Grade(t *grade.T) {
 	p.check("the module has its totals and no backlog", p.billed)
 }
 
-// diagnosed() checks whether the learner has identified the fault that the drill injected. If the learner names another
-// fault, the message says what symptom that fault would have. The message never reveals the correct answer.
+// diagnosed() checks whether the learner has identified the fault that the drill injected. For a wrong guess, the
+// message describes the symptom that the guessed fault would cause. The message never reveals the correct answer.
 func (p production) diagnosed(drill grade.Drill) bool {
 	const ask = ` "ramaworkshop nodes --cluster ADDRESS"`
 	symptoms := map[string]string{
@@ -104,7 +104,8 @@ func (p production) billsOrders(c *Cluster) bool {
 	})
 }
 
-// spreadsOrders checks that neither the depot nor a hop has sent most of the simulated orders to one task.
+// spreadsOrders checks that no task received most of the simulated orders, whether from the depot's partitioner or from
+// a hop.
 func (p production) spreadsOrders(c *Cluster) bool {
 	return p.check("new orders are spread across the tasks", func() (code, why string) {
 		const text = "The grader sent %d orders from one store to the module in your file, and %s sent most of them to " +
@@ -140,7 +141,8 @@ func (p production) runsFile() bool {
 	})
 }
 
-// billed() returns a finding if the deployed module has a backlog, or has lost the total of "order-0".
+// billed() checks that the deployed module has no backlog and still has the total of "order-0". Otherwise it returns
+// the code and the message of a finding.
 func (p production) billed() (code, why string) {
 	ctx, cancel := context.WithTimeout(p.t.Context(), readLimit)
 	defer cancel()
