@@ -20,7 +20,7 @@ import (
 type saveTime struct {
 	id     string
 	median float64 // in milliseconds
-	// searches is true if the grader ran a fault search and reported its progress.
+	// The searches field is true if the grader ran a fault search and reported its progress.
 	searches bool
 }
 
@@ -64,8 +64,8 @@ func timeSaves(ctx context.Context, g *program.Grader, all []*exercises.Exercise
 				return nil, err
 			}
 			saved, ok := <-saves
-			// Wait for the watcher to report this save. The watcher also reports other changes, because the workshop
-			// updates the next exercise's file when an exercise passes.
+			// Wait until the file watcher reports this save, and skip its other reports. Those occur because passing an
+			// exercise updates the next exercise's file.
 			for ok && (saved.Exercise.ID != e.ID || !bytes.Equal(saved.Text, text)) {
 				saved, ok = <-saves
 			}

@@ -67,8 +67,8 @@ func (c *Router) Invoke(ctx context.Context, module, query string, args []any) (
 	return v.(task.Answered).V, nil
 }
 
-// queryError makes err match task.ErrUnanswered if a crash interrupted the query. Callers can then test for one error,
-// whichever task crashed.
+// queryError wraps the error of a query that a crash has interrupted, so that errors.Is(err, task.ErrUnanswered) is
+// true. Callers then need only this one test, regardless of which task crashed.
 func queryError(err error) error {
 	var f *task.Failure
 	if errors.As(err, &f) && (f.Cause == task.CauseDied || f.Cause == task.CauseUnanswered) {

@@ -8,12 +8,13 @@ import (
 	"unicode"
 )
 
-// changed() applies a unified diff to the solution, and returns the patched text. It ignores line numbers and any text
-// before the first "@@" line. Instead, it searches the solution for each hunk's old lines, which must occur exactly
-// once.
+// changed() applies a unified diff to the solution, and returns the patched text. Each hunk is located by searching for
+// its old lines, which must occur exactly once in the solution. The diff's line numbers are ignored, as is any text
+// before the first "@@" line.
 //
-// The diff was made against solution.go, which starts with a build tag, so a hunk may have the tag as context. The
-// solution argument lacks the tag. It is therefore added before the diff is applied, and removed afterward.
+// The solution argument lacks the build tag with which the file solution.go starts. The diff was made against that
+// file, so its context lines may include the tag. The tag is therefore added before the diff is applied, and removed
+// afterward.
 func changed(solution, changes string) (string, error) {
 	solution = buildTag + "\n\n" + solution
 	old := strings.Split(solution, "\n")

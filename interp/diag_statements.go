@@ -75,7 +75,8 @@ func inArguments(text []byte, e *scanner.Error) string {
 	return ""
 }
 
-// wordSentence explains a word or character that is not valid Go.
+// wordSentence returns a learner-friendly message for a word or character that is not valid Go. msg is the original
+// syntax error, and rest is the source text from the error's position onward.
 func wordSentence(msg string, rest []byte) string {
 	if name := sigils.Find(rest); name != nil {
 		return fmt.Sprintf("dataflow names must be quoted; write %q", name)

@@ -66,9 +66,9 @@ func GroupBy(keys any, body ...Stmt) Stmt {
 //	)
 func Materialize(vars ...any) *Expr { return newExpr(dataflow.MaterializeOp{}, vars...) }
 
-// SubBatch is a nested Batch that emits its result rows to the enclosing Batch. It has its own variable scope. The
-// first argument lists the inner variables to emit. The Out method binds their values in the enclosing Batch. To reuse
-// a SubBatch, return it from a Go function.
+// SubBatch is a nested Batch with its own variable scope. It emits its result rows to the enclosing Batch. The first
+// argument lists the variables that make up each result row. Call Out on the SubBatch to bind their values in the
+// enclosing Batch. To reuse a SubBatch, return it from a Go function.
 //
 //	SubBatch(Vars("*word", "*n"),
 //		Invoke("%mb").Out("*word"),

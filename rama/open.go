@@ -19,8 +19,8 @@ import (
 // program's workshop folder, or to the address in the environment variable RAMAWORKSHOP_CLUSTER. If the nodes use TLS,
 // set RAMAWORKSHOP_TLS_DIR to the directory that holds the client certificate.
 //
-// Deploy modules with "ramaworkshop deploy", and access them as in an in-process cluster. A function in a path runs on
-// the cluster only if it belongs to package ops.
+// Deploy modules with "ramaworkshop deploy", and access them as in an in-process cluster. If a path contains a
+// function, the cluster runs it only if it comes from package ops. Any other function runs in the client.
 //
 //	cluster, err := OpenCluster(ctx, "localhost:1973")
 func OpenCluster(ctx context.Context, addr string) (*Cluster, error) {

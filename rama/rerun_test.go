@@ -26,7 +26,8 @@ func rerunLog(retry Retry, before ...Stmt) *ModuleDef {
 // In a module with two tasks, logKey hashes to task 0 and farKey hashes to task 1.
 var logKey, farKey = HashingKeys("log", 2)[0], HashingKeys("log", 2)[1]
 
-// rerunResult appends a, b and c, and returns the log.
+// rerunResult launches m and appends the records "a", "b" and "c". It returns the module's log of the records that it
+// has processed.
 func rerunResult(ctx context.Context, c *Cluster, m *ModuleDef, l Launch, settle func() error) (string, error) {
 	if err := c.Launch(ctx, m, l); err != nil {
 		return "", err
@@ -81,7 +82,8 @@ func TestRerunSparesNoRetry(t *testing.T) {
 	}
 }
 
-// searchLogs runs ExploreFaults on m, and returns the log that each run produced.
+// searchLogs runs module m under ExploreFaults, with up to k faults per run. It returns the contents of $$log after
+// each run.
 func searchLogs(t *testing.T, m *ModuleDef, faults string, k int) (logs []string) {
 	t.Helper()
 	_, err := ExploreFaults(t.Context(), faults, k, func(ctx context.Context, r *FaultRun) error {

@@ -266,8 +266,9 @@ func TestSimReplicasRepeat(t *testing.T) {
 	}
 }
 
-// findsViolation shows that the given replication safeguards are necessary. It disables them, searches for a seed that
-// makes the check fail, and returns that error. With the safeguards enabled, the same seed must pass.
+// findsViolation shows that the replication safeguards in the "off" argument are necessary. It disables them, searches
+// for a seed for which the check fails, and returns the check's error. With the safeguards enabled, the same seed must
+// pass.
 func findsViolation(t *testing.T, off sched.Safeguards, faults sched.Faults, check replicaCheck) (found error) {
 	run := func(seed int64, off sched.Safeguards) (err error) {
 		simtest.One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {

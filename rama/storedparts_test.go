@@ -77,9 +77,9 @@ func TestNoIndexTakesNothing(t *testing.T) {
 	}
 }
 
-// TestSubselectVisitsAPlaceTwice transforms a Subselect whose selections overlap: the same location twice, or one
-// location inside another. Each selection is an independent copy, and the last copy written back wins. Plain values and
-// PStates must behave alike.
+// TestSubselectVisitsAPlaceTwice checks transforms through a Subselect that selects overlapping locations, such as the
+// same key twice. Each selected value is an independent copy. When the copies are written back, the last write wins.
+// Plain values and PStates must behave alike.
 func TestSubselectVisitsAPlaceTwice(t *testing.T) {
 	twice := Subselect(MultiPath(Path(Key("a")), Path(Key("a"))))
 	inner := MapSchema(String, Long).Subindexed()
@@ -116,9 +116,9 @@ func TestSubselectVisitsAPlaceTwice(t *testing.T) {
 	}
 }
 
-// TestSubselectDealsAStructureToAValue removes the first element of a Subselect, so that a subindexed structure shifts
-// into that element's location. If the location held a plain value or a submap, it must receive a copy of the
-// structure.
+// TestSubselectDealsAStructureToAValue removes the first element from a Subselect. The next element, a subindexed
+// structure, is then written back to the first element's location. If that location held a plain value or a submap, it
+// must receive a copy of the structure.
 func TestSubselectDealsAStructureToAValue(t *testing.T) {
 	s := newStates(t, MapSchema(String, MapSchema(String, Long).Subindexed()))
 	s.set(TermVal(M{"a": M{"x": 1}}))

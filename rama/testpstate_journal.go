@@ -16,8 +16,8 @@ import (
 type tested struct {
 	journal *journal.Recorder
 	module  string
-	// writes holds journal entries until the current transform has finished. The first entry must list all steps of the
-	// transform's path, and those are known only at the end.
+	// The writes field buffers the journal entries of the current transform until it has finished. They cannot be
+	// recorded earlier, because the first entry must list all the steps that the transform's path has taken.
 	writes *[]journal.Entry
 }
 

@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestCopySeesLargeBatches checks that a Copy includes the writes of a batch that would fill half of a write buffer.
-// Pebble clears such a batch while applying it, so the Copy could miss its writes. The test tries both one big row and
-// many small rows.
+// TestCopySeesLargeBatches checks that a Copy receives the writes of a large batch. Pebble clears a batch while
+// applying it if the batch would fill half of a write buffer, so these writes are easy to miss. The test tries both one
+// big row and many small rows.
 func TestCopySeesLargeBatches(t *testing.T) {
 	for _, size := range []struct{ rows, bytes int }{{1, 1 << 20}, {8000, 1}, {10, 1}} {
 		from, err := storage.Open(storage.Options{Dir: t.TempDir(), MemTable: 1 << 20})
@@ -56,7 +56,7 @@ func TestCopyIsVerified(t *testing.T) {
 			defer running.Wait()
 			defer c.Close()
 			defer in.Close()
-			running.Go(func() { // writes continue during the verification, and once after it
+			running.Go(func() { // keep writing during the verification, then write once more
 				for r, i := rand.New(rand.NewPCG(1, 1)), 0; ; i++ {
 					select {
 					case <-verified:

@@ -128,7 +128,8 @@ func (f *fakeCluster) watched() int {
 	return f.watches
 }
 
-// set replaces the fake cluster's snapshot with a modified copy (see nextSnapshot), and notifies the watchers.
+// set applies the change function to a copy of the fake cluster's snapshot, makes that copy current, and notifies the
+// watchers. s is the new timestamp, in seconds on the test clock.
 func (f *fakeCluster) set(s int, change func(now *clusterview.Snapshot, words *meta.Module)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

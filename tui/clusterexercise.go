@@ -65,7 +65,8 @@ func (p *pulse) next() tea.Msg {
 	return pulseMsg{p}
 }
 
-// felt() handles a change to the cluster. It regrades the exercise and waits for the next change.
+// felt() handles a pulseMsg, which signals that the cluster has changed. It regrades the exercise and waits for the
+// next change.
 func (m *model) felt(msg pulseMsg) tea.Cmd {
 	next := m.jobs.do(func(context.Context) tea.Msg { return msg.from.next() })
 	if msg.from != m.pulse {

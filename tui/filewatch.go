@@ -52,8 +52,8 @@ func (v versions) stale() bool {
 	return v.saved != nil && !slices.EqualFunc(v.saved, v.ran, exercises.File.Equal)
 }
 
-// root returns the outermost workbench. Workbenches nest when the user steps through a call from the prompt, and b.from
-// is the parent of b.
+// root returns the outermost bench, by following the parent pointers in b.from. A nested bench is opened when the user
+// steps through a call from the prompt.
 func (b *bench) root() *bench {
 	for b.from != nil {
 		b = b.from

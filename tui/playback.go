@@ -72,8 +72,8 @@ const (
 // flyMsg triggers the next animation frame.
 type flyMsg struct{ seq int }
 
-// fly starts the animation of messages between tasks if the stepper has moved forward. It is called after every update.
-// A key press cancels a running animation.
+// fly runs the animation that shows messages traveling between tasks. It is called after every UI update. The animation
+// starts when the stepper moves forward, and a key press cancels it.
 func (m *model) fly(msg tea.Msg) tea.Cmd {
 	b := m.bench
 	if b == nil {

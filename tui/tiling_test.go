@@ -43,7 +43,8 @@ func TestLongTaskIsWidened(t *testing.T) {
 
 func TestFocusAndFooter(t *testing.T) {
 	t.Parallel()
-	h := newHarness(t, 120, 36).open(countsID).has("Hints  Press h") // the last line of the task
+	// This text is the last line of the exercise's description.
+	h := newHarness(t, 120, 36).open(countsID).has("Hints  Press h")
 	for range h.bench.panes {
 		_, title, _ := strings.Cut(h.text(), "┏")
 		title, _, _ = strings.Cut(title, "┓")

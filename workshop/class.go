@@ -19,8 +19,8 @@ type Class struct {
 	// Findings lists the checks that learners are currently failing, with the most common first.
 	Findings []CommonFinding `json:"findings"`
 	Skipped  []SkippedFile   `json:"skipped"`
-	// Unreadable is an error message that distinguishes a read failure from an empty class. It is set if no learner was
-	// found and a requested path could not be read. That path is also listed in Skipped.
+	// Unreadable explains why no learners were found, if the cause is a path that could not be read. Otherwise it is
+	// empty. The unreadable path is also listed in Skipped.
 	Unreadable string `json:"-"`
 }
 

@@ -18,7 +18,8 @@ func (f *Folder) ImportFrom(r io.Reader) error {
 	return f.Import(b)
 }
 
-// Import merges exported progress into the folder's progress. An exercise counts as passed if it is passed in either.
+// Import merges the exported progress in b into the folder's progress. An exercise counts as passed if the export or
+// the folder has it as passed.
 func (f *Folder) Import(b []byte) error {
 	in, err := parseProgress(b)
 	if err != nil {

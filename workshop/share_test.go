@@ -134,7 +134,7 @@ func TestHangingDirectoryDelaysNoVerdict(t *testing.T) {
 		s.fail("a", "first", 0)
 		<-blocked
 		// Check that recording a verdict does not block on the hung directory. The fake clock advances only while
-		// goroutines are blocked, so no time may elapse.
+		// goroutines are blocked, so any elapsed time means that the call blocked.
 		if s.fail("b", "second", 0); time.Since(start) > 0 {
 			t.Error("a verdict waited for the directory")
 		}

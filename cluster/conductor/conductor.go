@@ -33,7 +33,7 @@ type Config struct {
 	ID string
 	// DB stores the Raft votes, log and snapshots. It may also hold other data.
 	DB      *storage.DB
-	Streams Streams // closed by the Conductor
+	Streams Streams // the Conductor closes it on shutdown
 	Log     *slog.Logger
 	// Election is the initial election timeout; 0 means 500 ms. The timeout doubles once a leader is known, which
 	// halves the heartbeat traffic.
@@ -65,7 +65,7 @@ type Conductor struct {
 	changed chan struct{} // closed on the next state change
 	err     error         // the error that stopped the conductor
 
-	suspended chan struct{} // closed while the conductor is suspended; guarded by mu
+	suspended chan struct{} // a closed channel means that the conductor is suspended; guarded by mu
 }
 
 // Errors returned by Apply and Fresh.
@@ -113,8 +113,8 @@ func Open(cfg Config) (*Conductor, error) {
 	return c, nil
 }
 
-// watch stops the conductor if the disk fails. It also raises the election timeout to the given value once a leader is
-// known. It runs in its own goroutine.
+// watch runs in its own goroutine, and has two jobs. If the disk fails, it stops the conductor. Once a leader is known,
+// it raises Raft's election timeout to the value of the election argument.
 func (c *Conductor) watch(election time.Duration) {
 	look := time.NewTicker(election / 20)
 	defer look.Stop()
@@ -258,9 +258,9 @@ func enqueueTimeout(ctx context.Context) time.Duration {
 	return 10 * time.Second
 }
 
-// lazyFuture is a raft.Future that submits its operation only when Error is called. Submitting can block on a slow
-// disk. Deferring it moves the blocking call to the background goroutine of Conductor.wait, so the wait can be
-// canceled.
+// lazyFuture is a raft.Future that submits its Raft operation only when Error is called. The reason is that submitting
+// can block on a slow disk. Conductor.wait calls Error in a background goroutine, so the caller can still cancel the
+// wait.
 type lazyFuture func() raft.Future
 
 // Error implements raft.Future.

@@ -27,7 +27,7 @@ type inbox struct {
 	frames       []arrival
 	spare        []arrival
 	bytes        int  // total size of the unhandled frames
-	busy         bool // a goroutine is running Link.deliver
+	busy         bool // true while a goroutine is running Link.deliver
 	acked        uint64
 	unackedBytes int  // bytes handled but not yet acknowledged
 	ackScheduled bool // the acknowledgment timer is running
@@ -67,7 +67,8 @@ func (i *inbox) takeAck() uint64 {
 	return i.handled
 }
 
-// deliver passes frames to the handler until the inbox is empty. It calls Gone if the link has ended.
+// deliver passes frames to the handler until the inbox is empty. If the link has ended, it then calls the handler's
+// Gone method.
 func (l *Link) deliver() {
 	<-l.acceptDone
 	var messages [][]byte

@@ -10,9 +10,9 @@ import (
 
 // Memory is an in-process transport with fault injection, for tests.
 type Memory struct {
-	// Fate, if set, decides whether each frame arrives or breaks the connection. Its arguments are the dialed address
-	// and the frame's index on the connection. The index starts at 0, and counts both directions and the handshake.
-	// Fate must not call methods of the Memory.
+	// Fate, if set, is called for each frame. It decides whether the frame is delivered or the connection breaks. addr
+	// is the dialed address. The number argument counts the connection's frames from 0, in both directions and
+	// including the handshake. Fate must not call methods of the Memory.
 	Fate func(addr string, number int) Fate
 
 	mu    sync.Mutex

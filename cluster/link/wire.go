@@ -195,8 +195,8 @@ func count(b []byte) (n int, err error) {
 	return n, r.err()
 }
 
-// split appends each message in the frame payload b to the given slice. The messages are subslices of b without spare
-// capacity.
+// split splits the frame payload b into messages, and appends them to the "out" slice. The messages share memory with
+// b, but have no spare capacity.
 func split(b []byte, out [][]byte) [][]byte {
 	r := reader{b: b}
 	for len(r.b) > 0 {

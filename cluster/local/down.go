@@ -65,8 +65,8 @@ func (c *Cluster) destroy(ctx context.Context, by syscall.Signal) error {
 	return os.RemoveAll(c.dir)
 }
 
-// dataDirs returns the directories that may appear in the command lines of the cluster's nodes. The first is c.dir. If
-// the cluster was moved, the second is its original directory.
+// dataDirs returns the directories under which the cluster's nodes may have been started. The first is c.dir. If the
+// cluster has been moved, the second is its original directory, which running nodes still have in their command lines.
 func (c *Cluster) dataDirs() []string {
 	out := []string{c.dir}
 	var k clusterFile
@@ -80,7 +80,7 @@ func (c *Cluster) dataDirs() []string {
 	return out
 }
 
-// stopAll stops the nodes whose data is in dir, in reverse order.
+// stopAll stops the nodes whose data is in dir, last node first, by sending them the given signal.
 func stopAll(ctx context.Context, dir string, by syscall.Signal) error {
 	all, err := processes()
 	if err != nil {
@@ -94,7 +94,7 @@ func stopAll(ctx context.Context, dir string, by syscall.Signal) error {
 	return nil
 }
 
-// stopNode stops a node and its workers, and waits for them to exit.
+// stopNode stops a node and its workers, and waits for them to exit. The node argument is the node's process ID.
 func stopNode(ctx context.Context, node int, by syscall.Signal) error {
 	all, err := processes()
 	if err != nil {
@@ -102,7 +102,8 @@ func stopNode(ctx context.Context, node int, by syscall.Signal) error {
 	}
 	family := all.family(node)
 	if by != kill {
-		// Kill the workers immediately, because their data is about to be deleted.
+		// Stop the node (family[0]) with the requested signal. Kill its workers outright, because their data is about
+		// to be deleted.
 		if err := errors.Join(signal(family, resume), signal(family[:1], by), signal(family[1:], kill)); err != nil {
 			return err
 		}

@@ -101,8 +101,9 @@ func (f *Found) apply(d *draft) (uint64, error) {
 	return 0, nil
 }
 
-// A Recovery advances the state's version by skippedVersions and the last instance number by skippedInstances. The gaps
-// prevent reuse of numbers that the lost conductors assigned but the surviving conductor never saw.
+// During a Recovery, the state's version jumps ahead by skippedVersions, and the instance number by skippedInstances.
+// The lost conductors may have assigned numbers that the surviving conductor never saw. The jumps ensure that those
+// numbers are not reused.
 const skippedVersions, skippedInstances = 1_000_000, 1000
 
 // Recovery is the Action that restores a cluster that has lost its quorum, using the state of one node. The action is

@@ -253,8 +253,8 @@ func (s *Scale) apply(d *draft) (uint64, error) {
 	return next.Number, nil
 }
 
-// successor returns a running module and a copy of its current instance. The caller turns the copy into the next
-// instance. If allowStuck is true, a stuck module is also accepted (see Module.Stuck).
+// successor looks up a module, which must be running. It returns the module and a copy of its current instance, from
+// which the caller builds the next instance. If allowStuck is true, the module may also be stuck (see Module.Stuck).
 func (d *draft) successor(module string, allowStuck bool) (*Module, *Instance, error) {
 	m, err := d.edit(module)
 	switch {
@@ -271,9 +271,9 @@ func (d *draft) successor(module string, allowStuck bool) (*Module, *Instance, e
 	return m, m.Now().clone(), nil
 }
 
-// Stuck returns the failed worker of a stuck update or scaling, or nil if the module is not stuck. An operation is
-// stuck if a new worker fails after the old workers have stopped permanently. Such an operation can neither finish nor
-// roll back.
+// Stuck checks whether the module's update or scaling can neither finish nor roll back. That happens if a new worker
+// fails after the old workers have stopped permanently. Stuck returns the failed worker, or nil if the module is not
+// stuck.
 func (m *Module) Stuck() *Worker {
 	if m == nil || m.State != Updating && m.State != Scaling || len(m.Instances) != 1 || m.Now().Leaving {
 		return nil
@@ -287,9 +287,9 @@ func (m *Module) Stuck() *Worker {
 	return nil
 }
 
-// Served reports whether any worker of a partially started instance has ever served requests. All assignments start
-// with the same epoch. When a worker starts serving, the epochs of its assignments increase. Unequal epochs therefore
-// mean that a worker has served.
+// Served reports whether any worker has ever served requests. It is meant for an instance in which some workers have
+// not started. All assignments begin with the same epoch, and a worker's assignments get a higher epoch when it starts
+// serving. So if the epochs differ, some worker has served.
 func (i *Instance) Served() bool {
 	return slices.ContainsFunc(i.Assignments, func(g Assignment) bool { return g.Epoch != i.Assignments[0].Epoch })
 }

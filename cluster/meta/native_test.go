@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// TestDeploymentFormats checks that a command or state with a binary or settings gets a newer format version, so that
-// earlier releases reject it instead of ignoring those fields. Earlier releases accept commands up to format 1 and
-// states up to format 3.
+// TestDeploymentFormats checks the format versions of encoded commands and states. Earlier releases accept commands up
+// to version 1 and states up to version 3. A deployment with a binary or settings must use higher versions, so that
+// those releases reject it instead of ignoring the new fields.
 func TestDeploymentFormats(t *testing.T) {
 	binary := &Binary{Hash: Hash(nil), Size: 1}
 	for _, c := range []struct {

@@ -19,13 +19,13 @@ type Operation struct {
 	Failed string     `json:"failed,omitempty"` // the reason, if the operation failed
 	// SameSource is set if the operation is an update that did not change the module's source code.
 	SameSource bool `json:"same_source,omitempty"`
-	// Completed is set once the replicas that the operation requested have joined their groups. The Ended field is
-	// updated at the same time.
+	// Completed applies to operations that request new replicas. It is set once those replicas have joined their
+	// groups. The Ended field is updated at the same time.
 	Completed bool `json:"completed,omitempty"`
 }
 
-// Requested reports whether the operation has requested new replicas and is still waiting for them. Such an operation
-// already has an Ended time, so the check uses Completed.
+// Requested reports whether the operation has requested new replicas and is still waiting for them. It checks Completed
+// rather than Ended, because Ended is already set during the wait.
 func (o Operation) Requested() bool {
 	verbs := []string{"replace the ", "move replicas ", "rebuild "}
 	return !o.Completed && slices.ContainsFunc(verbs, func(verb string) bool { return strings.HasPrefix(o.What, verb) })
@@ -47,7 +47,8 @@ func (d *draft) logFinished(module, what string) {
 	d.Log[len(d.Log)-1].Ended = &d.at
 }
 
-// end records the outcome of the module's operation in progress.
+// end records the outcome of the module's operation in progress. The failed argument is the reason for a failure, or ""
+// after a success.
 func (d *draft) end(module, failed string) {
 	for i := len(d.Log) - 1; i >= 0; i-- {
 		if o := d.Log[i]; o.Module == module && o.Ended == nil {

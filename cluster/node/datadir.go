@@ -61,8 +61,9 @@ type identity struct {
 	Peers map[string]string `json:"peers,omitempty"`
 	// Epoch increases each time the cluster is recovered (see Recovery). It is 0 if there has been no recovery.
 	Epoch int64 `json:"epoch,omitempty"`
-	// Unconfirmed lists the module stores that the cluster may have forgotten, for example after a recovery. Cleanup
-	// normally deletes unused stores, but only moves these aside. The list is cleared after one cleanup.
+	// Unconfirmed lists the module stores that may be missing from the cluster state, for example after a recovery. If
+	// such a store appears unused, cleanup moves it aside instead of deleting it. The list is cleared after one
+	// cleanup.
 	Unconfirmed []uint64 `json:"unconfirmed,omitempty"`
 	// Drained is set while the node takes no new workers.
 	Drained bool `json:"drained,omitempty"`
@@ -126,8 +127,8 @@ func (f *dataDir) load(name string, s identityBackup) error {
 	case !ok && name == "":
 		return fmt.Errorf("%s contains no node data", f.dir)
 	case !ok:
-		// Create a new identity. Any existing module stores belong to a node whose identity was lost. List them in
-		// Unconfirmed, so that cleanup does not delete them.
+		// The directory has no node identity, so create one. If module stores already exist, an earlier identity was
+		// lost. List those stores in Unconfirmed, so that cleanup does not delete them.
 		stores, err := f.stores()
 		if err != nil {
 			return err
@@ -188,8 +189,9 @@ func (f *dataDir) updateIdentity(do func(*identity)) error {
 	return nil
 }
 
-// vouch records a promise to join the cluster that the node with the given ID is bootstrapping. It returns false if
-// this node has an unexpired promise to a different node. A promise expires after the duration "lasts".
+// vouch records this node's promise to join a new cluster. The id argument identifies the node that is bootstrapping
+// that cluster. The result is false if an earlier promise to a different node is still valid. The "lasts" argument is
+// how long a promise stays valid.
 func (f *dataDir) vouch(id string, lasts time.Duration) (ok bool, err error) {
 	err = f.updateIdentity(func(i *identity) {
 		if ok = i.Vouched == "" || i.Vouched == id || time.Since(f.vouchedAt) > lasts; ok {

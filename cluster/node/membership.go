@@ -208,7 +208,8 @@ func (t *maintainer) apply(ctx context.Context, a meta.Action) error {
 	return err
 }
 
-// markLostNodes submits a meta.Gone for each unavailable node that has workers.
+// markLostNodes finds the unavailable nodes that have workers. For each one, it submits a meta.Gone command, which
+// marks the node's workers as lost.
 func (t *maintainer) markLostNodes(ctx context.Context, state *meta.State, nodes []member) error {
 	for name, works := range state.Hosts() {
 		if !works {

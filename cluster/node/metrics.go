@@ -87,8 +87,8 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 		return out
 	}
 	if err == nil {
-		// Prefer the state that n.State just returned to the cached one. It includes uncommitted worker failures, and
-		// is current even while the disk is stalled.
+		// Use the freshly fetched state instead of the cached state. The fresh state includes worker failures that are
+		// not yet committed, and is current even while the disk is stalled.
 		s = seen.State
 	}
 	running := n.workers.Status()
@@ -142,8 +142,8 @@ func replicationOf(m *meta.Module, node string, running map[supervisor.Key]super
 	return out
 }
 
-// withServingCounts sets the Workers field of each metrics sample in ws to the number of the module's workers that are
-// serving. A module's totals are extrapolated from this count, so including stopped workers would inflate them.
+// withServingCounts corrects the Workers field of each metrics sample in ws, so that it counts only serving workers. A
+// module's totals are extrapolated from this count, so stopped workers would inflate the totals.
 func withServingCounts(s *meta.State, ws []telemetry.Worker) []telemetry.Worker {
 	for i := range ws {
 		if m := s.Modules[ws[i].Module]; m != nil && m.Now() != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// TestOfThose checks withServingCounts: if one of a module's three workers is down, the module's total memory covers
-// only the other two.
+// TestOfThose tests withServingCounts on a module with three workers, one of which is down. The module's total memory
+// covers only the two serving workers.
 func TestOfThose(t *testing.T) {
 	in := &meta.Instance{Workers: []meta.Worker{{State: meta.Serving}, {State: meta.Lost}, {State: meta.Serving}}}
 	s := &meta.State{Modules: map[string]*meta.Module{"M": {Instances: []*meta.Instance{in}}}}

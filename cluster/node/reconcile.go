@@ -77,7 +77,7 @@ type reconciler struct {
 	sources  map[string]bool
 	cleaned  *meta.State // the state for which unused data was last removed
 
-	unreachable bool // a copy of view.unreachable
+	unreachable bool // this node can call a majority of the voters, but they cannot call it
 }
 
 // startedWorker records the data directory and the store ID that a worker was started with.
@@ -114,9 +114,9 @@ func (f *reconciler) updateSupervisor() {
 	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
 	f.each(func(_ *meta.Module, i *meta.Instance, number int, w meta.Replica) {
 		k := keyOf(i, number, w)
-		// If a worker was already started under key k, compare store IDs to check that it belongs to the same launch.
-		// The instance number in k is not enough. If two nodes each recovered the cluster, two launches can have the
-		// same number.
+		// A worker that was started earlier under key k stays assigned unless its store ID differs, which means that it
+		// belongs to another launch. The key alone cannot show this. If two nodes have each recovered the cluster, two
+		// launches can have the same instance number.
 		was := f.started[k].storeID
 		f.assigned[k] = was == "" || i.StoreID == "" || was == i.StoreID
 		f.stores[i.Store], f.sources[i.Source] = true, true
@@ -155,8 +155,8 @@ func (f *reconciler) updateSupervisor() {
 			want.Spec.Before = &supervisor.Before{Instance: now.Number, Threads: now.Threads, Workers: len(now.Workers)}
 		}
 		if !runs {
-			// The last argument (isNew) lets the process start without data. It is always true for a replica (w.ID !=
-			// 0), because a replica detects missing data by itself and is then replaced.
+			// The last argument of prepareStore, isNew, allows the process to start without data. A replica (w.ID != 0)
+			// is always allowed to, because it detects missing data by itself and is then replaced.
 			err := f.prepareStore(m, i, dir, w.ID != 0 || moves || w.Incarnation == 0 && i.Store == i.Number)
 			if err == nil {
 				want.Spec.Source, err = f.source(i.Source)
@@ -280,8 +280,8 @@ func (f *reconciler) report(ctx context.Context) (done bool) {
 		}
 		all = append(all, r)
 		if f.unreachable && w.State == meta.Lost {
-			// Leave the worker in the state Lost. The leader cannot reach this node, so after a report it would only
-			// mark the worker as Lost again.
+			// Do not report a Lost worker while the leader cannot reach this node. The leader would only mark the
+			// worker as Lost again.
 			return
 		}
 		starts := st.State == meta.Starting
@@ -295,7 +295,7 @@ func (f *reconciler) report(ctx context.Context) (done bool) {
 		}
 	})
 	f.observed.Store(&all)
-	if !f.hasLeader { // report is called again when there is a leader
+	if !f.hasLeader { // this method runs again once there is a leader
 		return true
 	}
 	done = true

@@ -218,7 +218,8 @@ func TestDamagedOwner(t *testing.T) {
 		repairs("a flipped bit", func(b []byte) []byte { return flipped(b, at) })
 	}
 
-	// Empty the owner file. A claim must then fail until the saved state shows that this node has used the store.
+	// Empty the file that names the store's owner. f.claim must then fail, until the saved cluster state shows that
+	// this node has used the store.
 	damage(t, file, damages["empty"])
 	if err := f.claim(1, o, true); !errors.Is(err, errForeignStore) {
 		t.Errorf("a new launch claimed data of an unknown owner: %v", err)

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// tokens returns the valid access tokens. A node may have missed a revocation while it was down, so it must reach a
-// leader once after startup. Until then, the call fails. Later calls need no leader.
+// tokens returns the valid access tokens. It fails until the node has reached a leader once since startup, because a
+// token may have been revoked while the node was down. After that, it needs no leader.
 func (n *Node) tokens(ctx context.Context) (map[string]meta.Token, error) {
 	if v, _ := n.view(); !v.confirmed {
 		if err := n.refresh(ctx, 0); err != nil {
@@ -23,8 +23,8 @@ func (n *Node) tokens(ctx context.Context) (map[string]meta.Token, error) {
 	return v.state.Tokens, nil
 }
 
-// stamped returns the command with the values that the leader assigns: a new token's creation time, or a new store's
-// ID.
+// stamped() returns c with the fields that the leader must fill in: the creation time of a new token, or the ID of a
+// new store.
 func (n *Node) stamped(c meta.Command) meta.Command {
 	switch do := c.Do.(type) {
 	case *meta.CreateToken:

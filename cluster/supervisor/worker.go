@@ -272,7 +272,8 @@ func (w *worker) servingReason() string {
 	return fmt.Sprintf("restarted after %d unexpected exits; cause of the last exit: %s", w.crashes, w.fault)
 }
 
-// writeCommands writes commands to a process's standard input as they are issued.
+// writeCommands forwards the supervisor's commands, such as "ping" and "leave", to a worker process's standard input.
+// The "run" command is sent only if successor is true.
 func (w *worker) writeCommands(in io.Writer, successor bool, pings, ended <-chan struct{}) {
 	mayRun := w.mayRun
 	if !successor {
@@ -373,8 +374,8 @@ func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (faile
 func (w *worker) noteHealth(h meta.Health) {
 	switch h.Reason = w.s.secrets.String(h.Reason); {
 	case h.Damaged && w.want.Spec.Replica == 0:
-		// The Damaged flag asks for the data to be replaced from another replica. This worker has no replicas, so clear
-		// the flag and report only the reason.
+		// Clear the Damaged flag, and report only the reason. The flag would request a fresh copy of the data from
+		// another replica, but this worker is not replicated.
 		w.logger().Error("the only copy of a worker's data is damaged", "reason", h.Reason, "hint", meta.NoUndamagedCopy)
 		h = meta.Health{Reason: fmt.Sprintf("%s: %s. %s", meta.DataDamaged, h.Reason, meta.NoUndamagedCopy)}
 	case h.Damaged:

@@ -2,5 +2,6 @@
 
 package worker
 
-// fencesPeers enables fencing. The build tag broken_fence turns it off, to check that the tests detect missing fencing.
+// fencesPeers enables fencing, which rejects messages from superseded workers. The build tag broken_fence turns fencing
+// off, to verify that the tests then fail.
 const fencesPeers = true

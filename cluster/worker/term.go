@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Term provides replicated storage to a Worker for one Raft term, in place of Config.Dir. Each term has a new Worker,
-// so to other processes a failover looks like a worker restart.
+// Term provides replicated storage to a Worker for one Raft term. The Worker uses this storage instead of the directory
+// in Config.Dir. Each term gets a new Worker, so other processes see a failover as a worker restart.
 type Term struct {
 	// Store is a handle whose writes go through the group's Raft log. Spill is the replica's local store, for temporary
 	// data that is not replicated.
@@ -22,13 +22,13 @@ type Term struct {
 	// The Alive context is canceled when the term ends, before Store begins to return errors. The Worker sends nothing
 	// after the cancellation.
 	Alive context.Context
-	// Group describes the replicas.
+	// Group returns the status of the worker's replica group.
 	Group func() *telemetry.Group
 }
 
-// Seal is the key that marks a replica group whose data has been copied by a scaling operation. Its value (see
-// Term.Number) is the number of the instance that received the copy. While the key is set, a new leader must not serve,
-// because its writes would be missing from the copy.
+// Seal is the key that marks a replica group as sealed, meaning that a scaling operation has copied the group's data. A
+// new leader of a sealed group must not serve, because its writes would be missing from the copy. The key's value (see
+// Term.Number) is the number of the instance that received the copy.
 const Seal = "seal"
 
 // Number returns the number stored under name in the group's replicated state, or 0 if there is none.
@@ -50,9 +50,9 @@ func (t *Term) set(name string, val []byte) error {
 	return t.Store.Apply(b)
 }
 
-// optionsName is the key of the module's dynamic options in the group's replicated state. A new leader needs this copy
-// of the options because the conductors may be unreachable. The conductors may also be out of date, since an option
-// change reaches the tasks first.
+// optionsName is the key under which the replica group stores a copy of the module's dynamic options. A new leader
+// reads this copy instead of asking the conductors, which may be unreachable. The conductors' copy may also be stale,
+// because an option change reaches the tasks first.
 const optionsName = "options"
 
 // loadOptions reads the dynamic options from the group's replicated state. It ignores options that another instance of

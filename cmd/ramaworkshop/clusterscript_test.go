@@ -206,7 +206,7 @@ func eventuallyPrints(ts *testscript.TestScript, neg bool, args []string) {
 // time.Sleep call in FILE is long enough. After each failure, outrun doubles the sleep and retries.
 func outrun(ts *testscript.TestScript, _ bool, args []string) {
 	for range 6 {
-		// Treat "already exists" as success. It means that an earlier attempt did submit the module's launch.
+		// The error "already exists" counts as success, because it means that an earlier attempt submitted the launch.
 		if ts.Exec("ramaworkshop", args[1:]...) == nil || strings.Contains(ts.ReadFile("stderr"), "already exists") {
 			return
 		}

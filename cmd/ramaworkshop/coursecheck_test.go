@@ -31,7 +31,7 @@ func TestDamagedExercises(t *testing.T) {
 		file   string
 		damage func(text string) string // if nil, the file is removed
 		want   string
-		// checked lists the files of the damaged exercise that are still graded.
+		// The checked field lists the exercise's files that must be graded despite the damage.
 		checked string
 	}{
 		{"solution.go", cut("HashPartition("), "solution.go:13:19: this ( is never closed; ", ""},
@@ -56,8 +56,8 @@ func TestDamagedExercises(t *testing.T) {
 			"no-hop.diff (in the patched file, main.go:17:16)", "start solution right/other"},
 	} {
 		t.Run(c.want, func(t *testing.T) {
-			// The default suite runs only two cases: the first in which c.checked is empty, and the first in which it
-			// is not.
+			// To save time, the default suite runs only one case with an empty c.checked and one case with a non-empty
+			// c.checked. The long suite runs all cases.
 			if graded := c.checked != ""; seen[graded] {
 				suite.OnlyLong(t)
 			} else {

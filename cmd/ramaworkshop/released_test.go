@@ -22,8 +22,8 @@ func commandLine() []string {
 	var walk func(c *cobra.Command)
 	walk = func(c *cobra.Command) {
 		add(append([]any{c.CommandPath()}, fields(c.Use)[1:]...)...)
-		// For a command that takes "ID...", also list the form with a single "ID". That form still works, and may
-		// appear in the list from an earlier release.
+		// If a command takes several arguments ("ID..."), also list its single-argument form ("ID"). That form still
+		// works, and the list saved from an earlier release may contain it.
 		if one, many := strings.CutSuffix(c.Use, "..."); many {
 			add(append([]any{c.CommandPath()}, fields(one)[1:]...)...)
 		}

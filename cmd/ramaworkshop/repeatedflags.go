@@ -14,8 +14,8 @@ import (
 var (
 	// listFlags maps each flag whose value is a list to the list's separator. Repeating such a flag extends the list.
 	listFlags = map[string]string{"append skip": ",", "run faults": "; ", "step faults": "; "}
-	// singleFlags lists the flags that reject a second value. These flags select what a command reads, writes or acts
-	// on.
+	// singleFlags lists the flags that may not be repeated with a different value. Each of them selects the input,
+	// output or target of a command.
 	singleFlags = map[string]bool{
 		"file": true, "source": true, "module": true, "system-module": true, "output": true, "journal": true,
 		"backup to": true, "restore from": true, "restore id": true, "depot partition": true, "select pkey": true,

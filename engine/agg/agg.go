@@ -108,8 +108,9 @@ func (a *Agg) Path(args []any) []path.Nav {
 	return []path.Nav{{Name: "Term", Fn: a.Func(), Args: args}}
 }
 
-// PartPath returns a transform path that merges part, a Combiner's partial result, into a value in a PState. The path
-// then calls Finish. No further merge can follow, because a Batch updates each value only once.
+// PartPath returns a transform path that merges a Combiner's partial result (the part argument) into a value in a
+// PState. The path stores the result of Finish, not the intermediate state. This is safe because a Batch updates each
+// value only once.
 func (a *Agg) PartPath(part any) []path.Nav {
 	f := a.term(1, func(e *path.Env, acc any, args []any) (any, error) {
 		if acc == nil {

@@ -104,8 +104,8 @@ func (p *planner) piece(first *Node) []*Node {
 	return nodes
 }
 
-// round returns the round in which a piece runs, given the piece's first node. A piece that reads a buffer runs one
-// round after the last piece that writes to that buffer.
+// round returns the number of the round in which a Piece of the plan runs. The Piece is identified by its first node.
+// If the Piece reads a buffer, it runs one round after the buffer's last writer. The known map caches the results.
 func (p *planner) round(first *Node, known map[*Node]int) int {
 	if r, ok := known[first]; ok || first.Kind == Start {
 		return r

@@ -7,6 +7,6 @@
 //     (aggregate.go).
 //  2. The resulting graph is cut into pieces at the join and aggregation buffers (cut.go).
 //
-// A piece is ordinary dataflow. The pieces of a round run concurrently on all tasks, and the next
-// round starts when every row has been consumed or buffered.
+// Each piece of a plan is ordinary dataflow, and belongs to one round. The pieces of a round run concurrently on all
+// tasks. The next round starts when every row has been consumed or buffered.
 package batch

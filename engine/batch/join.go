@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// branchFor returns a branch on which s can run: the branch must bind all of s.Needs. The current branch is preferred.
-// Branches are joined only if no single branch qualifies. As a result, a filter on one side of a join runs before the
-// join.
+// branchFor returns a branch that binds all the variables that statement s needs. It prefers the current branch, and
+// joins branches only if no single branch qualifies. As a result, a filter that needs only one side of a join runs
+// before the join.
 func (b *body) branchFor(s *Stmt) *branch {
 	needs := b.needs(s, s.Needs)
 	b.reactivate(needs)
@@ -39,8 +39,8 @@ func (b *body) requiredBranches() []*branch {
 	return slices.DeleteFunc(slices.Clone(b.branches), func(br *branch) bool { return br.optional })
 }
 
-// joinFor performs one join, and reports whether a join was possible. Repeated calls build up a branch that binds all
-// of vars.
+// joinFor performs one join of branches for statement s. It returns false if no join is possible. The caller repeats
+// the call until one branch binds all the variables in vars.
 func (b *body) joinFor(s *Stmt, vars []string) bool {
 	required := b.requiredBranches()
 	if len(required) == 0 {
@@ -82,8 +82,9 @@ func (b *body) joinFor(s *Stmt, vars []string) bool {
 // nextToJoin returns the next branch to join with the branch "from". The goal is to bring one of vars into scope, which
 // may take several joins.
 //
-// It does a breadth-first search in which two branches are neighbors if they share a variable. The search stops at a
-// branch that binds one of vars. The result is the first step of the path to that branch, or nil if there is no path.
+// The method does a breadth-first search, starting at the "from" branch. Two branches are neighbors if they share a
+// variable. The search stops at a branch that binds one of vars. The result is the first branch on the path there, or
+// nil if there is no path.
 func (b *body) nextToJoin(required []*branch, from *branch, vars []string) *branch {
 	first := map[*branch]*branch{from: nil}
 	for queue := []*branch{from}; len(queue) > 0; queue = queue[1:] {
@@ -136,8 +137,8 @@ func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 		v := only[0]
 		name := "*" + v
 		if from := br.end.From; len(from) == 1 && slices.Contains(from[0].inScope, v) {
-			// Suggest a delayed variable (*___x) instead of a nullable one (**x). Here v is bound before the branch's
-			// last statement, and only the last statement may bind a ** variable.
+			// v is bound before the branch's last statement, and only the last statement may bind a nullable variable
+			// (**x). So suggest renaming v to a delayed variable (*___x).
 			name = delayedPrefix + v[1:]
 		}
 		b.errorf(s, "%s is bound only by the input that binds %s, so it can be nil when the outer join finds no match: "+
@@ -167,7 +168,8 @@ func (b *body) fullOuterJoin(s *Stmt) bool {
 
 func openVar(br *branch) string { return br.end.inScope[slices.IndexFunc(br.end.inScope, nullable)] }
 
-// join joins branches on keys. Consecutive joins on the same keys share one buffer.
+// join combines the given branches (the sides) by joining them on the key variables. Consecutive joins on the same keys
+// share one buffer.
 func (b *body) join(keys []string, sides ...*branch) {
 	keys = slices.Sorted(slices.Values(keys))
 	at := slices.Index(b.branches, sides[0])

@@ -36,8 +36,8 @@ type tally struct {
 	hops, bytesSent           int
 	rowsRead, bytesRead       int
 	rowsWritten, bytesWritten int
-	// longest is the highest rows() value of any single event. mostWork is the highest work() value of any single
-	// event, plus 1.
+	// These fields are maximums over single events. The longest field is the most rows that one event has read and
+	// written. The mostWork field is the most work (see tally.work) that one event has done, plus 1.
 	longest, mostWork int
 	// event is the journal entry ID of the event that set mostWork.
 	event int64
@@ -69,7 +69,7 @@ type origin struct {
 // these events.
 type originLoad struct{ work, event int64 }
 
-// Instance is one operation in progress.
+// Instance is one execution of a measured operation, such as an append or a query.
 type Instance struct {
 	group  *group
 	pinned bool
@@ -146,7 +146,7 @@ func (m *Meter) Name(id any, op *Instance) {
 	m.operations[id] = op
 }
 
-// Find returns the operation with an ID, or nil.
+// Find returns the operation that Meter.Name has registered under id, or nil.
 func (m *Meter) Find(id any) *Instance {
 	m.mu.Lock()
 	defer m.mu.Unlock()

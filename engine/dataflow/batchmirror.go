@@ -4,8 +4,8 @@ package dataflow
 // by the selects and appends that follow. Repartitioning the rows would lose that choice. The partitioner, selects and
 // appends are therefore wrapped in one statement, which the planner cannot split.
 
-// groupMirrorHops wraps each mirror partitioner in a Do statement. The Do also includes the following selects and
-// appends that use the chosen partition.
+// groupMirrorHops finds each partitioner that selects a partition of a mirror (another module's depot or PState). It
+// wraps the partitioner in one Do statement, together with the following selects and appends that use that partition.
 func (r *rowsOf) groupMirrorHops(ss []Stmt) []Stmt {
 	var out []Stmt
 	for i := 0; i < len(ss); i++ {
@@ -38,8 +38,8 @@ func (r *rowsOf) mirrorTarget(s Stmt) string {
 	return of.Mirror
 }
 
-// usesPartition reports whether s depends on a preceding partitioner to the given mirrored module. Only selects and
-// appends can do so.
+// usesPartition reports whether s is a select or append that uses the currently chosen partition of the given mirrored
+// module. That partition is chosen by an earlier partitioner.
 func (r *rowsOf) usesPartition(s Stmt, module string) bool {
 	name := ""
 	switch o := s.(*Call).Op.(type) {

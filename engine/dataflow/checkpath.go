@@ -10,8 +10,8 @@ import (
 // terminals lists the navigators that end a transform's path.
 var terminals = []string{"Term", "TermVal", "None"}
 
-// failOrWarn reports a problem in a path. It is an error if the path always fails, and a warning if the
-// failure depends on the data.
+// failOrWarn reports a problem in a path. If the always argument is true, the path fails on any data, and the problem
+// is an error. Otherwise, the problem is a warning.
 func (c *checker) failOrWarn(at Pos, always bool, reason string) {
 	if always {
 		c.failf(at, "%s", reason)
@@ -53,8 +53,8 @@ func (c *checker) reads(at Pos, p *path.Compiled) {
 	}
 }
 
-// missingTerminal looks for a branch of a path that visits a value but does not end with a terminal. It returns the
-// last navigator of that branch.
+// missingTerminal looks for a branch of a path that visits a value but lacks a terminal, such as TermVal. If it finds
+// such a branch, it returns the branch's last navigator and true.
 func missingTerminal(nav []path.Nav) (last path.Nav, ok bool) {
 	if len(nav) == 0 {
 		return path.Nav{}, true

@@ -39,8 +39,8 @@ func buildPut(n *nPut) step {
 		key = n.hop.key()
 	}
 	return func(f *frame) error {
-		// Reuse a spare slice for a row that goes into a local aggregation buffer. A join buffer would retain the
-		// slice, but an aggregation buffer does not.
+		// Avoid an allocation by building the row in the reusable slice f.x.spare. This is safe for a local aggregation
+		// buffer, which does not retain the row. A join buffer does retain it.
 		if key == nil && n.put.into.Kind != batch.Join {
 			row := f.x.spare
 			// Clear f.x.spare while the slice is in use. An argument may run another Batch, which must not get the same
@@ -68,7 +68,8 @@ func buildPut(n *nPut) step {
 	}
 }
 
-// put adds a row to a buffer through the host, or directly if the block runs outside a module.
+// put adds a row to a buffer. Normally the host delivers the row. If the batch block runs outside a module, the row
+// goes directly to the buffers in f.x.alone.
 func (f *frame) put(n *nPut, task int, row []any) error {
 	if f.x.alone != nil {
 		return f.x.alone.Put(f.x, n.put.n, row)
@@ -95,7 +96,8 @@ func (b *Block) runStandalone(x *Exec, outer []any) error {
 // Rounds returns the number of rounds in the block.
 func (b *Block) Rounds() int { return len(b.rounds) }
 
-// Places calls f for each piece of a round, passing the tasks on which the piece runs.
+// Places calls f for each piece of the Block that runs in the given round. The "at" argument of f describes the tasks
+// on which that piece runs.
 //
 // needsRows is true if the piece can be skipped on tasks without buffered rows. needsRows is false for an aggregation
 // without keys, which emits its initial value even for empty input.
@@ -116,8 +118,8 @@ type Rows struct {
 	joined []*batch.Joined
 	tables [][]*batch.Groups
 	at     *path.Env
-	// piece and pass record where the next call of Run resumes. piece is an index into the current round's pieces. pass
-	// counts that piece's completed passes over its rows.
+	// These fields record where the next call of Run resumes. The piece field is an index into the pieces of the
+	// current round. The pass field counts how often that piece has iterated over all its rows.
 	piece, pass int
 	// filled marks the buffers that have received rows since the last call of Tell.
 	filled []bool
@@ -157,8 +159,8 @@ func (r *Rows) Tell(f func(where string, n int, first []any)) {
 // At returns the block's source position.
 func (r *Rows) At() Pos { return r.b.at }
 
-// Waits returns the name of the buffer in which the rows of a put statement wait. The argument is the statement's index
-// in b.puts.
+// Waits returns the name of the buffer that a put statement adds its rows to. The argument is the statement's index in
+// b.puts.
 func (b *Block) Waits(put int) string { return b.puts[put].into.Name() }
 
 // Over returns the names of the buffers that the given round iterates over.
@@ -347,8 +349,8 @@ func (r *Rows) total(x *Exec, buf *buffer, outer []any, emit func(row []any) err
 		return false, emit(row)
 	}
 	row = row[:len(row):len(row)]
-	// "many" is the table that produces multiple rows. If it emits no keys, it is a Limit without a GroupBy, and has
-	// exactly one group.
+	// The variable "many" is the aggregation table that produces multiple rows. If that table emits no keys, it belongs
+	// to a Limit outside any GroupBy, so there is exactly one group to emit.
 	if !many.emitsKeys {
 		vals, err := of.One(e)
 		if err != nil {

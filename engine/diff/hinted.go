@@ -49,7 +49,8 @@ func (w *walker) diffKeys(g guide, x, y *value.Map) {
 	w.entries(g, cs, max(x.Len(), y.Len()))
 }
 
-// diffSetElement reports the single element that a path added to or removed from a set.
+// diffSetElement diffs the sets x and y for the case that a path has added or removed a single element. It returns
+// false if the hints in hs do not identify that element.
 func (w *walker) diffSetElement(x, y *value.Set, hs []hint) (ok bool) {
 	if len(hs) != 1 {
 		return false
@@ -80,7 +81,8 @@ func (w *walker) diffSetElement(x, y *value.Set, hs []hint) (ok bool) {
 	return true
 }
 
-// diffListElement reports the single element that a path appended to or changed in a list.
+// diffListElement diffs the lists x and y for the case that a path has appended or changed a single element. It returns
+// false if the hint h does not identify that element.
 func (w *walker) diffListElement(g guide, x, y *value.List, h hint) (ok bool) {
 	switch n := x.Len(); {
 	case y.Len() == n+1 && (h.name() == "AfterElem" || h.name() == "End"):

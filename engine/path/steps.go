@@ -49,7 +49,7 @@ func (s *Steps) visit(i int, v any) {
 	st.First = append(st.First, v)
 }
 
-// removed is the placeholder that a Step records when a terminal deletes a value.
+// The constant "removed" is recorded in a Step in place of a value that the path has deleted.
 const removed = "removed"
 
 // following() returns the navigator chain to run for this path. If e.Steps is set, it returns an instrumented chain
@@ -88,7 +88,8 @@ func (s *Steps) begin(p []Nav, e *Env) {
 	}
 }
 
-// compileTraced is like compileTo, but the resulting chain records its steps.
+// compileTraced compiles the path p into a chain that records the step of each navigator. After the last navigator, the
+// chain continues with next.
 func compileTraced(p []Nav, next *chain) (*chain, error) {
 	ch := next
 	for i := len(p) - 1; i >= 0; i-- {
@@ -129,7 +130,8 @@ func recordVisits(i int, next *chain) *chain {
 	return ch
 }
 
-// recordWrites wraps terminal i to record the values that it writes.
+// recordWrites wraps a terminal navigator, such as TermVal, to record the values that it writes. i is the navigator's
+// index in the path.
 func recordWrites(i int, terminal *chain) *chain {
 	return &chain{sel: terminal.sel, xf: func(e *Env, v any) (any, bool, error) {
 		nv, hit, err := terminal.xf(e, v)

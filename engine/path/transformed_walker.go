@@ -3,7 +3,8 @@ package path
 import "github.com/ramaworkshop/ramaworkshop/engine/value"
 
 // buildTransformed builds the Transformed navigator. The navigator applies a transform path to the current value, and
-// continues with the result. A stored structure is not modified; the changes go into a draft.
+// continues with the result. If the value is a structure stored in a PState, the changes go into a temporary draft, and
+// the PState is not modified.
 func buildTransformed(a at, n *Nav, next *chain) (*chain, error) {
 	inner, err := compile(n.Paths[0])
 	if err != nil {

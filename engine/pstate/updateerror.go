@@ -14,9 +14,9 @@ type UpdateError struct {
 	Object string
 	// At is the location in a PState's schema, or "" for the object itself.
 	At string
-	// Was describes the stored data, and Want describes the new declaration.
+	// The Was field describes the stored data. The Want field describes the new declaration.
 	Was, Want string
-	// Do is the suggested fix.
+	// The Do field is the suggested fix.
 	Do string
 }
 
@@ -32,8 +32,8 @@ func (e *UpdateError) Error() string {
 	return s + ": " + e.Do
 }
 
-// These constants limit the parts of an error message, in characters. mostSchema applies to a printed schema, and
-// mostPlace to a location within a schema.
+// These constants limit the length of the parts of an error message, in characters. mostSchema limits a printed schema.
+// mostPlace limits the description of a location within a schema.
 const (
 	mostSchema = 120
 	mostPlace  = 300

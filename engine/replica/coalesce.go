@@ -13,9 +13,9 @@ import (
 const answerEvery = 250
 
 type coalescing struct {
-	// The probing flag is set while the leader handles a heartbeat response or a rejection. An empty append that Raft
-	// sends at this point is a probe, which checks whether the follower lacks entries. shouldOmit drops other empty
-	// appends, but must not drop a probe.
+	// The probing flag keeps shouldOmit from dropping a probe. A probe is an empty append with which the leader checks
+	// whether a follower lacks entries. Raft sends probes while it handles a heartbeat response or a rejection, so the
+	// flag is set during that time.
 	probing bool
 	// redundantHeartbeat is set while a follower handles a heartbeat that it need not answer.
 	redundantHeartbeat bool
@@ -23,8 +23,9 @@ type coalescing struct {
 	answerAt int64
 }
 
-// classify sets n.probing and n.redundantHeartbeat for a message that Raft is about to handle. After Raft's responses
-// have been sent, classify(nil) clears both flags.
+// classify inspects a message before Raft handles it, and sets the flags n.probing and n.redundantHeartbeat. The flags
+// help decide which of Raft's responses can be omitted. After the responses have been sent, classify(nil) clears both
+// flags.
 func (n *Node) classify(m *pb.Message) {
 	n.probing = m.GetType() == pb.MsgHeartbeatResp || m.GetReject()
 	n.redundantHeartbeat = m.GetType() == pb.MsgHeartbeat && len(m.GetContext()) == 0 && n.now < n.answerAt &&
@@ -38,8 +39,8 @@ func (n *Node) shouldOmit(m *pb.Message) bool {
 	}
 	switch m.GetType() {
 	case pb.MsgApp:
-		// An empty append only announces a new commit index. It can be omitted, because the next entry or heartbeat
-		// also carries that index.
+		// Omit an append without entries while proposals are pending, unless Raft is probing the follower. Such an
+		// append only announces a new commit index, which the next entry or heartbeat also carries.
 		return len(m.GetEntries()) == 0 && len(n.proposals) > 0 && !n.probing
 	case pb.MsgHeartbeatResp:
 		if n.redundantHeartbeat && len(m.GetContext()) == 0 {

@@ -8,16 +8,17 @@ import (
 )
 
 // doubt holds the state of a replica that may have lost log entries. A replica is "in doubt" if the last write in its
-// store is incomplete (storage.DB.Torn). A crash may simply have interrupted that write. But the write may also have
-// been acknowledged and then damaged. The doubt lasts until a leader confirms that the log is complete.
+// store is incomplete (storage.DB.Torn). That is harmless if a crash interrupted the write. But if the write was
+// acknowledged and later damaged, entries have been lost. The doubt lasts until a leader confirms that the log is
+// complete.
 //
-// Normally, a voter rejects a candidate whose log is behind the voter's own. A replica in doubt cannot rely on this
-// check, because its own log may be incomplete. It cannot abstain either, because a power loss can put all replicas in
-// doubt at once.
+// Normally, a voter rejects a candidate whose log is shorter or older than the voter's log. A replica in doubt cannot
+// rely on this comparison, because its own log may be incomplete. Nor can it simply refuse to vote: a power loss can
+// put all replicas in doubt, and no leader could then be elected.
 //
-// Instead, the replica compares the candidate with all other voters, because each committed entry is on at least one of
-// them. It waits for a vote request from each voter, which shows where that voter's log ends. The candidate must be at
-// least as up to date as all of these logs.
+// So a replica in doubt compares the candidate's log with the logs of all other voters. Every committed entry is in at
+// least one of those logs. The replica learns where each log ends by waiting for a vote request from that voter. The
+// candidate must be at least as up to date as all of them.
 type doubt struct {
 	inDoubt bool
 	// voteRequests holds the latest vote request from each replica.
@@ -34,8 +35,8 @@ func (p position) compare(q position) int {
 	return cmp.Or(cmp.Compare(p.term, q.term), cmp.Compare(p.index, q.index))
 }
 
-// withholdsVote reports whether the election message m must be ignored. A replica in doubt (see the doubt type) ignores
-// these messages until it knows that its vote would be safe.
+// withholdsVote reports whether the election message m must be ignored. A replica is "in doubt" if it may have lost
+// committed entries. Such a replica ignores election messages until it knows that its vote would be safe.
 func (n *Node) withholdsVote(m *pb.Message) bool {
 	if !n.inDoubt {
 		return false
@@ -44,11 +45,11 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 	case pb.MsgPreVote, pb.MsgVote:
 		c := voteRequest{position{m.GetIndex(), m.GetLogTerm()}, m.GetTerm()}
 		n.voteRequests[m.GetFrom()] = c
-		// Never ignore a request with an outdated term. Raft must reject that request, so that the candidate learns the
-		// current term.
+		// Do not withhold a vote request from Raft if its term is outdated. Raft must reject such a request, so that
+		// the candidate learns the current term.
 		return c.term >= n.hard.term && !n.isMostUpToDate(c)
-	// This replica is the candidate, and would vote for itself after winning the pre-vote. Apply the same check to its
-	// own log.
+	// A pre-vote response means that this replica is the candidate. After winning the pre-vote, it would vote for
+	// itself, so its own log must also pass isMostUpToDate.
 	case pb.MsgPreVoteResp:
 		last := n.log.last()
 		term, _ := n.log.Term(last) // cannot fail: the index is in range
@@ -60,7 +61,7 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 // isMostUpToDate reports whether candidate c is known to be at least as up to date as every other voter. The result is
 // false if any voter has sent no vote request, has a later log position than c, or has a higher term.
 //
-// The term check is needed because this replica may have forgotten a vote that it has already cast.
+// The terms are compared because this replica may have lost data, including the record of a vote that it has cast.
 func (n *Node) isMostUpToDate(c voteRequest) bool {
 	conf := n.members.conf
 	for _, id := range slices.Concat(conf.GetVoters(), conf.GetVotersOutgoing()) {
@@ -75,12 +76,12 @@ func (n *Node) isMostUpToDate(c voteRequest) bool {
 // resolveDoubt clears n.inDoubt once it is certain that the replica has not lost any committed entries. It is called
 // after Raft has handled a message.
 //
-// There are two conditions. First, the replica is the leader, or has accepted a heartbeat of the current term. A
-// heartbeat names the last committed entry that this replica has acknowledged. If that entry were missing, Raft would
-// have stopped the replica.
+// There are two conditions. The first is that the replica is the leader, or has accepted a heartbeat of the current
+// term. The heartbeat proves that no acknowledged, committed entry is missing: it names the last such entry, and Raft
+// stops a replica that lacks that entry.
 //
-// Second, the replica must have applied an entry of the current term. It then has all committed entries of earlier
-// terms.
+// The second condition is that the replica has applied an entry of the current term. That proves that the replica also
+// has all committed entries of earlier terms.
 func (n *Node) resolveDoubt(m *pb.Message) {
 	confirmed := m.GetType() == pb.MsgHeartbeat && m.GetTerm() == n.hard.term || n.leadingTerm != 0
 	if n.inDoubt && confirmed && n.applied.term == n.hard.term {

@@ -52,8 +52,8 @@ func (n *Node) stopLeading() {
 const (
 	lastPart = iota
 	morePart
-	// observedPart marks the last part of a batch, and also makes the replica call Config.Observe. Earlier releases
-	// treat it as lastPart.
+	// observedPart is used instead of lastPart if the replica must call Config.Observe after applying the batch.
+	// Earlier releases treat it as lastPart.
 	observedPart
 
 	partHeader = 2
@@ -74,7 +74,7 @@ func (n *Node) Split(batch []byte) Proposal {
 	return p
 }
 
-// Observed marks the proposal, so that replicas call Config.Observe when they have applied it.
+// Observed marks the proposal, so that each replica calls Config.Observe after applying the proposal.
 func (p Proposal) Observed() Proposal {
 	p.entries[len(p.entries)-1].Data[1] = observedPart
 	return p
@@ -97,9 +97,9 @@ func (n *Node) Propose(now int64, term uint64, p Proposal, done func()) {
 	})
 }
 
-// proposalApplied is called after a batch of the given term has been applied. If this replica leads in that term, it
-// proposed the batch, so the method runs the batch's callback. Batches are applied in order, so the callback is
-// n.proposals[0].
+// proposalApplied is called after a batch of the given term has been applied. If this replica is the leader of that
+// term, the method runs the batch's callback. That callback is first in n.proposals, because batches are applied in the
+// order in which they were proposed.
 func (n *Node) proposalApplied(term uint64) {
 	if term == n.leadingTerm {
 		done := n.proposals[0]
@@ -135,8 +135,8 @@ func (n *Node) beginRound() {
 // retryRound resends a ReadIndex request that has timed out. Raft can drop such a request, for example when the group
 // shrinks to one voter.
 //
-// A request that is merely slow is not resent. If no quorum responds, the leader steps down before this timeout
-// expires.
+// The timeout is long enough that only dropped requests are resent. If the followers are merely slow to respond, the
+// leader steps down before the timeout expires.
 func (n *Node) retryRound() {
 	if len(n.confirming) > 0 && n.now-n.roundBegan > 2*quorumCheck {
 		n.beginRound()

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// logStore implements Raft's reads of the stored log. It keeps an in-memory index of the entries, and never writes to
-// the store. Jobs do the writing and then update the index.
+// logStore gives Raft read access to the stored log, and keeps an in-memory index of the entries. It never writes to
+// the store. The Node's storage jobs write the entries and then update the index.
 type logStore struct {
 	db *storage.DB
 	// base is the position just before the first stored entry.
@@ -58,7 +58,8 @@ func openLog(db *storage.DB) (*logStore, error) {
 	})
 }
 
-// scan visits consecutive stored entries. Their data is valid only during the call.
+// scan calls visit for consecutive stored entries, starting at the given index. An entry's data is valid only during
+// that call.
 func (l *logStore) scan(index uint64, end []byte, visit func(e *pb.Entry) bool) error {
 	it, err := l.db.Iter(entryKey(index), end)
 	if err != nil {
@@ -210,8 +211,8 @@ func (a appliedState) snapshot() *pb.Snapshot {
 // truncateLog drops the oldest entries once the log exceeds Config.KeepLog by 25%. The next log write deletes them from
 // the store.
 //
-// A crash cannot lose both a log entry and the data that the entry wrote, although that data is not synced. The store
-// persists writes in order, so if the entry's deletion survives, the earlier data does too.
+// Deleting an applied entry is safe even though the data that it wrote has not been synced. The store persists writes
+// in order. If the deletion survives a crash, the data, which was written earlier, survives too.
 func (n *Node) truncateLog() {
 	n.log.trimCache(n.applied.index)
 	keep := n.cfg.KeepLog

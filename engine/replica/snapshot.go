@@ -33,8 +33,8 @@ type snapshots struct {
 // chunk is a part of a snapshot. An acknowledgement is a chunk without data.
 type chunk struct {
 	from, term, transfer, seq uint64
-	// last is a flag (0 or 1). In a data chunk, it marks the end of the snapshot. In an acknowledgement, it means that
-	// the follower refuses the transfer.
+	// The "last" field is a flag (0 or 1) with two meanings. In a data chunk, 1 marks the end of the snapshot. In an
+	// acknowledgement, 1 means that the follower refuses the transfer.
 	last uint64
 	data []byte // an encoded batch with ascending keys
 }
@@ -195,8 +195,8 @@ func (n *Node) acceptChunk(c chunk) bool {
 		n.step(&pb.Message{
 			Type: pb.MsgSnap.Enum(), From: &c.from, To: new(n.id), Term: &c.term, Snapshot: in.state.snapshot(),
 		})
-		// Discard n.incoming, which is still set if Raft has rejected the snapshot. If Raft has accepted it,
-		// queueAppend has moved it to n.installing.
+		// If Raft has rejected the snapshot, it is still in n.incoming, so discard it. An accepted snapshot is not
+		// affected, because queueAppend has moved it to n.installing.
 		n.discardIncoming()
 	}
 	return true

@@ -5,8 +5,9 @@ import pb "go.etcd.io/raft/v3/raftpb"
 // Tail holds the terms of the last entries of a log, newest first. A term is 0 if the log does not have that entry.
 type Tail [3]uint64
 
-// tailAfter returns the Tail that the log will have once the entries es are appended. The log will then end at index
-// last. Terms are read from memory where possible, because the newest entries may not be on disk yet.
+// tailAfter returns the Tail that the log will have once the entries in es are appended. The "last" argument is the
+// log's last index after that append. Terms are read from memory where possible, because the newest entries may not be
+// on disk yet.
 func (n *Node) tailAfter(last uint64, es []*pb.Entry) (tail Tail) {
 	for back := range min(uint64(len(tail)), last) {
 		switch index := last - back; {

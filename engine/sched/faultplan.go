@@ -15,10 +15,10 @@ import (
 // Chance is an opportunity to inject a Fault: the Nth hop of a run, or the Nth write of a task. From and To give a
 // range of journal entries. The range covers the hop, or the whole turn that made the write.
 type Chance struct {
-	Task     int // AnyTask for a hop
+	Task     int // the task that writes, or AnyTask if the chance is a hop
 	N        int
 	From, To int64
-	// Replicated is set for a write of a replicated module.
+	// Replicated is true if this Chance is a write, and the module that writes is replicated.
 	Replicated bool
 	// Records is the number of depot records that a Rerun fault could reprocess after this write.
 	Records int
@@ -34,7 +34,7 @@ func (c Chance) Allows(kind FaultKind) bool {
 // removing a fault does not change the part of the run before that fault. If several clusters share a Plan, their hops
 // and writes are numbered together.
 type Plan struct {
-	// Told, if not nil, is called at each point at which a fault could be injected.
+	// The Told callback, if not nil, is called for each opportunity to inject a fault.
 	Told func(c Chance)
 
 	mu       sync.Mutex
@@ -47,7 +47,7 @@ type Plan struct {
 	writes   map[int]int // number of writes of each task
 	hops     int
 	tasks    int  // task count of the largest module
-	replicas bool // a replicated module has been launched
+	replicas bool // true once a replicated module has been launched
 
 	log      siteLog
 	appends  int // number of turns that wrote to a depot
@@ -76,12 +76,12 @@ func (p *Plan) sawReplicas() {
 	p.replicas = true
 }
 
-// NewPlan returns a plan of faults.
+// NewPlan returns a Plan that injects the given faults. The seed determines where random faults occur.
 func NewPlan(seed uint64, faults []Fault) *Plan {
 	return &Plan{faults: faults, rng: rand.New(rand.NewPCG(seed, 0xfa117)), writes: map[int]int{}}
 }
 
-// Add adds faults.
+// Add adds faults for the plan to inject.
 func (p *Plan) Add(faults []Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -104,7 +104,8 @@ func (p *Plan) TakenOnce() []Fault {
 	return p.once
 }
 
-// takesOnce adds the latest Double fault to p.once, to record that the receiver discards the duplicate message.
+// takesOnce records that the receiver of a duplicated message discards the duplicate. It adds the fault that caused the
+// duplicate, the latest Double, to p.once.
 func (p *Plan) takesOnce() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -187,8 +188,8 @@ func (p *Plan) writeCount(task int) int {
 	return most
 }
 
-// wrote is called after a turn of thread th, and returns the faults to inject now. It counts one write for each task
-// whose data is changed by the turn's batch, b.
+// wrote() is called after a turn of thread th, with the turn's storage batch b. It counts one write for each task that
+// has changes in b, and returns the faults to inject after these writes.
 //
 // taskCount is the module's number of tasks. c is a template for the Chance of each write.
 func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, c Chance) (faults []Fault) {
@@ -228,7 +229,8 @@ func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, c Chance)
 // dataSpaces lists the key spaces that hold records and rows.
 var dataSpaces = []storage.Space{storage.SpaceDepot, storage.SpaceRows, storage.SpaceStaged}
 
-// tryInject reports whether to inject a fault at the given position. If so, it records the fault.
+// tryInject reports whether a fault of the given kind should be injected at the nth hop, or at the task's nth write. If
+// so, it records the fault.
 func (p *Plan) tryInject(kind FaultKind, task, n int) bool {
 	for _, f := range p.faults {
 		if f.Kind != kind || f.Task != AnyTask && f.Task != task {

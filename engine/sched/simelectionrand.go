@@ -7,8 +7,8 @@ import (
 )
 
 // electionRand returns the random source for a replica's election timeouts. The timeouts depend only on the seed, the
-// replica and the term. They must not depend on the order of turns: the stepper changes that order, but should favor
-// the same candidate as an ordinary run.
+// replica and the term. The same candidate is therefore favored in an ordinary run and in the stepper, although the
+// stepper runs turns in a different order.
 func (r *simReplica) electionRand() *rand.Rand { return rand.New(electionSource{r}) }
 
 type electionSource struct{ r *simReplica }

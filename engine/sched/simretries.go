@@ -21,9 +21,10 @@ func (p *Plan) Overtime() Overtime {
 	return p.overtime
 }
 
-// Finish processes the in-flight messages, like Stop, but leaves the modules running. If the Plan has injected a fault,
-// Finish also advances the time until the pending retries are done, as if the cluster outlived the program. The time
-// advances even after HoldAt.
+// Finish processes the messages that are in flight. Unlike Stop, it leaves the modules running.
+//
+// If a fault has been injected, Finish also advances the clock until the pending retries are done. This simulates a
+// cluster that keeps running after the program ends. The clock advances even if HoldAt has frozen it.
 func (s *Sim) Finish() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -48,7 +49,8 @@ func (s *Sim) Finish() {
 // AwaitRetries advances the time until every record has been processed, and reports whether it succeeded. It gives up
 // three simulated minutes after the last fault.
 //
-// A clock that HoldAt has frozen does not move. AwaitRetries then uses skipWaits to fire timers early.
+// If HoldAt has frozen the clock, AwaitRetries cannot advance the time. It fires the timers early instead (see
+// skipWaits).
 func (s *Sim) AwaitRetries() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -108,7 +110,8 @@ func (s *Sim) idleThreads() []*task.Thread {
 	return slices.Collect(s.threads)
 }
 
-// Busy reports whether the simulation is running a turn or an Async function. It may be called from within either.
+// Busy reports whether the simulation is running a turn or an Async function. It is safe to call Busy from that turn or
+// function.
 func (s *Sim) Busy() bool {
 	if !s.mu.TryLock() {
 		return true

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// resetDeadline restarts the progress timeout.
+// resetDeadline restarts the timeout within which the microbatch attempt must make progress.
 func (r *runner) resetDeadline() {
 	th := r.m.t.th
 	r.deadline = th.now + r.m.opt.Timeout

@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// modules lists the modules that scripts can launch. Each reads the depot "*in" and keeps counts in the PState "$$n".
+// modules holds the modules that the test scripts can launch. Each module reads the depot "*in" and keeps counts in the
+// PState "$$n".
 var modules = map[string]func(*Setup, *Topologies){
 	// The module "Local" counts each record on the task that stored it.
 	"Local": counting(),
@@ -25,7 +26,7 @@ var modules = map[string]func(*Setup, *Topologies){
 		}
 		return k, nil
 	}, "*k").Out("*answer")),
-	// The module "Once" is like "Hop", but its source does not retry.
+	// The module "Once" counts each record on task 1, and never retries a failed record.
 	"Once": func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
 		s := topologies.Stream("t")

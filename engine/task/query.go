@@ -26,7 +26,7 @@ type Query struct {
 	Routed bool
 }
 
-// query is a query topology on one task.
+// query holds one task's run-time state for a query topology.
 type query struct {
 	topologyBase
 	prog *Query
@@ -65,8 +65,8 @@ type originQuery struct {
 	nanos   int64 // start time in nanoseconds, for statistics
 	results int
 	v       any
-	// The threads map detects tasks that restart during the query. It holds each participating task's Thread.start,
-	// which changes with every restart.
+	// The threads map holds the Thread.start value of each task that takes part in the query. If a task's value
+	// changes, the task has restarted during the query.
 	threads map[int]uint64
 }
 
@@ -138,8 +138,8 @@ func (q *query) answer(a *originQuery, v any, fail *Failure) {
 	q.t.th.answer(a.m.Reply, Answered{v}, nil)
 }
 
-// flowOf returns a query's state on this task. Only the task that started the query has a coordinator. On that task,
-// both results are nil once the query has ended.
+// flowOf returns this task's state for the query that root identifies. The coordinator result is nil unless the query
+// started on this task. If the query started here and has ended, both results are nil.
 func (q *query) flowOf(root Root) (*flow, *coordinator) {
 	if root.Task == q.t.ID {
 		if a := q.asked[root.Key.Offset]; a != nil && root.Start == q.t.th.start {
@@ -226,7 +226,7 @@ func (q *query) event(
 // maxInlineEvents limits how many query events may run inline, that is, in the same turn that created them.
 const maxInlineEvents = 1_000
 
-// send sends m to its task. If the task is on this thread, m may instead run later in the current turn.
+// send sends m to its destination task. If that task is on this thread, m may be queued to run in the current turn.
 func (q *query) send(m Message) {
 	th := q.t.th
 	switch m.(type) {
@@ -269,10 +269,10 @@ func (q *query) done(d *Done) {
 func (q *query) flush(*storage.Batch) {}
 func (q *query) settle(error)         {}
 
-// Ask invokes a query topology. The answer has type Answered.
+// Ask is the message that invokes a query topology. The reply is an Answered value.
 type Ask struct {
 	Task, Topology int
-	From           int // the calling task, or AskFrom
+	From           int // the calling task, or AskFrom if the caller is a client
 	Args           []any
 	Reply          Reply
 	Cause          int64 // the journal entry that caused this message
@@ -322,8 +322,8 @@ func (p *Program) query(i int) *Query { return &p.Queries[i-len(p.Streams)-len(p
 // index.
 func (p *Program) QueryRouted(i int) bool { return p.query(i).Routed }
 
-// QueryTask returns the starting task of the query with topology index i. If the query can start
-// anywhere, anyOf picks the task.
+// QueryTask returns the task on which a query starts. i is the query's topology index. If the query can start on any
+// task, QueryTask calls anyOf(n) to pick one of the n tasks.
 func (p *Program) QueryTask(i int, args []any, anyOf func(n int) int) (int, error) {
 	q := p.query(i)
 	if q.Program == nil {
@@ -387,7 +387,7 @@ func (h *host) Temp(id uint64) dataflow.State {
 // TempID implements dataflow.Host.
 func (h *host) TempID() uint64 { return h.th.newID() }
 
-// InvokeQuery implements dataflow.Host. The request is sent once the batch is durable.
+// InvokeQuery implements dataflow.Host. The query request is sent once the turn's writes are durable.
 func (h *host) InvokeQuery(at dataflow.Pos, o dataflow.Object, args []any, m *dataflow.Message) error {
 	for _, v := range args {
 		if err := value.CheckSent(v); err != nil {

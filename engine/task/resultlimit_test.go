@@ -2,8 +2,8 @@ package task
 
 import "testing"
 
-// TestResultsTakeTurns checks that only one large result grows at a time, and that a waiting result continues
-// afterwards.
+// TestResultsTakeTurns checks how concurrent results share a memory limit. Only one large result may grow at a time. A
+// second large result must wait, and then continue.
 func TestResultsTakeTurns(t *testing.T) {
 	pool := &Results{Largest: 100 * resultPart, Others: 2 * resultPart}
 	a, b, small := &result{pool: pool}, &result{pool: pool}, &result{pool: pool}

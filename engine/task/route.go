@@ -2,9 +2,9 @@ package task
 
 import "fmt"
 
-// Route wraps a client's message whose destination depends on the module's code, such as a custom partitioner. The
-// receiving task computes the destination and forwards the message. All messages for one object are routed through the
-// same task, so that they stay in order.
+// Route wraps a message whose destination task the client cannot compute, because that requires the module's code, such
+// as a custom partitioner. The task that receives the Route computes the destination and forwards the message. All
+// messages for one depot, PState or query are routed through the same task, so that they stay in order.
 type Route struct {
 	Task    int
 	Message Message
@@ -24,7 +24,7 @@ func (m *Route) Dest() int { return m.Task }
 func (m *Route) rename(h Heir) error { return Readdress(m.Message, h) }
 func (m *Route) reply() *Reply       { return m.Message.(asking).reply() }
 func (m *Route) aim(p *Program, o string) bool {
-	m.Task = 0 // requests from another module need no ordering
+	m.Task = 0 // any task can route it, because requests from another module need no ordering
 	return m.Message.(mirrored).aim(p, o)
 }
 func (m *Route) breaks(outside, _ bool) bool { return outside }

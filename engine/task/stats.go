@@ -13,7 +13,8 @@ import (
 type Stats struct {
 	Thread int   `json:"thread"`
 	Turns  int64 `json:"turns"`
-	// Ran and Stored are the times that turns spent running dataflow and storing their writes.
+	// The Ran field measures the time that turns spent running dataflow. The Stored field measures the time that they
+	// spent storing their writes.
 	Ran    Histogram `json:"ran"`
 	Stored Histogram `json:"stored"`
 	// Waiting is the number of messages in the inbox.
@@ -24,18 +25,18 @@ type Stats struct {
 	// Storing is meaningful only if Late is set. It is true if the thread is waiting for storage, and false if the
 	// thread is running an event.
 	Storing bool `json:"storing,omitempty"`
-	// The For field is 0 unless Late is set. It is how long the thread has been running its current events, or waiting
-	// for storage. This time is also included in Stats.Ran or Stats.Stored.
+	// The "For" field is how long the thread has been running its current events, or waiting for storage. It is set
+	// only if Late is true. The same time is also included in Stats.Ran or Stats.Stored.
 	For time.Duration `json:"for,omitempty"`
-	// Doing is the event that kept the thread from responding in time. It is nil if the thread responded, or is waiting
-	// for storage.
+	// The Doing field describes the running event that has kept the thread from reporting its statistics in time. It is
+	// nil if the thread has reported them, or is waiting for storage.
 	Doing *Busy       `json:"doing,omitempty"`
 	Tasks []TaskStats `json:"tasks"`
 	// Depots and Topologies are indexed as in the Program, and summed over the thread's tasks.
 	Depots     []DepotStats    `json:"depots"`
 	Topologies []TopologyStats `json:"topologies"`
-	// Lags lists the source partitions that have unprocessed records, and all mirror partitions. Workers of earlier
-	// releases leave it nil.
+	// Lags has an entry for each depot partition in which a topology has unprocessed records. The partitions of
+	// mirrored depots are always listed. Workers of earlier releases leave Lags nil.
 	Lags []SourceLag `json:"lags"`
 }
 
@@ -47,8 +48,8 @@ type SourceLag struct {
 	Partition int `json:"partition"`
 	// Behind is the number of unprocessed records in a partition of the module's own depot.
 	Behind int64 `json:"behind,omitempty"`
-	// Mirror is set if the depot belongs to another module. Behind is then unset, because only that module knows the
-	// partition's end offset. To get the lag, subtract Processed from the end offset.
+	// Mirror is true if the depot belongs to another module. Only that module knows the partition's end offset, so the
+	// Behind field is left at 0. To get the lag, subtract the Processed field from the end offset.
 	Mirror    bool  `json:"mirror,omitempty"`
 	Processed int64 `json:"processed,omitempty"`
 }
@@ -71,7 +72,8 @@ type TopologyStats struct {
 	Events int64 `json:"events"`
 	Hops   int64 `json:"hops"`   // messages to tasks
 	Writes int64 `json:"writes"` // transforms of PStates
-	// Records counts processed records or answered queries. Failed counts failed attempts.
+	// The Records field counts processed records or, for a query topology, answered queries. The Failed field counts
+	// failed attempts.
 	Records int64 `json:"records"`
 	Failed  int64 `json:"failed"`
 	// Took is the latency of records, microbatches or queries.
@@ -157,7 +159,7 @@ func (t *TopologyStats) Plus(o *TopologyStats) {
 type counting struct {
 	turns       int64
 	ran, stored Histogram
-	// The task whose events are running, or nil.
+	// The "of" field is the task whose events are running, or nil.
 	of *Task
 	// taskStart is the time at which the current task's events started.
 	taskStart int64
@@ -247,7 +249,8 @@ func (th *Thread) Stats() Stats {
 	return out
 }
 
-// Measure asks the thread of a task for its Stats. The thread calls Report within its turn.
+// Measure is a message that requests the Stats of the thread that runs the given task. The thread passes them to the
+// Report callback during its turn.
 type Measure struct {
 	Task   int
 	Report func(Stats)
@@ -295,8 +298,8 @@ func (m *microbatch) count(to *TopologyStats, lag func(SourceLag)) {
 		}
 	}
 	over := m.over
-	// The runner announces a commit only to the tasks that wrote something. If this task wrote nothing, assume that a
-	// microbatch in the preparing phase has committed.
+	// Treat a microbatch in the preparing phase as committed if this task wrote nothing in it. Such a task is not
+	// notified of the commit, because the runner notifies only the tasks that wrote.
 	if m.step == preparing && len(m.wrote) == 0 {
 		over = m.root.Key.Offset
 	}

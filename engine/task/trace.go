@@ -22,7 +22,7 @@ type traced struct {
 	// writesBefore is the topology's write count when the event started. If the count has grown when the event ends,
 	// the event wrote to a PState.
 	writesBefore int64
-	// p is the event's topology on this task.
+	// p is the topology that ran the event.
 	p *topologyBase
 }
 
@@ -34,7 +34,7 @@ func (th *Thread) stamp() int64 {
 	return th.day() * nanos
 }
 
-// trace adds a span to the turn.
+// trace buffers the span s of a traced record until the current turn ends.
 func (th *Thread) trace(of trace.Record, s trace.Span) *traced {
 	e := &traced{of: of, Span: s}
 	th.traced = append(th.traced, e)
@@ -140,7 +140,8 @@ func (s *stream) recordOf(root Root) trace.Record {
 	if n >= 0 && n < len(sources) {
 		return s.t.recordAt(sources[n].Depot, root.Task, root.Key.Offset)
 	}
-	// The indexes after the declared sources refer to additional partitions of mirrors; see openSources.
+	// n is past the topology's declared sources. Such an index refers to an additional partition of a mirrored depot;
+	// see openSources.
 	n -= len(sources)
 	tasks := s.t.th.env.Program.Tasks
 	for _, src := range sources {
@@ -153,7 +154,7 @@ func (s *stream) recordOf(root Root) trace.Record {
 	return trace.Record{Partition: root.Task, Offset: root.Key.Offset}
 }
 
-// attemptSpan returns the span of an unfinished attempt.
+// attemptSpan returns the span for one attempt to process a traced record. The span has no end time yet.
 func attemptSpan(of trace.Record, root Root, topo string, number int, began int64) trace.Span {
 	id := of.Of(topology.Mix(root.Start) ^ uint64(root.Topology)<<32 ^ uint64(root.Key.Attempt))
 	return trace.Span{
@@ -190,7 +191,7 @@ func (s *stream) traceEvent(root Root, id uint64, first bool, at dataflow.Pos) *
 	return e
 }
 
-// ends finishes the span of an event.
+// ends() finishes the tracing span of an event.
 func (e *traced) ends(th *Thread) {
 	e.Ended = max(e.Began, th.stamp())
 	if e.p.did.Writes > e.writesBefore {
@@ -224,7 +225,7 @@ type tracedBatch struct {
 	began  int64
 }
 
-// traceBegins starts an attempt span for each traced record of the attempt.
+// traceBegins is called when a microbatch attempt begins. It starts a span for each traced record in the microbatch.
 func (m *microbatch) traceBegins(p *Phase) {
 	b := &tracedBatch{number: p.Tries, began: m.t.th.stamp()}
 	for i := range m.shares {
@@ -261,7 +262,8 @@ func (m *microbatch) traceSpan(of trace.Record) trace.Span {
 	return s
 }
 
-// traceEnds ends the attempt span of each traced record. The argument is the error text, or "" after a success.
+// traceEnds is called when a microbatch attempt ends. It ends the span of each traced record. The failed argument is
+// the error text, or "" if the attempt succeeded.
 func (m *microbatch) traceEnds(failed string) {
 	now := m.t.th.stamp()
 	for _, of := range m.traced.of {

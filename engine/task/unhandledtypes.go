@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Unhandled detects a record whose type no topology handles. It returns nil if some topology that reads the depot
-// accepts the record. Otherwise it returns the names of the accepted types.
+// Unhandled checks whether any topology that reads the depot accepts the record's type. If one does, the result is nil.
+// Otherwise, the result lists the names of the types that the topologies accept.
 func (p *Program) Unhandled(depot string, record any) []string {
 	var sources []Source
 	for _, s := range p.Streams {

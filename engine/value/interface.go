@@ -13,8 +13,8 @@ var registered = struct {
 	types map[string][]reflect.Type
 }{types: map[string][]reflect.Type{}}
 
-// Register records the named Go type t. Records of type t can then be converted to any interface that t implements. A
-// struct type is registered automatically when it is converted to or from a record.
+// Register remembers the named Go type t, so that a Record of this type can be converted to any interface that t
+// implements. A struct type is registered automatically when it is converted to or from a Record.
 func Register(t reflect.Type) {
 	name := t.String()
 	if t.Name() == "" || slices.Contains(registeredTypes(name), t) {
@@ -44,14 +44,15 @@ type Interface struct {
 
 var declaredInterfaces sync.Map // reflect.Type → []*Interface
 
-// DeclareInterfaces records which parts of the type t are interfaces declared by an interpreted program. Reflection
-// cannot see such interfaces. parts[i] describes the ith part, and is nil if the part is not such an interface.
+// DeclareInterfaces records where the type t uses interfaces that an interpreted program declares. Reflection cannot
+// see such interfaces. The parts argument has one entry for each part of t, such as a struct field. The entry is nil
+// unless that part's type is such an interface.
 //
 // The parts of a struct are its fields. The parts of a function are its parameters, followed by its results. The parts
 // of a map are its key and element. Any other type has its element as the only part.
 //
-// A repeated call for t adds the new implementations of each interface in front of the earlier ones. This is needed
-// because several programs can share t, and each may declare only some of the implementations.
+// If t has been declared before, each interface keeps its earlier implementations, and the new ones are put first. The
+// lists are merged because several programs can share t, and each program may know only some of the implementations.
 func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 	parts = slices.Clone(parts)
 	for i, p := range parts {
@@ -81,8 +82,8 @@ func (in *Interface) accepts(g any) bool {
 		return true
 	}
 	if _, isRecord := g.(*Record); !isRecord {
-		// Only structs keep their type name when they are stored (as records). Any other g may originally have had any
-		// non-struct type, so accept g if such a type implements the interface.
+		// A stored struct becomes a Record, which keeps its type name. g is not a Record, so its original type is
+		// unknown. Accept g if any non-struct type implements the interface.
 		if slices.ContainsFunc(in.Types, func(i reflect.Type) bool { return derefType(i).Kind() != reflect.Struct }) {
 			return true
 		}
@@ -90,8 +91,8 @@ func (in *Interface) accepts(g any) bool {
 	return in.ImplementedBy(t)
 }
 
-// storeInterface assigns v to dst, an interface variable. The *Interface argument describes dst's type if an
-// interpreted program declares that type, and is nil otherwise.
+// storeInterface assigns v to dst, which is a variable of an interface type. If an interpreted program declares that
+// type, the "in" argument describes it. Otherwise, "in" is nil.
 //
 // If the interface has methods, a record is converted back to its Go type. Otherwise the record remains a *Record.
 func storeInterface(dst reflect.Value, v any, in *Interface) error {

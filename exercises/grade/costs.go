@@ -104,9 +104,11 @@ func BudgetCodes() []string {
 	return codes
 }
 
-// Budget checks that a scenario's costs stay within the given limits. It measures one run with 800 data items, and
-// another with 64 tasks. busiestShare is the largest fraction of the work that one task may do during Workload.Spread;
-// 0 means no limit. Budget does nothing if an earlier check has failed.
+// Budget checks that a scenario's costs stay within the given limits. It measures two runs: one with 800 data items,
+// and one with 64 tasks. It does nothing if an earlier check has failed.
+//
+// The busiestShare argument is the largest fraction of the work that one task may do during Workload.Spread. A value of
+// 0 means no limit.
 //
 // A failed check reports only the first exceeded limit. The finding code names that limit, as in
 // "over-budget-rows-read" or "over-budget-balance". If the run had to be aborted, the finding code is "too-expensive".

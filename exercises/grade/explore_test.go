@@ -12,7 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// exploreCounter returns a grader for a counter that is not idempotent. The grader fails if the count exceeds limit.
+// exploreCounter returns a grader that injects faults into a counter module, which is not idempotent. The grader fails
+// if the count exceeds limit. It stores the number of simulated runs in *runs.
 func exploreCounter(limit int64, readsJournal bool, runs *int) func(*grade.T) {
 	m := rama.Module("Counter", func(setup *rama.Setup, topologies *rama.Topologies) {
 		setup.DeclareDepot("*in", rama.Random)

@@ -51,7 +51,8 @@ func TestDiagnoseSign(t *testing.T) {
 	}
 }
 
-// TestDiagnoseSignOfDepot checks that HashBy("*k") is diagnosed if the records have the key "k".
+// TestDiagnoseSignOfDepot checks that DiagnoseSign detects a stray * in a depot's partitioner: HashBy("*k") for records
+// whose key is "k".
 func TestDiagnoseSignOfDepot(t *testing.T) {
 	for key, want := range map[string]bool{"k": false, "*k": true, "x": false, "*x": false} {
 		m := Module("M", func(setup *Setup, _ *Topologies) { setup.DeclareDepot("*in", HashBy(key)) })

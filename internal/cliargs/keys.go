@@ -53,7 +53,7 @@ func childSchema(s *pstate.Schema, k any) (in *pstate.Schema, why string) {
 		if names = s.Record.Fields; s.MayHave(fmt.Sprint(k)) {
 			return nil, ""
 		}
-	// Other schemas, such as lists, need no warning. For them, an invalid key causes an error when the path runs.
+	// Do not warn about other schemas, such as lists. They reject an invalid key with an error when the path runs.
 	default:
 		return nil, ""
 	}

@@ -56,7 +56,8 @@ func expectDiverged(t *testing.T, r *clustertest.Replica) {
 
 func TestComparisonFindsDivergedReplica(t *testing.T) {
 	c := replicatedLedger(t)
-	for range suite.Size(1, 3) { // the long suite stores enough data for a comparison in several parts
+	// In the long suite, store so much data that the replicas are compared in several parts.
+	for range suite.Size(1, 3) {
 		must(t, appendRecord(t.Context(), c, "*routed", strings.Repeat("x", suite.Size(10, 12<<20))))
 	}
 	l := startLoad(t, c)

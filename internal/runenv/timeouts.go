@@ -128,9 +128,11 @@ func (c skippable) Err() error {
 	return err
 }
 
-// Await fast-forwards time for a program that is about to block on the given channels. It has an effect only if one of
-// the channels is a timeout from After or WithTimeout. Simulated time then advances until that timeout expires or
-// ready() is true. Call Await only if the program has no other goroutines or timers.
+// Await fast-forwards time for a program that is about to block on the given channels. If one of the channels is a
+// timeout from After or WithTimeout, simulated time advances until that timeout expires or ready() returns true.
+// Otherwise, Await does nothing.
+//
+// Call Await only if the program has no other goroutines or timers.
 func Await(channels []any, ready func() bool) {
 	due := alarmsWhere(func(a *alarm) bool {
 		return slices.ContainsFunc(channels, func(c any) bool {
@@ -151,8 +153,8 @@ func Await(channels []any, ready func() bool) {
 	left := (due[0].at.Sub(Now()) + awaitGrain - 1).Truncate(awaitGrain)
 	for step := 2 * shortPause; left > 0; step *= 2 {
 		step = min(step, left)
-		// Advance the simulations before skip advances the program's clock. Otherwise, the timeout could fire ahead of
-		// a result that was due earlier.
+		// Advance the simulated clusters first, and the program's clock (the skip call) second. In the opposite order,
+		// the timeout could fire before a result that was due earlier.
 		done := advanceSims(sims, step, ready)
 		if skip(step); done {
 			return

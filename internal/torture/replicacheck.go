@@ -69,8 +69,8 @@ func (r *run) damageTable(ctx context.Context, s step, leader string) error {
 		if err != nil {
 			return err
 		}
-		// Do not corrupt the SSTable's footer, because a flipped bit in the footer's padding has no effect. The size
-		// check catches a file that is still being written.
+		// Leave the SSTable's footer intact, because a flipped bit in its padding would have no effect. A file that is
+		// no larger than the footer is still being written.
 		const footer = 64
 		if info.Size() <= footer {
 			return fmt.Errorf("%s is incomplete", table)

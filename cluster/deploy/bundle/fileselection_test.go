@@ -17,9 +17,9 @@ var Counts = Module("Counts", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// TestCommandsAreLeftOut checks that a module is deployed without the command-line program in the same package. A file
-// must still be deployed if the module refers to it, or if it declares an init function or a method on one of the
-// module's types.
+// TestCommandsAreLeftOut uses a package that contains both a module and a command-line program. It checks that the
+// program's files are not deployed. The exceptions are files that the module refers to, and files that declare an init
+// function or a method on one of the module's types.
 func TestCommandsAreLeftOut(t *testing.T) {
 	const main = "package main\n\nimport \"os\"\n\nfunc main() { os.Exit(size(\"\")) }\n"
 	const size = "package main\n\nfunc size(s string) int { return len(s) }\n"

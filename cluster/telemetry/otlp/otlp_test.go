@@ -74,8 +74,8 @@ func (m *mock) start(t *testing.T) {
 	t.Setenv("OTEL_EXPORTER_OTLP_ENDPOINT", s.URL)
 }
 
-// traced runs a module on two workers that export traces, appends the given number of words, and returns the reported
-// errors.
+// traced() runs a module on two workers that export traces. It appends the given number of words to the module's depot,
+// and returns the reported errors.
 func traced(t *testing.T, words int) []string {
 	t.Helper()
 	m, err := ramabridge.Module(Module("Words", func(setup *Setup, topologies *Topologies) {
@@ -179,8 +179,8 @@ func TestCollector(t *testing.T) {
 	}
 }
 
-// TestLinksOverModules covers a module that appends a record to another module's depot. The new record's trace must
-// link to the appending span.
+// TestLinksOverModules checks the traces of a module that appends a record to another module's depot. The new record's
+// trace must link to the span that made the append.
 func TestLinksOverModules(t *testing.T) {
 	var m mock
 	m.start(t)
@@ -229,8 +229,8 @@ func TestCollectorRefuses(t *testing.T) {
 	}
 }
 
-// TestVariables checks that nothing is exported unless the environment enables it, and that the error for an
-// unsupported protocol names the variable to set.
+// TestVariables checks the OTEL_* environment variables. Traces must be exported only if the variables enable it. The
+// error for an unsupported protocol must name the variable to set.
 func TestVariables(t *testing.T) {
 	for name, set := range map[string]map[string]string{
 		"none":          {},

@@ -44,15 +44,16 @@ func matches(text, find string) bool {
 type trouble struct {
 	Module, Topology, Node string // the affected objects
 	What                   string
-	// Predicate is true if the page must put the module's name before the message in What, to form a complete sentence.
+	// Predicate is true if the What field is a sentence without a subject. The page then puts the module's name in
+	// front of it.
 	Predicate bool
 }
 
 // maxTroubles is the maximum number of problems shown on a page.
 const maxTroubles = 20
 
-// operation is an entry of the operation log. The "There" field reports whether the entry's module still exists, so
-// that the page can link to it.
+// operation is an entry of the operation log. Its field "There" is true if the entry's module still exists, in which
+// case the page can link to the module.
 type operation struct {
 	meta.Operation
 	There bool

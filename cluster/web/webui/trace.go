@@ -35,7 +35,7 @@ type tracedRow struct {
 	Failed          string
 }
 
-// traces shows the latest traces of a module, or the trace of one record.
+// traces() handles the page that shows either a module's latest traces or the trace of one record.
 func (a *pageRequest) traces() (string, any, error) {
 	c, p, err := a.program()
 	if err != nil {

@@ -2,14 +2,16 @@
 // frame. Its arithmetic, comparisons and type assertions need neither reflection nor allocation. Unsupported functions
 // run in the interpreter, yaegi.
 //
-// The input is the code that package lower generates, not the user's source. That code already fixes the order of
-// evaluation. It also contains the position marks, the interrupt checks and the calls that raise Go's run-time errors.
-// A function therefore behaves the same here as in the interpreter. All variables in lowered code have distinct names,
-// and a variable whose address is taken is allocated with new.
+// The input is the code that package lower generates, not the user's source. This lowered code makes the order of
+// evaluation explicit. It also contains the position marks, the interrupt checks and the calls that raise Go's run-time
+// errors. A function therefore behaves the same here as in the interpreter.
 //
-// A function is unsupported if it uses channels, complex arithmetic or defer, or if it names an unsupported function. A
-// function that calls itself by name, directly or indirectly, is also left to the interpreter. The fast path therefore
-// does not change the depth at which recursion overflows the stack.
+// In lowered code, all variables have distinct names. A variable whose address is taken is allocated with the built-in
+// function new.
+//
+// A function is unsupported, and is left to the interpreter, if it uses channels, complex arithmetic or defer. So is a
+// function that refers to an unsupported function, or that calls itself by name, directly or indirectly. Excluding
+// recursion ensures that the stack overflows at the same depth as in the interpreter.
 package fast
 
 import (
@@ -124,8 +126,8 @@ func (c *compiler) declaration(d *ast.FuncDecl) {
 	})
 }
 
-// splitMaker splits the body of a maker into a prologue and a function literal. If the body is not a maker's, lit is
-// nil.
+// splitMaker splits the body of a closure maker into the closure's function literal and the statements before it. For
+// the body of any other function, lit is nil.
 //
 // A maker is a generated function that creates a closure. Its parameters are the captured variables. Its body ends with
 // "fn := func..." and "return fn".
@@ -153,7 +155,8 @@ func (c *compiler) body(typ reflect.Type, header *ast.FuncType, body []ast.Stmt)
 	c.bindLabel(c.end)
 }
 
-// parameters declares the parameters of a function, and returns the steps that set them from frame.values.
+// parameters() declares a function's parameters as variables. It also returns the steps that copy a call's arguments
+// from frame.values into those variables.
 func (c *compiler) parameters(typ reflect.Type, header *ast.FuncType) (params []expr, receive []step) {
 	for i, field := range header.Params.List {
 		require(len(field.Names) == 1)

@@ -63,9 +63,9 @@ func (l *linker) methodsOfAll() error {
 	return nil
 }
 
-// needsFormatter reports whether t is a struct with an unexported field that may have methods, such as String. In
-// compiled Go, fmt ignores such methods. In an interpreted struct, all fields look exported, so fmt would call them.
-// The struct needs a generated Format method to prevent that.
+// needsFormatter reports whether t is a struct that needs a generated Format method to print as it does in compiled Go.
+// That is the case if an unexported field may have methods, such as String. In compiled Go, fmt does not call the
+// methods of unexported fields. In an interpreted struct, all fields look exported, so fmt would call them.
 func needsFormatter(t types.Type) bool {
 	s, ok := t.(*types.Struct)
 	if !ok {
@@ -96,8 +96,9 @@ func partsOf(t types.Type) (parts []types.Type) {
 	return parts
 }
 
-// interfacesIn finds the parts of t (fields, keys or elements) whose type is an interface declared by the program. The
-// result is parallel to partsOf(t), with zero entries for all other parts. It is nil if no part is such an interface.
+// interfacesIn returns one entry for each part of t: its fields, key or element (see partsOf). If a part's type is an
+// interface that the program declares, the entry describes that interface. Otherwise, the entry is zero. If all entries
+// would be zero, the result is nil.
 func (l *linker) interfacesIn(t types.Type) []host.Interface {
 	parts := partsOf(t)
 	out := make([]host.Interface, len(parts))
@@ -148,8 +149,8 @@ func mayHaveMethods(t types.Type, seen map[types.Type]bool) bool {
 	return false
 }
 
-// hasMethod reports whether a program's type has a method, including methods that are invisible to
-// compiled code.
+// hasMethod reports whether t, a type of the interpreted program, has the named method. It also finds methods that are
+// invisible to compiled code.
 func (l *linker) hasMethod(t reflect.Type, name string) bool {
 	for _, o := range l.own {
 		switch t {

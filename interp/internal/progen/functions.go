@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// Functions generates a random test program with small functions f0, f1, and so on. They resemble the functions that
-// dataflow calls. The program's Cases variable lists calls with extreme arguments. The program ends with Main, which
-// prints the results.
+// Functions generates a random test program with small functions f0, f1, and so on. They resemble the Go functions in a
+// module's dataflow. The program's Cases variable lists calls of these functions with extreme arguments. The program's
+// last declaration is Main, which prints the results.
 //
 // Each generated statement has at most one operation that can panic. If there were two, Go would not define which one
 // panics first.
@@ -112,9 +112,9 @@ type funcGen struct {
 	current fn
 }
 
-// operators generates a test case that applies the given operations and all comparisons to each pair of extreme values
-// of type t. Results are printed as a larger type (the "wide" argument), to detect any result that was not truncated to
-// the size of t.
+// operators generates a test case for the operators of type t. The case applies all comparisons and the given
+// operations to each pair of extreme values. The "wide" argument names a larger type. Results are printed as that type,
+// to reveal any result that was not truncated to the size of t.
 func (g *funcGen) operators(t, wide string, operations ...string) {
 	g.open("func() (s string) {")
 	g.p("for _, a := range %sValues { for _, b := range %[1]sValues {", t)
@@ -254,8 +254,8 @@ func (g *funcGen) compound(head string, depth int, inLoop bool) {
 
 func (g *funcGen) template(text string) { g.p("%s", g.expand(text, "", 2)) }
 
-// expand replaces the placeholders in a code template. The placeholders INT and FLOAT become a random integer type and
-// a random floating-point type. If t is one of those kinds, t is used instead of the random type.
+// expand replaces the placeholders in a code template. INT becomes t if t is an integer type, and a random integer type
+// otherwise. FLOAT works the same way for floating-point types.
 func (g *funcGen) expand(text, t string, depth int) string {
 	integer, float := pick(g.gen, g.ints), pick(g.gen, []string{"float32", "float64"})
 	if slices.Contains(g.ints, t) {

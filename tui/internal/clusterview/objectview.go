@@ -54,8 +54,8 @@ func (v *View) NextObject() {
 	case v.Object == nil || v.Object.Nth+1 >= v.Object.Of:
 		v.ObjectNumber = 0
 	default:
-		// Advance from Nth, because ObjectNumber is out of date if the list of objects has changed. Add 1 for the next
-		// object, and 1 more because Nth is 0-based and ObjectNumber is 1-based.
+		// Compute the next ObjectNumber from Object.Nth, because the old ObjectNumber is stale if the list of objects
+		// has changed. Nth is 0-based and ObjectNumber is 1-based, so the next object is Nth + 2.
 		v.ObjectNumber = v.Object.Nth + 2
 	}
 	v.Top = 0
@@ -93,8 +93,7 @@ func (o *Object) render(s *draw.Scroll, w, h int) []string {
 	return append(out, s.Visible(o.lines(w, h), w, h)...)
 }
 
-// lines draws the non-empty partitions. It shortens each one so that all fit in h rows, if
-// possible.
+// lines() draws the non-empty partitions. It shortens each one so that all fit in h rows, if possible.
 func (o *Object) lines(w, h int) []string {
 	if rows := o.trees(w, h); rows != nil {
 		return rows
@@ -124,7 +123,7 @@ func (o *Object) lines(w, h int) []string {
 	return lines
 }
 
-// trees draws each partition of a PState as a tree. It returns nil if the sample is incomplete or empty, or does not
+// trees() draws each partition of a PState as a tree. It returns nil if the sample is incomplete or empty, or does not
 // fit in h rows.
 func (o *Object) trees(w, h int) []string {
 	n := 0
@@ -212,7 +211,7 @@ func (p *Partition) head(task int) string {
 }
 
 // rows formats the latest records of a depot partition, or the first elements of a PState partition. The limit argument
-// applies only to PState elements.
+// applies only to PState elements. The single argument is true if the PState partition is one value.
 func (p *Partition) rows(single bool, limit int) (rows []string, more bool) {
 	for i, r := range slices.Backward(p.Records) {
 		rows = append(rows, fmt.Sprintf("#%d %s", p.End-int64(len(p.Records)-i), valueview.Format(r)))

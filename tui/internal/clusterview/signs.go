@@ -23,7 +23,8 @@ type sign struct {
 
 func (s sign) draw() string { return s.style.Render(s.glyph) }
 
-// isolated marks a partitioned node and its processes, which are still running.
+// isolated is the sign for a node that is running but cut off by a network partition. The node's processes get the same
+// sign.
 var isolated = sign{"◇", draw.Warning}
 
 var signs = map[status.Condition]sign{

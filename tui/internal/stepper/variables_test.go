@@ -73,7 +73,8 @@ func TestVariableValues(t *testing.T) {
 	}
 }
 
-// TestVariableValuesOfFilters checks that values are also shown next to a Filter, although it has no journal entry.
+// TestVariableValuesOfFilters checks that the values of variables are shown next to a Filter statement, even though a
+// Filter has no journal entry.
 func TestVariableValuesOfFilters(t *testing.T) {
 	src := NewSourceFile("a.go", `s.Source("*d", Keys("*k1", "*k2"),
 	Filter("*k1"),

@@ -36,8 +36,8 @@ func Journal(tasks int, es ...journal.Entry) []*journal.Entry {
 	return r.Entries()
 }
 
-// Clicks returns a journal with n appends to the depot *clicks, each followed by a line of output. The first append
-// goes to the highest-numbered task.
+// Clicks returns a journal with n appends to the depot *clicks. Each append is followed by a line of program output.
+// The first append goes to the highest-numbered task.
 func Clicks(tasks, n int) []*journal.Entry {
 	r := journal.NewRecorder(0, nil)
 	r.Add(journal.Entry{Kind: journal.Launch, Module: "M", To: tasks, Partition: 1, Vals: []any{"*clicks"}})

@@ -18,7 +18,7 @@ type Outline struct {
 	draw.Scroll
 	// Roots are the top-level branches.
 	Roots []Branch
-	// Keys colours partitioning keys. It may be nil.
+	// Keys assigns a colour to each partitioning key. It may be nil.
 	Keys *KeyColors
 	// Rows are the rows laid out by the last Render, including those that are scrolled out of view.
 	Rows []branchRow
@@ -131,7 +131,7 @@ func (o *Outline) autoExpand() {
 	}
 }
 
-// Move moves the cursor down by d rows or matches, or up if d is negative.
+// Move moves the cursor down by d rows, or up if d is negative. During a search, it moves through the matches instead.
 func (o *Outline) Move(d int) {
 	if s := o.Search; s != nil {
 		s.cursor = max(0, min(s.cursor+d, len(s.found)-1))

@@ -92,9 +92,9 @@ func (d *Checker) clearDependentStarts(broken *exercises.Exercise) {
 	}
 }
 
-// place converts a position in the learner's copy of a Go file to a position in the author's copy, which has an extra
-// first line. It looks for the file in the exercise's directory and then in the chapter's, where shared grader files
-// are kept.
+// place() converts a position in the learner's copy of a Go file to a position in the course author's copy. The
+// author's copy has one extra line at the top. The file is looked up first in the exercise's directory, and then in the
+// chapter's directory, which holds shared grader files.
 func (d *Checker) place(e *exercises.Exercise, file, at string) string {
 	_, at, _ = strings.Cut(at, ":")
 	line, col, _ := strings.Cut(at, ":")

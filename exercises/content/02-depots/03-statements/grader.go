@@ -77,7 +77,8 @@ var accounts = []string{
 	"alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi", "ivan", "judy", "kim", "leo",
 }
 
-// transfers appends many transfers for several accounts, and checks each account's bank statement.
+// transfers() appends many transfers for several accounts, and reports whether each account's bank statement is
+// correct.
 func (b *bank) transfers() bool {
 	b.sent = map[string]L{}
 	depot := b.c.Depot("Bank", "*transfers")
@@ -108,7 +109,7 @@ func (b *bank) transfers() bool {
 	return b.spread()
 }
 
-// read compares an account's statement with the appended transfers.
+// read fetches an account's bank statement, and reports whether it matches the appended transfers.
 func (b *bank) read(account, what string) bool {
 	name := "statements are in order"
 	if b.again {
@@ -187,9 +188,9 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	return "", ""
 }
 
-// alike detects a bank statement that was deduplicated by amount instead of by ID. The transfer r is missing from the
-// statement. alike returns the ID of a listed transfer with the same amount as r. It returns "" if there is none, or if
-// any amount is listed twice.
+// alike detects a solution that deduplicates transfers by amount instead of by ID. The argument r is a transfer that is
+// missing from the bank statement. The result is the ID of a transfer in the statement that has r's amount. The result
+// is "" if there is no such transfer, or if any amount appears twice in the statement.
 func alike(r any, statement []any) (id string) {
 	seen := map[string]bool{}
 	for _, s := range statement {

@@ -67,7 +67,7 @@ func openBank(t *grade.T) *bank {
 	return b
 }
 
-// move appends transfers in one microbatch, and checks the result.
+// move appends transfers in one microbatch, and reports whether the resulting balances are correct.
 func (b *bank) move(what string, transfers ...money) bool {
 	b.t.Together(b.c, Bank, func() {
 		for _, m := range transfers {
@@ -97,7 +97,7 @@ func (b *bank) reads(pstate string, path ...Nav) (got any) {
 	return got
 }
 
-// right() checks all balances and the total.
+// right() reports whether all balances and the total are correct.
 func (b *bank) right(what string) (ok bool) {
 	got, sum := map[string]any{}, 0
 	for _, who := range []string{"alice", "bob", "carol", "dave"} {
@@ -164,7 +164,7 @@ func (b *bank) right(what string) (ok bool) {
 	return ok
 }
 
-// onAnotherTask finds an account that the module wrote on one task and a client read from another.
+// onAnotherTask looks for a misplaced balance: the module wrote it on one task, but a client looked for it on another.
 func (b *bank) onAnotherTask() (at string, event int64, who string, task int) {
 	for _, w := range b.t.Writes("$$balances") {
 		if len(w.Path) == 0 {
@@ -180,7 +180,7 @@ func (b *bank) onAnotherTask() (at string, event int64, who string, task int) {
 	return "", 0, "", 0
 }
 
-// manyTransfers compares the result of many transfers with a model.
+// manyTransfers appends many transfers, and compares the PStates with the results that the grader computes itself.
 func manyTransfers(t *grade.T) {
 	c, pick := openBank(t).c, picker(t)
 	balances, moved := map[string]int{}, 0

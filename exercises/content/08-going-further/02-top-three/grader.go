@@ -87,7 +87,8 @@ func edges(t *grade.T) (ok bool) {
 	return true
 }
 
-// ranked() reports whether the ranking got matches the ranking want. Ties may be broken differently.
+// ranked() reports whether two rankings, the actual and the expected one, are equivalent. They may break ties
+// differently.
 func (r *radio) ranked(got any, want L) bool {
 	list, isList := got.([]any)
 	seen := map[string]bool{}

@@ -141,8 +141,7 @@ func right(t *grade.T, tasks int) bool {
 	})
 }
 
-// reports() runs the "report" query and returns true if the result is correct. The argument named now is the expected
-// result.
+// reports() runs the "report" query and returns true if the result equals the "now" argument.
 func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 	// Repeat the query, because it starts on a random task.
 	for range 5 {
@@ -249,7 +248,7 @@ func ofOneTask(t *grade.T, got any) {
 		"its own AllPartition().")
 }
 
-// refused diagnoses a launch error.
+// refused() explains why the module failed to launch, given the error text.
 func refused(t *grade.T, text string) {
 	switch {
 	case strings.Contains(text, "*report is already bound"):
@@ -294,7 +293,7 @@ func variable(text string) string {
 	return "x"
 }
 
-// manyProducts compares a large report with a model.
+// manyProducts orders many products, and compares the report with the result that the grader computes itself.
 func manyProducts(t *grade.T) {
 	c, pick := t.Cluster(), picker(t)
 	t.NoError("the module launches", c.Launch(t.Context(), Shop, Launch{Tasks: 1, Threads: 1}))

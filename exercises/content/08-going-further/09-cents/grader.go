@@ -14,8 +14,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// These are the test prices. The slice named old is appended before the module update, and the rest after it. Two
-// prices test rounding: in a float64, 100 * 19.99 is slightly below 1999, and 100 * 1.1 is slightly above 110.
+// These are the test prices. The "old" prices are appended before the module update, and the others after it. The
+// prices 19.99 and 1.1 test rounding: in a float64, 100 * 19.99 is slightly below 1999, and 100 * 1.1 is slightly above
+// 110.
 var (
 	old = []Price{
 		{"tea", 2.5}, {"lamp", 19.99}, {"hats", 8}, {"milk", 1.1}, {"villa", 790_000.43}, {"nail", 0.01}, {"air", 0},
@@ -115,8 +116,8 @@ func (s *shop) right(when string) bool {
 	return true
 }
 
-// idempotent checks that the migration does not change a price that is already in cents. While the PState is being
-// migrated, a read may pass such a price to the migration.
+// idempotent checks that the migration leaves a price unchanged if it is already in cents. This matters because a read
+// during the migration may apply the migration function to an already migrated price.
 func (s *shop) idempotent() (ok bool) {
 	s.t.Check("the migration leaves prices in cents unchanged", func(k *grade.C) {
 		for _, price := range []int{320, 1, 0, 79_000_043, huge} {
@@ -200,7 +201,7 @@ func (s *shop) wrong(p Price, got any, want int) {
 	}
 }
 
-// refused diagnoses a failed module update.
+// refused() explains why the module update failed, given the error text.
 func refused(t *grade.T, text string) {
 	switch {
 	case strings.Contains(text, "but is now missing"):
@@ -213,7 +214,7 @@ func refused(t *grade.T, text string) {
 	}
 }
 
-// manyPrices sets the same prices before and after the update, and compares them with a model.
+// manyPrices sets many prices both before and after the module update, and checks that each is read back in cents.
 func manyPrices(t *grade.T) {
 	c, pick := t.Cluster(), picker(t)
 	t.NoError("the module launches", c.Launch(t.Context(), Before, Launch{Tasks: 2}))

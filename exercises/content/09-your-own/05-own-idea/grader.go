@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// mostSites limits the fault search. The grader tries every possible fault only if a run has at most this many hops and
-// writes.
+// mostSites limits the fault search. A site is a hop or a write at which a fault can be injected. The grader tries
+// every possible fault only if a run has at most this many sites.
 const mostSites = 60
 
 // faults are the kinds of faults to inject.
@@ -29,8 +29,8 @@ func again(h grade.History) string {
 // comparedAsGo detects that the learner's Main probably compared a PState value with an int. Such a comparison is
 // always false, because PStates return int64.
 //
-// err is the error that Main returned. If its message contains exactly one number, and Main read that number from a
-// PState, comparedAsGo returns the number.
+// err is the error that Main returned. The result ok is true if the error message contains exactly one number, n, and
+// Main read n from a PState.
 func comparedAsGo(t *grade.T, err error) (n int64, ok bool) {
 	if err == nil {
 		return 0, false

@@ -31,7 +31,8 @@ func Grade(t *grade.T) {
 	}
 	t.Check("alice lives in Oslo", func(k *grade.C) {
 		if place == nil {
-			// To explain the missing location, look at the EditProfileField records. No other command sets a location.
+			// Alice has no location. Look for the cause in the EditProfileField records, because only they can set a
+			// location.
 			var edits []any
 			var aMap any
 			for _, r := range d.records("*userDepot") {
