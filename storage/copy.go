@@ -44,7 +44,7 @@ type Copy struct {
 }
 
 const (
-	// partLen is the number of bytes of existing data per batch.
+	// partLen is the size of the parts in which the store's existing data is copied, in bytes.
 	partLen = 512 << 10
 	// maxNewWrites limits the bytes of new writes that Next has not returned yet. Above the limit, writers block. If a
 	// writer is blocked for maxWriterWait, the copy is aborted.

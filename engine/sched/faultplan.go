@@ -40,7 +40,7 @@ type Plan struct {
 	mu       sync.Mutex
 	faults   []Fault
 	happened []Fault
-	once     []Fault // injected duplicates that the receiver discarded
+	once     []Fault // duplicated messages that were processed only once
 	heard    int     // number of faults that Plan.news has already returned
 	rng      *rand.Rand
 	stops    int         // number of random draws for crashes and partitions

@@ -2,9 +2,9 @@ package task
 
 import "fmt"
 
-// Route wraps a message whose destination task the client cannot compute, because that requires the module's code, such
-// as a custom partitioner. The task that receives the Route computes the destination and forwards the message. All
-// messages for one depot, PState or query are routed through the same task, so that they stay in order.
+// Route wraps a message that the client cannot route, because routing it requires the module's code, such as a custom
+// partitioner. The task that receives the Route computes the destination and forwards the message. All messages for
+// one depot, PState or query are routed through the same task, so that they stay in order.
 type Route struct {
 	Task    int
 	Message Message

@@ -24,7 +24,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
-// Source is the worker whose spans are sent.
+// Source identifies a worker in the spans that it sends to the collector.
 type Source struct {
 	// Cluster and ID together identify the module across all its workers. ID is the number of the module's data
 	// store.

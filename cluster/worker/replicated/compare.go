@@ -69,11 +69,11 @@ func (r *Replica) lastCheckpoint() (c checkpoint, err error) {
 	return c, err
 }
 
-// onCheckpoint runs after the store has applied a checkpoint, and before any later log entry.
+// onCheckpoint runs after the store has applied a checkpoint entry of the log, and before any later entry.
 //
-// If the checkpoint lists this replica as diverged, the replica stops. If the checkpoint has an ID, onCheckpoint opens
-// a snapshot of the store (r.export), from which the digest is later computed. After an error, this replica simply
-// provides no digest.
+// If the checkpoint lists this replica as diverged, the replica stops. A checkpoint with an ID requests a digest of the
+// data, to compare the replicas. onCheckpoint then opens a snapshot (r.export), from which the digest is later
+// computed. After an error, this replica provides no digest.
 func (r *Replica) onCheckpoint() {
 	c, err := r.lastCheckpoint()
 	if slices.Contains(c.Diverged, r.cfg.ID) {
