@@ -23,9 +23,10 @@ type Options struct {
 	// syncs.
 	Dir string
 	// Memory is the combined size in bytes of the write buffers and the block cache; 0 means 128 MB. If flushes fall
-	// behind, the write buffers alone can grow to 9/8 of Memory.
+	// behind, the write buffers alone can grow to three times MemTable.
 	Memory int
-	// MemTable is the size in bytes to which a write buffer grows. 0 means 3/8 of Memory, and at most 64 MB.
+	// MemTable is the size in bytes to which a write buffer grows. 0 means 3/8 of Memory on disk and 2/5 in memory, but
+	// at most 64 MB.
 	MemTable int
 	// Fault, if set, is called before each Apply. It can return an error to simulate a failing
 	// disk.
@@ -74,6 +75,9 @@ func Open(o Options) (*DB, error) {
 	if o.Dir == "" {
 		db.write = pebble.NoSync
 		po.FS, po.DisableWAL = vfs.NewMem(), true
+		// With the engine's default budget, 2/5 is exactly largestMemTable. Pebble doubles its first write buffers, so
+		// a slightly smaller limit would cause the first flush after half as much data.
+		po.MemTableSize = uint64(cmp.Or(o.MemTable, min(memory/5*2, largestMemTable)))
 		for i := range po.Levels {
 			po.Levels[i].Compression = func() *sstable.CompressionProfile { return sstable.NoCompression }
 		}
