@@ -16,6 +16,9 @@ import (
 // progress. After this many attempts, half that time is enough.
 const StuckAttempts = 6
 
+// DefaultStuckAfter is the default time without progress after which a learner counts as stuck.
+const DefaultStuckAfter = 10 * time.Minute
+
 // CompileFinding is the finding code of a file that does not compile.
 const CompileFinding = "compile"
 

@@ -88,7 +88,7 @@ not different attempts.`, workshop.StuckAttempts),
 	cmd.Flags().BoolVar(&asCSV, "csv", false, "print one row for each learner as CSV, for a spreadsheet")
 	cmd.Flags().BoolVar(&watch, "watch", false, "show a live view that follows changes to the files")
 	cmd.Flags().BoolVar(&hideNames, "hide-names", false, "hide the names of learners and files")
-	cmd.Flags().DurationVar(&stuckAfter, "stuck-after", 10*time.Minute,
+	cmd.Flags().DurationVar(&stuckAfter, "stuck-after", workshop.DefaultStuckAfter,
 		"how long an exercise must fail without progress before the learner counts as stuck")
 	return cmd
 }

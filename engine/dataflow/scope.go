@@ -1,8 +1,10 @@
 package dataflow
 
 import (
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 )
 
 // Ref is the number of an object of a module: a PState or a depot.
@@ -63,3 +65,28 @@ type scope map[string]int
 func (s scope) clone() scope { return maps.Clone(s) }
 
 func (s scope) names() []string { return slices.Sorted(maps.Keys(s)) }
+
+// UnboundVarError is a variable that is used where nothing has bound it. Nearest is a bound
+// variable with a similar name, "" when there is none. Why says what has become of it, "" when
+// nothing has.
+type UnboundVarError struct{ Name, Nearest, At, Why string }
+
+func (e *UnboundVarError) Error() string {
+	s := fmt.Sprintf("%s%s is not bound here", place(e.At), e.Name)
+	switch {
+	case e.Why != "":
+		s += ": " + e.Why
+	case e.Nearest != "" && strings.TrimLeft(e.Nearest, "*") == strings.TrimLeft(e.Name, "*"):
+		s += fmt.Sprintf("; did you mean %s? Use the same spelling in both places, because the asterisks are part of the "+
+			"name (two asterisks if the value can be nil)", e.Nearest)
+	case e.Nearest != "":
+		s += fmt.Sprintf("; did you mean %s?", e.Nearest)
+	case strings.HasPrefix(e.Name, "$$"):
+		s += ": no topology in this module declares it with DeclarePState"
+	case strings.HasPrefix(e.Name, "%"):
+		s += "; bind it first with LocalFn, LocalOp or Out"
+	default:
+		s += fmt.Sprintf("; bind it first with Out, or write Lit(%q) if you meant a literal string", e.Name)
+	}
+	return s
+}

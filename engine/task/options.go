@@ -84,10 +84,6 @@ const (
 	defaultMaxRecords    = 1_000
 	defaultTrimMillis    = 600_000
 
-	// A failed record is tried again after 0.1, 0.2, 0.4 ... 60 seconds.
-	firstRetryMillis = 100
-	lastRetryMillis  = 60_000
-
 	// catchUpRecords is how many records, which were appended before, one source begins in a turn. They
 	// fill at most half of MaxExecuting, so that they alone never throttle appends.
 	catchUpRecords = 1_000

@@ -10,6 +10,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 )
 
+const (
+	// A failed record is tried again after 0.1, 0.2, 0.4 ... 60 seconds.
+	firstRetryMillis = 100
+	lastRetryMillis  = 60_000
+)
+
 // failing is a record that failed and has not been processed since.
 type failing struct {
 	offset   int64
