@@ -19,7 +19,7 @@ const freezeLimit = time.Second
 // acceptBackup serves a client that is taking a backup.
 func (w *Worker) acceptBackup(l *link.Link) link.Handler {
 	c := backup.Accept(l)
-	w.runs.Go(func() {
+	w.goroutines.Go(func() {
 		err := w.backUp(w.alive, c)
 		if err != nil && w.alive.Err() != nil {
 			err = errors.New("the worker has stopped or lost its leadership")
@@ -52,8 +52,8 @@ func (w *Worker) backUp(ctx context.Context, c *backup.Conn) error {
 	if err := c.Expect(ctx, backup.Resume); err != nil {
 		return err
 	}
-	// Confirm that this replica is still the leader. This proves that it was also the leader when it took the snapshot
-	// above. The snapshot of a deposed leader could be stale.
+	// Confirm that this replica is still the leader, and so was the leader when it opened the export. The export of a
+	// deposed leader could be stale.
 	if err := store.Confirm(); err != nil {
 		return err
 	}
@@ -88,9 +88,9 @@ func (w *Worker) sendChunks(ctx context.Context, c *backup.Conn, export *storage
 		if !ok || module != program.ID || layout.WorkerOfTask(task) != w.cfg.Worker {
 			return true
 		}
-		if of, partition, offset := program.MirrorOffset(key, val); of != nil {
+		if mirror, partition, offset := program.MirrorOffset(key, val); mirror != nil {
 			mirrors = append(mirrors, backup.MirrorOffset{
-				Module: of.Module, Depot: of.Object, Partition: partition, Offset: offset,
+				Module: mirror.Module, Depot: mirror.Object, Partition: partition, Offset: offset,
 			})
 		}
 		err = chunker.Add(key, val)

@@ -30,8 +30,8 @@ func (b Budget) Bytes() int64 { return int64(cmp.Or(b, DefaultBudget)) }
 // share returns 1/n of the budget, in bytes.
 func (b Budget) share(n int) int { return int(b.Bytes() / int64(n)) }
 
-// store returns the number of bytes for the store's write buffers and block cache.
-func (b Budget) store() int { return b.share(5) }
+// storeBytes returns the number of bytes for the store's write buffers and block cache.
+func (b Budget) storeBytes() int { return b.share(5) }
 
 // restartAdvice is the advice in storage errors that require a restart (see storage.Options.Restart). The node restarts
 // its workers automatically, so the user only has to wait.
@@ -39,22 +39,22 @@ const restartAdvice = "wait for the worker to restart"
 
 // storeOptions returns the options of a worker's store.
 func (b Budget) storeOptions(dir string) storage.Options {
-	return storage.Options{Dir: dir, Memory: b.store(), Restart: restartAdvice}
+	return storage.Options{Dir: dir, Memory: b.storeBytes(), Restart: restartAdvice}
 }
 
-// limit sets the memory limits in cfg, for an engine with the given number of threads.
-func (b Budget) limit(cfg *engine.Config, threads int) {
-	each := b.share(8) / threads
-	cfg.StoreMemory, cfg.Room = b.store(), each
-	cfg.Memory = task.Memory{Rows: b.share(20) / threads, Encoded: pstate.NewEncodedCache(b.share(7)), Input: each}
+// setLimits sets the memory limits in cfg, for an engine with the given number of threads.
+func (b Budget) setLimits(cfg *engine.Config, threads int) {
+	perThread := b.share(8) / threads
+	cfg.StoreMemory, cfg.Room = b.storeBytes(), perThread
+	cfg.Memory = task.Memory{Rows: b.share(20) / threads, Encoded: pstate.NewEncodedCache(b.share(7)), Input: perThread}
 	cfg.Restart = restartAdvice
 }
 
-// inbox returns how many bytes of client requests may be queued for each thread, given the number of threads.
-func (b Budget) inbox(threads int) int { return max(b.share(16)/threads, 1<<20) }
+// inboxLimit returns how many bytes of client requests may be queued for each thread, given the number of threads.
+func (b Budget) inboxLimit(threads int) int { return max(b.share(16)/threads, 1<<20) }
 
-// results returns the memory limits for the results of selects and depot reads.
-func (b Budget) results() *task.Results {
+// resultLimits returns the memory limits for the results of selects and depot reads.
+func (b Budget) resultLimits() *task.Results {
 	r := &task.Results{Largest: link.Longest, Others: b.share(16)}
 	if b.Bytes() < DefaultBudget.Bytes() {
 		r.Largest = b.share(4)
@@ -85,7 +85,7 @@ func AllocatorEnv() (env []string) {
 func (b Budget) goLimit() uint64 {
 	limit := b.Bytes() - int64(b.share(8))
 	if storage.OutsideGoHeap {
-		limit -= int64(b.store())
+		limit -= int64(b.storeBytes())
 	}
 	return uint64(limit)
 }

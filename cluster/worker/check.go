@@ -12,32 +12,32 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A Checker checks a worker's data (see client.Check). After each unit of work, it calls step() with the time that the
-// unit took.
-type Checker func(ctx context.Context, step func(time.Duration)) client.Checked
+// A Checker checks a worker's data (see client.Check). After each unit of work, it calls progress with the time that
+// the unit took.
+type Checker func(ctx context.Context, progress func(time.Duration)) client.Checked
 
-// ServeCheck runs a Checker in a new goroutine, which it adds to the given WaitGroup. It sends the progress and the
-// result to the client on link l. The check stops when the context is canceled or the link closes.
+// ServeCheck runs check in a new goroutine of wg, and sends the progress and the result to the client on l. The check
+// stops when parent is canceled or l closes.
 //
-// The optional sent() callback runs after the result has been flushed.
+// If onSent is not nil, it is called after the result has been flushed.
 func ServeCheck(
-	alive context.Context, running *sync.WaitGroup, l *link.Link, check Checker, sent func(client.Checked),
+	parent context.Context, wg *sync.WaitGroup, l *link.Link, check Checker, onSent func(client.Checked),
 ) link.Handler {
-	ctx, cancel := context.WithCancel(alive)
+	ctx, cancel := context.WithCancel(parent)
 	send := func(c client.Checked) {
 		b, _ := json.Marshal(c) // cannot fail
 		_ = l.Send(b)           // fails only if the client has disconnected
 	}
-	running.Go(func() {
+	wg.Go(func() {
 		defer cancel()
 		send(client.Checked{Running: true})
 		c := check(ctx, func(time.Duration) { send(client.Checked{Running: true}) })
 		c.Done = true
-		if send(c); sent != nil {
-			soon, stop := context.WithTimeout(ctx, time.Second)
+		if send(c); onSent != nil {
+			flushCtx, stop := context.WithTimeout(ctx, time.Second)
 			defer stop()
-			_ = l.Room(soon, 0) // flush the result; best effort
-			sent(c)
+			_ = l.Room(flushCtx, 0) // flush the result; best effort
+			onSent(c)
 		}
 	})
 	return checkCaller{cancel: cancel}
@@ -63,9 +63,9 @@ func (w *Worker) Damage() error {
 // FileChecker returns a Checker that verifies a store's files by calling scrub, such as storage.DB.Scrub. It is used
 // for requests that set client.Check.Files.
 func FileChecker(scrub func(context.Context, func(time.Duration)) (int64, error)) Checker {
-	return func(ctx context.Context, step func(time.Duration)) (c client.Checked) {
+	return func(ctx context.Context, progress func(time.Duration)) (c client.Checked) {
 		var err error
-		if c.Bytes, err = scrub(ctx, step); errors.Is(err, storage.ErrCorrupt) {
+		if c.Bytes, err = scrub(ctx, progress); errors.Is(err, storage.ErrCorrupt) {
 			c.Damage = err.Error()
 		} else if err != nil {
 			c.Error = err.Error()

@@ -14,9 +14,9 @@ import (
 // The worker then ignores messages from lower incarnations of the peer. The fence is replicated, so it also applies
 // after the worker fails over.
 
-// admit raises the peer's fence, the lowest incarnation number from which this worker accepts messages. It returns an
-// error if the fence is already higher than the given incarnation.
-func (p *peer) admit(incarnation uint64) error {
+// raiseFence makes this worker ignore messages from earlier incarnations of the peer. It returns an error if a later
+// incarnation has already connected.
+func (p *peer) raiseFence(incarnation uint64) error {
 	term, name := p.w.cfg.Term, fmt.Sprint("fence ", p.i)
 	if term == nil || !fencesPeers {
 		return nil
@@ -36,8 +36,8 @@ func (p *peer) admit(incarnation uint64) error {
 	return err
 }
 
-// fencedHandler handles a link from another worker, the peer p. It drops the link's messages once a newer incarnation
-// of the peer has replaced the one that opened the link (see peer.admit).
+// fencedHandler handles a link from another worker. It drops the link's messages once a newer incarnation of that
+// worker has connected (see peer.raiseFence).
 type fencedHandler struct {
 	caller
 	p           *peer

@@ -26,14 +26,14 @@ func TestFence(t *testing.T) {
 	p := leader()
 	old := &fencedHandler{caller{w: p.w, conn: p.conn}, p, 5}
 	for _, incarnation := range []uint64{5, 6} {
-		if err := p.admit(incarnation); err != nil {
+		if err := p.raiseFence(incarnation); err != nil {
 			t.Fatal(err)
 		}
 		if old.Receive(nil, [][]byte{message}); delivered != 1 {
 			t.Errorf("after incarnation %d has connected, %d messages of incarnation 5 are delivered", incarnation, delivered)
 		}
 	}
-	if next := leader(); next.admit(5) == nil || next.admit(6) != nil {
+	if next := leader(); next.raiseFence(5) == nil || next.raiseFence(6) != nil {
 		t.Error("the next leader does not know the fence")
 	}
 }

@@ -11,10 +11,10 @@ const (
 	// headroom is how much a small heap may grow between garbage collections. With the default GOGC, a busy worker
 	// would collect many times per second. Most of that work would be wasted on rescanning the loaded module.
 	headroom = 48 << 20
-	// leastHeadroom is the minimum space for allocations between garbage collections. The heap gets this space even if
+	// minHeadroom is the minimum space for allocations between garbage collections. The heap gets this space even if
 	// it then exceeds the budget.
-	leastHeadroom = 16 << 20
-	limitStep     = 4 << 20
+	minHeadroom = 16 << 20
+	limitStep   = 4 << 20
 )
 
 // KeepHeadroom tunes the garbage collector to keep this process within the memory budget. The tuning is repeated after
@@ -81,7 +81,7 @@ func (h heap) gcPercent() int {
 // the budget, the limit is raised so that the garbage collector does not run continuously. The extra space grows with
 // the cost of scanning the heap.
 func (h heap) memoryLimit(budget uint64) uint64 {
-	needed := h.live + h.overhead + max(leastHeadroom, h.scanned/2, h.live/32)
+	needed := h.live + h.overhead + max(minHeadroom, h.scanned/2, h.live/32)
 	needed += needed / 32 // add 3%, because the runtime aims that far below its limit
 	if needed <= budget {
 		return budget

@@ -37,7 +37,7 @@ func TestMemoryLimitDoesNotThrash(t *testing.T) {
 			if limit < budget || live <= budget/2 && limit != budget || limit > max(budget, 2*live) {
 				t.Fatalf("%+v: limit %d with a budget of %d", h, limit, budget)
 			}
-			if limit*97/100 < live+h.overhead+max(leastHeadroom, scanned/2)*99/100 {
+			if limit*97/100 < live+h.overhead+max(minHeadroom, scanned/2)*99/100 {
 				t.Fatalf("%+v: limit %d leaves too little room", h, limit)
 			}
 		}

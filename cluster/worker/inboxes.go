@@ -31,12 +31,12 @@ func newInbox(limit int) *inbox {
 	return i
 }
 
-// add counts a request of the given size, which was just delivered to the given task. It blocks while the inbox is over
-// its limit. Occasionally it calls deliver to queue a marker message, which reports the thread's progress.
-func (i *inbox) add(size, to int, deliver func(task.Message)) {
+// add accounts for a request of size bytes that was just delivered to a task. It blocks while the inbox is over its
+// limit. Occasionally it calls deliver to queue a marker message, which reports the thread's progress.
+func (i *inbox) add(size, taskID int, deliver func(task.Message)) {
 	total, step := i.received.Add(int64(size)), i.limit/4
 	if total/step != (total-int64(size))/step {
-		deliver(&task.Measure{Task: to, Report: func(task.Stats) { i.reached(total) }})
+		deliver(&task.Measure{Task: taskID, Report: func(task.Stats) { i.markHandled(total) }})
 	}
 	if total-i.handled.Load() <= i.limit {
 		return
@@ -48,7 +48,7 @@ func (i *inbox) add(size, to int, deliver func(task.Message)) {
 	}
 }
 
-func (i *inbox) reached(total int64) {
+func (i *inbox) markHandled(total int64) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.handled.Store(max(total, i.handled.Load()))

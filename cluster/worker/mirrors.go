@@ -12,13 +12,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// mirrorsName is the key of the mirrorRecord in the replica group's state.
+// mirrorsKey is the key of the mirrorRecord in the replica group's state.
 //
 // To start, a module needs the catalogs and depot offsets of the modules that it mirrors. The worker's first leader
 // fetches this information and stores it. Later leaders of the same instance read the stored copy, so a failover does
 // not depend on the mirrored modules. Those modules may be down, or may themselves be waiting for this module.
-
-const mirrorsName = "mirrors"
+const mirrorsKey = "mirrors"
 
 // mirrorRecord holds the catalogs and depot offsets of mirrored modules, as fetched by an instance's first leader.
 type mirrorRecord struct {
@@ -32,9 +31,9 @@ type mirrorRecord struct {
 type otherModules struct {
 	w *Worker
 	// launching is true while the worker's module launches. During that time, the responses of mirrored modules are
-	// saved in the record field. If the replays flag is set, the saved responses are reused instead.
+	// saved in record. If replaying is true, they are read from record instead.
 	launching atomic.Bool
-	replays   bool
+	replaying bool
 
 	mu       sync.Mutex
 	record   mirrorRecord
@@ -78,21 +77,21 @@ func (o *otherModules) launch(ctx context.Context, m *engine.Module, l engine.La
 	}
 	o.launching.Store(true)
 	err := o.w.engine.Launch(ctx, m, l)
-	if o.launching.Store(false); err != nil || o.replays {
+	if o.launching.Store(false); err != nil || o.replaying {
 		return err
 	}
 	o.mu.Lock()
 	b, _ := json.Marshal(o.record) // cannot fail
 	o.mu.Unlock()
-	return term.set(mirrorsName, b)
+	return term.set(mirrorsKey, b)
 }
 
 func (o *otherModules) load() error {
-	b, found, err := o.w.cfg.Term.Store.Get(nil, storage.GroupKey(mirrorsName))
+	b, found, err := o.w.cfg.Term.Store.Get(nil, storage.GroupKey(mirrorsKey))
 	if found && err == nil {
 		err = json.Unmarshal(b, &o.record)
 	}
-	if o.replays = o.record.Instance == o.w.cfg.Instance; !o.replays {
+	if o.replaying = o.record.Instance == o.w.cfg.Instance; !o.replaying {
 		o.record = mirrorRecord{o.w.cfg.Instance, map[string][]byte{}, map[string]task.Offsets{}}
 	}
 	o.programs = map[string]*task.Program{}

@@ -20,10 +20,10 @@ type peer struct {
 	i    int
 	conn *remote.Conn
 
-	mu   sync.Mutex
-	at   client.Worker
-	link *link.Link // nil until the peer's address is first known
-	wait [][]byte
+	mu       sync.Mutex
+	location client.Worker
+	link     *link.Link // nil until the peer's address is first known
+	pending  [][]byte
 
 	// fence blocks messages from earlier runs of the peer: it is the lowest incarnation number that is accepted.
 	// fenceMu guards it, and is held for reading while messages are delivered.
@@ -33,16 +33,16 @@ type peer struct {
 
 // send sends a message to the peer. It returns an error only if the message is too long.
 //
-// If the link has closed, send drops the message and returns nil, because an error would fail the depot records that
-// caused the message. The tasks retry those records when handleLost reports the lost link.
+// If the link has closed, send silently drops the message, because an error would count as a failure of the record
+// being processed. The record is retried when handleLost reports the lost link.
 func (p *peer) send(b []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.w.ended() {
+	if p.w.isDefunct() {
 		return nil
 	}
 	if p.link == nil {
-		p.wait = append(p.wait, b)
+		p.pending = append(p.pending, b)
 		return nil
 	}
 	if err := p.link.Send(b); len(b) > link.Longest {
@@ -51,19 +51,19 @@ func (p *peer) send(b []byte) error {
 	return nil
 }
 
-// move records the peer's current location, and reconnects if the peer now runs in a different process.
-func (p *peer) move(to client.Worker) {
+// setLocation records the peer's current location, and reconnects if the peer now runs in a different process.
+func (p *peer) setLocation(to client.Worker) {
 	p.mu.Lock()
-	if to == p.at {
+	if to == p.location {
 		p.mu.Unlock()
 		return
 	}
-	was := p.link
-	p.at = to
+	old := p.link
+	p.location = to
 	p.open()
 	p.mu.Unlock()
-	if was != nil {
-		was.Close()
+	if old != nil {
+		old.Close()
 		p.handleLost(fmt.Errorf("%w: worker %d", task.ErrCrashed, p.i))
 	}
 }
@@ -74,17 +74,17 @@ func (p *peer) open() {
 		Wire: task.WireVersion, Module: p.w.module, Instance: p.w.cfg.Instance, Worker: &p.w.cfg.Worker, Sum: p.w.sum,
 		Identity: p.w.cfg.Identity,
 	})
-	p.link = p.w.host.Dial(p.at.Address, client.WorkerID(p.w.cfg.Instance, p.i), hello, p)
-	for _, b := range p.wait {
+	p.link = p.w.host.Dial(p.location.Address, client.WorkerID(p.w.cfg.Instance, p.i), hello, p)
+	for _, b := range p.pending {
 		_ = p.link.Send(b) // the error can be ignored, because the link has just been opened
 	}
-	p.wait = nil
+	p.pending = nil
 }
 
 // handleLost is called when the link to the peer is lost. It fails the pending calls to the peer, and notifies the
 // local tasks.
-func (p *peer) handleLost(why error) {
-	p.conn.Lost(why)
+func (p *peer) handleLost(cause error) {
+	p.conn.Lost(cause)
 	p.w.notifyPeerLost()
 }
 
@@ -98,8 +98,8 @@ func (p *peer) Receive(*link.Link, [][]byte) {}
 const refusedRedialDelay = 500 * time.Millisecond
 
 // Gone implements link.Handler. It redials the peer, which may still be running if only the network has failed.
-func (p *peer) Gone(l *link.Link, why error) {
-	if errors.Is(why, link.ErrRefused) { // wait, because an immediate retry would be refused again
+func (p *peer) Gone(l *link.Link, cause error) {
+	if errors.Is(cause, link.ErrRefused) { // wait, because an immediate retry would be refused again
 		select {
 		case <-p.w.alive.Done():
 		case <-time.After(refusedRedialDelay):
@@ -112,6 +112,6 @@ func (p *peer) Gone(l *link.Link, why error) {
 	}
 	p.open()
 	p.mu.Unlock()
-	p.w.cfg.Report(fmt.Errorf("worker %d of module %s: %w", p.i, p.w.module, why))
-	p.handleLost(fmt.Errorf("%w (%w)", task.ErrLost, why))
+	p.w.cfg.Report(fmt.Errorf("worker %d of module %s: %w", p.i, p.w.module, cause))
+	p.handleLost(fmt.Errorf("%w (%w)", task.ErrLost, cause))
 }

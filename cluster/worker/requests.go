@@ -13,9 +13,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// The requests type handles one client's requests, and counts them and their results against the worker's memory
+// A requestHandler handles one client's requests. It counts the requests and their results against the worker's memory
 // budget.
-type requests struct {
+type requestHandler struct {
 	w *Worker
 	l *link.Link
 	// size is the encoded size of the request that is being received. It is 0 for messages that the remote.Conn
@@ -25,15 +25,15 @@ type requests struct {
 	sender func(task.Reply) task.SendParts
 }
 
-func newRequests(w *Worker, l *link.Link) *requests {
-	r := &requests{w: w, l: l}
+func newRequestHandler(w *Worker, l *link.Link) *requestHandler {
+	r := &requestHandler{w: w, l: l}
 	r.sender = r.sendParts
 	return r
 }
 
-// take passes a request to its task. It blocks while the thread's inbox is full, which slows the client down through
+// deliver passes a request to its task. It blocks while the thread's inbox is full, which slows the client down through
 // the link's flow control.
-func (r *requests) take(m task.Message) {
+func (r *requestHandler) deliver(m task.Message) {
 	w, size, to := r.w, r.size.Swap(0), m.Dest()
 	w.results.Limit(m, r.sender)
 	w.fromClient(m)
@@ -54,42 +54,42 @@ func (c *caller) TryReceive(l *link.Link, message []byte) bool {
 	return true
 }
 
-func (r *requests) sendParts(to task.Reply) task.SendParts {
-	return func(parts [][]byte, sent func()) {
-		if r.w.ended() {
-			sent()
+func (r *requestHandler) sendParts(to task.Reply) task.SendParts {
+	return func(parts [][]byte, onSent func()) {
+		if r.w.isDefunct() {
+			onSent()
 			return
 		}
 		if err := r.l.SendParts(slices.Insert(parts, 0, remote.AnswerPrefix(to))); err != nil {
 			to.Answer(nil, err)
 		}
-		if r.l.Waiting() <= fewBytes {
-			sent()
+		if r.l.Waiting() <= maxUncountedBytes {
+			onSent()
 			return
 		}
 		go func() {
 			awaitDelivery(r.w.alive, r.l)
-			sent()
+			onSent()
 		}()
 	}
 }
 
 const (
-	// fewBytes is how many bytes of results may be on their way to a client without counting against the worker's
-	// memory budget.
-	fewBytes = 256 << 10
-	// These timeouts limit how long a select's result counts against the memory budget while it is sent to a client.
-	// Other selects may be waiting for that memory. stalledClient limits the time without progress, and slowClient
-	// limits the total time. After a timeout, the other selects proceed, even if the worker then exceeds its budget.
-	stalledClient, slowClient = 2 * time.Second, 10 * time.Second
+	// maxUncountedBytes is how many bytes of results may be on their way to a client without counting against the
+	// worker's memory budget.
+	maxUncountedBytes = 256 << 10
+	// These timeouts keep a slow client from blocking other selects. A result counts against the memory budget until it
+	// is delivered, its transfer stalls for stallTimeout, or deliveryTimeout has passed. After a timeout, the worker
+	// may exceed its budget.
+	stallTimeout, deliveryTimeout = 2 * time.Second, 10 * time.Second
 )
 
 // awaitDelivery returns when a client has received its results, has disconnected, or takes too long.
 func awaitDelivery(ctx context.Context, l *link.Link) {
-	for range slowClient / stalledClient {
+	for range deliveryTimeout / stallTimeout {
 		before := l.Waiting()
-		limited, cancel := context.WithTimeout(ctx, stalledClient)
-		err := l.Room(limited, fewBytes)
+		limited, cancel := context.WithTimeout(ctx, stallTimeout)
+		err := l.Room(limited, maxUncountedBytes)
 		cancel()
 		if !errors.Is(err, context.DeadlineExceeded) || l.Waiting() == before {
 			return
@@ -99,7 +99,7 @@ func awaitDelivery(ctx context.Context, l *link.Link) {
 
 // useBudget sets up the memory limits for a module with the given total number of threads. It returns the number of
 // threads that run in this worker.
-func (w *Worker) useBudget(threads int) (here int) {
+func (w *Worker) useBudget(threads int) (localThreads int) {
 	layout := placement.Layout{Threads: max(threads, 1), Workers: max(w.cfg.Workers, 1)}
 	var local []int
 	for t := range layout.Threads {
@@ -107,9 +107,9 @@ func (w *Worker) useBudget(threads int) (here int) {
 			local = append(local, t)
 		}
 	}
-	w.results, w.inboxes = w.cfg.Memory.results(), map[int]*inbox{}
+	w.results, w.inboxes = w.cfg.Memory.resultLimits(), map[int]*inbox{}
 	for _, t := range local {
-		w.inboxes[t] = newInbox(w.cfg.Memory.inbox(len(local)))
+		w.inboxes[t] = newInbox(w.cfg.Memory.inboxLimit(len(local)))
 	}
 	return max(len(local), 1)
 }

@@ -21,8 +21,8 @@ func (r slowReader) Receive(*link.Link, [][]byte) { time.Sleep(r.pause) }
 func TestAwaitDelivery(t *testing.T) {
 	for name, c := range map[string]struct{ pause, want time.Duration }{
 		"fast":    {10 * time.Millisecond, 200 * time.Millisecond},
-		"slow":    {900 * time.Millisecond, slowClient},
-		"stalled": {time.Minute, stalledClient},
+		"slow":    {900 * time.Millisecond, deliveryTimeout},
+		"stalled": {time.Minute, stallTimeout},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var net link.Memory
@@ -34,7 +34,7 @@ func TestAwaitDelivery(t *testing.T) {
 			defer writer.Close()
 			l := writer.Dial("r:1", "", nil, discardHandler{})
 			for range 20 {
-				if err := l.Send(make([]byte, 2*fewBytes-100)); err != nil {
+				if err := l.Send(make([]byte, 2*maxUncountedBytes-100)); err != nil {
 					t.Fatal(err)
 				}
 			}

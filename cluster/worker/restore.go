@@ -15,30 +15,29 @@ import (
 )
 
 const (
-	// clientLimit is how long a worker waits for the restoring client to connect. lostLimit is how long it waits for
-	// that client to reconnect.
-	clientLimit = time.Minute
-	lostLimit   = 15 * time.Second
+	// These timeouts limit how long a worker waits for the client that restores a backup.
+	restoreConnectTimeout   = time.Minute
+	restoreReconnectTimeout = 15 * time.Second
 )
 
 // restoredKey is written to the store when a restore is complete.
 var restoredKey = storage.MetaKey("restored")
 
-// Restore fills a worker's store with backup data from a client. It calls prepared() once the client can connect
-// through cfg.Expose. If an earlier process has completed the restore, Restore returns at once. If Restore fails, the
-// worker must not be started.
-func Restore(ctx context.Context, cfg Config, prepared func()) error {
-	if done, err := cfg.restored(ctx); done || err != nil {
+// Restore fills a worker's store with backup data from a client. It calls onReady once the client can connect through
+// cfg.Expose. If an earlier process has completed the restore, Restore returns at once. If Restore fails, the worker
+// must not be started.
+func Restore(ctx context.Context, cfg Config, onReady func()) error {
+	if done, err := cfg.isRestored(ctx); done || err != nil {
 		return err
 	}
 	db, err := cfg.emptyStore()
 	if err != nil {
 		return err
 	}
-	return errors.Join(awaitBackup(ctx, cfg, db, prepared), db.Close())
+	return errors.Join(awaitBackup(ctx, cfg, db, onReady), db.Close())
 }
 
-func (cfg Config) restored(ctx context.Context) (bool, error) {
+func (cfg Config) isRestored(ctx context.Context) (bool, error) {
 	if cfg.Term != nil {
 		// A replicated worker gets only one attempt at a restore, so no earlier process can have completed it.
 		return false, nil
@@ -52,12 +51,12 @@ func (cfg Config) restored(ctx context.Context) (bool, error) {
 }
 
 // awaitBackup accepts one client, and writes the backup data from that client to db.
-func awaitBackup(ctx context.Context, cfg Config, db *storage.DB, prepared func()) error {
+func awaitBackup(ctx context.Context, cfg Config, db *storage.DB, onReady func()) error {
 	accepted := make(chan *backup.Conn, 1)
 	var taken atomic.Bool
 	host := link.New(link.Options{
 		Self: link.Peer{ID: client.WorkerID(cfg.Instance, cfg.Worker), Incarnation: cfg.Incarnation},
-		Lost: lostLimit, Report: cfg.Report,
+		Lost: restoreReconnectTimeout, Report: cfg.Report,
 		Accept: func(l *link.Link, greeting []byte) (link.Handler, error) {
 			var hi client.Greeting
 			if json.Unmarshal(greeting, &hi) != nil || !hi.Restore || taken.Swap(true) {
@@ -71,7 +70,7 @@ func awaitBackup(ctx context.Context, cfg Config, db *storage.DB, prepared func(
 	defer host.Close()
 	cfg.Expose(host)
 	defer cfg.Expose(nil)
-	prepared()
+	onReady()
 	select {
 	case c := <-accepted:
 		err := receiveBackup(ctx, c, db)
@@ -79,8 +78,8 @@ func awaitBackup(ctx context.Context, cfg Config, db *storage.DB, prepared func(
 			return errors.New("the restore command disconnected before the restore was complete: run it again")
 		}
 		return err
-	case <-time.After(clientLimit):
-		return fmt.Errorf("the restore command did not connect within %v: run it again", clientLimit)
+	case <-time.After(restoreConnectTimeout):
+		return fmt.Errorf("the restore command did not connect within %v: run it again", restoreConnectTimeout)
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}

@@ -43,21 +43,21 @@ type outgoingCopy struct {
 	verify func()
 }
 
-// copy starts sending data to a new worker during scaling. The new worker's greeting lists the tasks to copy.
-func (w *Worker) copy(l *link.Link, hi client.Greeting) (link.Handler, error) {
-	data, err := w.engine.Copy(w.module, hi.Copy)
+// startCopy starts sending data to a new worker during scaling. The new worker's greeting lists the tasks to copy.
+func (w *Worker) startCopy(l *link.Link, greeting client.Greeting) (link.Handler, error) {
+	data, err := w.engine.Copy(w.module, greeting.Copy)
 	if err != nil {
 		return nil, err
 	}
-	c := &outgoingCopy{Copy: data, done: make(chan struct{}), successor: hi.CopyFor}
-	if hi.CopyVerified {
-		c.verify = func() { w.runs.Go(func() { data.Verify(w.alive) }) }
+	c := &outgoingCopy{Copy: data, done: make(chan struct{}), successor: greeting.CopyFor}
+	if greeting.CopyVerified {
+		c.verify = func() { w.goroutines.Go(func() { data.Verify(w.alive) }) }
 	}
 	w.mu.Lock()
 	w.copies[c] = true
 	w.mu.Unlock()
-	w.runs.Go(func() { c.watch(l) })
-	w.runs.Go(func() {
+	w.goroutines.Go(func() { c.watch(l) })
+	w.goroutines.Go(func() {
 		defer close(c.done)
 		defer c.Close()
 		if err := c.send(w.alive, l); err != nil && w.alive.Err() == nil {
@@ -101,8 +101,8 @@ func (c *outgoingCopy) Receive(*link.Link, [][]byte) {}
 func (c *outgoingCopy) Gone(*link.Link, error) { c.Close() }
 
 func (c *outgoingCopy) send(ctx context.Context, l *link.Link) error {
-	const mostUnderWay = 4 << 20
-	told := false
+	const maxInFlight = 4 << 20
+	sentCaughtUp := false
 	for {
 		b, err := c.Next(ctx)
 		if errors.Is(err, io.EOF) {
@@ -118,19 +118,19 @@ func (c *outgoingCopy) send(ctx context.Context, l *link.Link) error {
 		if err == nil {
 			err = l.Send(b)
 		}
-		if err == nil && c.Caught() && !told {
-			if told = true; c.verify != nil {
+		if err == nil && c.Caught() && !sentCaughtUp {
+			if sentCaughtUp = true; c.verify != nil {
 				_ = l.Send([]byte(markerVerifying)) // the next Send reports any error
 				c.verify()
 			}
 			err = l.Send([]byte(caughtUp))
 		}
 		if err == nil {
-			err = l.Room(ctx, mostUnderWay)
+			err = l.Room(ctx, maxInFlight)
 		}
 		if errors.Is(err, storage.ErrCorrupt) && c.verify != nil {
-			soon, cancel := context.WithTimeout(ctx, receiverTimeout)
-			_, _, _ = l.Send([]byte(markerUnreadable)), l.Send([]byte(err.Error())), l.Room(soon, 0) // best effort
+			flushCtx, cancel := context.WithTimeout(ctx, receiverTimeout)
+			_, _, _ = l.Send([]byte(markerUnreadable)), l.Send([]byte(err.Error())), l.Room(flushCtx, 0) // best effort
 			cancel()
 		}
 		if err != nil {
@@ -140,8 +140,8 @@ func (c *outgoingCopy) send(ctx context.Context, l *link.Link) error {
 	}
 }
 
-// handOver waits until all outgoing copies are complete. The worker must already have stopped writing.
-func (w *Worker) handOver(ctx context.Context) error {
+// finishCopies waits until all outgoing copies are complete. The worker must already have stopped writing.
+func (w *Worker) finishCopies(ctx context.Context) error {
 	w.mu.Lock()
 	copies := maps.Clone(w.copies)
 	w.mu.Unlock()
@@ -189,25 +189,26 @@ type Before struct {
 const connectTimeout = 10 * time.Second
 
 // Fetch copies the data of this worker's tasks from the workers of the module's previous instance. Once the existing
-// data has been copied and verified, Fetch calls caught(). It then keeps copying new writes until the old workers have
-// stopped.
-func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, from Before, caught func()) error {
+// data has been copied and verified, Fetch calls onCaughtUp. It then keeps copying new writes until the old workers
+// have stopped.
+func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, from Before, onCaughtUp func()) error {
 	wanted := map[int][]int{} // the tasks to fetch from each old worker
 	before := placement.Layout{Tasks: tasks, Threads: from.Threads, Workers: from.Workers}
 	after := placement.Layout{Tasks: tasks, Threads: threads, Workers: cfg.Workers}
 	for t := range tasks {
 		if after.WorkerOfTask(t) == cfg.Worker {
-			had := before.WorkerOfTask(t)
-			wanted[had] = append(wanted[had], t)
+			oldWorker := before.WorkerOfTask(t)
+			wanted[oldWorker] = append(wanted[oldWorker], t)
 		}
 	}
 	place, err := cfg.Where.Place(ctx, module, 0)
 	if err != nil {
 		return err
 	}
-	for had := range wanted {
-		if place.Instance != from.Instance || had >= len(place.Workers) || place.Workers[had].Address == "" {
-			return fmt.Errorf("worker %d holds part of the data but is not running", had)
+	for oldWorker := range wanted {
+		if place.Instance != from.Instance || oldWorker >= len(place.Workers) ||
+			place.Workers[oldWorker].Address == "" {
+			return fmt.Errorf("worker %d holds part of the data but is not running", oldWorker)
 		}
 	}
 	db, err := cfg.emptyStore()
@@ -218,7 +219,9 @@ func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, f
 		Self: link.Peer{ID: client.WorkerID(cfg.Instance, cfg.Worker), Incarnation: cfg.Incarnation},
 		Dial: cfg.Dial, Report: cfg.Report,
 	})
-	f := &incomingCopy{incomplete: len(wanted), catchingUp: len(wanted), caught: caught, over: make(chan error, 1)}
+	f := &incomingCopy{
+		incomplete: len(wanted), catchingUp: len(wanted), onCaughtUp: onCaughtUp, result: make(chan error, 1),
+	}
 	var sources []*source
 	for _, worker := range slices.Sorted(maps.Keys(wanted)) {
 		s := &source{incomingCopy: f, worker: worker, intake: db.Intake(wanted[worker])}
@@ -238,7 +241,7 @@ func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, f
 		}()
 	}
 	select {
-	case err = <-f.over:
+	case err = <-f.result:
 	case <-ctx.Done():
 		err = context.Cause(ctx)
 	}
@@ -252,9 +255,9 @@ func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, f
 
 // incomingCopy tracks the transfers from all old workers to this worker.
 type incomingCopy struct {
-	caught    func()
-	over      chan error
-	verifying sync.WaitGroup
+	onCaughtUp func()
+	result     chan error
+	verifying  sync.WaitGroup
 
 	mu sync.Mutex
 	// incomplete counts the old workers that have not sent copyComplete yet. catchingUp counts those whose existing
@@ -289,7 +292,7 @@ func (f *source) Receive(l *link.Link, messages [][]byte) {
 			f.verifying.Go(f.verify)
 		case caughtUp:
 			if f.verified == nil {
-				f.count(&f.catchingUp, f.caught)
+				f.countDown(&f.catchingUp, f.onCaughtUp)
 			}
 		case copyComplete:
 			if f.unverified() {
@@ -297,7 +300,7 @@ func (f *source) Receive(l *link.Link, messages [][]byte) {
 			}
 			f.done = true
 			l.Close()
-			f.count(&f.incomplete, func() { f.end(nil) })
+			f.countDown(&f.incomplete, func() { f.end(nil) })
 			return
 		default:
 			if err := f.intake.Take(b); err != nil {
@@ -315,7 +318,7 @@ func (f *source) verify() {
 		return
 	}
 	close(f.verified)
-	f.count(&f.catchingUp, f.caught)
+	f.countDown(&f.catchingUp, f.onCaughtUp)
 }
 
 func (f *source) unverified() bool {
@@ -327,25 +330,25 @@ func (f *source) unverified() bool {
 	}
 }
 
-// count decrements *n, and runs the callback if *n is then zero.
-func (f *incomingCopy) count(n *int, then func()) {
+// countDown decrements *n, and calls onZero if it reaches zero.
+func (f *incomingCopy) countDown(n *int, onZero func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if *n--; *n == 0 {
-		then()
+		onZero()
 	}
 }
 
 // Gone implements link.Handler.
-func (f *source) Gone(_ *link.Link, why error) {
+func (f *source) Gone(_ *link.Link, cause error) {
 	if !f.done {
-		f.end(fmt.Errorf("lost the connection to a worker that holds the data: %w", why))
+		f.end(fmt.Errorf("lost the connection to a worker that holds the data: %w", cause))
 	}
 }
 
 func (f *incomingCopy) end(err error) {
 	select {
-	case f.over <- err:
+	case f.result <- err:
 	default:
 	}
 }

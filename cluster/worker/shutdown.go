@@ -10,24 +10,24 @@ import (
 )
 
 // Leave shuts the worker down gracefully: it finishes the in-flight events, and redirects pending requests to the
-// worker's successor. Pass alone = true if the module's other workers keep running. If Leave returns sched.ErrEndless,
-// the process must exit.
-func (w *Worker) Leave(ctx context.Context, alone bool) error {
+// worker's successor. Set peersStay if the module's other workers keep running. If Leave returns sched.ErrEndless, the
+// process must exit.
+func (w *Worker) Leave(ctx context.Context, peersStay bool) error {
 	w.endBackpressure()
 	w.mu.Lock()
-	w.leaves = true
+	w.leaving = true
 	for c := range w.clients {
 		c.Hold()
 	}
 	w.mu.Unlock()
-	w.awaitClientsHeld(ctx)
-	err := w.engine.Leave(ctx, w.module, alone)
+	w.awaitClientsPaused(ctx)
+	err := w.engine.Leave(ctx, w.module, peersStay)
 	// If the threads stopped cleanly, finish any copies of this worker's data that are being sent to other workers.
 	// Skip this after an error, because a thread may still be writing.
 	if err == nil {
-		err = w.handOver(ctx)
+		err = w.finishCopies(ctx)
 	}
-	w.awaitClientsHeld(ctx) // wait again, for clients that connected in the meantime
+	w.awaitClientsPaused(ctx) // wait again, for clients that connected in the meantime
 	// Wait for each link to send its queued messages. Use a timeout, because some peers may have exited without closing
 	// their links.
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
@@ -36,15 +36,15 @@ func (w *Worker) Leave(ctx context.Context, alone bool) error {
 		_ = l.Room(ctx, 0)
 	}
 	if errors.Is(err, sched.ErrEndless) { // skip w.Close, which would wait for the stuck thread
-		w.end()
+		w.cancel()
 		w.host.Close()
 		return err
 	}
 	return errors.Join(err, w.Close())
 }
 
-// awaitClientsHeld waits up to a second for the clients to confirm that they have stopped sending.
-func (w *Worker) awaitClientsHeld(ctx context.Context) {
+// awaitClientsPaused waits up to a second for the clients to confirm that they have stopped sending.
+func (w *Worker) awaitClientsPaused(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	w.mu.Lock()
@@ -68,9 +68,9 @@ func (w *Worker) Destroy(ctx context.Context) error {
 
 // Close stops the worker immediately. Its data is kept.
 func (w *Worker) Close() error {
-	w.end()
+	w.cancel()
 	w.endBackpressure()
-	w.runs.Wait()
+	w.goroutines.Wait()
 	w.others.Close()
 	var err error
 	if w.engine != nil {

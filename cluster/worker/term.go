@@ -26,9 +26,9 @@ type Term struct {
 	Group func() *telemetry.Group
 }
 
-// Seal is the key that marks a replica group as sealed, meaning that a scaling operation has copied the group's data. A
-// new leader of a sealed group must not serve, because its writes would be missing from the copy. The key's value (see
-// Term.Number) is the number of the instance that received the copy.
+// Seal is the key that a replica group sets once a scaling operation has copied its data. The value is the number of
+// the instance that received the copy (see Term.Number). A new leader of a sealed group must not serve, because its
+// writes would be missing from the copy.
 const Seal = "seal"
 
 // Number returns the number stored under name in the group's replicated state, or 0 if there is none.
@@ -50,15 +50,15 @@ func (t *Term) set(name string, val []byte) error {
 	return t.Store.Apply(b)
 }
 
-// optionsName is the key under which the replica group stores a copy of the module's dynamic options. A new leader
+// optionsKey is the key under which the replica group stores a copy of the module's dynamic options. A new leader
 // reads this copy instead of asking the conductors, which may be unreachable. The conductors' copy may also be stale,
 // because an option change reaches the tasks first.
-const optionsName = "options"
+const optionsKey = "options"
 
 // loadOptions reads the dynamic options from the group's replicated state. It ignores options that another instance of
 // the module has stored.
 func (w *Worker) loadOptions() ([]engine.Option, error) {
-	b, found, err := w.cfg.Term.Store.Get(nil, storage.GroupKey(optionsName))
+	b, found, err := w.cfg.Term.Store.Get(nil, storage.GroupKey(optionsKey))
 	if !found || err != nil {
 		return nil, err
 	}
@@ -81,8 +81,8 @@ func (w *Worker) loadOptions() ([]engine.Option, error) {
 }
 
 func (w *Worker) storeOption(m *task.Configure) error {
-	w.storingOption.Lock()
-	defer w.storingOption.Unlock()
+	w.optionsMu.Lock()
+	defer w.optionsMu.Unlock()
 	options, err := w.loadOptions()
 	if err != nil {
 		return err
@@ -97,7 +97,7 @@ func (w *Worker) storeOption(m *task.Configure) error {
 	for _, o := range slices.DeleteFunc(options, same) {
 		all = append(all, o.Target, o.Name, o.Value)
 	}
-	return w.cfg.Term.set(optionsName, value.Encode(nil, value.NewList(append(all, m.Target, m.Name, m.Value)...)))
+	return w.cfg.Term.set(optionsKey, value.Encode(nil, value.NewList(append(all, m.Target, m.Name, m.Value)...)))
 }
 
 // fromClient passes a client's message to its task.

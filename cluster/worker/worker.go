@@ -37,7 +37,7 @@ type Config struct {
 	Memory Budget
 	// Term provides the storage of a replicated worker. If Term is set, it is used instead of Dir.
 	Term *Term
-	// The Where map locates the workers of this module and of other modules.
+	// Where is a map that locates the workers of this module and of other modules.
 	Where client.Map
 	// Dial connects to the address of a worker.
 	Dial func(ctx context.Context, addr string) (link.Conn, error)
@@ -47,7 +47,7 @@ type Config struct {
 	// Failed, if set, is called for each failed attempt of a record or a microbatch: see task.Env.
 	Failed func(task.FailedAttempt)
 	// SaveMetadata is optional. The worker calls it once with the result of Worker.ModuleMetadata.
-	SaveMetadata func(ctx context.Context, kept []byte) error
+	SaveMetadata func(ctx context.Context, metadata []byte) error
 	// Expose routes the worker's incoming connections to the given link.Host. Passing nil undoes that. Only Restore
 	// calls Expose.
 	Expose func(*link.Host)
@@ -71,13 +71,13 @@ type Worker struct {
 	mu      sync.Mutex
 	clients map[*remote.Conn]bool
 	copies  map[*outgoingCopy]bool
-	leaves  bool
+	leaving bool
 
-	storingOption sync.Mutex
+	optionsMu sync.Mutex
 
-	alive context.Context
-	end   context.CancelFunc
-	runs  sync.WaitGroup
+	alive      context.Context
+	cancel     context.CancelFunc
+	goroutines sync.WaitGroup
 }
 
 // Start opens the worker's data and starts its task threads. To make the worker reachable, the caller must pass
@@ -87,7 +87,7 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 		cfg: cfg, module: m.Name, peers: make([]*peer, cfg.Workers), clients: map[*remote.Conn]bool{},
 		copies: map[*outgoingCopy]bool{}, began: time.Now(),
 	}
-	w.alive, w.end = context.WithCancel(context.Background())
+	w.alive, w.cancel = context.WithCancel(context.Background())
 	w.host = link.New(link.Options{
 		Self: link.Peer{ID: client.WorkerID(cfg.Instance, cfg.Worker), Incarnation: cfg.Incarnation},
 		Dial: cfg.Dial, Accept: w.accept, Report: cfg.Report,
@@ -98,10 +98,10 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 	defer context.AfterFunc(ctx, w.others.Close)()
 	elsewhere := &otherModules{w: w}
 	config := engine.Config{
-		Dir: cfg.Dir, Seed: rand.Uint64(), Print: cfg.Print, Elsewhere: elsewhere, Transport: w.threads,
+		Dir: cfg.Dir, Seed: rand.Uint64(), Print: cfg.Print, Elsewhere: elsewhere, Transport: w.newTransport,
 		First: cfg.Incarnation << 13, Failed: cfg.Failed,
 	}
-	cfg.Memory.limit(&config, w.useBudget(l.Threads))
+	cfg.Memory.setLimits(&config, w.useBudget(l.Threads))
 	var err error
 	if cfg.Term != nil {
 		var options []engine.Option
@@ -121,9 +121,9 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 		return nil, errors.Join(err, w.Close())
 	}
 	w.sum = w.part.Program.Sum()
-	w.runs.Go(w.follow)
+	w.goroutines.Go(w.watchPeers)
 	if cfg.SaveMetadata != nil {
-		w.runs.Go(w.saveMetadata)
+		w.goroutines.Go(w.saveMetadata)
 	}
 	return w, nil
 }
@@ -134,19 +134,19 @@ const dirLockTimeout = 20 * time.Second
 // openEngine starts the engine. It waits while the worker's previous process still has the data directory locked. That
 // can happen after an outage, when the node stops the old process and starts the new one at the same time.
 func openEngine(ctx context.Context, cfg engine.Config) (*engine.Cluster, error) {
-	return whenFree(ctx, func() (*engine.Cluster, error) { return engine.New(cfg) })
+	return retryWhileLocked(ctx, func() (*engine.Cluster, error) { return engine.New(cfg) })
 }
 
 // OpenStore opens the store in the worker's data directory. It waits while the worker's previous process has the
 // directory locked.
 func (cfg Config) OpenStore(ctx context.Context) (*storage.DB, error) {
-	return whenFree(ctx, func() (*storage.DB, error) { return storage.Open(cfg.Memory.storeOptions(cfg.Dir)) })
+	return retryWhileLocked(ctx, func() (*storage.DB, error) { return storage.Open(cfg.Memory.storeOptions(cfg.Dir)) })
 }
 
-func whenFree[T any](ctx context.Context, open func() (*T, error)) (*T, error) {
-	for late := time.Now().Add(dirLockTimeout); ; {
+func retryWhileLocked[T any](ctx context.Context, open func() (*T, error)) (*T, error) {
+	for deadline := time.Now().Add(dirLockTimeout); ; {
 		c, err := open()
-		if !errors.Is(err, storage.ErrInUse) || time.Now().After(late) {
+		if !errors.Is(err, storage.ErrInUse) || time.Now().After(deadline) {
 			return c, err
 		}
 		select {
@@ -157,8 +157,8 @@ func whenFree[T any](ctx context.Context, open func() (*T, error)) (*T, error) {
 	}
 }
 
-// threads returns the transport to the task threads of the module's other workers.
-func (w *Worker) threads(p *task.Program) task.Transport {
+// newTransport returns the transport to the task threads of the module's other workers.
+func (w *Worker) newTransport(p *task.Program) task.Transport {
 	t := &remote.Threads{Self: w.cfg.Worker, Conns: make([]*remote.Conn, w.cfg.Workers)}
 	for i := range w.peers {
 		if i != w.cfg.Worker {
@@ -180,9 +180,9 @@ func (w *Worker) Stopped() <-chan struct{} { return w.engine.Stopped() }
 // Cause returns the disk error that stopped the worker.
 func (w *Worker) Cause() error { return w.engine.Cause() }
 
-// ended reports whether the worker is closed or has lost its leadership. Such a worker must send nothing, not even
+// isDefunct reports whether the worker is closed or has lost its leadership. Such a worker must send nothing, not even
 // errors, so that clients treat it as crashed and retry.
-func (w *Worker) ended() bool {
+func (w *Worker) isDefunct() bool {
 	return w.alive.Err() != nil || w.cfg.Term != nil && w.cfg.Term.Alive.Err() != nil
 }
 
@@ -191,94 +191,94 @@ func (w *Worker) Host() *link.Host { return w.host }
 
 // accept validates the greeting of an incoming link and returns the link's handler.
 func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
-	var hi client.Greeting
-	if err := json.Unmarshal(greeting, &hi); err != nil {
+	var hello client.Greeting
+	if err := json.Unmarshal(greeting, &hello); err != nil {
 		return nil, fmt.Errorf("invalid worker handshake: %w", err)
 	}
-	if hi.Wire != task.WireVersion {
+	if hello.Wire != task.WireVersion {
 		return nil, fmt.Errorf("the caller uses version %d of the worker protocol, but this worker uses version %d: run "+
-			"the same release of ramaworkshop on both sides", hi.Wire, task.WireVersion)
+			"the same release of ramaworkshop on both sides", hello.Wire, task.WireVersion)
 	}
-	if hi.Module != w.module || hi.Instance != w.cfg.Instance {
+	if hello.Module != w.module || hello.Instance != w.cfg.Instance {
 		return nil, fmt.Errorf("this worker runs module %s (instance %d), not module %s (instance "+
 			"%d)", w.module, w.cfg.Instance,
-			hi.Module, hi.Instance)
+			hello.Module, hello.Instance)
 	}
-	if hi.Metadata {
-		w.runs.Go(func() { w.sendMetadata(l) })
+	if hello.Metadata {
+		w.goroutines.Go(func() { w.sendMetadata(l) })
 		return discardHandler{}, nil
 	}
-	if hi.Busy {
-		w.runs.Go(func() { w.sendBusy(l) })
+	if hello.Busy {
+		w.goroutines.Go(func() { w.sendBusy(l) })
 		return discardHandler{}, nil
 	}
-	if hi.Check != nil {
-		return ServeCheck(w.alive, &w.runs, l, FileChecker(w.engine.Scrub), nil), nil
+	if hello.Check != nil {
+		return ServeCheck(w.alive, &w.goroutines, l, FileChecker(w.engine.Scrub), nil), nil
 	}
-	if hi.Telemetry {
-		w.runs.Go(func() { w.sendTelemetry(l) })
+	if hello.Telemetry {
+		w.goroutines.Go(func() { w.sendTelemetry(l) })
 		return discardHandler{}, nil
 	}
-	if hi.Trace != nil {
-		w.runs.Go(func() { w.sendTraces(l, *hi.Trace) })
+	if hello.Trace != nil {
+		w.goroutines.Go(func() { w.sendTraces(l, *hello.Trace) })
 		return discardHandler{}, nil
 	}
-	if hi.Profile != "" {
-		w.runs.Go(func() { w.sendProfile(l, hi) })
+	if hello.Profile != "" {
+		w.goroutines.Go(func() { w.sendProfile(l, hello) })
 		return discardHandler{}, nil
 	}
-	if hi.Backup {
+	if hello.Backup {
 		return w.acceptBackup(l), nil
 	}
-	if hi.Copy != nil {
-		return w.copy(l, hi)
+	if hello.Copy != nil {
+		return w.startCopy(l, hello)
 	}
-	if hi.Worker == nil {
-		requests := newRequests(w, l)
+	if hello.Worker == nil {
+		requests := newRequestHandler(w, l)
 		conn := remote.NewConn(w.part.Program, func(b []byte) error {
-			if w.ended() {
+			if w.isDefunct() {
 				return nil
 			}
 			return l.Send(b)
-		}, requests.take)
+		}, requests.deliver)
 		w.mu.Lock()
 		w.clients[conn] = true
-		leaves := w.leaves
+		leaving := w.leaving
 		w.mu.Unlock()
-		err := l.Send(task.EncodeCatalog(nil, w.part.Program, hi.Catalog))
-		if leaves {
+		err := l.Send(task.EncodeCatalog(nil, w.part.Program, hello.Catalog))
+		if leaving {
 			conn.Hold()
 		}
 		return &caller{w, conn, requests}, err
 	}
-	i := *hi.Worker
+	i := *hello.Worker
 	switch {
 	case i < 0 || i >= len(w.peers) || w.peers[i] == nil:
 		return nil, fmt.Errorf("unexpected connection from worker %d to worker %d (number of workers in the module: "+
 			"%d)", i, w.cfg.Worker, w.cfg.Workers)
-	case hi.Sum != w.sum:
+	case hello.Sum != w.sum:
 		return nil, fmt.Errorf("module %s has different definitions in worker %d and worker %d, although the source code "+
 			"is the same. Declare the module's objects in a fixed order. For example, do not declare them in a loop over a "+
 			"Go map, because map iteration order is random", w.module, i, w.cfg.Worker)
 	}
 	p, incarnation := w.peers[i], l.Peer().Incarnation
-	return &fencedHandler{caller{w: w, conn: p.conn}, p, incarnation}, p.admit(incarnation)
+	return &fencedHandler{caller{w: w, conn: p.conn}, p, incarnation}, p.raiseFence(incarnation)
 }
 
 func (w *Worker) saveMetadata() {
-	kept, err := w.ModuleMetadata(w.alive)
+	metadata, err := w.ModuleMetadata(w.alive)
 	if err == nil {
-		err = w.cfg.SaveMetadata(w.alive, kept)
+		err = w.cfg.SaveMetadata(w.alive, metadata)
 	}
-	if err != nil && !w.ended() {
+	if err != nil && !w.isDefunct() {
 		w.cfg.Report(err)
 	}
 }
 
 // sendMetadata sends the module's metadata to a client that is preparing an update.
 func (w *Worker) sendMetadata(l *link.Link) {
-	kept, err := w.ModuleMetadata(w.alive)
-	b, err := task.EncodeAnswer(nil, task.Answered{V: kept}, err)
+	metadata, err := w.ModuleMetadata(w.alive)
+	b, err := task.EncodeAnswer(nil, task.Answered{V: metadata}, err)
 	if err == nil {
 		err = l.Send(b)
 	}
@@ -310,23 +310,23 @@ func (w *Worker) sendTelemetry(l *link.Link) {
 	}
 }
 
-// sendTraces sends the trace of the given record. If the record is the zero value, it sends the latest traces.
-func (w *Worker) sendTraces(l *link.Link, of trace.Record) {
-	told := telemetry.Traced{Module: w.module, Worker: w.cfg.Worker}
-	if of == (trace.Record{}) {
-		told.Traces = w.part.Traces.All()
+// sendTraces sends the trace of rec, or the latest traces if rec is the zero value.
+func (w *Worker) sendTraces(l *link.Link, rec trace.Record) {
+	reply := telemetry.Traced{Module: w.module, Worker: w.cfg.Worker}
+	if rec == (trace.Record{}) {
+		reply.Traces = w.part.Traces.All()
 	} else {
-		told.Traces = []trace.Trace{w.part.Traces.Of(of)}
+		reply.Traces = []trace.Trace{w.part.Traces.Of(rec)}
 	}
-	b, _ := json.Marshal(told) // cannot fail
+	b, _ := json.Marshal(reply) // cannot fail
 	if err := l.Send(b); err != nil {
 		w.cfg.Report(err)
 	}
 }
 
 // sendProfile sends a profile of this process.
-func (w *Worker) sendProfile(l *link.Link, hi client.Greeting) {
-	profile, err := telemetry.Profile(w.alive, hi.Profile, hi.Lasts)
+func (w *Worker) sendProfile(l *link.Link, hello client.Greeting) {
+	profile, err := telemetry.Profile(w.alive, hello.Profile, hello.Lasts)
 	b, err := task.EncodeAnswer(nil, task.Answered{V: profile}, err)
 	if err == nil {
 		err = l.Send(b)
@@ -348,7 +348,7 @@ type caller struct {
 	conn *remote.Conn
 	// requests applies the memory budget to a client's requests. It is nil if the caller is another worker of the
 	// module.
-	requests *requests
+	requests *requestHandler
 }
 
 // Receive implements link.Handler.
@@ -366,20 +366,20 @@ func (c *caller) Receive(l *link.Link, messages [][]byte) {
 }
 
 // Gone implements link.Handler.
-func (c *caller) Gone(_ *link.Link, why error) {
+func (c *caller) Gone(_ *link.Link, cause error) {
 	c.w.mu.Lock()
 	client := c.w.clients[c.conn]
 	delete(c.w.clients, c.conn)
 	c.w.mu.Unlock()
 	if client {
-		c.conn.Gone(why)
+		c.conn.Gone(cause)
 	} else {
-		c.conn.Lost(fmt.Errorf("%w (%w)", task.ErrLost, why))
+		c.conn.Lost(fmt.Errorf("%w (%w)", task.ErrLost, cause))
 	}
 }
 
-// follow watches the module's placement and connects to the other workers whenever they start or move.
-func (w *Worker) follow() {
+// watchPeers watches the module's placement and connects to the other workers whenever they start or move.
+func (w *Worker) watchPeers() {
 	version := uint64(0)
 	settled := false
 	for w.alive.Err() == nil && !(settled && w.cfg.Workers == 1) {
@@ -401,7 +401,7 @@ func (w *Worker) follow() {
 		}
 		for i, p := range w.peers {
 			if p != nil && i < len(place.Workers) && place.Workers[i].Address != "" {
-				p.move(place.Workers[i])
+				p.setLocation(place.Workers[i])
 			}
 		}
 	}

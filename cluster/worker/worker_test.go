@@ -13,19 +13,19 @@ import (
 // TestDataInUse checks that a starting worker waits until the previous process has released the data directory.
 func TestDataInUse(t *testing.T) {
 	cfg := engine.Config{Dir: t.TempDir()}
-	before, err := storage.Open(storage.Options{Dir: cfg.Dir})
+	previous, err := storage.Open(storage.Options{Dir: cfg.Dir})
 	if err != nil {
 		t.Fatal(err)
 	}
-	soon, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if _, err := openEngine(soon, cfg); !errors.Is(err, context.DeadlineExceeded) {
+	if _, err := openEngine(ctx, cfg); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("while it is in use: %v", err)
 	}
-	c, err := whenFree(t.Context(), func() (*engine.Cluster, error) {
+	c, err := retryWhileLocked(t.Context(), func() (*engine.Cluster, error) {
 		c, err := engine.New(cfg)
 		if errors.Is(err, storage.ErrInUse) { // release the directory after the first attempt
-			if err := before.Close(); err != nil {
+			if err := previous.Close(); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -19,8 +19,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
-// unhandled returns a warning if none of the depot's topologies handles records of this type. Otherwise it returns "".
-func unhandled(p *task.Program, depot string, record any) string {
+// unhandledWarning returns a warning if none of the depot's topologies handles records of this type. Otherwise it
+// returns "".
+func unhandledWarning(p *task.Program, depot string, record any) string {
 	types := p.Unhandled(depot, record)
 	if types == nil {
 		return ""
@@ -39,21 +40,21 @@ func processingNote(p *task.Program, depot string) string {
 	if slices.ContainsFunc(p.Streams, func(s task.Stream) bool { return reads(s.Sources) }) {
 		return "The record was stored and processed."
 	}
-	var later []string
+	var microbatches []string
 	for _, m := range p.Microbatches {
 		if reads(m.Sources) {
-			later = append(later, m.Name)
+			microbatches = append(microbatches, m.Name)
 		}
 	}
-	if len(later) == 0 {
+	if len(microbatches) == 0 {
 		return "The record was stored. No topology in the module reads this depot."
 	}
 	return fmt.Sprintf("The record was stored. It will be processed in an upcoming microbatch of %s.",
-		strings.Join(later, " and "))
+		strings.Join(microbatches, " and "))
 }
 
 func newAppend() *cobra.Command {
-	came := ""
+	message := ""
 	var sent atomic.Bool
 	var cmd *cobra.Command
 	var bulk importFlags
@@ -76,7 +77,7 @@ func newAppend() *cobra.Command {
 		}
 		v, err := cliargs.Value(args[2], sourceOf(ctx, c, args[0]))
 		if err != nil {
-			if info, missing := os.Stat(args[2]); missing == nil && info.Mode().IsRegular() {
+			if info, statErr := os.Stat(args[2]); statErr == nil && info.Mode().IsRegular() {
 				err = fmt.Errorf("%s is a file, not a value; to import its records, use --file %[1]s", cliargs.Quote(args[2]))
 			}
 			return nil, err
@@ -94,21 +95,21 @@ func newAppend() *cobra.Command {
 		if err != nil {
 			return nil, err
 		}
-		warning := unhandled(program, args[1], v)
-		came = cmp.Or(warning, processingNote(program, args[1]))
+		warning := unhandledWarning(program, args[1], v)
+		message = cmp.Or(warning, processingNote(program, args[1]))
 		if asJSON, _ := cmd.Flags().GetBool("json"); asJSON && warning != "" {
 			fmt.Fprintln(cmd.ErrOrStderr(), warning)
 		}
 		returned := map[string]any{}
 		acks, _ := a.(task.Acks)
 		for _, ack := range acks {
-			returned[ack.Topology] = printed{ack.V}
+			returned[ack.Topology] = printable{ack.V}
 		}
 		return returned, nil
 	}, func(cmd *cobra.Command, returned map[string]any) error {
 		w := cmd.OutOrStdout()
 		if len(returned) == 0 {
-			_, err := fmt.Fprintln(w, came)
+			_, err := fmt.Fprintln(w, message)
 			return err
 		}
 		fmt.Fprintln(w, "The record was stored and processed. The topologies returned:")
@@ -116,13 +117,13 @@ func newAppend() *cobra.Command {
 			printLine(w, "  %s  %v", name, returned[name])
 		}
 		return nil
-	}, depots)
-	run, misfit := cmd.RunE, cmd.FlagErrorFunc()
+	}, depotNames)
+	run, flagError := cmd.RunE, cmd.FlagErrorFunc()
 	bulk.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if chosen, err := bulk.isImport(cmd, args); err != nil {
+		if importing, err := bulk.isImport(cmd, args); err != nil {
 			return failedAppend(err, false)
-		} else if chosen {
+		} else if importing {
 			return bulk.run(cmd, args[0], args[1])
 		}
 		err := run(cmd, args)
@@ -134,7 +135,7 @@ func newAppend() *cobra.Command {
 		}
 		return nil
 	}
-	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return failedAppend(misfit(cmd, err), false) })
+	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return failedAppend(flagError(cmd, err), false) })
 	return cmd
 }
 

@@ -110,14 +110,14 @@ func (f *importFlags) prepare(cmd *cobra.Command, module, depot string, job *imp
 	if job.c, err = target.open(cmd.Context()); err != nil {
 		return err
 	}
-	answered := target.explainDelay(cmd, job.c, module)
+	stopExplaining := target.explainDelay(cmd, job.c, module)
 	if err = checkDepotName(job.c, module, depot); err == nil {
 		_, err = job.c.DepotInfo(cmd.Context(), module, depot)
 	}
 	if err == nil {
 		job.program, err = job.c.Program(module)
 	}
-	if answered(); err == nil {
+	if stopExplaining(); err == nil {
 		job.reader, err = transfer.NewReader(meteredReader{in, &job.meter}, format, job.skip)
 	}
 	if err != nil {
@@ -185,9 +185,10 @@ func (f *importFlags) run(cmd *cobra.Command, module, depot string) error {
 		skip := transfer.Union(job.skip, report.Stored, report.Unknown)
 		failsAgain := isTable || errors.Is(err, transfer.ErrTooLarge) && report.Records+report.UnknownRecords == 0
 		if !report.Complete && !failsAgain {
-			out.Resume = f.resume(cmd, module, depot, job.reader.Format, skip, errors.Is(err, transfer.ErrTooManyValues))
+			out.Resume = f.resumeCommand(cmd, module, depot, job.reader.Format, skip,
+				errors.Is(err, transfer.ErrTooManyValues))
 		}
-		return f.failed(err, out, module, job.skip)
+		return f.importError(err, out, module, job.skip)
 	}
 	if asJSON, _ := cmd.Flags().GetBool("json"); asJSON {
 		return printJSON(cmd.OutOrStdout(), out)
@@ -196,9 +197,9 @@ func (f *importFlags) run(cmd *cobra.Command, module, depot string) error {
 	return err
 }
 
-// resume returns a command line that continues this import. The skip argument lists the lines or array elements to
-// leave out. If liftLimit is true, the command also turns off --max-values.
-func (f *importFlags) resume(
+// resumeCommand returns a command line that continues this import, omitting the lines or array elements in skip. If
+// liftLimit is true, the command also turns off --max-values.
+func (f *importFlags) resumeCommand(
 	cmd *cobra.Command, module, depot string, format transfer.Format, skip transfer.Ranges, liftLimit bool,
 ) string {
 	words := []string{module, depot, "--file", f.file}
@@ -233,11 +234,11 @@ func (f *importFlags) resume(
 	return line
 }
 
-// failed returns the error for an import that stopped early. The error has a text form and a JSON form.
-func (f *importFlags) failed(err error, out importResult, module string, skipped transfer.Ranges) error {
+// importError returns the error for an import that stopped early. The error has a text form and a JSON form.
+func (f *importFlags) importError(err error, out importResult, module string, skipped transfer.Ranges) error {
 	out.Error = err.Error()
 	text, code := f.report(err, out, module, skipped, transfer.Ranges.String)
-	if short, _ := f.report(err, out, module, skipped, abbreviated); short != text {
+	if short, _ := f.report(err, out, module, skipped, abbreviateRanges); short != text {
 		if file, err := saveReport(text); err == nil {
 			text = short + "\nThe complete lists are in " + file + "."
 		}
@@ -245,12 +246,12 @@ func (f *importFlags) failed(err error, out importResult, module string, skipped
 	return &failure{errors.New(text), code, out}
 }
 
-// mostRanges is the maximum number of ranges that a report lists in full. A longer list would bury the rest of the
+// maxRanges is the maximum number of ranges that a report lists in full. A longer list would bury the rest of the
 // report.
-const mostRanges = 12
+const maxRanges = 12
 
-func abbreviated(rs transfer.Ranges) string {
-	if len(rs) <= mostRanges {
+func abbreviateRanges(rs transfer.Ranges) string {
+	if len(rs) <= maxRanges {
 		return rs.String()
 	}
 	return fmt.Sprintf("%v,… (%d more ranges)", rs[:3], len(rs)-3)
@@ -265,17 +266,17 @@ func saveReport(text string) (file string, err error) {
 	return f.Name(), errors.Join(err, f.Close())
 }
 
-// report returns the message and the exit status for an import that stopped early. The list argument formats ranges of
-// records, and may abbreviate them. The command for resuming the import is never abbreviated.
+// report returns the message and the exit status for an import that stopped early. formatRanges may abbreviate the
+// lists of records, but the command for resuming the import is always complete.
 func (f *importFlags) report(
-	err error, out importResult, module string, skipped transfer.Ranges, list func(transfer.Ranges) string,
+	err error, out importResult, module string, skipped transfer.Ranges, formatRanges func(transfer.Ranges) string,
 ) (text string, code int) {
 	units, code := out.Unit+"s", exitUsage
 	named := func(rs transfer.Ranges) string {
 		if len(rs) == 1 && rs[0].From == rs[0].To {
-			return out.Unit + " " + list(rs)
+			return out.Unit + " " + formatRanges(rs)
 		}
-		return units + " " + list(rs)
+		return units + " " + formatRanges(rs)
 	}
 	lines := []string{errorText(err)}
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
@@ -309,7 +310,7 @@ func (f *importFlags) report(
 	}
 	if len(out.Unknown) > 0 {
 		add("That command omits the unknown %s. To send them again, which can create duplicates, use --skip %s instead.",
-			units, cliargs.Quote(list(transfer.Union(skipped, out.Stored))))
+			units, cliargs.Quote(formatRanges(transfer.Union(skipped, out.Stored))))
 	}
 	return strings.Join(lines, "\n"), code
 }

@@ -57,7 +57,7 @@ func TestEveryPathArgument(t *testing.T) {
 			t.Errorf("%s %q: got %s, %v", c.CommandPath(), line("~/x"), read(cmd, args), err)
 		}
 	}
-	visit(newRoot(), func(c *cobra.Command) {
+	walkCommands(newRoot(), func(c *cobra.Command) {
 		if c.HasParent() && (c.PersistentPreRun != nil || c.PersistentPreRunE != nil) {
 			t.Errorf("%s hides checkArguments", c.CommandPath())
 		}
@@ -131,7 +131,7 @@ func TestMisleadingExtensions(t *testing.T) {
 func TestEveryRepeatedFlag(t *testing.T) {
 	t.Parallel()
 	used := map[string]bool{}
-	visit(newRoot(), func(c *cobra.Command) {
+	walkCommands(newRoot(), func(c *cobra.Command) {
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 			if !slices.Contains([]string{"string", "int", "stringSlice", "stringArray", "intSlice"}, f.Value.Type()) {
 				return

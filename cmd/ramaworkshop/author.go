@@ -40,13 +40,13 @@ func newAuthorNew() *cobra.Command {
 			"created if they do not exist.",
 		Example: "  ramaworkshop author new my-course/01-basics/01-count-words",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			wrote, err := exercises.New(args[0])
+			files, err := exercises.New(args[0])
 			if err != nil {
 				return err
 			}
 			course := filepath.Dir(filepath.Dir(filepath.Clean(args[0])))
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "  %s\nEdit these files, then run: ramaworkshop author check %s\n",
-				strings.Join(wrote, "\n  "), course)
+				strings.Join(files, "\n  "), course)
 			return err
 		},
 	}
@@ -81,7 +81,7 @@ func newAuthorCheck() *cobra.Command {
 			}
 			course, err := workshop.ReadDraft(args[0])
 			if err != nil {
-				return noCourse(args[0], err)
+				return notCourseError(args[0], err)
 			}
 			for _, id := range args[1:] {
 				if course.Catalog.Find(id) == nil {
@@ -89,18 +89,18 @@ func newAuthorCheck() *cobra.Command {
 				}
 			}
 			w := cmd.OutOrStdout()
-			d := &coursecheck.Checker{Course: course, Report: func(wrong string) { fmt.Fprintln(w, "✗", wrong) }}
+			d := &coursecheck.Checker{Course: course, Report: func(problem string) { fmt.Fprintln(w, "✗", problem) }}
 			if err := d.CheckTexts(); err != nil {
 				return err
 			}
-			whole := d.Gradable(args[1:])
-			if len(whole) == 0 {
+			gradable := d.Gradable(args[1:])
+			if len(gradable) == 0 {
 				return exit(exitNotYet)
 			}
 			g := program.NewGrader()
 			defer g.Close()
 			type round struct {
-				what string
+				heading string
 				*checkFlags
 			}
 			rounds := []round{
@@ -108,23 +108,23 @@ func newAuthorCheck() *cobra.Command {
 				{fmt.Sprintf("Solutions, with %s:", plural.Count(seeds, "seed")), &checkFlags{solutions: true, seeds: seeds}},
 				{"Solutions, compiled:", &checkFlags{solutions: true, native: true, seeds: min(seeds, 20)}},
 			}
-			if slices.ContainsFunc(whole, func(id string) bool { return course.Catalog.Find(id).Workload != nil }) {
+			if slices.ContainsFunc(gradable, func(id string) bool { return course.Catalog.Find(id).Workload != nil }) {
 				rounds = slices.Insert(rounds, 1, round{"Cost reports:", &checkFlags{costs: true}})
 			}
-			bad := d.Failed
+			failed := d.Failed
 			for _, r := range rounds {
 				if _, err := exec.LookPath("go"); r.native && err != nil {
 					fmt.Fprintln(w, "Skipped compiling the solutions: the go command was not found.")
 					break
 				}
-				fmt.Fprintln(w, r.what)
+				fmt.Fprintln(w, r.heading)
 				r.place = d.Position
-				err := checkCatalog(cmd.Context(), w, g, r.checkFlags, course.Catalog, whole)
-				if bad = bad || err == exit(exitNotYet); err != nil && err != exit(exitNotYet) {
+				err := checkCatalog(cmd.Context(), w, g, r.checkFlags, course.Catalog, gradable)
+				if failed = failed || err == exit(exitNotYet); err != nil && err != exit(exitNotYet) {
 					return err
 				}
 			}
-			if bad {
+			if failed {
 				return exit(exitNotYet)
 			}
 			return nil
@@ -138,15 +138,15 @@ func newAuthorCheck() *cobra.Command {
 
 // unknownExerciseError returns the error for an exercise ID that is not in the course.
 func unknownExerciseError(c *exercises.Catalog, id string) error {
-	if like := near.Name(id, c.IDs()); like != "" {
-		return fmt.Errorf("the course has no exercise %q; did you mean %q?", id, like)
+	if suggestion := near.Name(id, c.IDs()); suggestion != "" {
+		return fmt.Errorf("the course has no exercise %q; did you mean %q?", id, suggestion)
 	}
 	return fmt.Errorf("the course has no exercise %q; its exercises are: %s", id, strings.Join(c.IDs(), ", "))
 }
 
-// noCourse returns the error for a path that is not a course. If the path is an exercise or a chapter, the error names
-// the enclosing course.
-func noCourse(source string, err error) error {
+// notCourseError returns the error for a path that is not a course. If the path is an exercise or a chapter, the error
+// names the enclosing course.
+func notCourseError(source string, err error) error {
 	abs, aerr := filepath.Abs(source)
 	if aerr != nil {
 		return err
@@ -180,8 +180,8 @@ func noCourse(source string, err error) error {
 			folders = append(folders, filepath.Join(filepath.Dir(source), e.Name()))
 		}
 	}
-	if like := near.Name(filepath.Clean(source), folders); like != "" {
-		return fmt.Errorf("%s not found; did you mean %s?", source, like)
+	if suggestion := near.Name(filepath.Clean(source), folders); suggestion != "" {
+		return fmt.Errorf("%s not found; did you mean %s?", source, suggestion)
 	}
 	return fmt.Errorf("%s not found: expected a course directory or a zip archive of one. "+
 		"To create a course, run \"ramaworkshop author new my-course/01-basics/01-count-words\"", source)

@@ -36,7 +36,7 @@ cluster, unless the module was restored from that cluster's backup.`,
 				return err
 			}
 			defer opened.Close()
-			defer sayIfNoLeader(cmd, opened.Node())()
+			defer warnIfNoLeader(cmd, opened.Node())()
 			take := (*deploy.Cluster).Backup
 			if shared {
 				take = (*deploy.Cluster).BackupShared

@@ -31,8 +31,8 @@ func newCluster(f *flags) *cobra.Command {
 			for _, sub := range cmd.Commands() {
 				names = append(names, sub.Name())
 			}
-			return fmt.Errorf("unknown command \"cluster %s\"%s\nAvailable commands: %s", args[0], meant(args[0], names),
-				strings.Join(names, ", "))
+			return fmt.Errorf("unknown command \"cluster %s\"%s\nAvailable commands: %s", args[0],
+				didYouMean(args[0], names), strings.Join(names, ", "))
 		},
 	}
 	cmd.AddCommand(
@@ -68,8 +68,8 @@ node keeps its data. To restart it, use "ramaworkshop cluster start".`,
 	return cmd
 }
 
-// local returns the cluster of the selected workshop folder.
-func (f *flags) local() (*local.Cluster, error) {
+// localCluster returns the cluster of the selected workshop folder.
+func (f *flags) localCluster() (*local.Cluster, error) {
 	dir, err := f.where()
 	if err != nil {
 		return nil, err
@@ -87,20 +87,20 @@ func (f *flags) local() (*local.Cluster, error) {
 	return c, err
 }
 
-// nodeCommand builds a subcommand whose only argument is a node name. The subcommand calls do() with the node name. On
-// success, it prints successFormat with the node name filled in.
-func (f *flags) nodeCommand(name, short, long string, do func(*local.Cluster, context.Context, string) error,
+// nodeCommand builds a subcommand that calls action with its only argument, a node name. On success, it prints
+// successFormat with the node name filled in.
+func (f *flags) nodeCommand(name, short, long string, action func(*local.Cluster, context.Context, string) error,
 	successFormat string) *cobra.Command {
 	return &cobra.Command{
 		Use: name + " NODE", Short: short, Long: long, Args: cobra.ExactArgs(1),
 		Example:           "  ramaworkshop cluster " + name + " node2",
 		ValidArgsFunction: f.nodeNames,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := f.local()
+			c, err := f.localCluster()
 			if err != nil {
 				return err
 			}
-			if err := do(c, cmd.Context(), args[0]); err != nil {
+			if err := action(c, cmd.Context(), args[0]); err != nil {
 				return err
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), successFormat+"\n", args[0])
@@ -117,14 +117,14 @@ func newClusterStart(f *flags) *cobra.Command {
 			if err := c.Start(ctx, node); err != nil {
 				return err
 			}
-			return f.reportSecrets(cmd, c, []string{node})
+			return f.warnMissingSecrets(cmd, c, []string{node})
 		}, "Started %[1]s.")
 	return cmd
 }
 
-// reportSecrets warns if the environment variable of a secret is unset, although it was set at an earlier start of the
-// cluster.
-func (f *flags) reportSecrets(cmd *cobra.Command, c *local.Cluster, started []string) error {
+// warnMissingSecrets warns about each secret whose environment variable was set at an earlier start of the cluster, but
+// is unset now.
+func (f *flags) warnMissingSecrets(cmd *cobra.Command, c *local.Cluster, started []string) error {
 	if len(started) == 0 {
 		return nil
 	}
@@ -140,7 +140,7 @@ func (f *flags) reportSecrets(cmd *cobra.Command, c *local.Cluster, started []st
 
 // nodeNames returns the node names for shell completion.
 func (f *flags) nodeNames(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-	c, err := f.local()
+	c, err := f.localCluster()
 	if err != nil || len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
@@ -159,7 +159,7 @@ func newClusterLogs(f *flags) *cobra.Command {
 		Long:    `Print the logs of a node of the local cluster, and those of its workers.`,
 		Example: "  ramaworkshop cluster logs node1 --follow", ValidArgsFunction: f.nodeNames, PreRun: escapeOutput,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := f.local()
+			c, err := f.localCluster()
 			if err != nil {
 				return err
 			}
@@ -190,23 +190,24 @@ func newClusterUp(f *flags) *cobra.Command {
 			if _, err := f.open(cmd); err != nil {
 				return err
 			}
-			c, err := f.local()
+			c, err := f.localCluster()
 			if err != nil {
 				return err
 			}
-			nodes, began, err := c.Up(cmd.Context(), count)
+			nodes, started, err := c.Up(cmd.Context(), count)
 			if err == nil {
-				err = f.reportSecrets(cmd, c, began)
+				err = f.warnMissingSecrets(cmd, c, started)
 			}
 			if err != nil {
 				return err
 			}
 			w := cmd.OutOrStdout()
 			switch {
-			case len(began) == 0:
+			case len(started) == 0:
 				fmt.Fprintf(w, "The cluster in %s is already running.\n", c.Folder())
-			case len(began) < len(nodes):
-				fmt.Fprintf(w, "The cluster in %s is running. Nodes started: %s.\n", c.Folder(), strings.Join(began, ", "))
+			case len(started) < len(nodes):
+				fmt.Fprintf(w, "The cluster in %s is running. Nodes started: %s.\n", c.Folder(),
+					strings.Join(started, ", "))
 			default:
 				fmt.Fprintf(w, "The cluster in %s is running.\n", c.Folder())
 			}
@@ -256,16 +257,16 @@ func newClusterStop(f *flags) *cobra.Command {
 in-flight events first. To start the nodes again, run "ramaworkshop cluster up".`,
 		Example: "  ramaworkshop cluster stop",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := f.local()
+			c, err := f.localCluster()
 			if err != nil {
 				return err
 			}
-			ran, err := c.Stop(cmd.Context())
+			stopped, err := c.Stop(cmd.Context())
 			if err != nil {
 				return err
 			}
 			text := "Stopped the cluster in %s. Its data was kept."
-			if len(ran) == 0 {
+			if len(stopped) == 0 {
 				text = "The cluster in %s is already stopped. Its data was kept."
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), text+" To start it again, run: "+
@@ -282,16 +283,16 @@ func newClusterDown(f *flags) *cobra.Command {
 confirmation. To keep the data, use "ramaworkshop cluster stop" instead.`,
 		Example: "  ramaworkshop cluster down",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := f.local()
+			c, err := f.localCluster()
 			if err != nil {
 				return err
 			}
-			was, err := c.Down(cmd.Context())
+			existed, err := c.Down(cmd.Context())
 			if err != nil {
 				return err
 			}
 			text := "Deleted the cluster in %s and its data.\n"
-			if !was {
+			if !existed {
 				text = "%s has no cluster.\n"
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), text, c.Folder())

@@ -25,7 +25,7 @@ import (
 type learner struct {
 	*testing.T
 	dir   string
-	ports net.Listener // holds the ports that learner.up has reserved
+	ports net.Listener // holds the ports that startCluster has reserved
 	env   []string     // additional environment variables for the learner's commands
 }
 
@@ -64,14 +64,14 @@ func (l *learner) run(args ...string) (string, error) {
 	return string(out), err
 }
 
-// sees() runs "ramaworkshop args..." and checks that the output contains the given words. To expect the command to
-// fail, prefix the words with "!".
-func (l *learner) sees(words string, args ...string) {
+// expect runs "ramaworkshop args..." and checks that the output contains want. A "!" prefix on want means that the
+// command must fail.
+func (l *learner) expect(want string, args ...string) {
 	l.Helper()
-	words, fails := strings.CutPrefix(words, "!")
+	want, fails := strings.CutPrefix(want, "!")
 	out, err := l.run(append(args, "--dir", l.dir)...)
-	if (err != nil) != fails || !strings.Contains(out, words) {
-		l.Fatalf("%s prints %q, %v; wanted are the words %q", strings.Join(args, " "), out, err, words)
+	if (err != nil) != fails || !strings.Contains(out, want) {
+		l.Fatalf("%s prints %q, %v; wanted are the words %q", strings.Join(args, " "), out, err, want)
 	}
 }
 
@@ -109,7 +109,7 @@ func isRunning(pid int) bool {
 	return len(state) > 0 && state[0] != 'Z'
 }
 
-func (l *learner) gone(pids []int) {
+func (l *learner) checkRemoved(pids []int) {
 	l.Helper()
 	for _, pid := range pids {
 		if isRunning(pid) {
@@ -123,9 +123,9 @@ func (l *learner) gone(pids []int) {
 
 func TestClusterUpDown(t *testing.T) {
 	l := newLearner(t)
-	l.sees("has no cluster", "cluster", "down")
-	l.sees("!--nodes: expected 1 to 9", "cluster", "up", "--nodes", "0")
-	l.sees("node2 ", "cluster", "up", "--nodes", "2")
+	l.expect("has no cluster", "cluster", "down")
+	l.expect("!--nodes: expected 1 to 9", "cluster", "up", "--nodes", "0")
+	l.expect("node2 ", "cluster", "up", "--nodes", "2")
 	if n := l.nodes(); len(n) != 2 || n[0].State != "alive" || n[1].State != "alive" || n[0].Leader == n[1].Leader {
 		t.Errorf("the nodes are %+v", n)
 	}
@@ -143,7 +143,7 @@ func TestClusterUpDown(t *testing.T) {
 		}
 	}
 	inside("No modules are deployed", "modules")
-	l.sees("is already running", "cluster", "up")
+	l.expect("is already running", "cluster", "up")
 	before := l.pids()
 
 	// Check that a new node joins the cluster, and a killed node restarts with its data.
@@ -151,14 +151,14 @@ func TestClusterUpDown(t *testing.T) {
 		t.Fatal(err)
 	}
 	awaitProcessExit(t, before[1])
-	l.sees("Nodes started: node2, node3.", "cluster", "up", "--nodes", "3")
+	l.expect("Nodes started: node2, node3.", "cluster", "up", "--nodes", "3")
 	now := l.pids()
 	if len(now) != 3 || now[0] != before[0] || now[1] == before[1] || slices.Contains(now, 0) {
 		t.Errorf("the processes were %v and are %v", before, now)
 	}
-	l.sees("Deleted the cluster", "cluster", "down")
-	l.gone(now)
-	l.sees("has no cluster", "cluster", "down")
+	l.expect("Deleted the cluster", "cluster", "down")
+	l.checkRemoved(now)
+	l.expect("has no cluster", "cluster", "down")
 	inside(`has no cluster; start one with "ramaworkshop cluster up"`, "modules", "--dir", l.dir)
 }
 
@@ -169,31 +169,32 @@ func TestClusterStop(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
 	l := newLearner(t)
-	l.sees("!has no cluster", "cluster", "stop")
-	l.up(3)
+	l.expect("!has no cluster", "cluster", "stop")
+	l.startCluster(3)
 	file := filepath.Join(t.TempDir(), "visits.go")
 	if err := os.WriteFile(file, []byte(visits), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("is running", "deploy", "--action", "launch", "--source", file, "--tasks", "4", "--threads", "3", "--workers", "3")
+	l.expect("is running", "deploy", "--action", "launch", "--source", file, "--tasks", "4", "--threads", "3",
+		"--workers", "3")
 	for n := 1; n <= 2; n++ {
-		l.sees("processed", "append", "Visits", "*visits", `"a"`)
+		l.expect("processed", "append", "Visits", "*visits", `"a"`)
 		pids := l.pids()
 		if n == 2 {
-			l.sees("Paused node2", "cluster", "pause", "node2")
+			l.expect("Paused node2", "cluster", "pause", "node2")
 		}
-		l.sees("Its data was kept", "cluster", "stop")
+		l.expect("Its data was kept", "cluster", "stop")
 		for _, pid := range pids {
 			if isRunning(pid) {
 				t.Errorf("the process %d is still there", pid)
 			}
 		}
-		l.sees("is already stopped", "cluster", "stop")
-		l.sees("is running.\n", "cluster", "up")
+		l.expect("is already stopped", "cluster", "stop")
+		l.expect("is running.\n", "cluster", "up")
 		if nodes := l.nodes(); len(nodes) != 3 {
 			t.Errorf("the nodes are %+v", nodes)
 		}
-		l.sees(strconv.Itoa(n)+"\n", "select", "Visits", "$$pages", `Key("a")`)
+		l.expect(strconv.Itoa(n)+"\n", "select", "Visits", "$$pages", `Key("a")`)
 	}
 }
 
@@ -201,52 +202,52 @@ func TestClusterStop(t *testing.T) {
 // processes.
 func TestClusterAfterCrash(t *testing.T) {
 	l := newLearner(t)
-	l.sees("node1 ", "cluster", "up", "--nodes", "1")
+	l.expect("node1 ", "cluster", "up", "--nodes", "1")
 	pids := l.pids()
 	if err := syscall.Kill(pids[0], syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
 	awaitProcessExit(t, pids[0])
-	l.sees(`!start it with "ramaworkshop cluster up"`, "nodes")
-	l.sees("node1 ", "cluster", "up")
+	l.expect(`!start it with "ramaworkshop cluster up"`, "nodes")
+	l.expect("node1 ", "cluster", "up")
 	pids = append(pids, l.pids()...)
 
 	// Delete the cluster's files while its nodes are running.
 	removeLive(t, filepath.Join(l.dir, ".cluster"))
-	l.sees("node1 ", "cluster", "up", "--nodes", "1")
+	l.expect("node1 ", "cluster", "up", "--nodes", "1")
 	now := l.pids()
 	if isRunning(pids[1]) || now[0] == pids[1] {
 		t.Error("the node without files goes on")
 	}
 	removeLive(t, filepath.Join(l.dir, ".cluster"))
-	l.sees("", "cluster", "down") // any output is valid, because the node may already have exited
-	l.gone(append(pids, now...))
+	l.expect("", "cluster", "down") // any output is valid, because the node may already have exited
+	l.checkRemoved(append(pids, now...))
 }
 
 // TestClusterMoved checks the cluster commands in a workshop folder that was moved or copied. Such a folder still
 // contains the cluster files of the original folder.
 func TestClusterMoved(t *testing.T) {
 	l := newLearner(t)
-	l.sees("and keep their data", "cluster", "up", "--nodes", "1")
+	l.expect("and keep their data", "cluster", "up", "--nodes", "1")
 	pids := l.pids()
-	was := l.dir
+	oldDir := l.dir
 	l.dir += " of mine"
-	if err := os.CopyFS(l.dir, os.DirFS(was)); err != nil {
+	if err := os.CopyFS(l.dir, os.DirFS(oldDir)); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []string{"nodes", "cluster up"} {
-		l.sees("!was copied or moved", strings.Fields(c)...)
+		l.expect("!was copied or moved", strings.Fields(c)...)
 	}
-	l.sees("Deleted the cluster", "cluster", "down")
+	l.expect("Deleted the cluster", "cluster", "down")
 	if !isRunning(pids[0]) {
 		t.Error("the cluster of the other folder has ended")
 	}
 	removeLive(t, l.dir)
-	if err := os.Rename(was, l.dir); err != nil {
+	if err := os.Rename(oldDir, l.dir); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Deleted the cluster", "cluster", "down")
-	l.gone(pids)
+	l.expect("Deleted the cluster", "cluster", "down")
+	l.checkRemoved(pids)
 }
 
 const words = `package words
@@ -269,67 +270,67 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 func TestClusterFaults(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
-	l.sees("!has no cluster", "cluster", "kill", "node1")
-	l.up(1)
+	l.expect("!has no cluster", "cluster", "kill", "node1")
+	l.startCluster(1)
 	source := filepath.Join(t.TempDir(), "words.go")
 	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Module Words is running", "deploy", "--action", "launch", "--source", source)
-	l.sees("processed", "append", "Words", "*words", `"hello"`)
+	l.expect("Module Words is running", "deploy", "--action", "launch", "--source", source)
+	l.expect("processed", "append", "Words", "*words", `"hello"`)
 
-	l.sees("!did you mean node1?", "cluster", "kill", "node2")
-	l.sees("!is already running", "cluster", "start", "node1")
-	l.sees("Killed node1", "cluster", "kill", "node1")
-	l.sees("!is not running", "cluster", "kill", "node1")
-	l.sees("!is not running", "cluster", "pause", "node1")
-	l.sees("Started node1", "cluster", "start", "node1")
-	l.sees("processed", "append", "Words", "*words", `"hello"`)
-	l.sees("2", "select", "Words", "$$counts", `Key("hello")`)
+	l.expect("!did you mean node1?", "cluster", "kill", "node2")
+	l.expect("!is already running", "cluster", "start", "node1")
+	l.expect("Killed node1", "cluster", "kill", "node1")
+	l.expect("!is not running", "cluster", "kill", "node1")
+	l.expect("!is not running", "cluster", "pause", "node1")
+	l.expect("Started node1", "cluster", "start", "node1")
+	l.expect("processed", "append", "Words", "*words", `"hello"`)
+	l.expect("2", "select", "Words", "$$counts", `Key("hello")`)
 
 	// Check that scaling fails while the workers' data directory is missing, and that the module recovers once the
 	// directory is restored.
 	modules := filepath.Join(l.dir, ".cluster", "node1", "modules")
-	l.sees("Killed node1", "cluster", "kill", "node1")
+	l.expect("Killed node1", "cluster", "kill", "node1")
 	if err := os.Rename(modules, modules+"-away"); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Started node1", "cluster", "start", "node1")
-	l.sees("!restore the directory, or destroy the module", "scale", "--module", "Words", "--threads", "2")
+	l.expect("Started node1", "cluster", "start", "node1")
+	l.expect("!restore the directory, or destroy the module", "scale", "--module", "Words", "--threads", "2")
 	if err := errors.Join(os.RemoveAll(modules), os.Rename(modules+"-away", modules)); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("processed", "append", "Words", "*words", `"hello"`)
-	l.sees("3", "select", "Words", "$$counts", `Key("hello")`)
+	l.expect("processed", "append", "Words", "*words", `"hello"`)
+	l.expect("3", "select", "Words", "$$counts", `Key("hello")`)
 
-	l.sees("!is not paused", "cluster", "resume", "node1")
-	l.sees("Paused node1", "cluster", "pause", "node1")
-	l.sees("!cluster resume node1", "nodes")
-	l.sees("!cluster resume node1", "cluster", "start", "node1")
-	l.sees("Resumed node1", "cluster", "resume", "node1")
-	l.sees("processed", "append", "Words", "*words", `"hello"`)
+	l.expect("!is not paused", "cluster", "resume", "node1")
+	l.expect("Paused node1", "cluster", "pause", "node1")
+	l.expect("!cluster resume node1", "nodes")
+	l.expect("!cluster resume node1", "cluster", "start", "node1")
+	l.expect("Resumed node1", "cluster", "resume", "node1")
+	l.expect("processed", "append", "Words", "*words", `"hello"`)
 
-	l.sees("Node node1 is running", "cluster", "logs", "node1")
+	l.expect("Node node1 is running", "cluster", "logs", "node1")
 	logs, err := l.run("cluster", "logs", "node1", "--dir", l.dir)
 	if err != nil || !regexp.MustCompile(`Words-0\.log\n\d{4}-\S+Z -- `).MatchString(logs) {
 		t.Errorf("the worker's log is missing: %q, %v", logs, err)
 	}
-	l.sees("Paused node1", "cluster", "pause", "node1")
+	l.expect("Paused node1", "cluster", "pause", "node1")
 	pids := l.pids()
 
 	// Check that a node fails to start if its data directory has been replaced with a regular file.
 	//
 	// The node added here uses the default ports. That is safe, because all other parallel tests use reserved ports.
-	l.sees("Nodes started: node2.", "cluster", "up", "--nodes", "2")
-	l.sees("Killed node2", "cluster", "kill", "node2")
+	l.expect("Nodes started: node2.", "cluster", "up", "--nodes", "2")
+	l.expect("Killed node2", "cluster", "kill", "node2")
 	data := filepath.Join(l.dir, ".cluster", "node2")
 	removeLive(t, data)
 	if err := os.WriteFile(data, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("!node2 exited during startup. Its output was:\n  ramaworkshop: open storage", "cluster", "start", "node2")
-	l.sees("Deleted the cluster", "cluster", "down")
-	l.gone(pids)
+	l.expect("!node2 exited during startup. Its output was:\n  ramaworkshop: open storage", "cluster", "start", "node2")
+	l.expect("Deleted the cluster", "cluster", "down")
+	l.checkRemoved(pids)
 }
 
 // TestClusterLostWorker kills one node, and checks that commands still show the data of the surviving workers.
@@ -339,20 +340,21 @@ func TestClusterLostWorker(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
 	// Use three nodes. With two, the surviving node would have no quorum to declare the other node lost.
-	l.up(3)
+	l.startCluster(3)
 	source := filepath.Join(t.TempDir(), "words.go")
 	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Module Words is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "2",
-		"--workers", "2")
-	l.sees("0          0      0\n1          0      0\n", "depot", "Words", "*words")
-	l.sees("Killed node2", "cluster", "kill", "node2")
-	l.sees("!1          -      -  the worker did not respond within 5s\nramaworkshop: could not get the offsets of some partitions (1 out of 2 partitions)",
+	l.expect("Module Words is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2",
+		"--threads", "2", "--workers", "2")
+	l.expect("0          0      0\n1          0      0\n", "depot", "Words", "*words")
+	l.expect("Killed node2", "cluster", "kill", "node2")
+	l.expect("!1          -      -  the worker did not respond within 5s\n"+
+		"ramaworkshop: could not get the offsets of some partitions (1 out of 2 partitions)",
 		"depot", "Words", "*words")
-	l.sees(`!"end": 0,`+"\n"+`    "silent": "the worker did not respond`, "depot", "Words", "*words", "--json")
-	l.sees("*words    Random", "status", "Words")
-	l.seesSoon("worker 1 on node2 is lost", "status", "Words")
+	l.expect(`!"end": 0,`+"\n"+`    "silent": "the worker did not respond`, "depot", "Words", "*words", "--json")
+	l.expect("*words    Random", "status", "Words")
+	l.expectEventually("worker 1 on node2 is lost", "status", "Words")
 }
 
 // TestClusterPartition checks that both sides of a network partition keep running and report each other as gone. After
@@ -360,9 +362,9 @@ func TestClusterLostWorker(t *testing.T) {
 func TestClusterPartition(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
-	l.up(3)
+	l.startCluster(3)
 	address := l.nodes()[2].Address
-	until := func(what, states string, flags ...string) {
+	awaitStates := func(what, states string, flags ...string) {
 		t.Helper()
 		var got, leads string
 		if !eventually(func() bool {
@@ -383,15 +385,15 @@ func TestClusterPartition(t *testing.T) {
 			t.Fatalf("not in %v: %s; the nodes are%s%s", waitLimit, what, got, leads)
 		}
 	}
-	l.sees("!is not partitioned", "cluster", "heal", "node3")
-	l.sees("Partitioned node3", "cluster", "partition", "node3")
-	l.sees("!already partitioned", "cluster", "partition", "node3")
-	until("the others go on without it", "alive alive failed with a leader")
-	until("it is alone", "failed failed alive without a leader", "--cluster", address)
-	l.sees("is already running", "cluster", "up")
-	l.sees("Reconnected node3", "cluster", "heal", "node3")
-	until("they are together again", "alive alive alive with a leader")
-	until("it knows that, too", "alive alive alive with a leader", "--cluster", address)
+	l.expect("!is not partitioned", "cluster", "heal", "node3")
+	l.expect("Partitioned node3", "cluster", "partition", "node3")
+	l.expect("!already partitioned", "cluster", "partition", "node3")
+	awaitStates("the others go on without it", "alive alive failed with a leader")
+	awaitStates("it is alone", "failed failed alive without a leader", "--cluster", address)
+	l.expect("is already running", "cluster", "up")
+	l.expect("Reconnected node3", "cluster", "heal", "node3")
+	awaitStates("they are together again", "alive alive alive with a leader")
+	awaitStates("it knows that, too", "alive alive alive with a leader", "--cluster", address)
 }
 
 // removeLive removes a directory of a running node. It retries, because the node may create files there at any time.

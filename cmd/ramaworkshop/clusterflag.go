@@ -82,11 +82,11 @@ func clusterAround(path string) string {
 }
 
 // resolve returns the address of the command's cluster and the TLS configuration, which is nil without certificates.
-func (r *targetFlags) resolve() (address string, security *tls.Config, err error) {
+func (r *targetFlags) resolve() (address string, tlsConfig *tls.Config, err error) {
 	f := &flags{dir: r.cmd.Flag("dir").Value.String()}
 	var c *local.Cluster
 	address, isLocal, err := f.chooseCluster(r.cluster, func() (_ string, err error) {
-		if c, err = f.local(); err != nil {
+		if c, err = f.localCluster(); err != nil {
 			return "", err
 		}
 		return c.Address()
@@ -106,27 +106,27 @@ func (r *targetFlags) resolve() (address string, security *tls.Config, err error
 		if dir, err = inputPath(dir, ""); err != nil {
 			return "", nil, fmt.Errorf("RAMAWORKSHOP_TLS_DIR: %w", err)
 		}
-		if security, err = certs.Client(dir); err != nil {
+		if tlsConfig, err = certs.Client(dir); err != nil {
 			return "", nil, err
 		}
 	}
-	return cmp.Or(address, "localhost:1973"), security, nil
+	return cmp.Or(address, "localhost:1973"), tlsConfig, nil
 }
 
 // dial returns an API client for the selected node. The caller must close the client.
 func (r *targetFlags) dial() (*api.Client, error) {
-	address, security, err := r.resolve()
+	address, tlsConfig, err := r.resolve()
 	if err != nil {
 		return nil, err
 	}
-	return api.Dial(address, security)
+	return api.Dial(address, tlsConfig)
 }
 
 // open returns a client for the cluster's modules. The caller closes it.
 func (r *targetFlags) open(ctx context.Context) (*client.Opened, error) {
-	address, security, err := r.resolve()
+	address, tlsConfig, err := r.resolve()
 	if err != nil {
 		return nil, err
 	}
-	return client.Open(ctx, address, security)
+	return client.Open(ctx, address, tlsConfig)
 }

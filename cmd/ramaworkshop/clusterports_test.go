@@ -16,11 +16,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// up() starts a new cluster on ports that are reserved for the test. There are enough ports for five nodes.
+// startCluster starts a new cluster on ports that are reserved for the test. There are enough ports for five nodes.
 //
 // Parallel tests must use this method to create a cluster. A plain "cluster up" takes the first free ports, which may
 // belong to a stopped or starting node of another test. The two clusters would then contact each other's nodes.
-func (l *learner) up(nodes int) {
+func (l *learner) startCluster(nodes int) {
 	l.Helper()
 	if _, err := workshop.Open(l.dir); err != nil {
 		l.Fatal(err)
@@ -46,7 +46,7 @@ func (l *learner) up(nodes int) {
 	if err != nil {
 		l.Fatal(err)
 	}
-	l.sees(fmt.Sprintf("node%d ", nodes), "cluster", "up", "--nodes", strconv.Itoa(nodes))
+	l.expect(fmt.Sprintf("node%d ", nodes), "cluster", "up", "--nodes", strconv.Itoa(nodes))
 }
 
 // reservePorts reserves a block of ports by listening on the block's first port. The reservation therefore also works
@@ -65,15 +65,15 @@ func reservePorts(t *testing.T) net.Listener {
 	return nil
 }
 
-// seesSoon repeats a command until its output contains the given words.
-func (l *learner) seesSoon(words string, args ...string) {
+// expectEventually repeats a command until its output contains want.
+func (l *learner) expectEventually(want string, args ...string) {
 	l.Helper()
 	var out string
 	if !eventually(func() bool {
 		out, _ = l.run(append(args, "--dir", l.dir)...)
-		return strings.Contains(out, words)
+		return strings.Contains(out, want)
 	}) {
-		l.Fatalf("%s prints %q; wanted are the words %q", strings.Join(args, " "), out, words)
+		l.Fatalf("%s prints %q; wanted are the words %q", strings.Join(args, " "), out, want)
 	}
 }
 

@@ -54,7 +54,7 @@ var Silent = Module("Silent", func(setup *Setup, _ *Topologies) { setup.DeclareD
 }
 
 // command prepares a ramaworkshop command that connects to this node's cluster.
-func (s *served) command(t *testing.T, args ...string) *exec.Cmd {
+func (s *nodeProcess) command(t *testing.T, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), "ramaworkshop", args...)
 	cmd.Env = append(os.Environ(), "RAMAWORKSHOP_CLUSTER="+s.address)
 	return cmd
@@ -62,7 +62,7 @@ func (s *served) command(t *testing.T, args ...string) *exec.Cmd {
 
 // interrupt starts a command that blocks, interrupts it with a signal, and returns its output. If the signal arrives
 // before the command has installed its handler, interrupt retries with a longer delay.
-func interrupt(t *testing.T, node *served, args ...string) string {
+func interrupt(t *testing.T, node *nodeProcess, args ...string) string {
 	t.Helper()
 	for delay := 300 * time.Millisecond; ; delay *= 2 {
 		cmd := node.command(t, args...)
@@ -72,7 +72,7 @@ func interrupt(t *testing.T, node *served, args ...string) string {
 			t.Fatal(err)
 		}
 		time.Sleep(delay)
-		begun := time.Now()
+		start := time.Now()
 		if err := cmd.Process.Signal(os.Interrupt); err != nil {
 			t.Fatal(err)
 		}
@@ -82,7 +82,7 @@ func interrupt(t *testing.T, node *served, args ...string) string {
 		}
 		// Check that the command exited promptly. The exit status alone proves nothing, because a command that ignores
 		// the signal also exits with 130 after shutdownTimeout.
-		if took := time.Since(begun); cmd.ProcessState.ExitCode() != 130 || took > shutdownTimeout/2 {
+		if took := time.Since(start); cmd.ProcessState.ExitCode() != 130 || took > shutdownTimeout/2 {
 			t.Errorf("it leaves with %v after %v", cmd.ProcessState, took)
 		}
 		return out.String()

@@ -16,7 +16,7 @@ import (
 // holds the preceding arguments.
 type nameCompleter func(p *task.Program, args []string) []string
 
-func depots(p *task.Program, _ []string) (out []string) {
+func depotNames(p *task.Program, _ []string) (out []string) {
 	for _, d := range p.Depots {
 		if d.Mirror == nil {
 			out = append(out, d.Name)
@@ -25,7 +25,7 @@ func depots(p *task.Program, _ []string) (out []string) {
 	return out
 }
 
-func pstates(p *task.Program, _ []string) (out []string) {
+func pstateNames(p *task.Program, _ []string) (out []string) {
 	for _, s := range p.PStates {
 		if s.Mirror == nil && !s.Private {
 			out = append(out, s.Name)
@@ -34,9 +34,9 @@ func pstates(p *task.Program, _ []string) (out []string) {
 	return out
 }
 
-// schemas is the completer for a PState path argument. It offers no candidates, and shows the PState's schema as a
+// schemaHint is the completer for a PState path argument. It offers no candidates, and shows the PState's schema as a
 // hint.
-func schemas(p *task.Program, args []string) (out []string) {
+func schemaHint(p *task.Program, args []string) (out []string) {
 	for _, s := range p.PStates {
 		if s.Name == args[1] && s.Schema != nil {
 			out = cobra.AppendActiveHelp(out, "Schema of "+s.Name+": "+s.Schema.String())
@@ -45,31 +45,32 @@ func schemas(p *task.Program, args []string) (out []string) {
 	return out
 }
 
-func streams(p *task.Program, _ []string) (out []string) {
+func streamNames(p *task.Program, _ []string) (out []string) {
 	for _, s := range p.Streams {
 		out = append(out, s.Name)
 	}
 	return out
 }
 
-func microbatches(p *task.Program, _ []string) (out []string) {
+func microbatchNames(p *task.Program, _ []string) (out []string) {
 	for _, m := range p.Microbatches {
 		out = append(out, m.Name)
 	}
 	return out
 }
 
-func queries(p *task.Program, _ []string) (out []string) {
+func queryNames(p *task.Program, _ []string) (out []string) {
 	for _, q := range p.Queries {
 		out = append(out, q.Name)
 	}
 	return out
 }
 
-// configurable returns shell completions for setting an option: the module's topologies, its depots, and the
+// optionTargets returns shell completions for setting an option: the module's topologies, its depots, and the
 // module-wide options.
-func configurable(p *task.Program, _ []string) []string {
-	return slices.Concat(streams(p, nil), microbatches(p, nil), queries(p, nil), depots(p, nil), p.OptionNames(""))
+func optionTargets(p *task.Program, _ []string) []string {
+	return slices.Concat(streamNames(p, nil), microbatchNames(p, nil), queryNames(p, nil), depotNames(p, nil),
+		p.OptionNames(""))
 }
 
 // optionsOf returns the options of the object named by the previous argument.
@@ -84,12 +85,12 @@ const completionTimeout = 500 * time.Millisecond
 //
 // The candidates are not filtered by the prefix that the user has typed, because the shell may have removed a leading *
 // or $$ from that prefix. The shell does the filtering and quoting.
-func completeModuleArgs(r *targetFlags, of ...nameCompleter) cobra.CompletionFunc {
+func completeModuleArgs(r *targetFlags, completers ...nameCompleter) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)
 		defer cancel()
 		found := make(chan []string, 1)
-		go func() { found <- r.names(ctx, args, of) }()
+		go func() { found <- r.names(ctx, args, completers) }()
 		select {
 		case names := <-found:
 			return names, cobra.ShellCompDirectiveNoFileComp
@@ -99,8 +100,8 @@ func completeModuleArgs(r *targetFlags, of ...nameCompleter) cobra.CompletionFun
 	}
 }
 
-func (r *targetFlags) names(ctx context.Context, args []string, of []nameCompleter) []string {
-	if len(args) > len(of) {
+func (r *targetFlags) names(ctx context.Context, args []string, completers []nameCompleter) []string {
+	if len(args) > len(completers) {
 		return nil
 	}
 	c, err := r.open(ctx)
@@ -119,5 +120,5 @@ func (r *targetFlags) names(ctx context.Context, args []string, of []nameComplet
 	if err != nil {
 		return nil
 	}
-	return of[len(args)-1](p, args)
+	return completers[len(args)-1](p, args)
 }

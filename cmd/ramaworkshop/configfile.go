@@ -21,8 +21,8 @@ type flagValue struct {
 	// raw is the value as written, including any quotes and trailing comment. Earlier releases did not strip those from
 	// a path, so an existing data directory may be named after the raw text.
 	raw string
-	// The from field says where the value was set: FILE:LINE, the name of an environment variable, or the flag.
-	from   string
+	// origin says where the value was set: FILE:LINE, the name of an environment variable, or the flag.
+	origin string
 	inFile bool
 	// err is set if the value is invalid. The error is ignored if the value is overridden, for example by a
 	// command-line flag.
@@ -43,14 +43,15 @@ func readConfigFile(file string, flags *pflag.FlagSet) (map[string]flagValue, er
 	})
 	values := map[string]flagValue{}
 	for n, line := range strings.Split(string(textfile.Text(b)), "\n") {
-		from := fmt.Sprintf("%s:%d", file, n+1)
+		origin := fmt.Sprintf("%s:%d", file, n+1)
 		if strings.Contains(line, "\x00") {
-			return nil, fmt.Errorf("%s: the file is not UTF-8 or UTF-16 text; save it as UTF-8", from)
+			return nil, fmt.Errorf("%s: the file is not UTF-8 or UTF-16 text; save it as UTF-8", origin)
 		}
 		// Strip a byte order mark from every line, because concatenated files can contain several.
 		line = strings.TrimSpace(strings.TrimPrefix(line, "\ufeff"))
 		if strings.Contains(line, "\r") {
-			return nil, fmt.Errorf("%s: the line contains a carriage return; save the file with LF or CRLF line endings", from)
+			return nil, fmt.Errorf("%s: the line contains a carriage return; "+
+				"save the file with LF or CRLF line endings", origin)
 		}
 		if line == "" || line[0] == '#' {
 			continue
@@ -59,23 +60,24 @@ func readConfigFile(file string, flags *pflag.FlagSet) (map[string]flagValue, er
 		name, raw = strings.TrimSpace(name), strings.TrimSpace(raw)
 		switch {
 		case !ok || name == "" || strings.ContainsAny(name, "#;/"):
-			return nil, fmt.Errorf("%s: expected NAME = VALUE, such as name = node1, or a comment that starts with #", from)
+			return nil, fmt.Errorf("%s: expected NAME = VALUE, such as name = node1, or a comment that starts with #",
+				origin)
 		case name[0] == '-':
 			return nil, fmt.Errorf("%s: %q starts with a dash; in this file, write flags without their leading dashes, such "+
-				"as name = node1", from, name)
+				"as name = node1", origin, name)
 		case !slices.Contains(names, name):
 			visible := strings.Trim(fmt.Sprintf("%+q", name), `"`)
-			return nil, fmt.Errorf("%s: unknown flag --%s%s", from, visible, meant(name, names))
+			return nil, fmt.Errorf("%s: unknown flag --%s%s", origin, visible, didYouMean(name, names))
 		}
-		v := flagValue{raw: raw, from: from, inFile: true}
+		v := flagValue{raw: raw, origin: origin, inFile: true}
 		if _, isList := flags.Lookup(name).Value.(pflag.SliceValue); isList {
 			v.value, v.err = configList(raw)
 		} else {
 			v.value, v.err = configValue(raw)
 		}
 		if first, ok := values[name]; ok && (first.value != v.value || first.err != nil) && first.raw != raw {
-			return nil, fmt.Errorf("%s: %s already has a different value at %s; keep only one of the two lines", from, name,
-				first.from)
+			return nil, fmt.Errorf("%s: %s already has a different value at %s; keep only one of the two lines",
+				origin, name, first.origin)
 		}
 		values[name] = v
 	}

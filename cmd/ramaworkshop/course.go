@@ -34,12 +34,12 @@ func newCourse(f *flags) *cobra.Command {
 				// The default folder is derived from the course's name, so it may already hold a different course with
 				// the same name. Compare the exercises' start files to detect that.
 				match = workshop.MatchStarts
-				usual, err := workshop.DefaultDir()
+				defaultDir, err := workshop.DefaultDir()
 				if err != nil {
 					return err
 				}
 				name := filepath.Base(filepath.Clean(args[0]))
-				dir = usual + "-" + strings.TrimSuffix(name, filepath.Ext(name))
+				dir = defaultDir + "-" + strings.TrimSuffix(name, filepath.Ext(name))
 			}
 			if update {
 				match = workshop.MatchAny
@@ -50,7 +50,7 @@ func newCourse(f *flags) *cobra.Command {
 					"If it is a new version of the same course, add --update to keep your progress", err, shellPath(args[0]))
 			}
 			if errors.Is(err, fs.ErrNotExist) {
-				return noCourse(args[0], err)
+				return notCourseError(args[0], err)
 			}
 			if err != nil {
 				return err

@@ -31,8 +31,8 @@ func TestDamagedExercises(t *testing.T) {
 		file   string
 		damage func(text string) string // if nil, the file is removed
 		want   string
-		// The checked field lists the exercise's files that must be graded despite the damage.
-		checked string
+		// wantGraded lists the exercise's files that must be graded despite the damage.
+		wantGraded string
 	}{
 		{"solution.go", cut("HashPartition("), "solution.go:13:19: this ( is never closed; ", ""},
 		{"solution.go", empty, "solution.go:1:1: the file must begin with a package clause", ""},
@@ -56,9 +56,9 @@ func TestDamagedExercises(t *testing.T) {
 			"no-hop.diff (in the patched file, main.go:17:16)", "start solution right/other"},
 	} {
 		t.Run(c.want, func(t *testing.T) {
-			// To save time, the default suite runs only one case with an empty c.checked and one case with a non-empty
-			// c.checked. The long suite runs all cases.
-			if graded := c.checked != ""; seen[graded] {
+			// To save time, the default suite runs only two cases: one in which the damaged exercise is still graded,
+			// and one in which it is not.
+			if graded := c.wantGraded != ""; seen[graded] {
 				suite.OnlyLong(t)
 			} else {
 				seen[graded] = true
@@ -90,17 +90,18 @@ func TestDamagedExercises(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			said := checkedDraft(t, g, dir)
-			if n := strings.Count(said, "✗"); !strings.Contains(said, c.want) || n == 0 || strings.Contains(said, "at main.go") {
-				t.Errorf("it does not tell %q:\n%s", c.want, said)
+			output := checkDraft(t, g, dir)
+			if n := strings.Count(output, "✗"); !strings.Contains(output, c.want) || n == 0 ||
+				strings.Contains(output, "at main.go") {
+				t.Errorf("it does not tell %q:\n%s", c.want, output)
 			}
 			for id, files := range map[string]string{
-				"first": "start solution wrong/no-hop", "second": c.checked, "third": "start solution wrong/no-hop",
+				"first": "start solution wrong/no-hop", "second": c.wantGraded, "third": "start solution wrong/no-hop",
 			} {
 				for _, f := range strings.Fields("start solution wrong/no-hop right/other") {
-					is := strings.Contains(said, fmt.Sprintf("✓ %s %s (", id, f))
-					if is != slices.Contains(strings.Fields(files), f) {
-						t.Errorf("%s %s is as it should be: %v\n%s", id, f, is, said)
+					passed := strings.Contains(output, fmt.Sprintf("✓ %s %s (", id, f))
+					if passed != slices.Contains(strings.Fields(files), f) {
+						t.Errorf("%s %s is as it should be: %v\n%s", id, f, passed, output)
 					}
 				}
 			}
@@ -108,21 +109,21 @@ func TestDamagedExercises(t *testing.T) {
 	}
 }
 
-// checkedDraft returns the output of checking a course, without compiling its solutions.
-func checkedDraft(t *testing.T, g exercises.Grader, dir string) string {
+// checkDraft returns the output of checking a course, without compiling its solutions.
+func checkDraft(t *testing.T, g exercises.Grader, dir string) string {
 	t.Helper()
 	course, err := workshop.ReadDraft(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	d := &coursecheck.Checker{Course: course, Report: func(wrong string) { fmt.Fprintln(&out, "✗", wrong) }}
+	d := &coursecheck.Checker{Course: course, Report: func(problem string) { fmt.Fprintln(&out, "✗", problem) }}
 	if err := d.CheckTexts(); err != nil {
 		t.Fatal(err)
 	}
-	whole := d.Gradable(nil)
+	gradable := d.Gradable(nil)
 	c := &checkFlags{starts: true, wrong: true, solutions: true, place: d.Position}
-	if err := checkCatalog(t.Context(), &out, g, c, course.Catalog, whole); err != nil && err != exit(exitNotYet) {
+	if err := checkCatalog(t.Context(), &out, g, c, course.Catalog, gradable); err != nil && err != exit(exitNotYet) {
 		t.Fatal(err)
 	}
 	return out.String()
@@ -144,13 +145,14 @@ func TestGoesOnWithDamaged(t *testing.T) {
 	g := program.NewGrader()
 	defer g.Close()
 	// Expect a complaint about the second exercise's start file, because it already passes the grader.
-	if said := checkedDraft(t, g, dir); !strings.Contains(said, "✗ second start") {
-		t.Errorf("the start is right:\n%s", said)
+	if output := checkDraft(t, g, dir); !strings.Contains(output, "✗ second start") {
+		t.Errorf("the start is right:\n%s", output)
 	}
 	if err := os.WriteFile(filepath.Join(dir, "01-basics", "01-first", "solution.go"), []byte("package main\nfunc"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if said := checkedDraft(t, g, dir); strings.Contains(said, "second start") || !strings.Contains(said, "✓ second solution") {
-		t.Errorf("of the second exercise only the start is missing:\n%s", said)
+	if output := checkDraft(t, g, dir); strings.Contains(output, "second start") ||
+		!strings.Contains(output, "✓ second solution") {
+		t.Errorf("of the second exercise only the start is missing:\n%s", output)
 	}
 }

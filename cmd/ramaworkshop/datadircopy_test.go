@@ -19,8 +19,8 @@ func TestBackup(t *testing.T) {
 	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	var node *served
-	sees := func(want string, args ...string) {
+	var node *nodeProcess
+	expect := func(want string, args ...string) {
 		t.Helper()
 		out, err := exec.CommandContext(t.Context(), "ramaworkshop", append(args, "--cluster", node.address)...).CombinedOutput()
 		if err != nil || !strings.Contains(string(out), want) {
@@ -28,14 +28,14 @@ func TestBackup(t *testing.T) {
 		}
 	}
 	node = startNode(t, "node1", "--data", filepath.Join(dir, "node1"))
-	sees("Module Words is running", "deploy", "--action", "launch", "--source", source)
-	sees("processed", "append", "Words", "*words", `"hello"`)
-	sees("processed", "append", "Words", "*words", `"hello"`)
+	expect("Module Words is running", "deploy", "--action", "launch", "--source", source)
+	expect("processed", "append", "Words", "*words", `"hello"`)
+	expect("processed", "append", "Words", "*words", `"hello"`)
 	if err := node.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
 	if err := node.cmd.Wait(); err != nil {
-		t.Fatal(node.said(), err)
+		t.Fatal(node.output(), err)
 	}
 	if err := os.CopyFS(filepath.Join(dir, "copy"), os.DirFS(filepath.Join(dir, "node1"))); err != nil {
 		t.Fatal(err)
@@ -44,7 +44,7 @@ func TestBackup(t *testing.T) {
 		t.Fatal(err)
 	}
 	node = startNode(t, "node1", "--data", filepath.Join(dir, "copy"))
-	sees("2", "select", "Words", "$$counts", `Key("hello")`)
-	sees("processed", "append", "Words", "*words", `"hello"`)
-	sees("3", "select", "Words", "$$counts", `Key("hello")`)
+	expect("2", "select", "Words", "$$counts", `Key("hello")`)
+	expect("processed", "append", "Words", "*words", `"hello"`)
+	expect("3", "select", "Words", "$$counts", `Key("hello")`)
 }

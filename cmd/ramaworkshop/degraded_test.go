@@ -21,8 +21,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// printsSoon repeats a command until its output contains want, and returns the output.
-func (l *learner) printsSoon(want string, args ...string) string {
+// awaitOutput repeats a command until it succeeds and its output contains want. It returns that output.
+func (l *learner) awaitOutput(want string, args ...string) string {
 	l.Helper()
 	var out string
 	var err error
@@ -40,15 +40,15 @@ func (l *learner) printsSoon(want string, args ...string) string {
 func TestStatusWithoutLeader(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
-	l, _ := withPagesOn(t, "3")
-	l.sees("Killed node2", "cluster", "kill", "node2")
-	l.sees("Killed node3", "cluster", "kill", "node3")
+	l, _ := startWebClusterN(t, "3")
+	l.expect("Killed node2", "cluster", "kill", "node2")
+	l.expect("Killed node3", "cluster", "kill", "node3")
 	const first = `^The cluster has no leader`
-	l.printsSoon(status.NoLeader, "nodes")
-	matchesAll(t, l.printsSoon("Conductor node2 is missing", "nodes"), first)
-	l.printsSoon("on node2 is lost", "modules")
-	matchesAll(t, l.printsSoon("on node3 is lost", "modules"), first, `degraded`, `!running`)
-	matchesAll(t, l.printsSoon("count ", "status", "Visits <b>"), first, `is degraded`, `node2 +lost`, `node3 +lost`,
+	l.awaitOutput(status.NoLeader, "nodes")
+	matchesAll(t, l.awaitOutput("Conductor node2 is missing", "nodes"), first)
+	l.awaitOutput("on node2 is lost", "modules")
+	matchesAll(t, l.awaitOutput("on node3 is lost", "modules"), first, `degraded`, `!running`)
+	matchesAll(t, l.awaitOutput("count ", "status", "Visits <b>"), first, `is degraded`, `node2 +lost`, `node3 +lost`,
 		`count +stream +unknown`, `!skip-record|Filter`)
 	l.awaitPage("/", "The cluster has no leader.*Conductor node3 is missing.*is degraded")
 	l.awaitPage("/metrics", `cluster_has_leader 0.*cluster_live_nodes 1.*node_is_leader 0.*worker_restarts_total.*worker_up\S+ <b>\S+ 1`)
@@ -58,7 +58,7 @@ func TestStatusWithoutLeader(t *testing.T) {
 // or fail to connect, so that its outcome is known.
 func TestSIGTERMDrainsAppends(t *testing.T) {
 	suite.OnlyLong(t)
-	l, site := withPages(t)
+	l, site := startWebCluster(t)
 	var acked atomic.Int64
 	var appenders sync.WaitGroup
 	for range 8 {
@@ -88,10 +88,11 @@ func TestSIGTERMDrainsAppends(t *testing.T) {
 	if !eventually(func() bool { return acked.Load() >= 50 }) {
 		t.Error("the appends make no progress")
 	}
-	l.sees("Its data was kept", "cluster", "stop")
+	l.expect("Its data was kept", "cluster", "stop")
 	appenders.Wait()
-	l.sees("node1 ", "cluster", "up")
-	matchesAll(t, l.printsSoon("", "select", "Visits <b>", "$$counts", `Key("x")`), fmt.Sprintf(`(?m)^%d$`, acked.Load()))
+	l.expect("node1 ", "cluster", "up")
+	matchesAll(t, l.awaitOutput("", "select", "Visits <b>", "$$counts", `Key("x")`),
+		fmt.Sprintf(`(?m)^%d$`, acked.Load()))
 }
 
 // TestPStatePageCountsOmitted checks that the PState page shows how many entries it omits, including in the result of a
@@ -100,7 +101,7 @@ func TestPStatePageCountsOmitted(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
 	l := newLearner(t)
-	l.up(1)
+	l.startCluster(1)
 	source := filepath.Join(t.TempDir(), "ids.go")
 	if err := os.WriteFile(source, []byte(`package ids
 
@@ -116,12 +117,12 @@ var Ids = Module("Ids", func(setup *Setup, topologies *Topologies) {
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "1")
+	l.expect("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "1")
 	var ids []string
 	for i := range 200 {
 		ids = append(ids, fmt.Sprintf(`"r1a2ae70696d-10-%d"`, 100+i))
 	}
-	l.sees("stored and processed", "append", "Ids", "*ids", "["+strings.Join(ids, ",")+"]")
+	l.expect("stored and processed", "append", "Ids", "*ids", "["+strings.Join(ids, ",")+"]")
 	const id = `&#34;r1a2ae70696d-10-\d{3}&#34; `
 	l.awaitPage("/modules/Ids/pstates/$$ids", `#\{(`+id+`){24}… 176 more\}<`)
 	l.awaitPage("/modules/Ids/pstates/$$ids?key=k", `#\{(`+id+`){51}… 149 more\}<`)

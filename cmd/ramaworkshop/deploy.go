@@ -49,8 +49,8 @@ func newDeploy(f *flags) *cobra.Command {
 			if l.Replication < 1 {
 				return fmt.Errorf("--replication-factor must be at least 1, but got %d", l.Replication)
 			}
-			// By default, the number of workers equals the replication factor, so that each node with a replica can be
-			// the leader of one worker. The number of threads is the upper limit.
+			// Default to one worker per replica, so that each of the module's nodes can lead one worker. There cannot
+			// be more workers than threads.
 			if !cmd.Flags().Changed("workers") {
 				l.Workers = max(1, min(l.Threads, l.Replication))
 			}
@@ -78,7 +78,7 @@ func newDeploy(f *flags) *cobra.Command {
 					defer os.RemoveAll(temp)
 				}
 			case !native || source == "":
-				code.Source, err = deployable(f, source, system, module)
+				code.Source, err = readModuleSource(f, source, system, module)
 			default:
 				if _, err = os.Stat(source); err != nil {
 					err = f.notThere(source, err)
@@ -100,7 +100,7 @@ func newDeploy(f *flags) *cobra.Command {
 					return err
 				}
 				defer opened.Close()
-				defer sayIfNoLeader(cmd, opened.Node())()
+				defer warnIfNoLeader(cmd, opened.Node())()
 				c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.downWorkerReporter(cmd)}
 				if keepsCode {
 					changes := code.Settings
@@ -134,10 +134,10 @@ func newDeploy(f *flags) *cobra.Command {
 						Readings []deploy.Reading `json:"readings,omitempty"`
 					}{status.RowOf(m), readings})
 				}
-				if err := deployed(cmd.OutOrStdout(), status.RowOf(m)); err != nil {
+				if err := printDeployed(cmd.OutOrStdout(), status.RowOf(m)); err != nil {
 					return err
 				}
-				return printReadings(cmd.OutOrStdout(), readings)
+				return printSubscriptionChanges(cmd.OutOrStdout(), readings)
 			})
 		},
 	}
@@ -159,8 +159,8 @@ func newDeploy(f *flags) *cobra.Command {
 	return cmd
 }
 
-// deployable reads the source of a user's module, or returns the source of a system module.
-func deployable(f *flags, source, system, module string) (*bundle.Source, error) {
+// readModuleSource reads the source of a user's module, or returns the source of a system module.
+func readModuleSource(f *flags, source, system, module string) (*bundle.Source, error) {
 	switch {
 	case system == "monitoring" && source == "" && module == "":
 		return monitoring.Source(), nil
@@ -194,7 +194,7 @@ func withFlagAdvice(err error) error {
 	return errors.New(strings.ReplaceAll(text, "was listed in Delete:", "was listed in --objects-to-delete:"))
 }
 
-func deployed(w io.Writer, m status.Row) error {
+func printDeployed(w io.Writer, m status.Row) error {
 	replicas := ""
 	if m.Replication > 1 {
 		replicas = fmt.Sprintf(" with %d replicas each", m.Replication)
@@ -208,16 +208,16 @@ func deployed(w io.Writer, m status.Row) error {
 	return err
 }
 
-// printReadings prints how an update changes the topologies' depot subscriptions. For example, it reports that a new
-// topology will skip a depot's existing records.
-func printReadings(w io.Writer, all []deploy.Reading) error {
-	begun := false
+// printSubscriptionChanges prints how an update changes the topologies' depot subscriptions. For example, it reports
+// that a new topology will skip a depot's existing records.
+func printSubscriptionChanges(w io.Writer, all []deploy.Reading) error {
+	added := false
 	for _, r := range all {
 		text := fmt.Sprintf("Topology %s will skip the existing records in depot %s and process only new ones.",
 			r.Topology, r.Depot)
 		switch {
 		case !r.Gone:
-			begun = true
+			added = true
 		case r.Depot != "":
 			text = fmt.Sprintf("The update removed a subscription of topology %s to depot %s. Records that the subscription "+
 				"had not processed are skipped.", r.Topology, r.Depot)
@@ -234,7 +234,7 @@ func printReadings(w io.Writer, all []deploy.Reading) error {
 			return err
 		}
 	}
-	if !begun {
+	if !added {
 		return nil
 	}
 	_, err := fmt.Fprintln(w, "Progress is tracked by topology name, so a renamed topology is treated as a new "+

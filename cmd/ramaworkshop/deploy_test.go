@@ -45,25 +45,25 @@ var Visits = Module("Visits", func(setup *Setup, topologies *Topologies) {
 // flight.
 const appenders = 32
 
-// load is a load generator. It appends from many goroutines until it is stopped, and counts the outcomes.
-type load struct {
-	c                *rama.Cluster
-	end              chan struct{}
-	running          sync.WaitGroup
-	done, failed     atomic.Int64
-	slowest          atomic.Int64
-	first            sync.Once
-	why              error
-	answered, others atomic.Int64
+// A loadGenerator appends from many goroutines until it is stopped, and counts the outcomes.
+type loadGenerator struct {
+	c                    *rama.Cluster
+	quit                 chan struct{}
+	running              sync.WaitGroup
+	acked, uncertain     atomic.Int64
+	slowest              atomic.Int64
+	errOnce              sync.Once
+	firstErr             error
+	ackedByNew, failures atomic.Int64
 }
 
-func (l *load) run(t *testing.T, unsure func(err error) bool) {
+func (l *loadGenerator) run(t *testing.T, isUncertain func(err error) bool) {
 	d := l.c.Depot("Visits", "*visits")
 	for i := range appenders {
 		l.running.Go(func() {
 			for n := 0; ; n++ {
 				select {
-				case <-l.end:
+				case <-l.quit:
 					return
 				default:
 				}
@@ -72,42 +72,42 @@ func (l *load) run(t *testing.T, unsure func(err error) bool) {
 				l.slowest.Store(max(l.slowest.Load(), time.Since(began).Milliseconds()))
 				switch {
 				case err == nil:
-					l.done.Add(1)
+					l.acked.Add(1)
 					if acks["count"] == "second" {
-						l.answered.Add(1)
+						l.ackedByNew.Add(1)
 					}
-				case unsure(err):
-					l.failed.Add(1)
+				case isUncertain(err):
+					l.uncertain.Add(1)
 				default:
-					l.first.Do(func() { l.why = err })
-					l.others.Add(1)
+					l.errOnce.Do(func() { l.firstErr = err })
+					l.failures.Add(1)
 				}
 			}
 		})
 	}
 }
 
-// advance waits until the load has made progress: a new append must start and be acknowledged. Each appender may still
-// have an older append in flight, so advance waits for several acknowledgments per appender.
-func (l *load) advance(t *testing.T) {
+// awaitProgress waits until a new append has started and been acknowledged. Each appender may still have an older
+// append in flight, so it waits for several acknowledgments per appender.
+func (l *loadGenerator) awaitProgress(t *testing.T) {
 	t.Helper()
-	if was := l.done.Load(); !eventually(func() bool { return l.done.Load() >= was+4*appenders }) {
+	if before := l.acked.Load(); !eventually(func() bool { return l.acked.Load() >= before+4*appenders }) {
 		l.stop(t)
-		t.Fatalf("only %d more appends were acknowledged in %v", l.done.Load()-was, waitLimit)
+		t.Fatalf("only %d more appends were acknowledged in %v", l.acked.Load()-before, waitLimit)
 	}
 }
 
-func (l *load) stop(t *testing.T) {
+func (l *loadGenerator) stop(t *testing.T) {
 	t.Helper()
-	close(l.end)
+	close(l.quit)
 	l.running.Wait()
-	if l.why != nil {
-		t.Errorf("%d appends failed, the first with: %v", l.others.Load(), l.why)
+	if l.firstErr != nil {
+		t.Errorf("%d appends failed, the first with: %v", l.failures.Load(), l.firstErr)
 	}
 }
 
-// counted returns the number of visits that the module has counted, summed over all pages.
-func counted(t *testing.T, c *rama.Cluster) int64 {
+// totalVisits returns the number of visits that the module has counted, summed over all pages.
+func totalVisits(t *testing.T, c *rama.Cluster) int64 {
 	t.Helper()
 	sum := int64(0)
 	for i := range 20 {
@@ -125,8 +125,8 @@ func counted(t *testing.T, c *rama.Cluster) int64 {
 func TestDeploy(t *testing.T) {
 	t.Parallel()
 	first := startNode(t, "node1", "--bootstrap-expect", "3")
-	startNode(t, "node2", "--bootstrap-expect", "3", "--join", first.joins)
-	startNode(t, "node3", "--bootstrap-expect", "3", "--join", first.joins)
+	startNode(t, "node2", "--bootstrap-expect", "3", "--join", first.gossip)
+	startNode(t, "node3", "--bootstrap-expect", "3", "--join", first.gossip)
 	dir := t.TempDir()
 	deploy := func(answer string, args ...string) string {
 		t.Helper()
@@ -154,42 +154,43 @@ func TestDeploy(t *testing.T) {
 	}
 	defer c.Close()
 
-	l := &load{c: c, end: make(chan struct{})}
+	l := &loadGenerator{c: c, quit: make(chan struct{})}
 	l.run(t, func(error) bool { return false })
-	l.advance(t)
+	l.awaitProgress(t)
 	deploy("second", "--action", "update")
-	l.advance(t)
+	l.awaitProgress(t)
 	scaled, err := first.command(t, "scale", "--module", "Visits", "--threads", "4", "--workers", "2").CombinedOutput()
 	if want := "Module Visits is running: 8 tasks, 4 threads, 2 workers.\n"; err != nil || string(scaled) != want {
 		t.Errorf("scale prints %q, %v", scaled, err)
 	}
-	l.advance(t)
+	l.awaitProgress(t)
 	l.stop(t)
-	if n := counted(t, c); n != l.done.Load() || l.answered.Load() == 0 {
-		t.Errorf("%d visits were acknowledged, %d of them by the new module, and %d are counted", l.done.Load(),
-			l.answered.Load(), n)
+	if n := totalVisits(t, c); n != l.acked.Load() || l.ackedByNew.Load() == 0 {
+		t.Errorf("%d visits were acknowledged, %d of them by the new module, and %d are counted", l.acked.Load(),
+			l.ackedByNew.Load(), n)
 	}
 
-	before := counted(t, c)
-	l = &load{c: c, end: make(chan struct{})}
+	before := totalVisits(t, c)
+	l = &loadGenerator{c: c, quit: make(chan struct{})}
 	l.run(t, func(err error) bool {
 		return strings.Contains(err.Error(), "crashed") || strings.Contains(err.Error(), "connection was lost")
 	})
-	l.advance(t)
+	l.awaitProgress(t)
 	killWorker(t, first)
-	l.advance(t)
+	l.awaitProgress(t)
 	l.stop(t)
 	// Allow the module to count more visits than were acknowledged. A failed append may still have been stored, and a
 	// record that was in flight when the worker died may be processed twice.
-	n := counted(t, c) - before
-	if l.done.Load() == 0 || n < l.done.Load() || n > l.done.Load()+l.failed.Load()+appenders {
-		t.Errorf("%d visits were acknowledged, %d are not known to be, and %d are counted", l.done.Load(), l.failed.Load(), n)
+	n := totalVisits(t, c) - before
+	if l.acked.Load() == 0 || n < l.acked.Load() || n > l.acked.Load()+l.uncertain.Load()+appenders {
+		t.Errorf("%d visits were acknowledged, %d are not known to be, and %d are counted", l.acked.Load(),
+			l.uncertain.Load(), n)
 	}
 	t.Logf("the slowest append took %d ms", l.slowest.Load())
 }
 
 // killWorker kills one of the given node's worker processes, and waits until the worker has restarted.
-func killWorker(t *testing.T, node *served) {
+func killWorker(t *testing.T, node *nodeProcess) {
 	t.Helper()
 	c, err := api.Dial(node.address, nil)
 	if err != nil {
@@ -205,7 +206,7 @@ func killWorker(t *testing.T, node *served) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	was, _ := json.Marshal(seen.State.Modules["Visits"].Now().Workers)
+	before, _ := json.Marshal(seen.State.Modules["Visits"].Now().Workers)
 	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
@@ -224,7 +225,7 @@ func killWorker(t *testing.T, node *served) {
 				up++
 			}
 		}
-		if up == len(ws) && string(now) != string(was) {
+		if up == len(ws) && string(now) != string(before) {
 			return
 		}
 	}

@@ -44,8 +44,8 @@ func (s *settingFlags) changes() (deploy.Changes, error) {
 }
 
 // compile builds the source for the platform of the cluster's nodes, and sets code.Executable to the result. The caller
-// must call remove() to delete the binary.
-func compile(cmd *cobra.Command, r *targetFlags, source string, code *deploy.Code) (remove func(), err error) {
+// must call cleanup to delete the binary.
+func compile(cmd *cobra.Command, r *targetFlags, source string, code *deploy.Code) (cleanup func(), err error) {
 	node, err := r.dial()
 	if err != nil {
 		return nil, err
@@ -58,14 +58,14 @@ func compile(cmd *cobra.Command, r *targetFlags, source string, code *deploy.Cod
 	if err != nil {
 		return nil, err
 	}
-	remove = func() { os.RemoveAll(temp) }
+	cleanup = func() { os.RemoveAll(temp) }
 	printLine(cmd.ErrOrStderr(), "Compiling %s for %s.", source, code.Platform)
 	code.Executable, err = nativebuild.Build(cmd.Context(), source, code.Platform, temp, cmd.ErrOrStderr())
 	if err != nil {
-		remove()
+		cleanup()
 		return nil, err
 	}
-	return remove, nil
+	return cleanup, nil
 }
 
 // sourceForNodes reads the files that "go build" would select on the platform of the cluster's nodes. It tells the user

@@ -23,9 +23,9 @@ type deployer struct {
 	*learner
 	folder *workshop.Folder
 	grader *program.Grader
-	// patience is how long to retry grading until the expected verdict appears. Retries are needed because replicas may
-	// still be recovering after a command has returned.
-	patience time.Duration
+	// retryTimeout is how long to retry grading until the expected verdict appears. Retries are needed because replicas
+	// may still be recovering after a command has returned.
+	retryTimeout time.Duration
 }
 
 // newDeployer returns a deployer with a new workshop folder, and the list of the chapter's cluster exercises.
@@ -53,10 +53,11 @@ func (d *deployer) checkExercise(e *exercises.Exercise) {
 			d.wantFinding(w.Finding, e, "wrong/"+w.Name, e.Solution, d.runCommands(e, e.Solution, w.Commands))
 		}
 	}
-	said := d.runCommands(e, e.Solution, e.Commands)
-	d.wantFinding("", e, "solution", e.Solution, said)
-	if strings.Contains(e.Commands, "run 11-production/kill-the-leader") && !strings.Contains(said, "has a new leader") {
-		d.Errorf("%s: the load generator did not stop at the failover:\n%s\n%s", e.ID, said,
+	output := d.runCommands(e, e.Solution, e.Commands)
+	d.wantFinding("", e, "solution", e.Solution, output)
+	if strings.Contains(e.Commands, "run 11-production/kill-the-leader") &&
+		!strings.Contains(output, "has a new leader") {
+		d.Errorf("%s: the load generator did not stop at the failover:\n%s\n%s", e.ID, output,
 			d.runCommands(e, e.Solution, "ramaworkshop status TodoAppModule"))
 	}
 	for _, w := range e.Wrong() {
@@ -73,7 +74,7 @@ func (d *deployer) checkExercise(e *exercises.Exercise) {
 // means that the answer must pass, and "*" accepts any failure. commandOutput is logged if the check fails.
 func (d *deployer) wantFinding(finding string, e *exercises.Exercise, name string, text []byte, commandOutput string) {
 	d.Helper()
-	for end := time.Now().Add(d.patience); ; time.Sleep(time.Second) {
+	for end := time.Now().Add(d.retryTimeout); ; time.Sleep(time.Second) {
 		problem := d.gradeOnce(finding, e, name, text)
 		if problem == "" {
 			return
@@ -134,7 +135,7 @@ func TestExercisesOnCluster(t *testing.T) {
 		d.wantFinding("*", e, "start", e.Start, "")
 		// The test sets RAMAWORKSHOP_CLUSTER to a different cluster. Check that the learner is advised to unset it.
 		if e.ID == "launch-the-app" {
-			d.sees("!unset RAMAWORKSHOP_CLUSTER", "check", e.ID)
+			d.expect("!unset RAMAWORKSHOP_CLUSTER", "check", e.ID)
 		}
 		d.checkExercise(e)
 	}
@@ -164,9 +165,9 @@ func TestProductionExercisesOnCluster(t *testing.T) {
 		if e.ID == "diagnose" {
 			continue
 		}
-		d.patience = 0
+		d.retryTimeout = 0
 		d.wantFinding("*", e, "the answer without the commands", e.Solution, "")
-		d.patience = waitLimit
+		d.retryTimeout = waitLimit
 		if d.checkExercise(e); t.Failed() {
 			// Stop here, because each exercise depends on the cluster state that the previous one leaves.
 			return
@@ -182,17 +183,17 @@ func TestProductionExercisesOnCluster(t *testing.T) {
 // modules.
 func (d *deployer) checkWatcher() {
 	d.Helper()
-	var told atomic.Int64
+	var notifications atomic.Int64
 	changes := workshop.ClusterChanges(d.Context(), d.dir)
 	go func() {
 		for range changes {
-			told.Add(1)
+			notifications.Add(1)
 		}
 	}()
-	for late := time.Now().Add(waitLimit); told.Load() == 0; time.Sleep(500 * time.Millisecond) {
-		if time.Now().After(late) {
+	for deadline := time.Now().Add(waitLimit); notifications.Load() == 0; time.Sleep(500 * time.Millisecond) {
+		if time.Now().After(deadline) {
 			d.Fatal("nobody is told that something was appended")
 		}
-		d.sees("stored", "append", "TodoAppModule", "*userDepot", `{"username": "no type"}`)
+		d.expect("stored", "append", "TodoAppModule", "*userDepot", `{"username": "no type"}`)
 	}
 }

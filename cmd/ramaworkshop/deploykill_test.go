@@ -30,22 +30,23 @@ var exactOnceSource = strings.Replace(visits, "})\n", `	m := topologies.Microbat
 })
 `, 1)
 
-// trial is a three-node cluster with one module. Clients keep appending to the module while the test injects faults.
-type trial struct {
+// A faultTest is a three-node cluster with one module. Clients keep appending to the module while the test injects
+// faults.
+type faultTest struct {
 	*learner
 	node   *api.Client
 	client *rama.Cluster
 	source string
-	done   int64 // number of acknowledged appends
+	acked  int64 // number of acknowledged appends
 }
 
-func newTrial(t *testing.T) *trial {
+func newFaultTest(t *testing.T) *faultTest {
 	suite.OnlyLong(t)
-	x := &trial{learner: newLearner(t), source: filepath.Join(t.TempDir(), "visits.go")}
+	x := &faultTest{learner: newLearner(t), source: filepath.Join(t.TempDir(), "visits.go")}
 	if err := os.WriteFile(x.source, []byte(exactOnceSource), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	x.up(3)
+	x.startCluster(3)
 	var err error
 	address := x.nodes()[2].Address
 	if x.node, err = api.Dial(address, nil); err != nil {
@@ -59,26 +60,26 @@ func newTrial(t *testing.T) *trial {
 	return x
 }
 
-func (x *trial) launch() {
+func (x *faultTest) launch() {
 	x.Helper()
-	x.sees("Module Visits is running", "deploy", "--action", "launch", "--source", x.source, "--tasks", "8", "--threads", "4",
-		"--workers", "3")
+	x.expect("Module Visits is running", "deploy", "--action", "launch", "--source", x.source, "--tasks", "8",
+		"--threads", "4", "--workers", "3")
 }
 
-// awaitModule returns true as soon as the module Visits satisfies the given condition. It returns false if the
-// operation under test ends first, as signaled on the "over" channel.
-func (x *trial) awaitModule(what string, is func(m *meta.Module) bool, over <-chan error) bool {
+// awaitModule waits until the module Visits satisfies cond. It returns false if opDone signals first that the operation
+// under test has ended.
+func (x *faultTest) awaitModule(what string, cond func(m *meta.Module) bool, opDone <-chan error) bool {
 	x.Helper()
 	var after uint64
 	for end := time.Now().Add(time.Minute); ; {
 		select {
-		case <-over:
+		case <-opDone:
 			return false
 		default:
 		}
 		seen, err := x.node.Newer(x.Context(), api.StateQuery{After: after})
 		if err == nil {
-			if m := seen.State.Modules["Visits"]; m != nil && is(m) {
+			if m := seen.State.Modules["Visits"]; m != nil && cond(m) {
 				return true
 			}
 			after = seen.State.Version
@@ -90,7 +91,7 @@ func (x *trial) awaitModule(what string, is func(m *meta.Module) bool, over <-ch
 	}
 }
 
-func served3(m *meta.Module) bool {
+func allServing(m *meta.Module) bool {
 	if m.State != meta.Running {
 		return false
 	}
@@ -102,28 +103,29 @@ func served3(m *meta.Module) bool {
 	return true
 }
 
-// underLoad calls the given function while clients are appending. It then checks that the module has counted every
-// acknowledged append.
-func (x *trial) underLoad(what string, happens func()) {
+// underLoad calls action while clients are appending. It then checks that the module has counted every acknowledged
+// append.
+func (x *faultTest) underLoad(what string, action func()) {
 	x.Helper()
-	l := &load{c: x.client, end: make(chan struct{})}
+	l := &loadGenerator{c: x.client, quit: make(chan struct{})}
 	l.run(x.T, func(error) bool { return true })
-	l.advance(x.T)
-	happens()
-	x.awaitModule("the module runs again after "+what, served3, nil)
+	l.awaitProgress(x.T)
+	action()
+	x.awaitModule("the module runs again after "+what, allServing, nil)
 	x.Logf("%s: the module runs again", what)
-	l.advance(x.T)
+	l.awaitProgress(x.T)
 	l.stop(x.T)
-	x.done += l.done.Load()
-	if n := counted(x.T, x.client); n < x.done {
-		x.Errorf("%s: %d visits were acknowledged, and %d are counted", what, x.done, n)
+	x.acked += l.acked.Load()
+	if n := totalVisits(x.T, x.client); n < x.acked {
+		x.Errorf("%s: %d visits were acknowledged, and %d are counted", what, x.acked, n)
 	}
-	x.counts(what)
-	x.Logf("%s: %d appends, %d failed, the slowest took %d ms", what, l.done.Load(), l.failed.Load(), l.slowest.Load())
+	x.checkCounts(what)
+	x.Logf("%s: %d appends, %d failed, the slowest took %d ms", what, l.acked.Load(), l.uncertain.Load(),
+		l.slowest.Load())
 }
 
-// counts checks that the microbatch topology's counts match the records in the depot.
-func (x *trial) counts(what string) {
+// checkCounts checks that the microbatch topology's counts match the records in the depot.
+func (x *faultTest) checkCounts(what string) {
 	x.Helper()
 	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		records, all := int64(0), int64(0)
@@ -142,18 +144,19 @@ func (x *trial) counts(what string) {
 			}
 			all += v.(int64)
 		}
-		if records == all && records >= x.done {
+		if records == all && records >= x.acked {
 			return
 		}
 		if all > records || time.Now().After(end) {
-			x.Fatalf("%s: %d records are there, %d were acknowledged, and the microbatches count %d", what, records, x.done, all)
+			x.Fatalf("%s: %d records are there, %d were acknowledged, and the microbatches count %d", what, records,
+				x.acked, all)
 		}
 	}
 }
 
 // kill kills a node's process, which also stops the node's workers. If workersOnly is true, only the workers are
 // killed.
-func (x *trial) kill(node int, workersOnly bool) {
+func (x *faultTest) kill(node int, workersOnly bool) {
 	pid := x.pids()[node]
 	if workersOnly {
 		_ = exec.Command("pkill", "-KILL", "-P", fmt.Sprint(pid)).Run() // pkill fails if the node has no workers
@@ -167,11 +170,11 @@ func (x *trial) kill(node int, workersOnly bool) {
 // TestKilledAtEachStage kills processes at each stage of an update and of a scaling operation. No data may be lost, and
 // the module must be running afterward.
 func TestKilledAtEachStage(t *testing.T) {
-	x := newTrial(t)
+	x := newFaultTest(t)
 	x.launch()
 	stages := []struct {
-		name string
-		is   func(m *meta.Module) bool
+		name    string
+		reached func(m *meta.Module) bool
 	}{
 		{"new workers begin", func(m *meta.Module) bool { return m.Next() != nil && !m.Now().Leaving }},
 		{"old workers leave", func(m *meta.Module) bool { return m.Next() != nil && m.Now().Leaving }},
@@ -182,31 +185,31 @@ func TestKilledAtEachStage(t *testing.T) {
 	workers := 3
 	for _, stage := range stages {
 		for _, act := range []string{"update", "scale"} {
-			for node, alone := range map[int]bool{0: true, 1: false} {
+			for node, workersOnly := range map[int]bool{0: true, 1: false} {
 				args := []string{"deploy", "--action", "update", "--source", x.source, "--dir", x.dir}
 				if act == "scale" {
 					workers = 5 - workers
 					args = []string{"scale", "--module", "Visits", "--workers", fmt.Sprint(workers), "--dir", x.dir}
 				}
 				what := fmt.Sprintf("%s, %s, node%d is killed", act, stage.name, node+1)
-				if alone {
+				if workersOnly {
 					what = fmt.Sprintf("%s, %s, the workers of node%d are killed", act, stage.name, node+1)
 				}
 				x.underLoad(what, func() {
-					over := make(chan error, 1)
+					opDone := make(chan error, 1)
 					go func() {
 						out, err := x.run(args...)
 						if err != nil {
 							t.Logf("%s: %s", what, out)
 						}
-						over <- err
+						opDone <- err
 					}()
-					if x.awaitModule(what, stage.is, over) {
-						x.kill(node, alone)
-						if !alone {
+					if x.awaitModule(what, stage.reached, opDone) {
+						x.kill(node, workersOnly)
+						if !workersOnly {
 							x.restart(node)
 						}
-						<-over
+						<-opDone
 					} else {
 						t.Logf("%s: it was over before", what)
 					}
@@ -218,7 +221,7 @@ func TestKilledAtEachStage(t *testing.T) {
 
 // restart starts a killed node. It retries, because starting fails until the old process has released the data
 // directory.
-func (x *trial) restart(node int) {
+func (x *faultTest) restart(node int) {
 	x.Helper()
 	suite.Eventually(x.T, "the killed node can be started", func() bool {
 		out, err := x.run("cluster", "start", fmt.Sprint("node", node+1), "--dir", x.dir)

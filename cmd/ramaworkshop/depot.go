@@ -20,18 +20,18 @@ type offsets struct {
 	Partition int   `json:"partition"`
 	Start     int64 `json:"start"`
 	End       int64 `json:"end"`
-	// The Silent field holds the error if the range could not be read.
+	// The error message if the range could not be read.
 	Silent string `json:"silent,omitempty"`
 }
 
 // offsetsTimeout limits the wait for a depot's offsets. When it expires, the offsets received so far are printed.
 const offsetsTimeout = 5 * time.Second
 
-// spans holds the offset ranges of all partitions of a depot.
-type spans []offsets
+// depotOffsets holds the offset ranges of all partitions of a depot.
+type depotOffsets []offsets
 
 // Lacks implements partialResult. It returns a message if the offsets of some partitions are missing, and "" otherwise.
-func (all spans) Lacks() string {
+func (all depotOffsets) Lacks() string {
 	n := 0
 	for _, o := range all {
 		if o.Silent != "" {
@@ -47,8 +47,8 @@ func (all spans) Lacks() string {
 
 // record is a depot record.
 type record struct {
-	Offset int64   `json:"offset"`
-	Value  printed `json:"value"`
+	Offset int64     `json:"offset"`
+	Value  printable `json:"value"`
 	// Type is the name of the value's record type, if it has one.
 	Type string `json:"type,omitempty"`
 	// Exact is the value in a lossless form that the append command accepts.
@@ -62,18 +62,18 @@ type record struct {
 type partitionRange struct {
 	offsets
 	// Records is filled in (by the collect method) only if the output format is JSON.
-	Records []record `json:"records"`
-	read    func(each func(r record) error) error
-	fails   int // the number of records so far whose migration failed
+	Records  []record `json:"records"`
+	read     func(each func(r record) error) error
+	failures int // the number of records so far whose migration failed
 }
 
 // Lacks implements partialResult. It returns a message if some records failed to migrate, and "" otherwise.
 func (p *partitionRange) Lacks() string {
-	if p.fails == 0 {
+	if p.failures == 0 {
 		return ""
 	}
 	return fmt.Sprintf("the migration failed for %s in this offset range; fix the migration function and update the "+
-		"module", plural.Count(p.fails, "record"))
+		"module", plural.Count(p.failures, "record"))
 }
 
 // collect reads all records into p.Records.
@@ -91,18 +91,18 @@ func (p *partitionRange) collect() error {
 	})
 }
 
-// partitions returns the offsets of all partitions.
-func partitions(ctx context.Context, c *client.Opened, module, depot string) (spans, error) {
-	soon, cancel := context.WithTimeout(ctx, offsetsTimeout)
+// fetchOffsets returns the offsets of all partitions.
+func fetchOffsets(ctx context.Context, c *client.Opened, module, depot string) (depotOffsets, error) {
+	fetchCtx, cancel := context.WithTimeout(ctx, offsetsTimeout)
 	defer cancel()
-	ps, err := c.Partitions(soon, module, depot)
+	ps, err := c.Partitions(fetchCtx, module, depot)
 	if err == nil {
 		err = context.Cause(ctx)
 	}
 	if err != nil {
 		return nil, err
 	}
-	out := make(spans, len(ps))
+	out := make(depotOffsets, len(ps))
 	for i, p := range ps {
 		out[i] = offsets{Partition: i, Start: p.Start, End: p.End}
 		switch {
@@ -144,9 +144,9 @@ func readRange(
 					continue
 				}
 				if r.Why != "" {
-					p.fails++
+					p.failures++
 				}
-				if err := each(record{Offset: r.Offset, Value: printed{r.Value}, Error: r.Why}); err != nil {
+				if err := each(record{Offset: r.Offset, Value: printable{r.Value}, Error: r.Why}); err != nil {
 					return err
 				}
 			}
@@ -176,7 +176,7 @@ func newDepot() *cobra.Command {
 			if set("from") || set("to") {
 				return nil, fmt.Errorf("--from and --to require --partition, because each partition has its own offsets")
 			}
-			return partitions(ctx, c, args[0], args[1])
+			return fetchOffsets(ctx, c, args[0], args[1])
 		}
 		if !set("to") {
 			to = math.MaxInt64
@@ -188,7 +188,7 @@ func newDepot() *cobra.Command {
 		return p, err
 	}, func(cmd *cobra.Command, a any) error {
 		w := cmd.OutOrStdout()
-		if all, ok := a.(spans); ok {
+		if all, ok := a.(depotOffsets); ok {
 			t := newTable(w, "PARTITION", "START", "END")
 			for _, o := range all {
 				if o.Silent != "" {
@@ -216,7 +216,7 @@ func newDepot() *cobra.Command {
 				p.Partition, p.Start, p.End)
 		}
 		return err
-	}, depots)
+	}, depotNames)
 	f := cmd.Flags()
 	f.IntVar(&partition, "partition", 0, "print the records of this partition")
 	f.Int64Var(&from, "from", -10, "first offset to print; a negative value counts from the end")

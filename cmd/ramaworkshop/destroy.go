@@ -21,9 +21,11 @@ query topologies.`,
 				return err
 			}
 			defer c.Close()
-			answered := whenSlow(cmd, func(ctx context.Context) string { return whyNotDestroyed(ctx, c, args[0]) })
+			stopExplaining := explainIfSlow(cmd, func(ctx context.Context) string {
+				return destroyDelayReason(ctx, c, args[0])
+			})
 			err = c.Destroy(cmd.Context(), args[0])
-			if answered(); err != nil {
+			if stopExplaining(); err != nil {
 				return err
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "Destroyed module %s and deleted its data.\n", args[0])

@@ -71,10 +71,10 @@ func (f *flags) sayWhere(cmd *cobra.Command, folder *workshop.Folder) {
 
 // inside reports whether the working directory is inside the workshop folder.
 func inside(folder *workshop.Folder) bool {
-	here, err := os.Stat(workshop.Around("."))
+	cwdInfo, err := os.Stat(workshop.Around("."))
 	if err != nil {
 		return false
 	}
-	there, err := os.Stat(folder.Dir)
-	return err == nil && os.SameFile(here, there)
+	folderInfo, err := os.Stat(folder.Dir)
+	return err == nil && os.SameFile(cwdInfo, folderInfo)
 }

@@ -24,9 +24,9 @@ import (
 )
 
 const (
-	drillModule = "DrillOrders"
-	drillTasks  = 4
-	drillLimit  = 2 * time.Minute
+	drillModule  = "DrillOrders"
+	drillTasks   = 4
+	drillTimeout = 2 * time.Minute
 )
 
 // The faults that a drill (a troubleshooting practice run) can inject. The exercise "diagnose" uses the same names.
@@ -44,8 +44,8 @@ func (s drillSeed) cause() string {
 	return []string{poisonRecord, hotPartition, pausedNode, networkPartition}[s%4]
 }
 
-// place returns an index from 0 to n-1 that selects the fault's location, such as a node.
-func (s drillSeed) place(n int) int { return int(s/4) % n }
+// targetIndex returns an index from 0 to n-1 that selects the fault's location, such as a node.
+func (s drillSeed) targetIndex(n int) int { return int(s/4) % n }
 
 func newClusterDrill(f *flags) *cobra.Command {
 	var seed drillSeed
@@ -64,7 +64,7 @@ affects them too.`,
 			if _, err := f.open(cmd); err != nil {
 				return err
 			}
-			c, err := f.local()
+			c, err := f.localCluster()
 			if err != nil {
 				return err
 			}
@@ -74,11 +74,11 @@ affects them too.`,
 			}
 			w := cmd.OutOrStdout()
 			fmt.Fprintf(w, "Launching %s and injecting a fault...\n", drillModule)
-			ctx, cancel := context.WithTimeout(cmd.Context(), drillLimit)
+			ctx, cancel := context.WithTimeout(cmd.Context(), drillTimeout)
 			defer cancel()
 			nodes, started, err := restoreNodes(ctx, c)
 			if err == nil {
-				err = f.reportSecrets(cmd, c, started)
+				err = f.warnMissingSecrets(cmd, c, started)
 			}
 			if err != nil {
 				return err
@@ -188,9 +188,9 @@ func (d drill) sendOrders(ctx context.Context, address string) (busiest int, err
 		store, quantity := n%stores, any(1+n%3)
 		switch cause := d.seed.cause(); {
 		case cause == hotPartition && n%10 != 0:
-			store = d.seed.place(stores)
+			store = d.seed.targetIndex(stores)
 		case cause == poisonRecord && n == orders-1:
-			store, quantity = d.seed.place(stores), "two"
+			store, quantity = d.seed.targetIndex(stores), "two"
 		}
 		appends = append(appends, depot.AppendAsync(ctx, rama.M{
 			"id": fmt.Sprint("order-", n), "store": fmt.Sprint("store-", store), "quantity": quantity, "price": 100 + n,
@@ -218,7 +218,7 @@ func (d drill) sendOrders(ctx context.Context, address string) (busiest int, err
 // inject waits until the status command would show the fault, unless the fault is a hot partition.
 func (d drill) inject(ctx context.Context, nodes []string, busiest int) (where string, err error) {
 	const what = "the fault to take effect"
-	switch where = nodes[d.seed.place(len(nodes))]; d.seed.cause() {
+	switch where = nodes[d.seed.targetIndex(len(nodes))]; d.seed.cause() {
 	case hotPartition:
 		return fmt.Sprint("task ", busiest), nil
 	case poisonRecord:
@@ -244,17 +244,17 @@ func (d drill) inject(ctx context.Context, nodes []string, busiest int) (where s
 	})
 }
 
-func (d drill) awaitStatus(ctx context.Context, what string, holds func(status.Module) bool) error {
+func (d drill) awaitStatus(ctx context.Context, what string, cond func(status.Module) bool) error {
 	return d.await(ctx, what, func(c *client.Opened) bool {
 		ctx, cancel := context.WithTimeout(ctx, 2*status.Answers)
 		defer cancel()
 		s, err := status.Of(ctx, c, drillModule)
-		return err == nil && holds(s)
+		return err == nil && cond(s)
 	})
 }
 
 // await polls a healthy node until a condition holds.
-func (d drill) await(ctx context.Context, what string, holds func(*client.Opened) bool) error {
+func (d drill) await(ctx context.Context, what string, cond func(*client.Opened) bool) error {
 	address, err := d.Address()
 	if err != nil {
 		return err
@@ -264,7 +264,7 @@ func (d drill) await(ctx context.Context, what string, holds func(*client.Opened
 		return err
 	}
 	defer c.Close()
-	for !holds(c) {
+	for !cond(c) {
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("waiting for %s: %w", what, context.Cause(ctx))

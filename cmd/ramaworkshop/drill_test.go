@@ -17,8 +17,8 @@ func TestDrillExercisesOnCluster(t *testing.T) {
 	suite.OnlyLong(t)
 	d, _ := newDeployer(t, "production")
 	e := exercises.All().Find("diagnose")
-	d.up(3)
-	d.patience = waitLimit
+	d.startCluster(3)
+	d.retryTimeout = waitLimit
 	d.wantFinding("no-drill", e, "before a drill", e.Solution, "")
 	// checkExercise covers the drill whose fault is a hot partition. The table below covers the other faults.
 	d.checkExercise(e)
@@ -31,15 +31,16 @@ func TestDrillExercisesOnCluster(t *testing.T) {
 		{"2", "PausedNode", lost, "node-paused", "ramaworkshop cluster resume node1"},
 		{"7", "NetworkPartition", lost, "node-partitioned", "ramaworkshop cluster heal node2"},
 	} {
-		said := d.runCommands(e, e.Start, "ramaworkshop cluster drill --seed "+c.seed+" && ramaworkshop status DrillOrders")
-		where := regexp.MustCompile(c.symptom).FindStringSubmatch(said)
+		output := d.runCommands(e, e.Start,
+			"ramaworkshop cluster drill --seed "+c.seed+" && ramaworkshop status DrillOrders")
+		where := regexp.MustCompile(c.symptom).FindStringSubmatch(output)
 		if where == nil {
-			t.Fatalf("%s: status does not show %s:\n%s", c.cause, c.symptom, said)
+			t.Fatalf("%s: status does not show %s:\n%s", c.cause, c.symptom, output)
 		}
 		answer := []byte(strings.NewReplacer("= NotAnswered", "= "+c.cause, `Where = ""`, `Where = "`+where[1]+`"`).
 			Replace(string(e.Start)))
-		d.wantFinding("other-cause", e, c.cause+", misdiagnosed", e.Solution, said)
-		d.wantFinding(c.finding, e, c.cause+", not repaired", answer, said)
+		d.wantFinding("other-cause", e, c.cause+", misdiagnosed", e.Solution, output)
+		d.wantFinding(c.finding, e, c.cause+", not repaired", answer, output)
 		d.wantFinding("", e, c.cause+", repaired", answer, d.runCommands(e, answer, c.repair))
 	}
 }

@@ -38,7 +38,7 @@ not be included.`,
 		Example: "  ramaworkshop export Words '*words' --file words.jsonl\n" +
 			"  ramaworkshop export Words '$$counts' | jq .value",
 		ValidArgsFunction: completeModuleArgs(target, func(p *task.Program, args []string) []string {
-			return append(depots(p, args), pstates(p, args)...)
+			return append(depotNames(p, args), pstateNames(p, args)...)
 		}),
 	}
 	target.add(cmd)
@@ -102,7 +102,7 @@ func export(cmd *cobra.Command, target *targetFlags, e transfer.Export, w io.Wri
 	p, err := c.Program(e.Module)
 	switch {
 	case err != nil, strings.HasPrefix(e.Name, "*"), strings.HasPrefix(e.Name, "$$"):
-	case strings.IndexAny(e.Name, "0123456789$") == 0 || slices.Contains(pstates(p, nil), "$$"+e.Name):
+	case strings.IndexAny(e.Name, "0123456789$") == 0 || slices.Contains(pstateNames(p, nil), "$$"+e.Name):
 		_, err = pstateOf(c, e.Module, e.Name)
 	default:
 		err = checkDepotName(c, e.Module, e.Name)

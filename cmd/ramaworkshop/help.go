@@ -38,20 +38,20 @@ func newHelp(f *flags) *cobra.Command {
 				}
 				fmt.Fprintf(cmd.OutOrStdout(), "\nGlossary:\n\n")
 			}
-			text := aboutWord(word)
+			text := wordHelp(word)
 			if text == "" {
-				return unknownTerm(cmd.Root(), word)
+				return unknownTermError(cmd.Root(), word)
 			}
 			return tui.PrintMarkdown(cmd.OutOrStdout(), text, f.plain)
 		},
 	}
 }
 
-// aboutWord returns Markdown help for a course term or DSL name, or "" if it is unknown.
-func aboutWord(word string) string {
+// wordHelp returns Markdown help for a course term or DSL name, or "" if it is unknown.
+func wordHelp(word string) string {
 	var parts []string
 	if entries := lessons.FindEntries(word); len(entries) > 0 {
-		parts = append(parts, aboutEntries(word, entries))
+		parts = append(parts, formatEntries(word, entries))
 	}
 	if term, ok := lessons.FindTerm(word); ok {
 		parts = append(parts, fmt.Sprintf("%s\n\nFor more, see the lesson *%s*: `ramaworkshop lesson %s`", term.Text,
@@ -60,7 +60,7 @@ func aboutWord(word string) string {
 	if len(parts) > 0 {
 		return strings.Join(parts, "\n\n## Glossary\n\n")
 	}
-	text, _ := namesOf(word)
+	text, _ := lookUpNames(word)
 	return text
 }
 
@@ -68,9 +68,9 @@ func aboutWord(word string) string {
 // before searching the lessons, where a call is written as d.Append.
 var typeQualifier = regexp.MustCompile(`^.*\b[A-Z]\w*\.`)
 
-// aboutEntries formats the DSL reference entries that match a word. If the first entry is an exact match, the others
+// formatEntries formats the DSL reference entries that match a word. If the first entry is an exact match, the others
 // are listed only under "See also".
-func aboutEntries(word string, entries []*lessons.Entry) string {
+func formatEntries(word string, entries []*lessons.Entry) string {
 	var parts, others []string
 	for i, e := range entries {
 		if i > 0 && entries[0].Name == word {
@@ -116,9 +116,9 @@ func commandsAndTerms(root *cobra.Command) []string {
 	return out
 }
 
-func unknownTerm(root *cobra.Command, word string) error {
-	if like := near.Name(word, append(commandsAndTerms(root), lessons.AllNames()...)); like != "" {
-		return fmt.Errorf("unknown command or term %q; did you mean %q?", word, like)
+func unknownTermError(root *cobra.Command, word string) error {
+	if suggestion := near.Name(word, append(commandsAndTerms(root), lessons.AllNames()...)); suggestion != "" {
+		return fmt.Errorf("unknown command or term %q; did you mean %q?", word, suggestion)
 	}
 	return fmt.Errorf("unknown command or term %q; "+
 		"run \"ramaworkshop help\" to list commands, or \"ramaworkshop names\" to list terms", word)

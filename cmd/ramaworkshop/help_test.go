@@ -16,14 +16,14 @@ func helpRoot() *cobra.Command {
 	return root
 }
 
-// visit calls a function for every visible command, except cobra's own "completion".
-func visit(c *cobra.Command, do func(c *cobra.Command)) {
+// walkCommands calls fn for every visible command, except cobra's own "completion".
+func walkCommands(c *cobra.Command, fn func(c *cobra.Command)) {
 	if c.Hidden || c.Name() == "completion" {
 		return
 	}
-	do(c)
+	fn(c)
 	for _, sub := range c.Commands() {
-		visit(sub, do)
+		walkCommands(sub, fn)
 	}
 }
 
@@ -51,7 +51,7 @@ func TestHelpGroups(t *testing.T) {
 // Examples may be wider, because wrapping would make them hard to copy.
 func TestHelpTexts(t *testing.T) {
 	t.Parallel()
-	visit(helpRoot(), func(c *cobra.Command) {
+	walkCommands(helpRoot(), func(c *cobra.Command) {
 		if c.Short == "" || c.Long == "" || c.Example == "" {
 			t.Errorf("%s lacks a Short, a Long or an Example", c.CommandPath())
 		}

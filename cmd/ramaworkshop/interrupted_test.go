@@ -16,7 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-const sleeps = `package main
+const sleeperSource = `package main
 
 import (
 	"fmt"
@@ -29,21 +29,21 @@ func main() {
 }
 `
 
-// onTerminal starts a command in a new pseudo-terminal and captures its output. The returned function waits for the
-// command to exit.
-func onTerminal(t *testing.T, cmd *exec.Cmd) (tty *os.File, shown *said, end func()) {
+// startInTerminal starts a command in a new pseudo-terminal and captures its output. The returned function waits for
+// the command to exit.
+func startInTerminal(t *testing.T, cmd *exec.Cmd) (tty *os.File, output *said, wait func()) {
 	t.Helper()
 	tty, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: 24, Cols: 80})
 	if err != nil {
 		t.Fatal(err)
 	}
-	shown = newSaid()
+	output = newSaid()
 	copied := make(chan struct{})
 	go func() {
 		defer close(copied)
-		_, _ = io.Copy(shown, tty) // returns an error when the program exits
+		_, _ = io.Copy(output, tty) // returns an error when the program exits
 	}()
-	return tty, shown, func() {
+	return tty, output, func() {
 		_ = cmd.Wait() // the error only repeats the exit status
 		<-copied
 		tty.Close()
@@ -56,19 +56,19 @@ func TestCtrlC(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()
 	file := filepath.Join(home, "main.go")
-	if err := os.WriteFile(file, []byte(sleeps), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte(sleeperSource), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for range 3 {
 		cmd := exec.CommandContext(t.Context(), "ramaworkshop", "run", file)
 		cmd.Env = append(os.Environ(), "HOME="+home)
-		tty, shown, end := onTerminal(t, cmd)
-		shown.expect("begun")
+		tty, output, wait := startInTerminal(t, cmd)
+		output.expect("begun")
 		if _, err := tty.Write([]byte{'c' & 31}); err != nil {
 			t.Fatal(err)
 		}
-		end()
-		if got, status := <-shown.text, cmd.ProcessState.ExitCode(); status != 130 ||
+		wait()
+		if got, status := <-output.text, cmd.ProcessState.ExitCode(); status != 130 ||
 			strings.TrimSpace(strings.ReplaceAll(got, "^C", "")) != "ramaworkshop: interrupted" {
 			t.Errorf("status %d, %q", status, got)
 		}
@@ -81,27 +81,30 @@ func TestCtrlCSteps(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()
 	file := filepath.Join(home, "main.go")
-	for text, want := range map[string]int{sleeps: 0, strings.Replace(sleeps, `fmt.Println("begun")`, `_ = fmt.Sprint()`, 1): 130} {
+	for text, want := range map[string]int{
+		sleeperSource: 0,
+		strings.Replace(sleeperSource, `fmt.Println("begun")`, `_ = fmt.Sprint()`, 1): 130,
+	} {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		cmd := exec.CommandContext(t.Context(), "ramaworkshop", "step", file)
 		cmd.Env = append(os.Environ(), "HOME="+home, "TERM=xterm-256color")
-		tty, shown, end := onTerminal(t, cmd)
-		if want == 0 && !eventually(func() bool { return shown.has("begun") }) {
-			t.Fatalf("the program does not start: %q", <-shown.text)
+		tty, output, wait := startInTerminal(t, cmd)
+		if want == 0 && !eventually(func() bool { return output.has("begun") }) {
+			t.Fatalf("the program does not start: %q", <-output.text)
 		}
-		shown.expect("Press Ctrl+C to stop it and step through the run so far")
+		output.expect("Press Ctrl+C to stop it and step through the run so far")
 		if _, err := tty.Write([]byte{'c' & 31}); err != nil {
 			t.Fatal(err)
 		}
 		if want == 0 {
-			shown.expect("start of the run · 1 entry")
+			output.expect("start of the run · 1 entry")
 			if _, err := tty.WriteString("q"); err != nil {
 				t.Fatal(err)
 			}
 		}
-		end()
+		wait()
 		if got := cmd.ProcessState.ExitCode(); got != want {
 			t.Errorf("status %d, want %d", got, want)
 		}
@@ -111,22 +114,22 @@ func TestCtrlCSteps(t *testing.T) {
 func TestTerminated(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")
-	if err := os.WriteFile(file, []byte(sleeps), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte(sleeperSource), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	cmd := exec.CommandContext(t.Context(), "ramaworkshop", "run", file)
-	said := newSaid()
-	cmd.Stdout, cmd.Stderr = said, said
+	output := newSaid()
+	cmd.Stdout, cmd.Stderr = output, output
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	said.expect("begun\n")
+	output.expect("begun\n")
 	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
 	_ = cmd.Wait()
 	const want = "ramaworkshop: stopped by signal \"terminated\"\n"
-	if got, status := <-said.text, cmd.ProcessState.ExitCode(); status != 143 || got != want {
+	if got, status := <-output.text, cmd.ProcessState.ExitCode(); status != 143 || got != want {
 		t.Errorf("status %d, %q", status, got)
 	}
 }
@@ -153,12 +156,12 @@ func TestProgramRemoved(t *testing.T) {
 	folder := filepath.Join(home, "w")
 	cmd := exec.CommandContext(t.Context(), program, "--dir", folder, "watch", "mend-the-counts")
 	cmd.Env = append(os.Environ(), "HOME="+home)
-	said := newSaid()
-	cmd.Stdout, cmd.Stderr = said, said
+	output := newSaid()
+	cmd.Stdout, cmd.Stderr = output, output
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	said.expect("Press Ctrl+C to stop.")
+	output.expect("Press Ctrl+C to stop.")
 	if err := os.Remove(program); err != nil {
 		t.Fatal(err)
 	}
@@ -171,12 +174,12 @@ func TestProgramRemoved(t *testing.T) {
 		if err := os.WriteFile(found[0], append([]byte(text), e.Solution...), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		said.expect("mend-the-counts: passed")
+		output.expect("mend-the-counts: passed")
 	}
 	if err := cmd.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
 	}
 	if err := cmd.Wait(); err != nil {
-		t.Error(err, <-said.text)
+		t.Error(err, <-output.text)
 	}
 }

@@ -18,17 +18,17 @@ func (f *failure) Unwrap() error { return f.error }
 
 // tellJSON prints a command's error as JSON on standard output if --json was given, so that a
 // script always receives JSON.
-func tellJSON(cmd *cobra.Command, args []string, why error) {
+func tellJSON(cmd *cobra.Command, args []string, err error) {
 	if !wantsJSON(cmd, args) {
 		return
 	}
-	var told any = struct {
+	var body any = struct {
 		Error string `json:"error"`
-	}{why.Error()}
-	if f := (*failure)(nil); errors.As(why, &f) {
-		told = f.json
+	}{err.Error()}
+	if f := (*failure)(nil); errors.As(err, &f) {
+		body = f.json
 	}
-	_ = printJSON(cmd.OutOrStdout(), told) // if printing fails, the exit code still reports the failure
+	_ = printJSON(cmd.OutOrStdout(), body) // if printing fails, the exit code still reports the failure
 }
 
 // wantsJSON reports whether a command was given --json. It also searches the raw arguments, because an unknown flag

@@ -12,10 +12,10 @@ import (
 // TestJSONOfFailures checks that every command with --json prints JSON when it fails.
 func TestJSONOfFailures(t *testing.T) {
 	n := 0
-	var each func(c *cobra.Command)
-	each = func(c *cobra.Command) {
+	var check func(c *cobra.Command)
+	check = func(c *cobra.Command) {
 		for _, sub := range c.Commands() {
-			each(sub)
+			check(sub)
 		}
 		if c.Flags().Lookup("json") == nil {
 			return
@@ -23,12 +23,12 @@ func TestJSONOfFailures(t *testing.T) {
 		n++
 		args := append(strings.Fields(c.CommandPath())[1:], "--nonsense", "--json")
 		out, err := exec.CommandContext(t.Context(), "ramaworkshop", args...).Output()
-		var told struct{ Error string }
-		if json.Unmarshal(out, &told) != nil || !strings.Contains(told.Error, "--nonsense") || err == nil {
+		var result struct{ Error string }
+		if json.Unmarshal(out, &result) != nil || !strings.Contains(result.Error, "--nonsense") || err == nil {
 			t.Errorf("%s prints %q, %v", c.CommandPath(), out, err)
 		}
 	}
-	each(newRoot())
+	check(newRoot())
 	if n < 15 {
 		t.Errorf("only %d commands have --json", n)
 	}

@@ -40,12 +40,12 @@ var Bank = Module("Bank", func(setup *Setup, topologies *Topologies) {
 func TestFaithfulJSON(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
-	l.up(1)
+	l.startCluster(1)
 	source := filepath.Join(t.TempDir(), "bank.go")
 	if err := os.WriteFile(source, []byte(bankModule), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Module Bank is running", "deploy", "--action", "launch", "--source", source, "--tasks", "1")
+	l.expect("Module Bank is running", "deploy", "--action", "launch", "--source", source, "--tasks", "1")
 	asJSON := func(args ...string) string {
 		t.Helper()
 		out, err := l.run(append(args, "--json", "--dir", l.dir)...)
@@ -68,7 +68,7 @@ func TestFaithfulJSON(t *testing.T) {
 	}
 
 	for _, record := range []string{`Deposit{5}`, `Withdrawal{Set{Deposit{[]byte{1}}, NaN(), NewUUID()}}`, `"exact:1"`} {
-		l.sees("stored", "append", "Bank", "*in", record)
+		l.expect("stored", "append", "Bank", "*in", record)
 	}
 	type savedRecord struct{ Type, Exact string }
 	save := func(depot string) []savedRecord {
@@ -89,14 +89,14 @@ func TestFaithfulJSON(t *testing.T) {
 		if r.Type == "Deposit" {
 			outcome = "deposit"
 		}
-		l.sees(outcome, "append", "Bank", "*copy", r.Exact)
+		l.expect(outcome, "append", "Bank", "*copy", r.Exact)
 	}
 	if restored := save("*copy"); !slices.Equal(restored, saved) {
 		t.Errorf("restored %+v, want %+v", restored, saved)
 	}
 
 	for _, body := range []string{`{"data": {"amount": 5}}`, `{"data": 5, "ackLevel": "none"}`} {
-		status, got := l.posts(l.http()+"/rest/Bank/depot/*copy/append", body, "")
+		status, got := l.post(l.baseURL()+"/rest/Bank/depot/*copy/append", body, "")
 		if status != 200 || !strings.HasPrefix(got, `{"warning":"no topology handles`) || !strings.Contains(got, "Deposit") {
 			t.Errorf("%s: got %d %s, want a warning", body, status, got)
 		}

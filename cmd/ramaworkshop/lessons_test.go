@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// head is the package clause and imports for the programs that run code samples. Its last line prevents "imported and
-// not used" errors.
-const head = `package main
+// samplePreamble is the package clause and imports for the programs that run code samples. Its last line prevents
+// "imported and not used" errors.
+const samplePreamble = `package main
 
 import (
 	"context"
@@ -34,11 +34,11 @@ func TestLessonSamples(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ lesson, program, want string }{
 		{"first-module", "SAMPLE package main", "alice has been here 1 times\n"},
-		{"emitting", head + `
+		{"emitting", samplePreamble + `
 SAMPLE var Knock
 func Main(context.Context) error { return Run(Knock.Call("Bob").Out("*what"), ops.Println("heard", "*what")) }
 `, "heard a knock\nwaiting for Bob\nheard another knock\n"},
-		{"functions", head + `
+		{"functions", samplePreamble + `
 SAMPLE var InStock
 func Main(context.Context) error {
 	p := NewTestPState(MapSchema(String, Long))
@@ -49,20 +49,20 @@ func Main(context.Context) error {
 	return Run(InStock.Call(p, "milk").Out("*n"), ops.Println("*n"), InStock.Call(p, "eggs").Out("*n"), ops.Println("*n"))
 }
 `, "2\n"},
-		{"depot-partitioning", inModule(`
+		{"depot-partitioning", streamProgram(`
 	s.DeclarePState("$$followers", MapSchema(String, SetSchema(String)))
 	SAMPLE AllAfter`, `M{"user": "ada", "by": "bob"}`), "done\n"},
-		{"shapes", inModule(`
+		{"shapes", streamProgram(`
 	SAMPLE "$$total"
 	s.Source("*follows", "*x", LocalTransform("$$total", Term(ops.Inc)),
 		LocalSelect("$$total", Stay).Out("*n"), ops.Println("total", "*n"))`, "1"), "total 1\ndone\n"},
-		{"the-last-owner", inModule(`
+		{"the-last-owner", streamProgram(`
 	s.DeclarePState("$$lists", MapSchema(String, FixedKeys{"owners": SetSchema(String).Subindexed()}))
 	s.Source("*follows", "*listID",
 		LocalTransform("$$lists", Key("*listID", "owners"), NoneElem, TermVal("alice")),
 		SAMPLE LocalTransform
 		LocalSelect("$$lists", Key("*listID")).Out("*left"), ops.Println("left", "*left"))`, `"l"`), "left nil\ndone\n"},
-		{"checks-of-your-own", strings.Replace(head, "(\n", "(\n\t\"errors\"\n", 1) + `
+		{"checks-of-your-own", strings.Replace(samplePreamble, "(\n", "(\n\t\"errors\"\n", 1) + `
 var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*words", HashBy(ops.Identity))
 	s := topologies.Stream("core")
@@ -84,7 +84,7 @@ func Main(ctx context.Context) error {
 	return nil
 }
 `, "<nil>\nwant 4, got 3\n"},
-		{"checks-of-your-own", strings.Replace(head, "(\n", "(\n\t\"errors\"\n", 1) + `
+		{"checks-of-your-own", strings.Replace(samplePreamble, "(\n", "(\n\t\"errors\"\n", 1) + `
 var Plays = Module("Plays", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*plays", HashBy("song"))
 	mb := topologies.Microbatch("count") // which begins after the append has returned
@@ -106,7 +106,7 @@ func Main(ctx context.Context) error {
 	return wait(ctx, c.PState("Plays", "$$songs"), 5, Key("Waterloo"))
 }
 `, ""},
-		{"moving-to-rama", head + `
+		{"moving-to-rama", samplePreamble + `
 SAMPLE var Guestbook
 func Main(ctx context.Context) error {
 	c := NewCluster()
@@ -127,9 +127,10 @@ func Main(ctx context.Context) error {
 	return err
 }
 `, "2\n"},
-		{"at-least-once", inMicrobatch(`SAMPLE Microbatch`, "count", `M{"song": "Waterloo"}`, "$$songs", `Key("Waterloo")`),
+		{"at-least-once",
+			microbatchProgram(`SAMPLE Microbatch`, "count", `M{"song": "Waterloo"}`, "$$songs", `Key("Waterloo")`),
 			"2\n"},
-		{"aggregators", inMicrobatch(`
+		{"aggregators", microbatchProgram(`
 	mb := topologies.Microbatch("count")
 	mb.DeclarePState("$$songs", MapSchema(String, Long), Global)
 	mb.DeclarePState("$$customers", MapSchema(String, FixedKeys{"orders": Long, "cents": Long}), Global)
@@ -141,7 +142,7 @@ func Main(ctx context.Context) error {
 		LocalSelect("$$songs", Key("*song")).Out("*n"), Filter(ops.Eq("*n", 4)), ops.Println("*song", "*n"))`,
 			"count", `M{"song": "Waterloo", "customer": "alice", "cents": 5}`, "$$customers", `Key("alice")`),
 			"Waterloo 4\n{\"cents\": 20, \"orders\": 4}\n"},
-		{"aggregators", head + `
+		{"aggregators", samplePreamble + `
 var M1 = Module("M1", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*orders", Random)
 	mb := topologies.Microbatch("sums")
@@ -168,17 +169,17 @@ func Main(ctx context.Context) error {
 	return c.WaitForMicrobatch(ctx, "M1", "sums", 3)
 }
 `, "this microbatch: 1000\n"},
-		{"next-to-the-data", inModule(`
+		{"next-to-the-data", streamProgram(`
 	s.DeclarePState("$$carts", MapSchema(String, MapSchema(String, Long)))
 	s.Source("*follows", Keys("*customer", "*thing"), LocalTransform("$$carts", Key("*customer", "*thing"), TermVal(1)),
 		InvokeQuery("things", "*customer").Out("*n"), ops.Println("things", "*n"))
 	SAMPLE topologies.Query`, `M{"customer": "alice", "thing": "soup"}`), "things 1\ndone\n"},
-		{"best-of-all", inModule(`
+		{"best-of-all", streamProgram(`
 	s.DeclarePState("$$songs", MapSchema(String, Long))
 	s.Source("*follows", "*song", LocalTransform("$$songs", Key("*song"), TermVal(7)),
 		InvokeQuery("plays").Out("*sum"), ops.Println("plays", "*sum"))
 	SAMPLE topologies.Query`, `"Waterloo"`), "plays 7\ndone\n"},
-		{"best-of-all", head + `
+		{"best-of-all", samplePreamble + `
 func Main(context.Context) error {
 	return Run(Batch(
 		ops.ExplodeMap(M{"alice": 7, "bob": 9}).Out("*player", "*score"),
@@ -187,12 +188,12 @@ func Main(context.Context) error {
 	))
 }
 `, "[[\"bob\" 9] [\"alice\" 7]]\n"},
-		{"best-of-all", inModule(`
+		{"best-of-all", streamProgram(`
 	s.DeclarePState("$$scores", MapSchema(String, Long))
 	s.Source("*follows", "*player", LocalTransform("$$scores", Key("*player"), TermVal(7)),
 		SAMPLE Elems
 		ops.Println("*player", "*score"))`, `"alice"`), "alice 7\ndone\n"},
-		{"one-page", inModule(`
+		{"one-page", streamProgram(`
 	s.DeclarePState("$$users", MapSchema(String, FixedKeys{"town": String, "friends": SetSchema(String)}))
 	s.Source("*follows", Keys("*user", "*town"),
 		LocalTransform("$$users", Key("*user", "town"), TermVal("*town")),
@@ -200,7 +201,7 @@ func Main(context.Context) error {
 		InvokeQuery("towns", "*user").Out("*towns"), ops.Println("*towns"),
 		InvokeQuery("towns", "nobody").Out("*none"), ops.Println("*none"))
 	SAMPLE topologies.Query`, `M{"user": "alice", "town": "Oslo"}`), "{\"alice\": \"Oslo\"}\nnil\ndone\n"},
-		{"joins", head + `
+		{"joins", samplePreamble + `
 func Main(context.Context) error {
 	err :=
 		SAMPLE Run(Batch(
@@ -230,7 +231,7 @@ func Main(context.Context) error {
 Oslo 2
 bob 25 nowhere
 `},
-		{"ways-out", head + `
+		{"ways-out", samplePreamble + `
 SAMPLE var Check
 func Main(context.Context) error {
 	if err := Run(ops.Explode(L{30, -1}).Out("*n"),
@@ -244,7 +245,7 @@ func Main(context.Context) error {
 	return err
 }
 `, "fine\nbelow zero\n3\n"},
-		{"ticks", head + `
+		{"ticks", samplePreamble + `
 var M1 = Module("M1", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*seen", Random)
 	SAMPLE DeclareTickDepot
@@ -276,7 +277,7 @@ func Main(ctx context.Context) error {
 	return nil
 }
 `, "[alice]\n[]\n"},
-		{"proxies", head + `
+		{"proxies", samplePreamble + `
 var M1 = Module("M1", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*comes", Random)
 	s := topologies.Stream("core")
@@ -308,43 +309,43 @@ func Main(ctx context.Context) error {
 	return nil
 }
 `, "bob is new\n"},
-		{"migrations", inModule(`
+		{"migrations", streamProgram(`
 	SAMPLE Migrated
 	s.Source("*follows", "*age", LocalTransform("$$ages", Key("alice"), TermVal("*age")),
 		LocalSelect("$$ages", Key("alice")).Out("*now"), ops.Println("*now"))`, `"31"`), "31\ndone\n"},
 	} {
 		t.Run(c.lesson, func(t *testing.T) {
-			runSamples(t, c.program, c.want, func(has string) string { return sample(t, c.lesson, has) })
+			runSamples(t, c.program, c.want, func(substr string) string { return sample(t, c.lesson, substr) })
 		})
 	}
 }
 
 // runSamples runs a program and compares the output with want. First, each line "SAMPLE x" in the source is replaced
 // with find(x).
-func runSamples(t *testing.T, source, want string, find func(has string) string) {
+func runSamples(t *testing.T, source, want string, find func(substr string) string) {
 	t.Helper()
 	text := regexp.MustCompile(`(?m)^\s*SAMPLE (.*)$`).ReplaceAllStringFunc(source, func(line string) string {
-		_, has, _ := strings.Cut(line, "SAMPLE ")
-		return find(has)
+		_, substr, _ := strings.Cut(line, "SAMPLE ")
+		return find(substr)
 	})
 	file := filepath.Join(t.TempDir(), "sample.go")
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	var out, wrong strings.Builder
-	got, err := program.Run(t.Context(), file, program.RunOptions{Stdout: &out, Stderr: &wrong})
-	if err != nil || len(got.Mistakes) > 0 || out.String() != want || wrong.Len() > 0 {
-		t.Errorf("got %q, want %q\n%q %+v %v\n%s", out.String(), want, wrong.String(), got, err, text)
+	var out, stderr strings.Builder
+	got, err := program.Run(t.Context(), file, program.RunOptions{Stdout: &out, Stderr: &stderr})
+	if err != nil || len(got.Mistakes) > 0 || out.String() != want || stderr.Len() > 0 {
+		t.Errorf("got %q, want %q\n%q %+v %v\n%s", out.String(), want, stderr.String(), got, err, text)
 	}
 }
 
-// inModule returns a program that launches a module and appends one record to the depot *follows. The body argument is
-// the code of the module's stream topology, s.
-func inModule(body, record string) string {
-	return head + `
+// streamProgram returns a program that launches a module and appends one record to the depot *follows. topologyCode
+// defines the module's stream topology, which is in the variable s.
+func streamProgram(topologyCode, record string) string {
+	return samplePreamble + `
 var M1 = Module("M1", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*follows", Random)
-	s := topologies.Stream("core")` + body + `
+	s := topologies.Stream("core")` + topologyCode + `
 })
 
 func Main(ctx context.Context) error {
@@ -360,10 +361,10 @@ func Main(ctx context.Context) error {
 `
 }
 
-// inMicrobatch returns a program that declares a microbatch topology, appends a record twice and
+// microbatchProgram returns a program that declares a microbatch topology, appends a record twice and
 // reads the result.
-func inMicrobatch(body, topology, record, pstate, path string) string {
-	return head + `
+func microbatchProgram(body, topology, record, pstate, path string) string {
+	return samplePreamble + `
 var M1 = Module("M1", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*plays", Random)
 	` + body + `
@@ -397,7 +398,7 @@ var (
 
 // sample returns the lesson's code sample that contains the given text. It expands references to other samples, and
 // omits the usage example after a declaration.
-func sample(t *testing.T, lesson, has string) string {
+func sample(t *testing.T, lesson, substr string) string {
 	t.Helper()
 	l := lessons.Find(lessons.All(), lesson)
 	if l == nil {
@@ -405,8 +406,8 @@ func sample(t *testing.T, lesson, has string) string {
 	}
 	for _, m := range goSample.FindAllStringSubmatch(l.Text, -1) {
 		switch {
-		case !strings.Contains(m[1], has):
-		case strings.HasPrefix(has, "var "):
+		case !strings.Contains(m[1], substr):
+		case strings.HasPrefix(substr, "var "):
 			return declaration.FindString(m[1])
 		case strings.Contains(m[1], "// the Guestbook module goes here"):
 			return strings.Replace(m[1], "// the Guestbook module goes here", sample(t, lesson, "var Guestbook"), 1)
@@ -414,6 +415,6 @@ func sample(t *testing.T, lesson, has string) string {
 			return m[1]
 		}
 	}
-	t.Fatalf("lesson %s has no sample with %q", lesson, has)
+	t.Fatalf("lesson %s has no sample with %q", lesson, substr)
 	return ""
 }

@@ -47,7 +47,7 @@ func newProjector(t *testing.T, dir string) projector {
 	return p
 }
 
-func (p projector) shows(format string, args ...any) {
+func (p projector) awaitScreen(format string, args ...any) {
 	p.Helper()
 	want := regexp.MustCompile(fmt.Sprintf(format, args...))
 	if !eventually(func() bool { return want.MatchString(p.term.String()) }) {
@@ -89,7 +89,7 @@ func TestHalfDayClass(t *testing.T) {
 		t.Cleanup(func() { f.FlushSharing(waitLimit) })
 		folders = append(folders, f)
 	}
-	screen.shows(`find-the-partition +30 `)
+	screen.awaitScreen(`find-the-partition +30 `)
 
 	verdicts := map[string]*exercises.Verdict{}
 	submit := func(f *workshop.Folder, e *exercises.Exercise, text []byte, want grade.Status) {
@@ -126,15 +126,15 @@ func TestHalfDayClass(t *testing.T) {
 	}
 	for e := next(folders[0]); e != nil; e = next(folders[0]) {
 		if strings.Contains(e.Commands, "cluster up") {
-			d.up(3)
+			d.startCluster(3)
 		} else if e.Commands != "" {
 			d.runCommands(e, e.Solution, e.Commands)
 		}
 		submit(folders[0], e, e.Solution, grade.Passed)
 	}
-	d.sees("26 of 26 exercises passed", "progress")
+	d.expect("26 of 26 exercises passed", "progress")
 	for _, row := range slices.Concat(rows, []string{`\(finished\) +1 .*L00`, `30 learners · 3 stuck · 1 finished`}) {
-		screen.shows("%s", row)
+		screen.awaitScreen("%s", row)
 	}
 	t.Log("\n" + screen.term.String())
 }

@@ -50,10 +50,10 @@ func expressionProgram(sample string) (source, want string) {
 		}
 		return "check(Run(ops.Println(" + m[1] + ")))"
 	})
-	return manualHead + "func Main(context.Context) error {\n" + body + "return nil\n}\n", want
+	return manualPreamble + "func Main(context.Context) error {\n" + body + "return nil\n}\n", want
 }
 
-const manualHead = head + `
+const manualPreamble = samplePreamble + `
 func check(err error) {
 	if err != nil {
 		panic(err)
@@ -74,10 +74,10 @@ func show(ctx context.Context, c *Cluster, pstate string, path ...Nav) {
 }
 `
 
-// launched returns a program that launches the module Words and then runs the code in main. The module has a depot
+// launchProgram returns a program that launches the module Words and then runs the code in main. The module has a depot
 // *words and the given declarations.
-func launched(declarations, main string) string {
-	return manualHead + `
+func launchProgram(declarations, main string) string {
+	return manualPreamble + `
 var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*words", HashBy(ops.Identity))
 ` + declarations + `
@@ -93,15 +93,15 @@ func Main(ctx context.Context) error {
 `
 }
 
-// updated returns a program that launches the module Words and then updates it. The arguments are, in order: the old
-// declarations, the code to run before the update, the new declarations, and the code to run afterward.
-func updated(old, before, next, after string) string {
-	return launched(old, before+`
+// updateProgram returns a program that launches the module Words with oldDecls, runs beforeUpdate, updates the module
+// to newDecls, and runs afterUpdate.
+func updateProgram(oldDecls, beforeUpdate, newDecls, afterUpdate string) string {
+	return launchProgram(oldDecls, beforeUpdate+`
 	check(c.Update(ctx, Module("Words", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*words", HashBy(ops.Identity))
-`+next+`
+`+newDecls+`
 	})))
-`+after)
+`+afterUpdate)
 }
 
 const (
@@ -122,7 +122,7 @@ const (
 // In a program, the line "SAMPLE x" is replaced with the sample that contains the text x. Some samples have two parts,
 // separated by a blank line. "SAMPLE 1: x" and "SAMPLE 2: x" insert only the first or the second part.
 var manualPrograms = []struct{ name, program, want string }{
-	{"functions", manualHead + `
+	{"functions", manualPreamble + `
 SAMPLE var Doubled
 SAMPLE var Check
 SAMPLE 1: var add
@@ -136,7 +136,7 @@ func Main(context.Context) error {
 	)
 }
 `, "4\n4\n30\nbelow zero\n"},
-	{"selects", launched(counts+`
+	{"selects", launchProgram(counts+`
 	SAMPLE s.DeclarePState("$$people"
 	s.Source("*words", "*word", LocalTransform("$$counts", Key("*word"), TermVal(7)),
 		SAMPLE ops.Println("*word", "*count")
@@ -144,11 +144,11 @@ func Main(context.Context) error {
 		LocalTransform("$$people", Key("*id", "friends"), NoneElem, TermVal("bob")),
 		SAMPLE View(ops.Count)
 		ops.Println("*n"))`, `appendTo(ctx, c, "*words", "a")`), "a 7\n1\n"},
-	{"all keys", launched(counts+`SAMPLE 1: $$known`, `appendTo(ctx, c, "*words", "two", "one")
+	{"all keys", launchProgram(counts+`SAMPLE 1: $$known`, `appendTo(ctx, c, "*words", "two", "one")
 	keys, err :=
 		SAMPLE 2: $$known
 	fmt.Println(keys, err)`), "[one two] <nil>\n"},
-	{"proxy", launched(counting, `lines := make(chan string, 10) // the callback runs on another goroutine
+	{"proxy", launchProgram(counting, `lines := make(chan string, 10) // the callback runs on another goroutine
 	printer := struct{ Println func(...any) }{func(a ...any) { lines <- fmt.Sprintln(a...) }}
 	{
 		fmt := printer
@@ -157,15 +157,15 @@ func Main(context.Context) error {
 	}
 	appendTo(ctx, c, "*words", "two", "two")
 	fmt.Print(<-lines, <-lines, <-lines)`), "<nil> <nil> resync = nil\n1 <nil> value = 1\n2 1 value = 2\n"},
-	{"select into", launched(counting, `appendTo(ctx, c, "*words", "two", "two")
+	{"select into", launchProgram(counting, `appendTo(ctx, c, "*words", "two", "two")
 	SAMPLE SelectInto(ctx, &n
 	fmt.Println(n, err)`), "2 <nil>\n"},
-	{"ack level", launched(`SAMPLE SetOption`, `SAMPLE AppendAck)
+	{"ack level", launchProgram(`SAMPLE SetOption`, `SAMPLE AppendAck)
 	fmt.Println(err)`), "<nil>\n"},
-	{"source options", launched(counting+`SAMPLE AckReturnAgg`, `
+	{"source options", launchProgram(counting+`SAMPLE AckReturnAgg`, `
 	acks, err := c.Depot("Words", "*words").Append(ctx, "abc")
 	fmt.Println(acks["count"], err)`), "4 <nil>\n"},
-	{"microbatch", launched(`SAMPLE topologies.Microbatch("count")
+	{"microbatch", launchProgram(`SAMPLE topologies.Microbatch("count")
 	mb.DeclarePState("$$longest", Long, Global)`, `
 	for range 10 {
 		appendTo(ctx, c, "*words", "a")
@@ -173,12 +173,12 @@ func Main(context.Context) error {
 	SAMPLE WaitForMicrobatch
 	check(err)
 	show(ctx, c, "$$counts", Key("a"))`), "10\n"},
-	{"materialize", launched(`mb := topologies.Microbatch("count")
+	{"materialize", launchProgram(`mb := topologies.Microbatch("count")
 	mb.DeclarePState("$$longest", Long, Global)
 	SAMPLE Materialize`, `appendTo(ctx, c, "*words", "a", "three")
 	check(c.WaitForMicrobatch(ctx, "Words", "count", 2))
 	show(ctx, c, "$$longest", Stay)`), "5\n"},
-	{"batch", launched(stream+`setup.DeclareDepot("*orders", Random)
+	{"batch", launchProgram(stream+`setup.DeclareDepot("*orders", Random)
 	s.DeclarePState("$$countries", MapSchema(String, String))
 	s.Source("*words", "*user", LocalTransform("$$countries", Key("*user"), TermVal("NO")))
 	mb := topologies.Microbatch("sums")
@@ -187,25 +187,25 @@ func Main(context.Context) error {
 	appendTo(ctx, c, "*orders", M{"user": "ada", "cents": 2}, M{"user": "ada", "cents": 3})
 	check(c.ResumeMicrobatch(ctx, "Words", "sums"))
 	check(c.WaitForMicrobatch(ctx, "Words", "sums", 2))`), "NO 5\n"},
-	{"query", launched(counting+`SAMPLE 1: topologies.Query`, `appendTo(ctx, c, "*words", "a", "a", "c")
+	{"query", launchProgram(counting+`SAMPLE 1: topologies.Query`, `appendTo(ctx, c, "*words", "a", "a", "c")
 	SAMPLE 2: topologies.Query
 	fmt.Println(sum, err)`), "2 <nil>\n"},
-	{"depot append", launched(stream+`setup.DeclareDepot("*log", Disallow)
+	{"depot append", launchProgram(stream+`setup.DeclareDepot("*log", Disallow)
 	s.Source("*words", "*user", ops.Identity("signed up").Out("*entry"),
 		SAMPLE DepotAppend
 		ops.Println("*acks"))`, `appendTo(ctx, c, "*words", "ada")`), "{}\n"},
-	{"task global", launched(stream+`type cache struct{ uses int }
+	{"task global", launchProgram(stream+`type cache struct{ uses int }
 	SAMPLE DeclareTaskGlobal
 	s.Source("*words", "*word", Call(func(c *cache) int { c.uses++; return c.uses }, "*cache").Out("*n"),
 		ops.Println("*n"))`, `appendTo(ctx, c, "*words", "a", "b")`), "1\n2\n"},
-	{"mirror", launched(``, `check(c.Launch(ctx, Module("Users", func(setup *Setup, topologies *Topologies) {
+	{"mirror", launchProgram(``, `check(c.Launch(ctx, Module("Users", func(setup *Setup, topologies *Topologies) {
 		topologies.Stream("core").DeclarePState("$$countries", MapSchema(String, String))
 	}), Launch{Tasks: 1}))
 	check(c.Launch(ctx, Module("Shop", func(setup *Setup, topologies *Topologies) {
 		SAMPLE MirrorPState
 	}), Launch{Tasks: 1}))
 	fmt.Println(c.Destroy(ctx, "Users") != nil)`), "true\n"},
-	{"simulated time", manualHead + `
+	{"simulated time", manualPreamble + `
 var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 	SAMPLE DeclareTickDepot
 	s := topologies.Stream("count")
@@ -219,7 +219,8 @@ func Main(ctx context.Context) error {
 	return c.Close()
 }
 `, "60\n"},
-	{"helpers", strings.Replace(manualHead, "import (", `import ("github.com/ramaworkshop/ramaworkshop/rama/helpers"`, 1) + `
+	{"helpers", strings.Replace(manualPreamble, "import (",
+		`import ("github.com/ramaworkshop/ramaworkshop/rama/helpers"`, 1) + `
 func Main(ctx context.Context) error {
 	clock := StartSimTime()
 	defer clock.Close()
@@ -244,22 +245,22 @@ func Main(ctx context.Context) error {
 	return nil
 }
 `, "1 <nil>\n<nil> <nil>\n<nil> <nil>\n{[tea] 1} <nil>\nremind alice\n"},
-	{"fault search", strings.Replace(launched(counting, `
+	{"fault search", strings.Replace(launchProgram(counting, `
 	t := struct{ Context func() context.Context }{func() context.Context { return ctx }}
 	SAMPLE ExploreFaults
 	fmt.Println(len(runs), err)`), `"fmt"`, `"errors"; "fmt"`, 1), "2 <nil>\n"},
-	{"update", launched(stream+`setup.DeclareDepot("*old", Random)
+	{"update", launchProgram(stream+`setup.DeclareDepot("*old", Random)
 	s.DeclarePState("$$old", Long)`, `next := Module("Words", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*words", HashBy(ops.Identity))
 	})
 	SAMPLE UpdateOptions
 	_, err := c.Depot("Words", "*old").Append(ctx, 1)
 	fmt.Println(err != nil)`), "true\n"},
-	{"new topology", updated(`setup.DeclareDepot("*orders", Random)`,
+	{"new topology", updateProgram(`setup.DeclareDepot("*orders", Random)`,
 		`appendTo(ctx, c, "*orders", M{"customer": "ada", "cents": 2})`, `setup.DeclareDepot("*orders", Random)
 		SAMPLE "payments"`, `appendTo(ctx, c, "*orders", M{"customer": "ada", "cents": 3})
 	show(ctx, c, "$$paid", Key("ada"))`), "5\n"},
-	{"migrations", updated(stream+`s.DeclarePState("$$p", MapSchema(String, Long))
+	{"migrations", updateProgram(stream+`s.DeclarePState("$$p", MapSchema(String, Long))
 	s.DeclarePState("$$items", MapSchema(String, FixedKeys{"n": Long, "cents": Long}))
 	SAMPLE 1: MigrateToSubindexed
 	s.Source("*words", "*w", LocalTransform("$$p", Key("*w"), TermVal(1)),
@@ -270,7 +271,7 @@ func Main(ctx context.Context) error {
 	SAMPLE 2: MigrateToSubindexed`, `show(ctx, c, "$$p", Key("a"), View(ops.IsString))
 	show(ctx, c, "$$items", Key("a"))
 	show(ctx, c, "$$orders", Key("a", 1))`), "true\n{\"cents\": \"2\", \"n\": 1}\ntea\n"},
-	{"depot migration", updated(`setup.DeclareDepot("*in", HashBy("k"))`,
+	{"depot migration", updateProgram(`setup.DeclareDepot("*in", HashBy("k"))`,
 		`appendTo(ctx, c, "*in", M{"k": "a", "v": -1}, M{"k": "a", "v": 1})`, stream+`SAMPLE DepotMigration
 		s.SourceWith(SourceOptions{Depot: "*in", StartFrom: Beginning}, "*r", ops.Println("*r"))`,
 		`appendTo(ctx, c, "*in", M{"k": "a", "v": "2"})`), "{\"k\": \"a\", \"v\": \"1\"}\n{\"k\": \"a\", \"v\": \"2\"}\n"},
@@ -283,10 +284,10 @@ func TestManualSamples(t *testing.T) {
 	used := map[int]bool{}
 	for _, c := range manualPrograms {
 		t.Run(c.name, func(t *testing.T) {
-			runSamples(t, strings.ReplaceAll(c.program, "SAMPLE", "\nSAMPLE"), c.want, func(has string) string {
-				part, text, split := strings.Cut(has, ": ")
+			runSamples(t, strings.ReplaceAll(c.program, "SAMPLE", "\nSAMPLE"), c.want, func(substr string) string {
+				part, text, split := strings.Cut(substr, ": ")
 				if !split {
-					text = has
+					text = substr
 				}
 				i := slices.IndexFunc(samples, func(s string) bool { return strings.Contains(s, text) })
 				if i < 0 {

@@ -13,8 +13,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// wide is the source of a module with two PStates. $$all has data on every task, and $$one has data on only one task.
-const wide = `package wide
+// wideSource is the source of a module with two PStates. $$all has data on every task, and $$one has data on only one
+// task.
+const wideSource = `package wide
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"
 import "github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -41,12 +42,13 @@ func TestManyTasks(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
 	l := newLearner(t)
-	l.up(1)
+	l.startCluster(1)
 	source := filepath.Join(t.TempDir(), "wide.go")
-	if err := os.WriteFile(source, []byte(wide), 0o600); err != nil {
+	if err := os.WriteFile(source, []byte(wideSource), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("is running: 4096 tasks", "deploy", "--action", "launch", "--source", source, "--tasks", "4096", "--threads", "2")
+	l.expect("is running: 4096 tasks", "deploy", "--action", "launch", "--source", source, "--tasks", "4096",
+		"--threads", "2")
 	c, err := rama.OpenCluster(t.Context(), l.nodes()[0].Address)
 	if err != nil {
 		t.Fatal(err)

@@ -19,25 +19,25 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
-// moduleCommand sets up a command that operates on a deployed module. The command calls do() and prints the result,
-// either as JSON or by calling text().
+// moduleCommand sets up a command that operates on a deployed module. The command runs call, and prints the result as
+// JSON or with printText.
 //
-// minArgs and maxArgs limit the number of command-line arguments. The first argument is the module name, and the
-// nameCompleters provide shell completion for the others.
+// minArgs and maxArgs limit the number of command-line arguments. The first argument is the module name, and completers
+// provide shell completion for the others.
 func moduleCommand[A any](cmd *cobra.Command, minArgs, maxArgs int,
-	do func(ctx context.Context, c *client.Opened, args []string) (A, error),
-	text func(cmd *cobra.Command, a A) error, of ...nameCompleter) *cobra.Command {
+	call func(ctx context.Context, c *client.Opened, args []string) (A, error),
+	printText func(cmd *cobra.Command, a A) error, completers ...nameCompleter) *cobra.Command {
 	r := &targetFlags{}
-	cmd.ValidArgsFunction = completeModuleArgs(r, of...)
+	cmd.ValidArgsFunction = completeModuleArgs(r, completers...)
 	asJSON := false
 	r.add(cmd)
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the output as JSON")
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		var none *pflag.NotExistError
-		if errors.As(err, &none) && none.GetSpecifiedShortnames() != "" &&
-			strings.Trim(none.GetSpecifiedShortnames(), "0123456789.e") == "" {
+		var unknown *pflag.NotExistError
+		if errors.As(err, &unknown) && unknown.GetSpecifiedShortnames() != "" &&
+			strings.Trim(unknown.GetSpecifiedShortnames(), "0123456789.e") == "" {
 			typed := cmd.CommandPath() + " --"
-			for _, a := range append(cmd.Flags().Args(), "-"+none.GetSpecifiedShortnames()) {
+			for _, a := range append(cmd.Flags().Args(), "-"+unknown.GetSpecifiedShortnames()) {
 				typed += " " + cliargs.Quote(a)
 			}
 			return fmt.Errorf("put -- before the arguments so that a negative number is not read as a flag: %s", typed)
@@ -54,16 +54,16 @@ func moduleCommand[A any](cmd *cobra.Command, minArgs, maxArgs int,
 				return err
 			}
 			defer c.Close()
-			answered := r.explainDelay(cmd, c, args[0])
-			a, err := do(cmd.Context(), c, args)
-			answered()
+			stopExplaining := r.explainDelay(cmd, c, args[0])
+			a, err := call(cmd.Context(), c, args)
+			stopExplaining()
 			if err != nil {
 				return err
 			}
 			if asJSON {
 				err = printJSON(cmd.OutOrStdout(), a)
 			} else {
-				err = text(cmd, a)
+				err = printText(cmd, a)
 			}
 			if p, ok := any(a).(partialResult); ok && err == nil && p.Lacks() != "" {
 				fmt.Fprintln(cmd.ErrOrStderr(), "ramaworkshop:", p.Lacks())
@@ -84,11 +84,11 @@ func targetOf(cmd *cobra.Command) *targetFlags {
 // if nothing is missing.
 type partialResult interface{ Lacks() string }
 
-// unlessInterrupted runs do() in a goroutine, and returns early if ctx is canceled. This lets the user interrupt a call
+// unlessInterrupted runs fn in a goroutine, and returns early if ctx is canceled. This lets the user interrupt a call
 // that may block indefinitely, such as a request to an unresponsive worker.
-func unlessInterrupted(ctx context.Context, do func() error) error {
+func unlessInterrupted(ctx context.Context, fn func() error) error {
 	done := make(chan error, 1)
-	go func() { done <- do() }()
+	go func() { done <- fn() }()
 	select {
 	case err := <-done:
 		return err
@@ -98,14 +98,14 @@ func unlessInterrupted(ctx context.Context, do func() error) error {
 }
 
 // argCountError returns the error for too few or too many arguments.
-func argCountError(cmd *cobra.Command, args []string, most int) error {
+func argCountError(cmd *cobra.Command, args []string, maxArgs int) error {
 	_, want, _ := strings.Cut(cmd.Use, " ")
 	example, _, _ := strings.Cut(strings.TrimSpace(cmd.Example), "\n")
 	if len(args) == 0 {
 		return fmt.Errorf("%q requires %s\nExample: %s", cmd.CommandPath(), want, example)
 	}
 	s := fmt.Sprintf("%q takes %s, but got %q", cmd.CommandPath(), want, args)
-	if len(args) > most || strings.Contains(want, "'") {
+	if len(args) > maxArgs || strings.Contains(want, "'") {
 		s += "\nUse single quotes so that the shell does not expand * and $ or split values at spaces."
 	}
 	return fmt.Errorf("%s\nExample: %s", s, example)
@@ -117,7 +117,7 @@ func checkDepotName(c *client.Opened, module, name string) error {
 	if err != nil {
 		return err
 	}
-	return cliargs.Depot(name, depots(p, nil))
+	return cliargs.Depot(name, depotNames(p, nil))
 }
 
 // runningInstance returns the running instance of a module.
@@ -164,13 +164,13 @@ func pstateOf(c *client.Opened, module, name string) (*pstate.Schema, error) {
 			return s.Schema, nil
 		}
 	}
-	return nil, cliargs.PState(name, pstates(p, nil))
+	return nil, cliargs.PState(name, pstateNames(p, nil))
 }
 
-// The printed type wraps a value for output. It uses value.Printable for text and value.JSON for JSON.
-type printed struct{ v any }
+// A printable wraps a value for output. It uses value.Printable for text and value.JSON for JSON.
+type printable struct{ v any }
 
-func (p printed) String() string { return value.Printable(p.v) }
+func (p printable) String() string { return value.Printable(p.v) }
 
 // MarshalJSON implements json.Marshaler.
-func (p printed) MarshalJSON() ([]byte, error) { return json.Marshal(value.JSON(p.v)) }
+func (p printable) MarshalJSON() ([]byte, error) { return json.Marshal(value.JSON(p.v)) }

@@ -15,7 +15,7 @@ import (
 // get sends a GET request to node1, and returns the status followed by the body.
 func (l *learner) get(path string, header ...string) string {
 	l.Helper()
-	r, err := http.NewRequestWithContext(l.Context(), http.MethodGet, l.http()+path, nil)
+	r, err := http.NewRequestWithContext(l.Context(), http.MethodGet, l.baseURL()+path, nil)
 	if err != nil {
 		l.Fatal(err)
 	}
@@ -39,9 +39,9 @@ func (l *learner) get(path string, header ...string) string {
 // collected asynchronously.
 func (l *learner) awaitPage(path, want string) {
 	l.Helper()
-	is := regexp.MustCompile("(?s)" + want)
+	pattern := regexp.MustCompile("(?s)" + want)
 	got := ""
-	if !eventually(func() bool { got = l.get(path); return is.MatchString(got) }) {
+	if !eventually(func() bool { got = l.get(path); return pattern.MatchString(got) }) {
 		l.Fatalf("%s has no %s, but is %s", path, want, got)
 	}
 }
@@ -51,18 +51,18 @@ func (l *learner) awaitPage(path, want string) {
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
-	l.up(1)
+	l.startCluster(1)
 	source := filepath.Join(t.TempDir(), "words.go")
 	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Module Words is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2")
+	l.expect("Module Words is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2")
 	for range 3 {
-		l.sees("stored", "append", "Words", "*words", `"<b>"`)
+		l.expect("stored", "append", "Words", "*words", `"<b>"`)
 	}
 	l.awaitPage("/api/series?module=Words", `^404 .*deploy --action launch --system-module monitoring`)
 	deploy := []string{"deploy", "--system-module", "monitoring", "--action"}
-	l.sees("Module Monitoring is running", append(deploy, "launch", "--tasks", "1")...)
+	l.expect("Module Monitoring is running", append(deploy, "launch", "--tasks", "1")...)
 
 	for path, want := range map[string]string{
 		"/metrics": `^200 .*ramaworkshop_depot_appended_records_total\{depot="\*words",module="Words",worker="0"\} 3\n` +
@@ -98,7 +98,7 @@ func TestMonitoring(t *testing.T) {
 		}
 	}
 
-	seen := func() {
+	awaitSeries := func() {
 		t.Helper()
 		l.awaitPage("/api/series?module=Words&topology=count&window=year", `"seconds":86400,"points":\[\{"at":[^}]*"records":(0\.0*)?[1-9]`)
 		l.awaitPage("/api/series?module=Words&depot=*words&window=day", `"records":[1-9]`)
@@ -107,18 +107,19 @@ func TestMonitoring(t *testing.T) {
 		l.awaitPage("/api/series?node=node1", `"memory":[1-9]`)
 		l.awaitPage("/api/series?module=Words&summary&window=5m", `"seconds":10,.*"memory":[1-9]`)
 	}
-	seen()
-	l.sees("Module Monitoring is running", append(deploy, "update")...)
-	seen()
-	l.sees("", "cluster", "kill", "node1")
-	l.sees("", "cluster", "start", "node1")
-	seen()
-	l.sees("deleted its data", "destroy", "Monitoring")
+	awaitSeries()
+	l.expect("Module Monitoring is running", append(deploy, "update")...)
+	awaitSeries()
+	l.expect("", "cluster", "kill", "node1")
+	l.expect("", "cluster", "start", "node1")
+	awaitSeries()
+	l.expect("deleted its data", "destroy", "Monitoring")
 	l.awaitPage("/api/series?module=Words", `^404 `)
 }
 
 func TestSystemModule(t *testing.T) {
 	l := newLearner(t)
-	l.sees("!the only system module is monitoring", "deploy", "--action", "launch", "--system-module", "other")
-	l.sees("!cannot be combined with --source", "deploy", "--action", "launch", "--system-module", "monitoring", "--source", "x.go")
+	l.expect("!the only system module is monitoring", "deploy", "--action", "launch", "--system-module", "other")
+	l.expect("!cannot be combined with --source", "deploy", "--action", "launch", "--system-module", "monitoring",
+		"--source", "x.go")
 }

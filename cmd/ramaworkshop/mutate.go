@@ -128,7 +128,7 @@ func readExercises(source string) (*exercises.Catalog, fs.FS, error) {
 		catalog, err := exercises.Draft(os.DirFS(source))
 		return catalog, os.DirFS(source), err
 	}
-	return nil, nil, noCourse(source, err)
+	return nil, nil, notCourseError(source, err)
 }
 
 // selectExercises returns the named exercises, in course order. A name can be an exercise ID, a chapter ID or a

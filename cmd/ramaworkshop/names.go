@@ -47,8 +47,8 @@ func newNames(f *flags) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			text, tables := lessons.Names(), lessons.NameTables()
 			if len(args) == 1 {
-				if text, tables = namesOf(args[0]); text == "" {
-					return unknownName(args[0])
+				if text, tables = lookUpNames(args[0]); text == "" {
+					return unknownNameError(args[0])
 				}
 			}
 			if asJSON {
@@ -61,35 +61,36 @@ func newNames(f *flags) *cobra.Command {
 	return cmd
 }
 
-// namesOf looks up a word in the tables of equivalent Go, Clojure and Java names. It returns the matching rows, both as
-// text and as tables. The text is empty if nothing matches.
-func namesOf(word string) (text string, tables []lessons.NameTable) {
+// lookUpNames looks up a word in the tables of equivalent Go, Clojure and Java names. It returns the matching rows,
+// both as text and as tables. The text is empty if nothing matches.
+func lookUpNames(word string) (text string, tables []lessons.NameTable) {
 	if tables = lessons.FindNames(word); len(tables) == 0 {
 		return "", nil
 	}
-	return lessons.NamesText(tables) + "\n\n" + readMore(word, tables), tables
+	return lessons.NamesText(tables) + "\n\n" + suggestLessons(word, tables), tables
 }
 
-// readMore suggests the lessons that are most relevant to the names in the given tables.
-func readMore(word string, tables []lessons.NameTable) string {
+// suggestLessons suggests the lessons that are most relevant to the names in the given tables.
+func suggestLessons(word string, tables []lessons.NameTable) string {
 	var names []string
 	for _, t := range tables {
 		for _, r := range t.Rows {
 			names = append(names, r.Names()...)
 		}
 	}
-	asked := func(n string) bool { return strings.EqualFold(n, strings.TrimPrefix(word, "ops.")) }
-	if i := slices.IndexFunc(names, asked); i >= 0 {
+	isExact := func(n string) bool { return strings.EqualFold(n, strings.TrimPrefix(word, "ops.")) }
+	if i := slices.IndexFunc(names, isExact); i >= 0 {
 		names = names[i : i+1]
 	}
 	slices.Sort(names)
-	var says []string
+	var lines []string
 	for _, n := range slices.Compact(names) {
 		if in := lessonsWith(n); len(in) > 0 {
-			says = append(says, fmt.Sprintf("- Lessons that use `%s`: %s", n, strings.Join(in[:min(3, len(in))], ", ")))
+			lines = append(lines,
+				fmt.Sprintf("- Lessons that use `%s`: %s", n, strings.Join(in[:min(3, len(in))], ", ")))
 		}
 	}
-	return strings.Join(says, "\n")
+	return strings.Join(lines, "\n")
 }
 
 func lessonsWith(name string) []string {
@@ -139,14 +140,14 @@ func plainCells(cells []string) []string {
 	return out
 }
 
-func unknownName(word string) error {
+func unknownNameError(word string) error {
 	names := lessons.AllNames()
 	lower := make([]string, len(names))
 	for i, n := range names {
 		lower[i] = strings.ToLower(n)
 	}
-	if like := near.Name(strings.ToLower(word), lower); like != "" {
-		return fmt.Errorf("unknown name %q; did you mean %q?", word, names[slices.Index(lower, like)])
+	if suggestion := near.Name(strings.ToLower(word), lower); suggestion != "" {
+		return fmt.Errorf("unknown name %q; did you mean %q?", word, names[slices.Index(lower, suggestion)])
 	}
 	return fmt.Errorf(`unknown name %q; run "ramaworkshop names" to list all names`, word)
 }

@@ -139,14 +139,14 @@ func TestNative(t *testing.T) {
 	}))
 	defer hook.Close()
 	app, l := newNativeApp(t), newLearner(t)
-	l.up(3)
+	l.startCluster(3)
 	const order = `Order{Item: "tea", By: model.User{Name: "ann", Role: model.Admin}}`
 	sold := 0
-	works := func(region string) {
+	checkOrder := func(region string) {
 		t.Helper()
-		l.sees("ANN 1 "+region+" 200", "append", "Shop", "*orders", order)
+		l.expect("ANN 1 "+region+" 200", "append", "Shop", "*orders", order)
 		sold++
-		l.sees(fmt.Sprintln(sold), "select", "Shop", "$$sold", `Key("tea")`)
+		l.expect(fmt.Sprintln(sold), "select", "Shop", "$$sold", `Key("tea")`)
 	}
 	binaries := func(node string) []string {
 		files, _ := filepath.Glob(filepath.Join(l.dir, ".cluster", node, "binaries", "*")) // the pattern is valid
@@ -154,31 +154,31 @@ func TestNative(t *testing.T) {
 	}
 
 	goMod, _ := os.ReadFile(filepath.Join(app, "go.mod"))
-	l.sees("does not read the setting regoin; did you mean region?", "deploy", "--action", "launch", "--native",
+	l.expect("does not read the setting regoin; did you mean region?", "deploy", "--action", "launch", "--native",
 		"--source", app, "--replication-factor", "3", "--threads", "2", "--workers", "1", "--set", "hook="+hook.URL,
 		"--set", "regoin=us")
 	if now, err := os.ReadFile(filepath.Join(app, "go.mod")); err != nil || string(now) != string(goMod) {
 		t.Errorf("go.mod has changed: %s, %v", now, err)
 	}
-	works("eu")
-	l.sees("hello bob", "query", "Shop", "greet", `model.User{Name: "bob"}`)
-	l.sees("!/abort?key=[secret SHOP_TOKEN]", "append", "Shop", "*orders", `Order{Item: "abort"}`)
-	l.sees(`Setting regoin = "us"`, "status", "Shop")
-	l.sees("Compiled for ", "status", "Shop")
-	l.overHTTP("/rest/Shop/pstate/$$sold/selectOne", `["tea"]`, "1")
+	checkOrder("eu")
+	l.expect("hello bob", "query", "Shop", "greet", `model.User{Name: "bob"}`)
+	l.expect("!/abort?key=[secret SHOP_TOKEN]", "append", "Shop", "*orders", `Order{Item: "abort"}`)
+	l.expect(`Setting regoin = "us"`, "status", "Shop")
+	l.expect("Compiled for ", "status", "Shop")
+	l.expectPost("/rest/Shop/pstate/$$sold/selectOne", `["tea"]`, "1")
 	profile := filepath.Join(t.TempDir(), "heap.pprof")
-	l.sees("Saved the profile", "profile", "Shop", "0", "--kind", "heap", "--output", profile)
+	l.expect("Saved the profile", "profile", "Shop", "0", "--kind", "heap", "--output", profile)
 
 	// Check that bad input leaves the running version untouched.
 	update := []string{"deploy", "--action", "update", "--native", "--source", app}
 	writeFiles(t, app, map[string]string{"bad.go": "package shop\n\nvar _ = missing\n"})
-	l.sees("!./bad.go:3:9: undefined: missing", update...)
+	l.expect("!./bad.go:3:9: undefined: missing", update...)
 	writeFiles(t, app, map[string]string{"bad.go": "package shop\nimport \"log\"\nfunc init() { log.Fatal(\"no file\") }"})
-	l.sees("!before it had loaded the module (exit status 1)", update...)
+	l.expect("!before it had loaded the module (exit status 1)", update...)
 	writeFiles(t, app, map[string]string{"other/model/user.go": "package model\ntype User struct{ ID int }", "bad.go": `package shop
 		import ( "example.org/app/model"; other "example.org/app/other/model"; "github.com/ramaworkshop/ramaworkshop/rama" )
 		var _, _ = rama.ClassOf(model.User{}), rama.ClassOf(other.User{})`})
-	l.sees("!have the same record name, model.User", update...)
+	l.expect("!have the same record name, model.User", update...)
 	self, err := exec.LookPath("ramaworkshop")
 	if err != nil {
 		t.Fatal(err)
@@ -186,20 +186,20 @@ func TestNative(t *testing.T) {
 	for _, c := range [][3]string{{"PATH", filepath.Dir(self), "!is not in PATH"}, {"GOOS", "plan9", "!the nodes run on"}} {
 		old := os.Getenv(c[0])
 		t.Setenv(c[0], c[1])
-		l.sees(c[2], update...)
+		l.expect(c[2], update...)
 		t.Setenv(c[0], old)
 	}
-	l.sees("Instance 1:", "status", "Shop")
-	works("eu")
+	l.expect("Instance 1:", "status", "Shop")
+	checkOrder("eu")
 
 	// Check that a node repairs its corrupt copy of the binary, and that a new node fetches the binary.
-	l.sees("", "cluster", "kill", "node3")
+	l.expect("", "cluster", "kill", "node3")
 	for _, file := range binaries("node3") {
 		if err := errors.Join(os.Remove(file), os.WriteFile(file, []byte("corrupt"), 0o700)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	l.sees("", "cluster", "up", "--nodes", "4")
+	l.expect("", "cluster", "up", "--nodes", "4")
 	if !eventually(func() bool {
 		out, _ := l.run("cluster", "logs", "node3", "--dir", l.dir)
 		return strings.Contains(out, "the local copy does not match its checksum")
@@ -213,35 +213,35 @@ func TestNative(t *testing.T) {
 	}) || len(binaries("node4")) != 1 {
 		t.Fatalf("scale: %s, %v; node4 has %v", out, err, binaries("node4"))
 	}
-	works("eu")
+	checkOrder("eu")
 
 	// Check that the module can be restored from a backup after the nodes' copies of its binary have been deleted.
 	backups := t.TempDir()
-	l.sees("Created backup", "backup", "Shop", "--to", backups)
-	l.sees("Destroyed", "destroy", "Shop")
+	l.expect("Created backup", "backup", "Shop", "--to", backups)
+	l.expect("Destroyed", "destroy", "Shop")
 	for _, file := range binaries("node*") {
 		if err := os.Remove(file); err != nil {
 			t.Fatal(err)
 		}
 	}
-	l.sees("Restored backup", "restore", "Shop", "--from", backups, "--replication-factor", "1", "--unset", "regoin",
+	l.expect("Restored backup", "restore", "Shop", "--from", backups, "--replication-factor", "1", "--unset", "regoin",
 		"--set", "region=us")
-	works("us")
+	checkOrder("us")
 
 	// Update the module from compiled to interpreted and back, using a file in the workshop folder.
 	writeFiles(t, l.dir, map[string]string{"shop/shop.go": workshopShop})
 	update = []string{"deploy", "--action", "update", "--source", filepath.Join(l.dir, "shop", "shop.go")}
-	l.sees("!secret ABSENT is not set on node node", append(update, "--set", "secret=ABSENT")...)
-	l.sees("!no such setting; did you mean hook?", append(update, "--unset", "hoook")...)
-	works("us")
-	l.sees("is running", append(update, "--unset", "hook")...)
-	l.sees("us [secret SHOP_TOKEN]", "append", "Shop", "*orders", `Ping{"tea"}`)
-	l.sees("is running", append(update, "--native", "--unset", "region")...)
-	l.sees("none [secret SHOP_TOKEN]", "append", "Shop", "*orders", `Ping{"tea"}`)
-	l.sees("is running", "deploy", "--action", "update", "--module", "Shop", "--set", "region=ap")
-	l.sees("ap [secret SHOP_TOKEN]", "append", "Shop", "*orders", `Ping{"tea"}`)
-	l.sees("Compiled for ", "status", "Shop")
-	l.sees(fmt.Sprintln(sold), "select", "Shop", "$$sold", `Key("tea")`)
+	l.expect("!secret ABSENT is not set on node node", append(update, "--set", "secret=ABSENT")...)
+	l.expect("!no such setting; did you mean hook?", append(update, "--unset", "hoook")...)
+	checkOrder("us")
+	l.expect("is running", append(update, "--unset", "hook")...)
+	l.expect("us [secret SHOP_TOKEN]", "append", "Shop", "*orders", `Ping{"tea"}`)
+	l.expect("is running", append(update, "--native", "--unset", "region")...)
+	l.expect("none [secret SHOP_TOKEN]", "append", "Shop", "*orders", `Ping{"tea"}`)
+	l.expect("is running", "deploy", "--action", "update", "--module", "Shop", "--set", "region=ap")
+	l.expect("ap [secret SHOP_TOKEN]", "append", "Shop", "*orders", `Ping{"tea"}`)
+	l.expect("Compiled for ", "status", "Shop")
+	l.expect(fmt.Sprintln(sold), "select", "Shop", "$$sold", `Key("tea")`)
 
 	logged := false
 	for _, dir := range []string{filepath.Join(l.dir, ".cluster"), backups} {
@@ -259,8 +259,8 @@ func TestNative(t *testing.T) {
 	}
 }
 
-// overHTTP sends a POST request to the first node, and checks the response against want.
-func (l *learner) overHTTP(path, body, want string) {
+// expectPost sends a POST request to the first node, and checks the response against want.
+func (l *learner) expectPost(path, body, want string) {
 	l.Helper()
 	c, err := local.At(l.dir)
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 
 // TestRollingRestart shuts down and restarts each node in turn while clients append.
 func TestRollingRestart(t *testing.T) {
-	x := newTrial(t)
+	x := newFaultTest(t)
 	x.launch()
 	for node, pid := range x.pids() {
 		x.underLoad(fmt.Sprintf("node%d is restarted", node+1), func() {
@@ -27,7 +27,7 @@ func TestRollingRestart(t *testing.T) {
 			for isRunning(pid) {
 				time.Sleep(10 * time.Millisecond)
 			}
-			x.sees("Started node", "cluster", "start", fmt.Sprint("node", node+1))
+			x.expect("Started node", "cluster", "start", fmt.Sprint("node", node+1))
 		})
 	}
 }
@@ -35,7 +35,7 @@ func TestRollingRestart(t *testing.T) {
 // TestLeaderCutOff partitions the leading node from the others. It checks that the other nodes can change the module,
 // and that the old leader catches up afterward.
 func TestLeaderCutOff(t *testing.T) {
-	x := newTrial(t)
+	x := newFaultTest(t)
 	x.launch()
 	leader := ""
 	for _, n := range x.nodes() {
@@ -44,33 +44,33 @@ func TestLeaderCutOff(t *testing.T) {
 		}
 	}
 	x.underLoad(leader+" is cut off", func() {
-		x.sees("Partitioned "+leader, "cluster", "partition", leader)
-		x.sees("", "set-option", "Visits", "topology.stream.timeout.seconds", "50")
+		x.expect("Partitioned "+leader, "cluster", "partition", leader)
+		x.expect("", "set-option", "Visits", "topology.stream.timeout.seconds", "50")
 		// The update fails, because the worker on the partitioned node is unreachable.
-		x.sees("!", "deploy", "--action", "update", "--source", x.source)
-		x.sees("Reconnected "+leader, "cluster", "heal", leader)
+		x.expect("!", "deploy", "--action", "update", "--source", x.source)
+		x.expect("Reconnected "+leader, "cluster", "heal", leader)
 	})
-	x.sees("Module Visits is running", "deploy", "--action", "update", "--source", x.source)
+	x.expect("Module Visits is running", "deploy", "--action", "update", "--source", x.source)
 }
 
 // TestHundredModules checks that a hundred small modules run on three nodes, and recover after a node and its workers
 // are killed.
 func TestHundredModules(t *testing.T) {
-	x := newTrial(t)
+	x := newFaultTest(t)
 	const modules = 100
 	name := func(i int) string { return fmt.Sprint("Visits", i) }
-	each := func(do func(i int)) {
+	forEachModule := func(fn func(i int)) {
 		var running sync.WaitGroup
 		for part := range 4 {
 			running.Go(func() {
 				for i := part; i < modules && !t.Failed(); i += 4 {
-					do(i)
+					fn(i)
 				}
 			})
 		}
 		running.Wait()
 	}
-	each(func(i int) {
+	forEachModule(func(i int) {
 		source := filepath.Join(t.TempDir(), name(i)+".go")
 		text := strings.Replace(visits, `Module("Visits"`, fmt.Sprintf("Module(%q", name(i)), 1)
 		if err := os.WriteFile(source, []byte(text), 0o600); err != nil {
@@ -81,24 +81,24 @@ func TestHundredModules(t *testing.T) {
 			t.Errorf("%s: %s %v", name(i), out, err)
 		}
 	})
-	// visit appends one record to every module, and checks the module's count. An append to a dead worker fails, so
-	// each append may be retried mayFail times.
-	visit := func(times, mayFail int64) {
-		each(func(i int) {
+	// visit appends one record to every module, and checks the module's count. It allows retries, because an append to
+	// a dead worker fails.
+	visit := func(wantCount, maxRetries int64) {
+		forEachModule(func(i int) {
 			tries := int64(1)
 			for ; ; tries++ {
 				_, err := x.client.Depot(name(i), "*visits").Append(t.Context(), "page")
 				if err == nil {
 					break
 				}
-				if tries > mayFail {
+				if tries > maxRetries {
 					t.Errorf("%s: %v", name(i), err)
 					return
 				}
 			}
 			n, err := x.client.PState(name(i), "$$pages").SelectOne(t.Context(), rama.Key("page"))
-			if n, _ := n.(int64); n < times || n >= times+tries || err != nil {
-				t.Errorf("%s counts %d after %d visits and %d tries: %v", name(i), n, times, tries, err)
+			if n, _ := n.(int64); n < wantCount || n >= wantCount+tries || err != nil {
+				t.Errorf("%s counts %d after %d visits and %d tries: %v", name(i), n, wantCount, tries, err)
 			}
 		})
 	}

@@ -21,8 +21,8 @@ const nodeRequestTimeout = 10 * time.Second
 
 // nodeRequestCommand sets up cmd to send one request to a node and print the response as JSON or as text.
 func nodeRequestCommand[A any](cmd *cobra.Command,
-	ask func(ctx context.Context, c *api.Client, args []string) (A, error),
-	text func(w io.Writer, a A) error) *cobra.Command {
+	request func(ctx context.Context, c *api.Client, args []string) (A, error),
+	printText func(w io.Writer, a A) error) *cobra.Command {
 	r := &targetFlags{}
 	asJSON := false
 	r.add(cmd)
@@ -35,14 +35,14 @@ func nodeRequestCommand[A any](cmd *cobra.Command,
 		defer c.Close()
 		ctx, cancel := context.WithTimeout(cmd.Context(), nodeRequestTimeout)
 		defer cancel()
-		a, err := ask(ctx, c, args)
+		a, err := request(ctx, c, args)
 		if err != nil {
 			return err
 		}
 		if asJSON {
 			return printJSON(cmd.OutOrStdout(), a)
 		}
-		return text(cmd.OutOrStdout(), a)
+		return printText(cmd.OutOrStdout(), a)
 	}
 	return cmd
 }

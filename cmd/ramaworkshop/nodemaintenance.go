@@ -42,7 +42,7 @@ func findNode(ctx context.Context, c *api.Client, name string) (api.Node, error)
 		return api.Node{}, err
 	}
 	var names []string
-	// Take the first match. If a lost node and its replacement share the name, the live one is listed first.
+	// Take the first match, because a running node is listed before a lost one of the same name.
 	for _, n := range nodes {
 		if n.Name == name {
 			return n, nil
@@ -77,11 +77,11 @@ func newNodeDrain() *cobra.Command {
 				return fmt.Errorf("node %s is not running (its state is %s): start it first. "+
 					"If it is lost permanently, use \"ramaworkshop node remove %[1]s\"", n.Name, n.State)
 			}
-			_, security, err := r.resolve()
+			_, tlsConfig, err := r.resolve()
 			if err != nil {
 				return err
 			}
-			direct, err := api.Dial(n.Address, security, api.IfRefused(fmt.Sprintf("Node %s is not running: start it "+
+			direct, err := api.Dial(n.Address, tlsConfig, api.IfRefused(fmt.Sprintf("Node %s is not running: start it "+
 				`first. If it is lost permanently, use "ramaworkshop node remove %[1]s"`, n.Name)))
 			if err != nil {
 				return err
@@ -96,8 +96,8 @@ func newNodeDrain() *cobra.Command {
 					"To redistribute a module's workers, run \"ramaworkshop scale --module NAME\".\n", n.Name)
 				return err
 			}
-			defer sayIfNoLeader(cmd, opened.Node())()
-			err = c.Drain(ctx, n, direct, func(m *meta.Module) { printMoved(w, m) })
+			defer warnIfNoLeader(cmd, opened.Node())()
+			err = c.Drain(ctx, n, direct, func(m *meta.Module) { printPlacement(w, m) })
 			if err != nil {
 				return err
 			}
@@ -111,7 +111,7 @@ func newNodeDrain() *cobra.Command {
 	return cmd
 }
 
-func printMoved(w io.Writer, m *meta.Module) {
+func printPlacement(w io.Writer, m *meta.Module) {
 	if m.Now() != nil {
 		fmt.Fprintf(w, "Module %s now runs on %s.\n", cliargs.Quote(m.Name), strings.Join(m.Now().Nodes(), ", "))
 	}
@@ -161,13 +161,13 @@ func removeNode(cmd *cobra.Command, r *targetFlags, name string) (*meta.State, e
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(cmd.Context(), 2*nodeRequestTimeout)
 	defer cancel()
-	if _, unknown := findNode(ctx, c, name); unknown != nil {
+	if _, findErr := findNode(ctx, c, name); findErr != nil {
 		if seen, err := c.State(ctx, api.StateQuery{}); err == nil && len(seen.State.ModulesOn(name)) > 0 {
 			return seen.State, nil
 		}
-		return nil, unknown
+		return nil, findErr
 	}
-	defer sayIfNoLeader(cmd, c)()
+	defer warnIfNoLeader(cmd, c)()
 	if err := c.Remove(ctx, name); err != nil {
 		return nil, err
 	}
@@ -189,7 +189,7 @@ func rebuildReplicas(cmd *cobra.Command, r *targetFlags, module, node string) er
 	if err != nil {
 		return fmt.Errorf("the replicas of module %s were not rebuilt: %w", module, err)
 	}
-	printMoved(cmd.OutOrStdout(), m)
+	printPlacement(cmd.OutOrStdout(), m)
 	return nil
 }
 
@@ -214,7 +214,7 @@ func newNodeRecover() *cobra.Command {
 			defer func() { err = errors.Join(err, plan.Close()) }()
 			w := cmd.OutOrStdout()
 			printRecovery(w, plan)
-			if !yes && !confirmed(cmd, `Type "yes" to recover: `) {
+			if !yes && !confirm(cmd, `Type "yes" to recover: `) {
 				return errors.New("recovery canceled; nothing was changed. To skip the confirmation, add --yes")
 			}
 			by := ""
@@ -234,8 +234,8 @@ func newNodeRecover() *cobra.Command {
 	return cmd
 }
 
-// confirmed() asks the user a question, and reports whether the user answered yes.
-func confirmed(cmd *cobra.Command, question string) bool {
+// confirm asks the user a question, and reports whether the answer is yes.
+func confirm(cmd *cobra.Command, question string) bool {
 	fmt.Fprint(cmd.OutOrStdout(), question)
 	line := make(chan string, 1)
 	go func() {

@@ -20,17 +20,19 @@ import (
 
 // These tests follow the procedures in docs/cluster/maintenance.md.
 
-// withWords starts three nodes, launches the module Words with the given number of workers, and appends one word.
-func withWords(t *testing.T, workers string) (l *learner, source string) {
+// startWordsCluster starts three nodes, launches the module Words with the given number of workers, and appends one
+// word.
+func startWordsCluster(t *testing.T, workers string) (l *learner, source string) {
 	t.Parallel()
 	l = newLearner(t)
-	l.up(3)
+	l.startCluster(3)
 	source = filepath.Join(t.TempDir(), "words.go")
 	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Words is running", "deploy", "--action", "launch", "--source", source, "--threads", "3", "--workers", workers)
-	l.sees("processed", "append", "Words", "*words", `"a"`)
+	l.expect("Words is running", "deploy", "--action", "launch", "--source", source, "--threads", "3",
+		"--workers", workers)
+	l.expect("processed", "append", "Words", "*words", `"a"`)
 	return l, source
 }
 
@@ -38,14 +40,14 @@ func (l *learner) dataOf(node string) string { return filepath.Join(l.dir, ".clu
 
 func (l *learner) loseDisk(node string) {
 	l.Helper()
-	l.sees("Killed ", "cluster", "kill", node)
+	l.expect("Killed ", "cluster", "kill", node)
 	if err := os.RemoveAll(l.dataOf(node)); err != nil {
 		l.Fatal(err)
 	}
 }
 
-// hasVoters waits until the cluster consists of exactly the named nodes, and all of them are live voters.
-func (l *learner) hasVoters(names ...string) {
+// awaitVoters waits until the cluster consists of exactly the named nodes, and all of them are live voters.
+func (l *learner) awaitVoters(names ...string) {
 	l.Helper()
 	if !eventually(func() bool {
 		return slices.EqualFunc(l.nodes(), names, func(n api.Node, name string) bool {
@@ -58,65 +60,65 @@ func (l *learner) hasVoters(names ...string) {
 
 func TestReplaceDisk(t *testing.T) {
 	suite.OnlyLong(t)
-	l, source := withWords(t, "3")
+	l, source := startWordsCluster(t, "3")
 	l.loseDisk("node3")
-	l.sees("Started node3", "cluster", "start", "node3")
-	l.seesSoon("destroy the module", "status", "Words")
-	l.hasVoters("node1", "node2", "node3")
-	l.sees("deleted its data", "destroy", "Words")
-	l.sees("Words is running", "deploy", "--action", "launch", "--source", source, "--threads", "3", "--workers", "3")
-	l.sees("processed", "append", "Words", "*words", `"a"`)
-	l.sees("1\n", "select", "Words", "$$counts", `Key("a")`)
+	l.expect("Started node3", "cluster", "start", "node3")
+	l.expectEventually("destroy the module", "status", "Words")
+	l.awaitVoters("node1", "node2", "node3")
+	l.expect("deleted its data", "destroy", "Words")
+	l.expect("Words is running", "deploy", "--action", "launch", "--source", source, "--threads", "3", "--workers", "3")
+	l.expect("processed", "append", "Words", "*words", `"a"`)
+	l.expect("1\n", "select", "Words", "$$counts", `Key("a")`)
 }
 
 func TestRemoveNode(t *testing.T) {
-	l, _ := withWords(t, "3")
-	l.sees("!the nodes are node1, node2, node3", "node", "drain", "node9")
-	l.sees("!node3 is running", "node", "remove", "node3")
-	l.sees("Words now runs on node1, node2.\nNode node3 is drained", "node", "drain", "node3")
-	l.sees("processed", "append", "Words", "*words", `"a"`)
+	l, _ := startWordsCluster(t, "3")
+	l.expect("!the nodes are node1, node2, node3", "node", "drain", "node9")
+	l.expect("!node3 is running", "node", "remove", "node3")
+	l.expect("Words now runs on node1, node2.\nNode node3 is drained", "node", "drain", "node3")
+	l.expect("processed", "append", "Words", "*words", `"a"`)
 	if err := syscall.Kill(l.pids()[2], syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	l.seesSoon("Node node3 was removed.\n", "node", "remove", "node3")
-	l.hasVoters("node1", "node2")
-	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)
+	l.expectEventually("Node node3 was removed.\n", "node", "remove", "node3")
+	l.awaitVoters("node1", "node2")
+	l.expect("2\n", "select", "Words", "$$counts", `Key("a")`)
 	if !suite.Long() {
 		return
 	}
-	l.sees("Words now runs on node1.", "node", "drain", "node2")
-	l.sees("!no other node can take", "node", "drain", "node1")
-	l.sees("accepts new workers", "node", "drain", "--undo", "node2")
-	l.sees("Words now runs on node2.", "node", "drain", "node1")
-	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)
+	l.expect("Words now runs on node1.", "node", "drain", "node2")
+	l.expect("!no other node can take", "node", "drain", "node1")
+	l.expect("accepts new workers", "node", "drain", "--undo", "node2")
+	l.expect("Words now runs on node2.", "node", "drain", "node1")
+	l.expect("2\n", "select", "Words", "$$counts", `Key("a")`)
 }
 
 func TestRecoverQuorum(t *testing.T) {
 	suite.OnlyLong(t)
-	l, _ := withWords(t, "1")
+	l, _ := startWordsCluster(t, "1")
 	l.loseDisk("node2")
 	l.loseDisk("node3")
 	recovery := []string{"node", "recover", "--data", l.dataOf("node1")}
-	l.sees("!in use by a running node: stop the node first", recovery...)
-	l.sees("!is not a node's data directory", "node", "recover", "--data", l.dir)
+	l.expect("!in use by a running node: stop the node first", recovery...)
+	l.expect("!is not a node's data directory", "node", "recover", "--data", l.dir)
 
 	// Check that the worker restarts and that clients find it, even without a quorum.
-	l.sees("Killed node1", "cluster", "kill", "node1")
-	l.sees("Started node1", "cluster", "start", "node1")
-	l.sees("processed", "append", "Words", "*words", `"a"`)
-	l.seesSoon("there is no leader", "cluster", "logs", "node1")
+	l.expect("Killed node1", "cluster", "kill", "node1")
+	l.expect("Started node1", "cluster", "start", "node1")
+	l.expect("processed", "append", "Words", "*words", `"a"`)
+	l.expectEventually("there is no leader", "cluster", "logs", "node1")
 
-	l.sees("Its data was kept", "cluster", "stop")
-	l.sees("!What may be lost", recovery...)
-	l.sees("!nothing was changed", recovery...)
-	l.sees("node1 is now the only conductor", append(recovery, "--yes")...)
-	l.sees("Started node1", "cluster", "start", "node1")
-	l.hasVoters("node1")
-	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)
-	l.sees("Nodes started: node2, node3.", "cluster", "up")
-	l.hasVoters("node1", "node2", "node3")
-	l.sees("3 workers", "scale", "--module", "Words", "--workers", "3")
-	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)
+	l.expect("Its data was kept", "cluster", "stop")
+	l.expect("!What may be lost", recovery...)
+	l.expect("!nothing was changed", recovery...)
+	l.expect("node1 is now the only conductor", append(recovery, "--yes")...)
+	l.expect("Started node1", "cluster", "start", "node1")
+	l.awaitVoters("node1")
+	l.expect("2\n", "select", "Words", "$$counts", `Key("a")`)
+	l.expect("Nodes started: node2, node3.", "cluster", "up")
+	l.awaitVoters("node1", "node2", "node3")
+	l.expect("3 workers", "scale", "--module", "Words", "--workers", "3")
+	l.expect("2\n", "select", "Words", "$$counts", `Key("a")`)
 }
 
 // TestServeSurvivesClosedOutput checks that a node does not crash when it logs to a closed pipe.

@@ -54,8 +54,8 @@ func linkedCandidates(path, configFile string) (paths []string) {
 	return paths
 }
 
-// withData returns the distinct directories among dirs that contain a node's data.
-func withData(dirs []string) (found []string) {
+// dirsWithData returns the distinct directories among dirs that contain a node's data.
+func dirsWithData(dirs []string) (found []string) {
 	for _, dir := range dirs {
 		if node.HasData(dir) && !slices.ContainsFunc(found, func(f string) bool { return isSameDir(f, dir) }) {
 			found = append(found, dir)
@@ -114,68 +114,69 @@ func inputPath(path, configFile string) (string, error) {
 // dataDir returns a warning if it had to choose between interpretations of the configured path.
 func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	v := s.values["data"]
-	from, base := cmp.Or(v.from, "--data"), s.base("data")
-	path, doubt := expandHome(v.value)
+	origin, base := cmp.Or(v.origin, "--data"), s.baseFile("data")
+	path, pathErr := expandHome(v.value)
 	switch {
 	case v.err != nil:
-		doubt = v.err
+		pathErr = v.err
 	case checkLocal(v.value) != nil:
-		doubt = checkLocal(v.value)
+		pathErr = checkLocal(v.value)
 	case v.value == "" && v.inFile:
-		doubt = errors.New("data has no value; specify a directory, or remove the line")
+		pathErr = errors.New("data has no value; specify a directory, or remove the line")
 	case v.value == "" && s.dataInFile && !v.inFile:
-		doubt = fmt.Errorf("the empty value overrides the data directory in %s; remove it, or specify a directory", s.file)
+		pathErr = fmt.Errorf("the empty value overrides the data directory in %s; remove it, or specify a directory",
+			s.file)
 	case !v.inFile && strings.IndexAny(v.value, `"'`) == 0:
-		doubt = fmt.Errorf("the path %s starts with a quote; remove the quotes", v.value)
+		pathErr = fmt.Errorf("the path %s starts with a quote; remove the quotes", v.value)
 	case !v.inFile && strings.TrimSpace(v.value) != v.value:
-		doubt = fmt.Errorf("the path %q starts or ends with white space; remove it", v.value)
+		pathErr = fmt.Errorf("the path %q starts or ends with white space; remove it", v.value)
 	}
 	if v.raw == "" {
 		path = filepath.Join(defaultDataParent, name)
 	}
-	var usual []string
+	var primary []string
 	if path != "" {
-		usual = candidatePaths(path, base)
+		primary = candidatePaths(path, base)
 	}
-	candidates := usual
+	candidates := primary
 	if v.raw != "" {
-		candidates = slices.Concat(usual, candidatePaths(v.raw, base))
+		candidates = slices.Concat(primary, candidatePaths(v.raw, base))
 	}
 	linked := linkedCandidates(path, base)
-	found := withData(candidates)
+	found := dirsWithData(candidates)
 	// If no data was found and the configuration file is a symbolic link, also look next to the link's target. This is
 	// only a fallback, because finding data in two places is an error.
 	if len(found) == 0 {
-		found = withData(slices.Concat(linked, linkedCandidates(v.raw, base)))
+		found = dirsWithData(slices.Concat(linked, linkedCandidates(v.raw, base)))
 	}
-	second := otherCandidate(slices.Concat(usual, linked))
+	alternative := otherCandidate(slices.Concat(primary, linked))
 	switch {
 	case len(found) > 1:
 		return "", "", fmt.Errorf("%s: the data directory is ambiguous, because both %q and %q contain a node's data; "+
 			"specify the one to use as an absolute path without a trailing comment, or move the other one away",
-			from, found[0], found[1])
-	case len(found) == 1 && doubt == nil && found[0] == usual[0] && second == "":
+			origin, found[0], found[1])
+	case len(found) == 1 && pathErr == nil && found[0] == primary[0] && alternative == "":
 		return found[0], "", nil
 	case len(found) == 1:
 		return found[0], fmt.Sprintf("%s: using the existing data directory %q; to remove this warning, specify its "+
-			"absolute path, in single quotes if it has special characters", from, found[0]), nil
-	case doubt != nil:
-		return "", "", fmt.Errorf("%s: %w", from, doubt)
+			"absolute path, in single quotes if it has special characters", origin, found[0]), nil
+	case pathErr != nil:
+		return "", "", fmt.Errorf("%s: %w", origin, pathErr)
 	// The configuration file has no "data" setting, so the data directory depends on where the node is started. This is
 	// only a warning, because the setting is optional.
-	case second != "" && v.raw == "":
-		return usual[0], fmt.Sprintf("%s does not set data, so a new, empty data directory is created in the working "+
-			"directory: %q; set data to an absolute path, or the node will not find it if it starts elsewhere", base,
-			usual[0]), nil
-	case second != "":
+	case alternative != "" && v.raw == "":
+		return primary[0], fmt.Sprintf("%s does not set data, so a new, empty data directory is created in the "+
+			"working directory: %q; set data to an absolute path, or the node will not find it if it starts elsewhere",
+			base, primary[0]), nil
+	case alternative != "":
 		return "", "", fmt.Errorf("%s: the relative path %q could mean %q or %q, and neither contains a node's data; "+
-			"specify an absolute path", from, path, usual[0], second)
+			"specify an absolute path", origin, path, primary[0], alternative)
 	}
-	if other := misnamedData(usual[0]); other != "" {
+	if other := misnamedData(primary[0]); other != "" {
 		return "", "", fmt.Errorf("%s: %q contains no node data, but %q does; rename that directory, or specify it in "+
-			"single quotes", from, usual[0], other)
+			"single quotes", origin, primary[0], other)
 	}
-	return usual[0], "", nil
+	return primary[0], "", nil
 }
 
 // misnamedData returns a sibling directory of dir that holds node data under a garbled name, or "" if there is none. An

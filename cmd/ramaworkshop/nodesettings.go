@@ -44,9 +44,9 @@ func loadNodeSettings(cmd *cobra.Command, file string) (s nodeSettings, err erro
 		}
 		v := s.values[f.Name]
 		if f.Changed {
-			v = flagValue{value: f.Value.String(), raw: f.Value.String(), from: "--" + f.Name}
+			v = flagValue{value: f.Value.String(), raw: f.Value.String(), origin: "--" + f.Name}
 		} else if text, ok := os.LookupEnv(envVarName(f.Name)); ok {
-			v = flagValue{value: text, raw: text, from: envVarName(f.Name)}
+			v = flagValue{value: text, raw: text, origin: envVarName(f.Name)}
 			if _, isList := f.Value.(pflag.SliceValue); isList {
 				v.value, v.err = configList(text)
 			}
@@ -59,7 +59,7 @@ func loadNodeSettings(cmd *cobra.Command, file string) (s nodeSettings, err erro
 			v.err = flags.Set(f.Name, v.value) // the error from Set already includes the value
 		}
 		if v.err != nil {
-			err = fmt.Errorf("%s: cannot set --%s: %w", v.from, f.Name, v.err)
+			err = fmt.Errorf("%s: cannot set --%s: %w", v.origin, f.Name, v.err)
 		}
 	})
 	return s, err
@@ -69,8 +69,8 @@ func loadNodeSettings(cmd *cobra.Command, file string) (s nodeSettings, err erro
 func (s nodeSettings) complete(c *node.Config) error {
 	c.Join, c.Roles = listItems(c.Join...), listItems(c.Roles...)
 	var err error
-	if c.TLSDir, err = inputPath(c.TLSDir, s.base("tls-dir")); err != nil {
-		return fmt.Errorf("%s: %w", s.values["tls-dir"].from, err)
+	if c.TLSDir, err = inputPath(c.TLSDir, s.baseFile("tls-dir")); err != nil {
+		return fmt.Errorf("%s: %w", s.values["tls-dir"].origin, err)
 	}
 	unnamed := c.Name == ""
 	if unnamed {
@@ -89,18 +89,18 @@ func (s nodeSettings) complete(c *node.Config) error {
 	return nil
 }
 
-// base returns the file against which a relative path in the given flag is resolved. This is the configuration file, or
-// "" if the flag was set on the command line or in the environment.
-func (s nodeSettings) base(flag string) string {
+// baseFile returns the file against which a relative path in the given flag is resolved. This is the configuration
+// file, or "" if the flag was set on the command line or in the environment.
+func (s nodeSettings) baseFile(flag string) string {
 	if v := s.values[flag]; v.inFile || v.raw == "" {
 		return s.file
 	}
 	return ""
 }
 
-func meant(name string, names []string) string {
-	if like := near.Name(name, names); like != "" {
-		return fmt.Sprintf("; did you mean %s?", like)
+func didYouMean(name string, names []string) string {
+	if suggestion := near.Name(name, names); suggestion != "" {
+		return fmt.Sprintf("; did you mean %s?", suggestion)
 	}
 	return ""
 }

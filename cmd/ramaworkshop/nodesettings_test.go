@@ -15,17 +15,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
 )
 
-// configured writes a configuration file, and loads the settings of "serve" without starting a node. It returns the
-// error text, or a summary with the node's name, data directory, join addresses and log output. The working directory
-// is shown as ".".
-func configured(t *testing.T, file, text string, args ...string) string {
+// summarizeConfig writes a configuration file and loads it as "serve" would. It returns the node's name, data
+// directory, join addresses and log output, or the error text. The working directory is shown as ".".
+func summarizeConfig(t *testing.T, file, text string, args ...string) string {
 	t.Helper()
-	here, err := os.Getwd()
+	cwd, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Setenv("HOME", filepath.Join(here, "home"))
-	t.Setenv("USERPROFILE", filepath.Join(here, "home"))
+	t.Setenv("HOME", filepath.Join(cwd, "home"))
+	t.Setenv("USERPROFILE", filepath.Join(cwd, "home"))
 	cmd := newServe()
 	err = cmp.Or(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, []byte(text), 0o644), cmd.ParseFlags(args))
 	if err != nil {
@@ -43,7 +42,7 @@ func configured(t *testing.T, file, text string, args ...string) string {
 	if err != nil {
 		result = "error: " + err.Error()
 	}
-	return filepath.ToSlash(strings.ReplaceAll(result, here, "."))
+	return filepath.ToSlash(strings.ReplaceAll(result, cwd, "."))
 }
 
 func TestConfigFileSyntax(t *testing.T) {
@@ -95,7 +94,7 @@ func TestConfigFileSyntax(t *testing.T) {
 	} {
 		t.Run("", func(t *testing.T) {
 			t.Chdir(t.TempDir())
-			if got := configured(t, "n.conf", text); !strings.Contains(got, filepath.ToSlash(want)) {
+			if got := summarizeConfig(t, "n.conf", text); !strings.Contains(got, filepath.ToSlash(want)) {
 				t.Errorf("%q\ngot  %s\nwant %s", text, got, want)
 			}
 		})
@@ -161,7 +160,7 @@ func TestDataDirSelection(t *testing.T) {
 			for flag, value := range c.env {
 				t.Setenv(envVarName(flag), value)
 			}
-			if got := configured(t, cmp.Or(c.file, "n.conf"), c.text, c.args...); !strings.Contains(got, c.want) {
+			if got := summarizeConfig(t, cmp.Or(c.file, "n.conf"), c.text, c.args...); !strings.Contains(got, c.want) {
 				t.Errorf("got  %s\nwant %s", got, c.want)
 			}
 		})

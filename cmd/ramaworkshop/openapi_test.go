@@ -54,8 +54,8 @@ func schemaMismatch(doc, schema map[string]any, v any) string {
 	switch v := v.(type) {
 	case []any:
 		for i, e := range v {
-			if why := schemaMismatch(doc, jsonAt(schema, "items"), e); why != "" {
-				return fmt.Sprintf("[%d]%s", i, why)
+			if mismatch := schemaMismatch(doc, jsonAt(schema, "items"), e); mismatch != "" {
+				return fmt.Sprintf("[%d]%s", i, mismatch)
 			}
 		}
 	case map[string]any:
@@ -70,8 +70,8 @@ func schemaMismatch(doc, schema map[string]any, v any) string {
 			if field == nil {
 				field = jsonAt(schema, "additionalProperties")
 			}
-			if why := schemaMismatch(doc, field, e); why != "" {
-				return "." + name + why
+			if mismatch := schemaMismatch(doc, field, e); mismatch != "" {
+				return "." + name + mismatch
 			}
 		}
 	}
@@ -81,7 +81,7 @@ func schemaMismatch(doc, schema map[string]any, v any) string {
 // TestOpenAPIResponses checks that every route in /openapi.json exists, and a node's responses match their schemas.
 func TestOpenAPIResponses(t *testing.T) {
 	l := ledgerCluster(t)
-	l.sees("running", "deploy", "--system-module", "monitoring", "--action", "launch", "--tasks", "1")
+	l.expect("running", "deploy", "--system-module", "monitoring", "--action", "launch", "--tasks", "1")
 	var doc map[string]any
 	if err := json.Unmarshal([]byte(strings.TrimPrefix(l.get("/openapi.json"), "200 ")), &doc); err != nil {
 		t.Fatal(err)
@@ -124,7 +124,7 @@ func TestOpenAPIResponses(t *testing.T) {
 		url := strings.NewReplacer("{module}", "Ledger", "{name}", c.name).Replace(c.path) + c.query
 		method, got := "get", ""
 		if c.body != "" {
-			status, body := l.posts(l.http()+url, c.body, "")
+			status, body := l.post(l.baseURL()+url, c.body, "")
 			method, got = "post", fmt.Sprint(status, " ", body)
 		} else {
 			eventually(func() bool {
@@ -147,8 +147,8 @@ func TestOpenAPIResponses(t *testing.T) {
 		var v any
 		if err := json.Unmarshal([]byte(body), &v); err != nil {
 			t.Errorf("%s: %v", url, err)
-		} else if why := schemaMismatch(doc, jsonAt(content, "application/json", "schema"), v); why != "" {
-			t.Errorf("%s: response%s", url, why)
+		} else if mismatch := schemaMismatch(doc, jsonAt(content, "application/json", "schema"), v); mismatch != "" {
+			t.Errorf("%s: response%s", url, mismatch)
 		}
 	}
 	for route := range untested {

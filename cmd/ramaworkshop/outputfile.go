@@ -38,7 +38,7 @@ func createOutput(ctx context.Context, name string, perm fs.FileMode) (*output, 
 	if name != "-" {
 		// Make the call interruptible, because opening a named pipe blocks until the pipe has a reader.
 		if err := unlessInterrupted(ctx, func() error { return o.open(perm) }); err != nil {
-			return nil, cannotWrite(name, err)
+			return nil, writeError(name, err)
 		}
 	}
 	o.Writer = o.f
@@ -60,7 +60,7 @@ func hasContent(name string) bool {
 	return name != "-" && err == nil && info.Mode().IsRegular() && info.Size() > 0
 }
 
-func cannotWrite(name string, err error) error {
+func writeError(name string, err error) error {
 	if p := (*fs.PathError)(nil); errors.As(err, &p) {
 		err = p.Err // remove the path from the error, because it may name the temporary file
 	}
@@ -174,15 +174,15 @@ func (o *output) finish(err error) error {
 	}
 	// Prefer to rename the temporary file to the target. Copy its content instead if it is in another directory, or if
 	// the rename is refused (for example, because the target is a mount point).
-	beside := filepath.Dir(o.temporary) == filepath.Dir(o.target)
-	if beside {
+	sameDir := filepath.Dir(o.temporary) == filepath.Dir(o.target)
+	if sameDir {
 		err = durable.Rename(o.temporary, o.target)
 	}
-	if !beside || errors.Is(err, syscall.EBUSY) || errors.Is(err, fs.ErrPermission) {
+	if !sameDir || errors.Is(err, syscall.EBUSY) || errors.Is(err, fs.ErrPermission) {
 		err = o.overwrite()
 	}
 	if err != nil {
-		return cannotWrite(o.name, err)
+		return writeError(o.name, err)
 	}
 	return nil
 }

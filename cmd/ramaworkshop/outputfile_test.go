@@ -51,8 +51,9 @@ func runScript(t *testing.T, dir, script string, env ...string) {
 	}
 }
 
-// shopNode starts a node with the module Shop, and returns the environment variable that points commands to the node.
-func shopNode(t *testing.T, dir string) string {
+// startShopNode starts a node with the module Shop, and returns the environment variable that points commands to the
+// node.
+func startShopNode(t *testing.T, dir string) string {
 	env := "RAMAWORKSHOP_CLUSTER=" + startNode(t, "node1").address
 	writeFiles(t, dir, map[string]string{
 		"shop[1]/main.go": settingsShop, "shop[1]/dev.go": "//go:build dev\n\npackage dev\n",
@@ -71,7 +72,7 @@ func TestEveryOutput(t *testing.T) {
 		descriptors = "/proc/self/fd"
 	}
 	shared := t.TempDir()
-	env := shopNode(t, shared)
+	env := startShopNode(t, shared)
 	for name, command := range map[string]string{
 		"export":   `ramaworkshop export Shop '*in' --file`,
 		"profile":  `ramaworkshop profile Shop --kind goroutine --output`,
@@ -142,7 +143,7 @@ func TestImportFlagsAndSettings(t *testing.T) {
 		fails 'requires --source' ramaworkshop deploy --action update --module Shop --set region=us --native
 		fails 'source is empty' ramaworkshop deploy --action update --module Shop --set region=us --source ''
 		ramaworkshop deploy --action update --module Shop --set region=us
-		ramaworkshop append Shop '*in' 1 | grep -w us`, shopNode(t, dir))
+		ramaworkshop append Shop '*in' 1 | grep -w us`, startShopNode(t, dir))
 }
 
 func TestRunThatDoesNotStart(t *testing.T) {
@@ -159,9 +160,9 @@ func TestRunThatDoesNotStart(t *testing.T) {
 		if grep -e panic -e divide said; then exit 1; fi`)
 }
 
-// TestImportOfLargeRecords checks which imports are exempt from the default --max-values limit. The test record exceeds
-// the limit and ends in a syntax error. Only an exempt import reads far enough to report the syntax error. The test
-// avoids a valid record, which would be slow to decode.
+// TestImportOfLargeRecords checks which imports are exempt from the default --max-values limit. A valid record of that
+// size would be slow to decode, so the test record ends in a syntax error. Only an exempt import reads far enough to
+// report that error.
 func TestImportOfLargeRecords(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -176,14 +177,14 @@ func TestImportOfLargeRecords(t *testing.T) {
 		{ printf '"'; tr '\0' a </dev/zero; } | fails ulimit ramaworkshop append Shop '*in' -
 		if grep 'ramaworkshop append' said; then exit 1; fi`
 	}
-	runScript(t, dir, script, shopNode(t, dir))
+	runScript(t, dir, script, startShopNode(t, dir))
 }
 
 func TestBackupsOfSeveralClusters(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
 	dir := t.TempDir()
-	_, staging, _ := strings.Cut(shopNode(t, dir), "=")
+	_, staging, _ := strings.Cut(startShopNode(t, dir), "=")
 	runScript(t, dir, `staging() { ramaworkshop "$@" --cluster `+staging+`; }
 		ramaworkshop backup Shop --to b
 		fails --shared staging backup Shop --to b
@@ -201,18 +202,19 @@ func TestBackupsOfSeveralClusters(t *testing.T) {
 
 		staging backup Shop --to c
 		fails --shared ramaworkshop backup Shop --to c
-		ramaworkshop backup Shop --to c --shared`, shopNode(t, dir))
+		ramaworkshop backup Shop --to c --shared`, startShopNode(t, dir))
 }
 
 func TestClusterStartReportsMissingSecret(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
 	l := newLearner(t)
-	l.up(1)
+	l.startCluster(1)
 	const restart = `ramaworkshop cluster kill node1 && `
-	if out := l.shellPrints(restart+`RAMAWORKSHOP_SECRET_KEY=value ramaworkshop cluster start node1`, 0); strings.Contains(out, "Warning") {
+	out := l.expectShell(restart+`RAMAWORKSHOP_SECRET_KEY=value ramaworkshop cluster start node1`, 0)
+	if strings.Contains(out, "Warning") {
 		t.Error(out)
 	}
-	l.shellPrints(restart+`ramaworkshop cluster start node1`, 0, "RAMAWORKSHOP_SECRET_KEY is not set")
-	l.shellPrints(restart+`RAMAWORKSHOP_SECRET_KEY= ramaworkshop cluster up`, 0, "RAMAWORKSHOP_SECRET_KEY is not set")
+	l.expectShell(restart+`ramaworkshop cluster start node1`, 0, "RAMAWORKSHOP_SECRET_KEY is not set")
+	l.expectShell(restart+`RAMAWORKSHOP_SECRET_KEY= ramaworkshop cluster up`, 0, "RAMAWORKSHOP_SECRET_KEY is not set")
 }

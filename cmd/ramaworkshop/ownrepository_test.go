@@ -90,9 +90,9 @@ func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 	shareGoCaches(t)
 	t.Setenv("RAMAWORKSHOP_SECRET_WEBHOOK_KEY", key)
 	l := newLearner(t)
-	l.up(3)
+	l.startCluster(3)
 	// Use three workers, so that each node leads one of them and killing any node causes a failover.
-	l.sees("Social", "deploy", "--native", "--action", "launch", "--source", repositoryPath(t, "examples/social"),
+	l.expect("Social", "deploy", "--native", "--action", "launch", "--source", repositoryPath(t, "examples/social"),
 		"--threads", "3", "--replication-factor", "3", "--set", "webhook.url="+server.URL, "--set", "fanout.chunk=1")
 
 	// send appends a record, and retries on failure. A duplicate is harmless, because the module processes its records
@@ -128,7 +128,7 @@ func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 	accept(false)
 	post("during")
 	await("to be refused", refused, len(authors))
-	l.sees("node2", "cluster", "kill", "node2")
+	l.expect("node2", "cluster", "kill", "node2")
 	accept(true)
 	post("after")
 	await("in total", delivered, 3*len(authors))
@@ -156,7 +156,7 @@ func TestLessonYourRepository(t *testing.T) {
 		return string(b)
 	}
 	l := newLearner(t)
-	l.up(3)
+	l.startCluster(3)
 	home := filepath.Dir(l.dir)
 	// Make the learner's folder the default workshop folder.
 	if err := os.Symlink(l.dir, filepath.Join(home, "ramaworkshop")); err != nil {
@@ -189,8 +189,8 @@ func TestLessonYourRepository(t *testing.T) {
 		}
 		// Wait for the microbatch before the export, as a person who follows the lesson would.
 		if strings.HasPrefix(line, "ramaworkshop export") {
-			l.seesSoon("2", "select", "Guestbook", "$$visits", `Key("alice")`)
-			l.seesSoon("1", "select", "Guestbook", "$$visits", `Key("bob")`)
+			l.expectEventually("2", "select", "Guestbook", "$$visits", `Key("alice")`)
+			l.expectEventually("1", "select", "Guestbook", "$$visits", `Key("bob")`)
 		}
 		cmd := exec.CommandContext(t.Context(), "sh", "-c",
 			strings.ReplaceAll(line, "../ramaworkshop", "'"+repositoryPath(t, ".")+"'"))
@@ -233,7 +233,7 @@ func TestLessonYourRepository(t *testing.T) {
 		t.Errorf("saved.jsonl should have four records:\n%s", saved)
 	}
 	run(`ramaworkshop append Guestbook '*visits' --file saved.jsonl`)
-	l.seesSoon("4", "select", "Guestbook", "$$visits", `Key("alice")`)
+	l.expectEventually("4", "select", "Guestbook", "$$visits", `Key("alice")`)
 	// Expect only one visit for "robot", because the module ignored that visitor until the update.
-	l.seesSoon("1", "select", "Guestbook", "$$visits", `Key("robot")`)
+	l.expectEventually("1", "select", "Guestbook", "$$visits", `Key("robot")`)
 }

@@ -21,9 +21,9 @@ import (
 // TestWorkerIsLost checks the status reports of a module that has lost one worker. They must include the data of the
 // remaining workers, and state what is missing.
 func TestWorkerIsLost(t *testing.T) {
-	l, _ := withPagesOn(t, "3")
+	l, _ := startWebClusterN(t, "3")
 	const visits = "Visits <b>"
-	told := func() (m status.Module) {
+	fetchStatus := func() (m status.Module) {
 		t.Helper()
 		out, err := l.run("status", visits, "--json", "--dir", l.dir)
 		if err == nil {
@@ -34,7 +34,7 @@ func TestWorkerIsLost(t *testing.T) {
 		}
 		return m
 	}
-	all := told()
+	all := fetchStatus()
 	if len(all.Missing) > 0 || len(all.Microbatches) != 1 {
 		t.Fatalf("before, the workers tell %+v", all.Health)
 	}
@@ -42,7 +42,7 @@ func TestWorkerIsLost(t *testing.T) {
 	// serves the web UI.
 	workers := all.Instances[0].Workers
 	lost := 1 + slices.IndexFunc(workers[1:], func(w meta.Worker) bool { return w.Node != "node1" })
-	l.sees("Killed ", "cluster", "kill", workers[lost].Node)
+	l.expect("Killed ", "cluster", "kill", workers[lost].Node)
 	l.awaitPage("/modules/Visits%20%3Cb%3E", "is lost .its node is unavailable")
 	page := l.get("/modules/Visits%20%3Cb%3E", "X-Again", "1")
 	for _, want := range []string{"running only on the available workers", "waiting until all workers are available", "$$counts", "class=\"state degraded\""} {
@@ -50,15 +50,15 @@ func TestWorkerIsLost(t *testing.T) {
 			t.Errorf("the page has no %q: %s", want, page)
 		}
 	}
-	m := told()
+	m := fetchStatus()
 	if len(m.Missing) != 1 || m.Missing[0].Worker != lost || m.Silent != "" || len(m.Objects) != len(all.Objects) ||
 		len(m.Microbatches) != 1 || m.State != meta.Running || m.Away() != 1 {
 		t.Errorf("with worker %d lost, status is %+v", lost, m)
 	}
-	l.sees("is degraded: worker "+strconv.Itoa(lost)+" on "+workers[lost].Node+" is lost", "status", visits)
+	l.expect("is degraded: worker "+strconv.Itoa(lost)+" on "+workers[lost].Node+" is lost", "status", visits)
 }
 
-const holding = `package endless
+const endlessSource = `package endless
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"
 
@@ -78,18 +78,18 @@ var Endless = Module("Endless", func(setup *Setup, topologies *Topologies) {
 func TestEndlessIsNamed(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
-	l.up(1)
+	l.startCluster(1)
 	source := filepath.Join(t.TempDir(), "endless.go")
-	if err := os.WriteFile(source, []byte(holding), 0o600); err != nil {
+	if err := os.WriteFile(source, []byte(endlessSource), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "2")
+	l.expect("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "2")
 	ctx, cancel := context.WithCancel(t.Context())
 	var posts sync.WaitGroup
 	defer posts.Wait()
 	defer cancel()
 	for n := range 2 {
-		r, err := http.NewRequestWithContext(ctx, http.MethodPost, l.http()+"/rest/Endless/depot/*in/append",
+		r, err := http.NewRequestWithContext(ctx, http.MethodPost, l.baseURL()+"/rest/Endless/depot/*in/append",
 			strings.NewReader(`{"data": "forever"}`))
 		if err != nil {
 			t.Fatal(err)

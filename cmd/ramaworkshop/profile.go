@@ -18,7 +18,7 @@ import (
 func newProfile() *cobra.Command {
 	r := &targetFlags{}
 	var node, kind, file string
-	lasts := 10 * time.Second
+	duration := 10 * time.Second
 	cmd := &cobra.Command{
 		Use: "profile MODULE [WORKER]", Short: "Fetch a pprof profile from a worker or a node",
 		Long: "Fetch a profile from a worker of a module, and save it for \"go tool pprof\".\nWORKER is the worker's " +
@@ -35,9 +35,9 @@ func newProfile() *cobra.Command {
 			"  ramaworkshop profile --node node2",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if kind != "cpu" {
-				lasts = 0
+				duration = 0
 			}
-			if err := telemetry.CheckProfile(kind, lasts); err != nil {
+			if err := telemetry.CheckProfile(kind, duration); err != nil {
 				return err
 			}
 			worker := 0
@@ -47,16 +47,16 @@ func newProfile() *cobra.Command {
 					return fmt.Errorf("invalid worker %q: expected a worker number, such as 0", args[1])
 				}
 			}
-			ctx, cancel := context.WithTimeout(cmd.Context(), lasts+nodeRequestTimeout)
+			ctx, cancel := context.WithTimeout(cmd.Context(), duration+nodeRequestTimeout)
 			defer cancel()
 			name := node
 			var b []byte
 			var err error
 			if node != "" {
-				b, err = r.profileNode(ctx, node, api.ProfileQuery{Kind: kind, Lasts: lasts})
+				b, err = r.profileNode(ctx, node, api.ProfileQuery{Kind: kind, Lasts: duration})
 			} else {
 				name = fmt.Sprintf("%s-%d", url.PathEscape(args[0]), worker)
-				b, err = r.profileWorker(ctx, args[0], worker, kind, lasts)
+				b, err = r.profileWorker(ctx, args[0], worker, kind, duration)
 			}
 			if err != nil {
 				return err
@@ -79,7 +79,7 @@ func newProfile() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&node, "node", "", "profile this node instead of a worker")
 	f.StringVar(&kind, "kind", "cpu", "kind of profile: cpu, heap, allocs or goroutine")
-	f.DurationVar(&lasts, "lasts", lasts, "duration of a CPU profile, at most 1m")
+	f.DurationVar(&duration, "lasts", duration, "duration of a CPU profile, at most 1m")
 	f.StringVarP(&file, "output", "o", "", "output file (default: a name such as Words-0-cpu.pprof)")
 	_ = cmd.RegisterFlagCompletionFunc("kind", cobra.FixedCompletions(telemetry.Profiles,
 		cobra.ShellCompDirectiveNoFileComp))
@@ -87,14 +87,14 @@ func newProfile() *cobra.Command {
 }
 
 func (r *targetFlags) profileWorker(
-	ctx context.Context, module string, worker int, kind string, lasts time.Duration,
+	ctx context.Context, module string, worker int, kind string, duration time.Duration,
 ) ([]byte, error) {
 	c, err := r.open(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer c.Close()
-	return c.Profile(ctx, module, worker, kind, lasts)
+	return c.Profile(ctx, module, worker, kind, duration)
 }
 
 func (r *targetFlags) profileNode(ctx context.Context, name string, q api.ProfileQuery) ([]byte, error) {
@@ -111,11 +111,11 @@ func (r *targetFlags) profileNode(ctx context.Context, name string, q api.Profil
 	if i < 0 {
 		return nil, fmt.Errorf("unknown node %q; run \"ramaworkshop nodes\" to list the nodes", name)
 	}
-	_, security, err := r.resolve()
+	_, tlsConfig, err := r.resolve()
 	if err != nil {
 		return nil, err
 	}
-	c, err := api.Dial(nodes[i].Address, security)
+	c, err := api.Dial(nodes[i].Address, tlsConfig)
 	if err != nil {
 		return nil, err
 	}

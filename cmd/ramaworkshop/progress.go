@@ -35,7 +35,7 @@ func newProgress(f *flags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			l := learnedIn(folder, p)
+			l := newProgressReport(folder, p)
 			if asJSON {
 				return printJSON(cmd.OutOrStdout(), l)
 			}
@@ -105,21 +105,20 @@ written by "ramaworkshop progress export".`,
 
 // progressReport is the output of the progress command.
 type progressReport struct {
-	Version   int              `json:"version"`
-	Dir       string           `json:"dir"`
-	Route     string           `json:"route,omitempty"`
-	Passed    int              `json:"passed"`
-	Exercises int              `json:"exercises"`
-	Chapters  []learnedChapter `json:"chapters"`
-	// The Next field is the lesson to read next. The Again field lists lessons to review, because the learner found
-	// their exercises hard.
+	Version   int               `json:"version"`
+	Dir       string            `json:"dir"`
+	Route     string            `json:"route,omitempty"`
+	Passed    int               `json:"passed"`
+	Exercises int               `json:"exercises"`
+	Chapters  []chapterProgress `json:"chapters"`
+	// The lesson to read next, and the lessons to review because the learner found their exercises hard.
 	Next  string   `json:"next,omitempty"`
 	Again []string `json:"again"`
 
 	Sharing workshop.Sharing `json:"sharing,omitzero"`
 }
 
-type learnedChapter struct {
+type chapterProgress struct {
 	number   int
 	ID       string         `json:"id"`
 	Title    string         `json:"title"`
@@ -129,9 +128,9 @@ type learnedChapter struct {
 }
 
 // An exercise counts as hard after this many attempts or hints.
-const hardTries, hardHints = 6, 2
+const hardAttempts, hardHints = 6, 2
 
-func learnedIn(folder *workshop.Folder, p *workshop.Progress) *progressReport {
+func newProgressReport(folder *workshop.Folder, p *workshop.Progress) *progressReport {
 	l := &progressReport{Version: 1, Dir: folder.Dir, Again: []string{}, Sharing: folder.Sharing()}
 	if next := folder.NextLesson(p); next != nil {
 		l.Next = next.ID
@@ -144,7 +143,7 @@ func learnedIn(folder *workshop.Folder, p *workshop.Progress) *progressReport {
 		if !route.HasChapter(c.ID) {
 			continue
 		}
-		ch := learnedChapter{number: i + 1, ID: c.ID, Title: c.Title, Statuses: []grade.Status{}, Words: []string{}}
+		ch := chapterProgress{number: i + 1, ID: c.ID, Title: c.Title, Statuses: []grade.Status{}, Words: []string{}}
 		for _, le := range c.Lessons {
 			es := exercisesOf(folder, route, le)
 			done := 0
@@ -154,8 +153,8 @@ func learnedIn(folder *workshop.Folder, p *workshop.Progress) *progressReport {
 				if status == workshop.Passed {
 					done++
 				}
-				if r := p.Record(e.ID); status == workshop.Passed && (r.Attempts >= hardTries || r.Hints >= hardHints) &&
-					!slices.Contains(l.Again, le.ID) {
+				if r := p.Record(e.ID); status == workshop.Passed &&
+					(r.Attempts >= hardAttempts || r.Hints >= hardHints) && !slices.Contains(l.Again, le.ID) {
 					l.Again = append(l.Again, le.ID)
 				}
 			}
@@ -184,16 +183,17 @@ func exercisesOf(folder *workshop.Folder, route *lessons.Route, l *lessons.Lesso
 
 func (l *progressReport) print(w io.Writer) error {
 	fmt.Fprintf(w, "%s\n\n", l.Dir)
-	widest, most := 0, 0
+	titleWidth, marksWidth := 0, 0
 	for _, c := range l.Chapters {
-		widest, most = max(widest, len([]rune(c.Title))), max(most, len(c.Statuses))
+		titleWidth, marksWidth = max(titleWidth, len([]rune(c.Title))), max(marksWidth, len(c.Statuses))
 	}
 	for _, c := range l.Chapters {
 		marks := ""
 		for _, s := range c.Statuses {
 			marks += tui.StatusGlyph(s)
 		}
-		line := fmt.Sprintf("%2d %-*s  %-*s  %s", c.number, widest, c.Title, most, marks, strings.Join(c.Words, ", "))
+		line := fmt.Sprintf("%2d %-*s  %-*s  %s", c.number, titleWidth, c.Title, marksWidth, marks,
+			strings.Join(c.Words, ", "))
 		fmt.Fprintln(w, strings.TrimRight(line, " "))
 	}
 	fmt.Fprintf(w, "\n%d of %s passed.\n", l.Passed, plural.Count(l.Exercises, "exercise"))

@@ -17,11 +17,11 @@ type progressLine struct {
 	shown  bool
 }
 
-// progressEvery is the interval between updates. A command that finishes sooner shows no progress.
-const progressEvery = 100 * time.Millisecond
+// progressInterval is the interval between updates. A command that finishes sooner shows no progress.
+const progressInterval = 100 * time.Millisecond
 
 func newProgressLine(w io.Writer) *progressLine {
-	p := &progressLine{next: time.Now().Add(progressEvery)}
+	p := &progressLine{next: time.Now().Add(progressInterval)}
 	if f, ok := w.(*os.File); ok && isScreen(f) && os.Getenv("TERM") != "dumb" {
 		p.screen = f
 	}
@@ -36,7 +36,7 @@ func (p *progressLine) show(text string) {
 		text = ansi.Truncate(text, width-1, "…")
 	}
 	fmt.Fprint(p.screen, "\r", text, ansi.EraseLineRight)
-	p.next, p.shown = time.Now().Add(progressEvery), true
+	p.next, p.shown = time.Now().Add(progressInterval), true
 }
 
 func (p *progressLine) clear() {
@@ -46,16 +46,16 @@ func (p *progressLine) clear() {
 	}
 }
 
-// before(w) wraps w so that the progress line is erased ahead of each write.
-func (p *progressLine) before(w io.Writer) io.Writer { return belowProgress{w, p} }
+// before(w) returns a writer that erases the progress line and then writes to w.
+func (p *progressLine) before(w io.Writer) io.Writer { return erasingWriter{w, p} }
 
-type belowProgress struct {
+type erasingWriter struct {
 	w io.Writer
 	p *progressLine
 }
 
 // Write implements io.Writer.
-func (b belowProgress) Write(text []byte) (int, error) {
+func (b erasingWriter) Write(text []byte) (int, error) {
 	b.p.clear()
 	return b.w.Write(text)
 }

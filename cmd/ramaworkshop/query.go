@@ -18,20 +18,20 @@ func newQuery() *cobra.Command {
 		Long: `Invoke a query topology and print its result. Pass one JSON value for each
 parameter of the query.`,
 		Example: "  ramaworkshop query Words total '[\"hello\", \"world\"]'",
-	}, 2, math.MaxInt, func(ctx context.Context, c *client.Opened, args []string) (printed, error) {
+	}, 2, math.MaxInt, func(ctx context.Context, c *client.Opened, args []string) (printable, error) {
 		source := sync.OnceValues(sourceOf(ctx, c, args[0]))
 		var vs []any
 		for i, text := range args[2:] {
 			v, err := cliargs.Value(text, source)
 			if err != nil {
-				return printed{}, fmt.Errorf("argument %d: %w", i+1, err)
+				return printable{}, fmt.Errorf("argument %d: %w", i+1, err)
 			}
 			vs = append(vs, v)
 		}
 		v, err := c.Invoke(ctx, args[0], args[1], vs)
-		return printed{v}, err
-	}, func(cmd *cobra.Command, v printed) error {
+		return printable{v}, err
+	}, func(cmd *cobra.Command, v printable) error {
 		_, err := fmt.Fprintln(cmd.OutOrStdout(), v)
 		return err
-	}, queries)
+	}, queryNames)
 }

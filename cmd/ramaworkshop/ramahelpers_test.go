@@ -20,7 +20,7 @@ func TestHelpersInDeployedModule(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
 	l := newLearner(t)
-	l.up(1)
+	l.startCluster(1)
 	source := filepath.Join(t.TempDir(), "shop.go")
 	if err := os.WriteFile(source, []byte(`package shop
 
@@ -42,10 +42,10 @@ var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {
 `), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Shop", "deploy", "--action", "launch", "--source", source, "--threads", "2", "--workers", "2")
+	l.expect("Shop", "deploy", "--action", "launch", "--source", source, "--threads", "2", "--workers", "2")
 	for _, product := range []string{"tea", "cup", "pot", "jam"} {
-		l.sees("", "append", "Shop", "*views", `{"user": "alice", "product": "`+product+`"}`)
-		l.seesSoon(product, "select", "Shop", "$$recent", `Key("alice", "elements"), SortedMapRangeToEnd(20)`)
+		l.expect("", "append", "Shop", "*views", `{"user": "alice", "product": "`+product+`"}`)
+		l.expectEventually(product, "select", "Shop", "$$recent", `Key("alice", "elements"), SortedMapRangeToEnd(20)`)
 	}
 
 	cluster, err := local.At(l.dir)

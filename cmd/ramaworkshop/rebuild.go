@@ -43,12 +43,12 @@ func newRebuild() *cobra.Command {
 			if planned {
 				fmt.Fprintln(w, "Acknowledged records that only the other replicas have will be lost, and their directories will "+
 					"be deleted.\nIf the other nodes are unreachable but still running, stop them before you continue.")
-				if !yes && !confirmed(cmd, `Type "yes" to rebuild: `) {
+				if !yes && !confirm(cmd, `Type "yes" to rebuild: `) {
 					return errors.New("rebuild canceled; nothing was changed. To skip the confirmation, add --yes")
 				}
 			}
 			if m, err = c.Rebuild(ctx, m.Name); err == nil {
-				printMoved(w, m)
+				printPlacement(w, m)
 			}
 			return err
 		},

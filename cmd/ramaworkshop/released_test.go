@@ -15,8 +15,8 @@ import (
 
 var writeCommands = flag.Bool("write-commands", false, "write the command line of today, instead of comparing it")
 
-// commandLine lists the commands, their arguments and flags, and their JSON fields, one per line.
-func commandLine() []string {
+// describeCLI lists the commands, their arguments and flags, and their JSON fields, one per line.
+func describeCLI() []string {
 	var out []string
 	add := func(words ...any) { out = append(out, strings.TrimSpace(fmt.Sprintln(words...))) }
 	var walk func(c *cobra.Command)
@@ -75,9 +75,9 @@ func jsonFields(t reflect.Type, add func(path, kind string)) {
 // working. Additions are allowed.
 func TestCommandLine(t *testing.T) {
 	const file = "../../internal/released/testdata/first/commands.txt"
-	now := commandLine()
+	current := describeCLI()
 	if *writeCommands {
-		if err := os.WriteFile(file, []byte(strings.Join(now, "\n")+"\n"), 0o644); err != nil {
+		if err := os.WriteFile(file, []byte(strings.Join(current, "\n")+"\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -85,12 +85,12 @@ func TestCommandLine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	then := strings.Split(strings.TrimSpace(string(b)), "\n")
-	if len(then) < 60 {
-		t.Errorf("%s has only %d lines", file, len(then))
+	saved := strings.Split(strings.TrimSpace(string(b)), "\n")
+	if len(saved) < 60 {
+		t.Errorf("%s has only %d lines", file, len(saved))
 	}
-	for _, line := range then {
-		if !slices.Contains(now, line) {
+	for _, line := range saved {
+		if !slices.Contains(current, line) {
 			t.Errorf("scripts may use what is not there any more, or has another form:\n%s", line)
 		}
 	}

@@ -83,7 +83,7 @@ func (c *releasedCluster) checkTokens() {
 type releasedCluster struct {
 	*testing.T
 	dir   string
-	nodes []*served
+	nodes []*nodeProcess
 	sites []string // the nodes' HTTP addresses
 	last  string   // the latest response, for failure messages
 }
@@ -107,7 +107,7 @@ func unpackReleased(t *testing.T, archive string) *releasedCluster {
 	// Ignore the error, because the file exists only in archives that contain data directories.
 	addresses, _ := os.ReadFile(filepath.Join(c.dir, "addresses"))
 	for _, address := range strings.Fields(string(addresses)) {
-		occupy(t, address)
+		occupyPort(t, address)
 	}
 	return c
 }
@@ -120,20 +120,20 @@ func (c *releasedCluster) start(count int, more ...string) {
 		flags := []string{"--data", filepath.Join(c.dir, name), "--tls-dir", filepath.Join(c.dir, "tls"),
 			"--bootstrap-expect", strconv.Itoa(count)}
 		if len(c.nodes) > 0 {
-			flags = append(flags, "--join", c.nodes[0].joins)
+			flags = append(flags, "--join", c.nodes[0].gossip)
 		}
 		n := startNode(t, name, append(flags, more...)...)
-		site := regexp.MustCompile(`http://\S+:\d+`).FindString(n.said())
+		site := regexp.MustCompile(`http://\S+:\d+`).FindString(n.output())
 		if site == "" {
-			t.Fatalf("%s printed no HTTP address: %s", name, n.said())
+			t.Fatalf("%s printed no HTTP address: %s", name, n.output())
 		}
 		c.nodes, c.sites = append(c.nodes, n), append(c.sites, site)
 	}
 }
 
-// occupy listens on a node's old address, which forces the node to use a different port. If listening fails, the port
-// is unavailable anyway, so the error is ignored.
-func occupy(t *testing.T, address string) {
+// occupyPort listens on a node's old address, which forces the node to use a different port. If listening fails, the
+// port is unavailable anyway, so the error is ignored.
+func occupyPort(t *testing.T, address string) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {
 		return
@@ -163,7 +163,7 @@ func (c *releasedCluster) eventually(what string, done func() bool) {
 	c.Helper()
 	if !eventually(done) {
 		for _, n := range c.nodes {
-			c.Log(n.said())
+			c.Log(n.output())
 		}
 		c.Fatalf("timed out waiting until %s; the last response was %s", what, c.last)
 	}

@@ -38,18 +38,18 @@ type repeatable struct {
 	pflag.Value
 	// separator joins the values of a list. It is empty for a flag that takes a single value.
 	separator string
-	given     []string
+	values    []string
 }
 
 // Set implements pflag.Value.
 func (r *repeatable) Set(text string) error {
-	if text != "" && !slices.Contains(r.given, text) {
-		r.given = append(r.given, text)
+	if text != "" && !slices.Contains(r.values, text) {
+		r.values = append(r.values, text)
 	}
 	if r.separator != "" {
-		text = strings.Join(r.given, r.separator)
-	} else if text == "" && len(r.given) > 0 {
-		r.given = append(r.given, text)
+		text = strings.Join(r.values, r.separator)
+	} else if text == "" && len(r.values) > 0 {
+		r.values = append(r.values, text)
 	}
 	return r.Value.Set(text)
 }
@@ -72,9 +72,9 @@ func trackRepeats(cmd *cobra.Command) {
 // checkRepeats returns an error if a single-valued flag was repeated with different values.
 func checkRepeats(cmd *cobra.Command) (err error) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		if r, ok := f.Value.(*repeatable); ok && r.separator == "" && len(r.given) > 1 && err == nil {
+		if r, ok := f.Value.(*repeatable); ok && r.separator == "" && len(r.values) > 1 && err == nil {
 			err = fmt.Errorf("--%s takes one value, but got %q and %q: remove one, or run the command once for each", f.Name,
-				r.given[0], r.given[1])
+				r.values[0], r.values[1])
 		}
 	})
 	return err

@@ -34,8 +34,8 @@ func newRepl(f *flags) *cobra.Command {
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o := repl.Options{Help: aboutWord}
-			near := "."
+			o := repl.Options{Help: wordHelp}
+			path := "."
 			switch {
 			case len(args) == 1 && source != "":
 				return errors.New("specify either a file or --source, not both; to load several files, pass their directory to " +
@@ -45,18 +45,18 @@ func newRepl(f *flags) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				near, o.Reload = file, func() ([]exercises.File, error) { return filesOf(file) }
+				path, o.Reload = file, func() ([]exercises.File, error) { return filesOf(file) }
 			case source != "":
-				near, o.Reload = source, func() ([]exercises.File, error) { return packageAt(source) }
+				path, o.Reload = source, func() ([]exercises.File, error) { return readPackage(source) }
 			}
 			if o.Reload != nil {
 				var err error
 				if o.Files, err = o.Reload(); err != nil {
-					return f.notThere(near, err)
+					return f.notThere(path, err)
 				}
 			}
-			o.Cluster, _ = f.programCluster(cluster, near)
-			dir, err := f.where(near)
+			o.Cluster, _ = f.programCluster(cluster, path)
+			dir, err := f.where(path)
 			if err != nil {
 				return err
 			}
@@ -87,14 +87,14 @@ func filesOf(file string) ([]exercises.File, error) {
 	}
 	out := []exercises.File{{Name: filepath.Base(file), Text: text}}
 	if filepath.Base(file) == "main.go" && workshop.Around(file) != "" {
-		beside, err := exercises.Beside(file)
-		return append(out, beside...), err
+		siblings, err := exercises.Beside(file)
+		return append(out, siblings...), err
 	}
 	return out, nil
 }
 
-// packageAt reads a Go package or a single Go file, using the same rules as the deploy command.
-func packageAt(path string) (out []exercises.File, err error) {
+// readPackage reads a Go package or a single Go file, using the same rules as the deploy command.
+func readPackage(path string) (out []exercises.File, err error) {
 	s, err := bundle.Read(path)
 	if err != nil {
 		return nil, err
@@ -107,16 +107,16 @@ func packageAt(path string) (out []exercises.File, err error) {
 
 // consoles returns the options for the REPL pane of the terminal UI.
 func (f *flags) consoles() tui.ConsoleOptions {
-	open := func(ctx context.Context, file string, say func(tui.Said)) (_ tui.Console, _ []string, err error) {
+	open := func(ctx context.Context, file string, emit func(tui.Said)) (_ tui.Console, _ []string, err error) {
 		o := repl.Options{
 			Reload:  func() ([]exercises.File, error) { return filesOf(file) },
-			History: workshop.TypedIn(workshop.Around(file)), Help: aboutWord,
+			History: workshop.TypedIn(workshop.Around(file)), Help: wordHelp,
 		}
 		if o.Files, err = o.Reload(); err != nil {
 			return nil, nil, err
 		}
 		o.Cluster, _ = f.programCluster("", file)
-		return repl.OpenConsole(ctx, o, say)
+		return repl.OpenConsole(ctx, o, emit)
 	}
 	return tui.ConsoleOptions{Open: open, Whole: program.Whole}
 }

@@ -13,27 +13,30 @@ import (
 // the REPL.
 func TestPromptKeys(t *testing.T) {
 	t.Parallel()
-	w := openWindow(t, "ramaworkshop", "repl").sees("Ctrl+D to exit")
-	w.press("x := 20 + 1\r").sees("> x := 20 + 1").press("x * 2\r").sees("42")
-	w.press("fmt.Print(\"run\", \"ning\"); for {}\r").sees("running").press("\x03").sees("Stopped.")
-	w.press("x * 3\r").sees("63")
+	w := openWindow(t, "ramaworkshop", "repl").awaitText("Ctrl+D to exit")
+	w.press("x := 20 + 1\r").awaitText("> x := 20 + 1").press("x * 2\r").awaitText("42")
+	w.press("fmt.Print(\"run\", \"ning\"); for {}\r").awaitText("running").press("\x03").awaitText("Stopped.")
+	w.press("x * 3\r").awaitText("63")
 	// Block on a channel receive, which cannot be interrupted. Print "waiting" after a delay, so that the test does not
 	// press ctrl+c before the receive has begun.
-	w.press("go func() { time.Sleep(time.Second / 2); fmt.Print(\"wait\", \"ing\") }(); <-make(chan int)\r").sees("waiting")
-	w.press("\x03").sees("did not respond to the interrupt").sees("Variables lost: x.")
-	w.press("x\r").sees("x is not declared")
-	w.press("ops.IsE\t").sees("IsEven reports whether a Long is even.").press("\x03\x04").awaitExit(0)
+	w.press("go func() { time.Sleep(time.Second / 2); fmt.Print(\"wait\", \"ing\") }(); <-make(chan int)\r").
+		awaitText("waiting")
+	w.press("\x03").awaitText("did not respond to the interrupt").awaitText("Variables lost: x.")
+	w.press("x\r").awaitText("x is not declared")
+	w.press("ops.IsE\t").awaitText("IsEven reports whether a Long is even.").press("\x03\x04").awaitExit(0)
 
-	w = openWindow(t, "ramaworkshop", "repl").sees("Ctrl+D to exit").press("6 * 7\r").sees("42")
+	w = openWindow(t, "ramaworkshop", "repl").awaitText("Ctrl+D to exit").press("6 * 7\r").awaitText("42")
 	if err := w.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
 	w.awaitExit(128 + int(syscall.SIGTERM))
 
-	w = openWindow(t, "ramaworkshop", "repl", "--plain").sees("> ").press("6 * 7\n").sees("42")
-	w.press("fmt.Print(\"be\", \"gun\"); for {}\n").sees("begun").press("\x03").sees("Stopped.").press("(3 +\n").sees(". ").press("4)\n").sees("7")
-	w.press("Run(ops.Plus(1, 2).Out(\"*v\"))\n").sees("> ").press("step\n").sees("recorded 2 entries").press("step 2\n")
-	w.sees("*v").press("quit\n").sees("> ").press("6 * 7\n").sees("42")
+	w = openWindow(t, "ramaworkshop", "repl", "--plain").awaitText("> ").press("6 * 7\n").awaitText("42")
+	w.press("fmt.Print(\"be\", \"gun\"); for {}\n").awaitText("begun").press("\x03").awaitText("Stopped.").
+		press("(3 +\n").awaitText(". ").press("4)\n").awaitText("7")
+	w.press("Run(ops.Plus(1, 2).Out(\"*v\"))\n").awaitText("> ").press("step\n").awaitText("recorded 2 entries").
+		press("step 2\n")
+	w.awaitText("*v").press("quit\n").awaitText("> ").press("6 * 7\n").awaitText("42")
 	w.press("\x04").awaitExit(0)
 }
 
@@ -48,14 +51,14 @@ func TestPromptAndItsFile(t *testing.T) {
 		}
 	}
 	write("func By() int { return 2 }")
-	w := openWindow(t, "ramaworkshop", "repl", file).sees("Ctrl+D to exit").press("By() * 100\r").sees("200")
+	w := openWindow(t, "ramaworkshop", "repl", file).awaitText("Ctrl+D to exit").press("By() * 100\r").awaitText("200")
 	write("func By() int { return 3 }")
-	w.press("By() * 100\r").sees("Reloaded from own.go: By.").sees("300")
+	w.press("By() * 100\r").awaitText("Reloaded from own.go: By.").awaitText("300")
 	write("func By() int { return no }")
-	w.press("By() * 1000\r").sees("own.go was saved with an error").sees("3000")
+	w.press("By() * 1000\r").awaitText("own.go was saved with an error").awaitText("3000")
 
-	w.press("step\r").sees("Nothing to step through yet")
-	w.press("Run(ops.Plus(1, 2).Out(\"*v\"), ops.Println(\"OUT\", \"*v\"))\r").sees("OUT 3")
-	w.press("step\r").sees("start of the run · 3 entries")
-	w.press("q").sees("> step").press("2 * 21\r").sees("42").press("exit\r").awaitExit(0)
+	w.press("step\r").awaitText("Nothing to step through yet")
+	w.press("Run(ops.Plus(1, 2).Out(\"*v\"), ops.Println(\"OUT\", \"*v\"))\r").awaitText("OUT 3")
+	w.press("step\r").awaitText("start of the run · 3 entries")
+	w.press("q").awaitText("> step").press("2 * 21\r").awaitText("42").press("exit\r").awaitExit(0)
 }

@@ -26,7 +26,7 @@ import (
 type replicatedTally struct {
 	*testing.T
 	data, source string
-	nodes        map[string]*served
+	nodes        map[string]*nodeProcess
 	client       *rama.Cluster
 
 	stop    atomic.Bool
@@ -36,7 +36,7 @@ type replicatedTally struct {
 
 func newReplicatedTally(t *testing.T) *replicatedTally {
 	suite.OnlyLong(t)
-	c := &replicatedTally{T: t, data: t.TempDir(), nodes: map[string]*served{}}
+	c := &replicatedTally{T: t, data: t.TempDir(), nodes: map[string]*nodeProcess{}}
 	c.source = filepath.Join(c.data, "tally.go")
 	c.must(os.WriteFile(c.source, []byte(tallySource), 0o644))
 	t.Cleanup(func() {
@@ -44,8 +44,8 @@ func newReplicatedTally(t *testing.T) *replicatedTally {
 			return
 		}
 		for name, n := range c.nodes {
-			said := n.said()
-			t.Logf("node %s:\n%s", name, said[max(0, len(said)-1500):])
+			output := n.output()
+			t.Logf("node %s:\n%s", name, output[max(0, len(output)-1500):])
 		}
 		logs, _ := filepath.Glob(filepath.Join(c.data, "*", "logs", "*"))
 		for _, name := range logs {
@@ -81,7 +81,7 @@ func newReplicatedTally(t *testing.T) *replicatedTally {
 			}
 		})
 	}
-	c.progress()
+	c.awaitProgress()
 	return c
 }
 
@@ -93,7 +93,7 @@ func (c *replicatedTally) must(err error) {
 }
 
 // anyNode returns the first running node, or nil.
-func (c *replicatedTally) anyNode() *served {
+func (c *replicatedTally) anyNode() *nodeProcess {
 	for _, name := range []string{"a", "b", "c", "d"} {
 		if n := c.nodes[name]; n != nil {
 			return n
@@ -107,10 +107,10 @@ func (c *replicatedTally) anyNode() *served {
 func (c *replicatedTally) start(name string) {
 	flags := []string{"--data", filepath.Join(c.data, name), "--bootstrap-expect", "3"}
 	if n := c.anyNode(); n != nil {
-		flags = append(flags, "--join", n.joins)
+		flags = append(flags, "--join", n.gossip)
 	}
 	if c.nodes[name] = startNode(c.T, name, flags...); len(c.nodes) >= 3 {
-		c.ask("node "+name+" has joined", func(n *api.Client) bool {
+		c.pollNode("node "+name+" has joined", func(n *api.Client) bool {
 			nodes, _ := n.Nodes(c.Context())
 			return slices.ContainsFunc(nodes, func(n api.Node) bool { return n.Name == name && n.State == "alive" && n.Voter }) &&
 				len(nodes) >= 3 && !slices.ContainsFunc(nodes, func(n api.Node) bool { return n.State == "missing" })
@@ -136,30 +136,30 @@ func (c *replicatedTally) run(want string, args ...string) {
 	}
 }
 
-func (c *replicatedTally) ask(what string, holds func(n *api.Client) bool) {
+func (c *replicatedTally) pollNode(what string, cond func(n *api.Client) bool) {
 	c.Helper()
 	n, err := api.Dial(c.anyNode().address, nil)
 	c.must(err)
 	defer n.Close()
-	suite.Eventually(c, what, func() bool { return holds(n) })
+	suite.Eventually(c, what, func() bool { return cond(n) })
 }
 
 // await waits until the current instance of Tally satisfies a condition, and returns that instance.
-func (c *replicatedTally) await(what string, holds func(i *meta.Instance) bool) (i *meta.Instance) {
+func (c *replicatedTally) await(what string, cond func(i *meta.Instance) bool) (i *meta.Instance) {
 	c.Helper()
-	c.ask(what, func(n *api.Client) bool {
+	c.pollNode(what, func(n *api.Client) bool {
 		seen, err := n.State(c.Context(), api.StateQuery{Fresh: true})
 		if err != nil {
 			return false
 		}
 		i = seen.State.Modules["Tally"].Now()
-		return holds(i)
+		return cond(i)
 	})
 	return i
 }
 
-// healthy reports whether every worker has exactly i.Replication replicas, all of which are serving voters.
-func healthy(i *meta.Instance) bool {
+// isHealthy reports whether every worker has exactly i.Replication replicas, all of which are serving voters.
+func isHealthy(i *meta.Instance) bool {
 	for n := range i.Workers {
 		if i.Voters(n, meta.Serving) != i.Replication || len(i.Processes(n)) != i.Replication {
 			return false
@@ -168,7 +168,7 @@ func healthy(i *meta.Instance) bool {
 	return i.Serves()
 }
 
-func (c *replicatedTally) progress() {
+func (c *replicatedTally) awaitProgress() {
 	c.Helper()
 	from := c.acked.Load()
 	suite.Eventually(c, "appends are acknowledged", func() bool { return c.acked.Load() > from+20 || c.Failed() })
@@ -180,7 +180,7 @@ func (c *replicatedTally) progress() {
 // verify checks that every acknowledged record is stored once and has been processed.
 func (c *replicatedTally) verify() {
 	c.Helper()
-	c.progress()
+	c.awaitProgress()
 	c.stop.Store(true)
 	c.loading.Wait()
 	stored := int64(0)
@@ -202,14 +202,15 @@ func (c *replicatedTally) directories(node string) []string {
 
 func TestReplicatedNodeFailures(t *testing.T) {
 	c := newReplicatedTally(t)
-	i := c.await("all replicas run", healthy)
+	i := c.await("all replicas run", isHealthy)
 	for _, signal := range []syscall.Signal{syscall.SIGKILL, syscall.SIGTERM} {
 		node, old := i.Workers[0].Node, *i.Leader(0)
 		c.signal(node, signal)
-		c.progress()
+		c.awaitProgress()
 		c.start(node)
 		i = c.await("the node's replicas are back", func(i *meta.Instance) bool {
-			return healthy(i) && i.Leader(0).Leads.Term > old.Leads.Term && i.Replicas[0][old.ID-1].Opened > old.Opened
+			return isHealthy(i) && i.Leader(0).Leads.Term > old.Leads.Term &&
+				i.Replicas[0][old.ID-1].Opened > old.Opened
 		})
 	}
 
@@ -219,12 +220,12 @@ func TestReplicatedNodeFailures(t *testing.T) {
 	c.await("the node is lost", func(i *meta.Instance) bool { return i.Voters(0, meta.Lost) == 1 })
 	c.start("b")
 	c.await("the lost replicas are replaced", func(i *meta.Instance) bool {
-		return healthy(i) && meta.Generation(i.Replicas[0]) > 3 && meta.Generation(i.Replicas[1]) > 3
+		return isHealthy(i) && meta.Generation(i.Replicas[0]) > 3 && meta.Generation(i.Replicas[1]) > 3
 	})
 	suite.Eventually(t, "the old directories are deleted", func() bool { return len(c.directories("b")) == 2 })
 
 	c.signal("c", syscall.SIGKILL)
-	c.progress()
+	c.awaitProgress()
 	c.await("the node is lost", func(i *meta.Instance) bool { return i.Voters(0, meta.Lost) == 1 })
 	if out, err := c.try("node", "remove", "c"); err == nil || !strings.Contains(out, "no node can take the replica") {
 		t.Fatalf("removing a node without a spare: %v: %s", err, out)
@@ -244,7 +245,7 @@ func TestReplicatedOperations(t *testing.T) {
 	c := newReplicatedTally(t)
 	update := []string{"deploy", "--action", "update", "--source", c.source}
 	c.run("with 3 replicas each", update...)
-	c.progress()
+	c.awaitProgress()
 
 	broken := filepath.Join(c.data, "broken.go")
 	c.must(os.WriteFile(broken, []byte(strings.Replace(tallySource, `s := topologies.Stream("seen")`,
@@ -254,21 +255,21 @@ func TestReplicatedOperations(t *testing.T) {
 		!strings.Contains(out, "rolled back") {
 		t.Fatalf("an update that cannot start: %v: %s", err, out)
 	}
-	c.progress()
+	c.awaitProgress()
 
 	c.run("3 workers with 3 replicas each.", "scale", "--module", "Tally", "--threads", "4", "--workers", "3")
-	c.progress()
+	c.awaitProgress()
 	c.run("2 workers.", "scale", "--module", "Tally", "--workers", "2", "--replication-factor", "1")
-	c.progress()
+	c.awaitProgress()
 	c.run("2 workers with 3 replicas each.", "scale", "--module", "Tally", "--replication-factor", "3")
-	c.progress()
+	c.awaitProgress()
 
 	// Check that an update succeeds while one node is down. That node's replicas must catch up when it returns.
 	c.signal("c", syscall.SIGKILL)
 	c.await("the node is lost", func(i *meta.Instance) bool { return i.Voters(0, meta.Lost) == 1 && i.Serves() })
 	c.run("with 3 replicas each", update...)
 	c.start("c")
-	c.await("all replicas run", healthy)
+	c.await("all replicas run", isHealthy)
 	c.signal("b", syscall.SIGKILL)
 	c.verify()
 
@@ -306,7 +307,7 @@ func TestReplicatedMajorityLost(t *testing.T) {
 		})
 	})
 	c.run("Worker 1 will continue from its replica on node a.", "rebuild", "Tally", "--yes")
-	c.await("all replicas run", healthy)
+	c.await("all replicas run", isHealthy)
 	c.signal("a", syscall.SIGKILL)
 	if total, err := c.client.Query("Tally", "total").Invoke(t.Context()); err != nil || total != c.acked.Load() {
 		t.Errorf("after the rebuild, the total is %v: %v", total, err)

@@ -13,20 +13,20 @@ import (
 	"testing"
 )
 
-// http returns the HTTP address of node1.
-func (l *learner) http() string {
+// baseURL returns the URL of node1's HTTP server.
+func (l *learner) baseURL() string {
 	l.Helper()
-	said, err := os.ReadFile(filepath.Join(l.dir, ".cluster", "node1.log"))
-	m := regexp.MustCompile(`(http://\S+) +web UI`).FindAllSubmatch(said, -1)
+	log, err := os.ReadFile(filepath.Join(l.dir, ".cluster", "node1.log"))
+	m := regexp.MustCompile(`(http://\S+) +web UI`).FindAllSubmatch(log, -1)
 	if err != nil || m == nil {
-		l.Fatalf("the node says %q, %v", said, err)
+		l.Fatalf("the node says %q, %v", log, err)
 	}
 	return string(m[len(m)-1][1])
 }
 
-// notes is the source of a module for testing REST input, such as values of the wrong type and strings that look like
-// variables.
-const notes = `package notes
+// notesSource is the source of a module for testing REST input, such as values of the wrong type and strings that look
+// like variables.
+const notesSource = `package notes
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"
 import "github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -62,13 +62,13 @@ var Notes = Module("Notes", func(setup *Setup, topologies *Topologies) {
 func TestREST(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
-	l.up(1)
+	l.startCluster(1)
 	source := filepath.Join(t.TempDir(), "notes.go")
-	if err := os.WriteFile(source, []byte(notes), 0o600); err != nil {
+	if err := os.WriteFile(source, []byte(notesSource), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Module Notes is running", "deploy", "--action", "launch", "--source", source, "--tasks", "4")
-	at := l.http()
+	l.expect("Module Notes is running", "deploy", "--action", "launch", "--source", source, "--tasks", "4")
+	at := l.baseURL()
 	for _, q := range []struct {
 		path, body string
 		status     int
@@ -128,8 +128,8 @@ func TestREST(t *testing.T) {
 		{"pstate/$$notes/selectOne", `["al", "xs", ["all"]]`, 500, "selectOne requires exactly one value, but the path visits 3"},
 		{"pstate/$$notes/select", `["al", "xs", ["mapKeys"]]`, 500, "select from $$notes: "},
 	} {
-		status, got := l.posts(at+"/rest/Notes/"+q.path, q.body, "")
-		begins, has, _ := strings.Cut(q.want, "...")
+		status, got := l.post(at+"/rest/Notes/"+q.path, q.body, "")
+		prefix, substr, _ := strings.Cut(q.want, "...")
 		message := got
 		if status != http.StatusOK {
 			var failed struct{ Error string }
@@ -138,23 +138,23 @@ func TestREST(t *testing.T) {
 			}
 			message = failed.Error
 		}
-		if status != q.status || !strings.HasPrefix(message, begins) || !strings.Contains(got, has) {
+		if status != q.status || !strings.HasPrefix(message, prefix) || !strings.Contains(got, substr) {
 			t.Errorf("%s of %.80s is %d %s", q.path, q.body, status, got)
 		}
 	}
-	if status, got := l.posts(at+"/rest/Note/depot/*notes/append", `{"data": 1}`, ""); status != 400 ||
+	if status, got := l.post(at+"/rest/Note/depot/*notes/append", `{"data": 1}`, ""); status != 400 ||
 		!strings.Contains(got, "no such module is running") {
 		t.Errorf("a module that is not there: %d %s", status, got)
 	}
-	status, got := l.posts(at+"/rest/Notes/depot/*notes/append", `{"data": 1}`, "https://example.org")
+	status, got := l.post(at+"/rest/Notes/depot/*notes/append", `{"data": 1}`, "https://example.org")
 	if status != 403 || !strings.Contains(got, `{"error":"cross-origin requests`) {
 		t.Errorf("from another site: %d %s", status, got)
 	}
 }
 
-// posts sends a POST request, and returns the response's status and body. It sets the Origin header unless origin is
+// post sends a POST request, and returns the response's status and body. It sets the Origin header unless origin is
 // "".
-func (l *learner) posts(url, body, origin string) (status int, answer string) {
+func (l *learner) post(url, body, origin string) (status int, response string) {
 	l.Helper()
 	r, err := http.NewRequestWithContext(l.Context(), http.MethodPost, url, strings.NewReader(body))
 	if err != nil {

@@ -57,12 +57,12 @@ one is not the obvious choice, you must select a backup with --id.`,
 				return err
 			}
 			out := cmd.OutOrStdout()
-			which := fmt.Sprintf("%s (taken at %s)", b.ID, b.Time.Format(time.RFC3339))
+			label := fmt.Sprintf("%s (taken at %s)", b.ID, b.Time.Format(time.RFC3339))
 			switch {
 			case check && asJSON:
 				return printJSON(out, map[string]string{"name": b.Module, "backup": b.ID})
 			case check:
-				_, err = fmt.Fprintf(out, "Backup %s of module %s is intact.\n", which, b.Module)
+				_, err = fmt.Fprintf(out, "Backup %s of module %s is intact.\n", label, b.Module)
 				if err == nil && b.Cluster != "" {
 					printLine(out, "It was taken from %s.", b.Describe())
 				}
@@ -73,11 +73,11 @@ one is not the obvious choice, you must select a backup with --id.`,
 				return err
 			}
 			defer opened.Close()
-			defer sayIfNoLeader(cmd, opened.Node())()
+			defer warnIfNoLeader(cmd, opened.Node())()
 			c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.downWorkerReporter(cmd)}
-			into, err := c.ID(cmd.Context())
+			clusterID, err := c.ID(cmd.Context())
 			if err == nil && id == "" {
-				err = d.CheckLatest(into)
+				err = d.CheckLatest(clusterID)
 			}
 			if err != nil {
 				return err
@@ -92,11 +92,11 @@ one is not the obvious choice, you must select a backup with --id.`,
 					Backup string `json:"backup"`
 				}{status.RowOf(m), b.ID})
 			}
-			fmt.Fprintf(out, "Restored backup %s.\n", which)
-			if b.Cluster != "" && b.Cluster != into {
+			fmt.Fprintf(out, "Restored backup %s.\n", label)
+			if b.Cluster != "" && b.Cluster != clusterID {
 				printLine(out, "It was taken from another cluster: %s.", strings.TrimPrefix(b.Describe(), "cluster "))
 			}
-			return deployed(out, status.RowOf(m))
+			return printDeployed(out, status.RowOf(m))
 		},
 	}
 	r.add(cmd)

@@ -22,13 +22,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// emptyNodes starts a cluster of one node or of three nodes, without modules.
-func emptyNodes(t *testing.T, nodes int) *replicatedTally {
+// startEmptyCluster starts a cluster of one node or of three nodes, without modules.
+func startEmptyCluster(t *testing.T, nodes int) *replicatedTally {
 	suite.OnlyLong(t)
-	c := &replicatedTally{T: t, data: t.TempDir(), nodes: map[string]*served{}}
-	c.source = c.file("tally.go", tallySource)
+	c := &replicatedTally{T: t, data: t.TempDir(), nodes: map[string]*nodeProcess{}}
+	c.source = c.writeFile("tally.go", tallySource)
 	if nodes == 1 {
-		c.startAlone()
+		c.startSingleNode()
 		return c
 	}
 	for _, name := range []string{"a", "b", "c"} {
@@ -37,11 +37,11 @@ func emptyNodes(t *testing.T, nodes int) *replicatedTally {
 	return c
 }
 
-func (c *replicatedTally) startAlone() {
+func (c *replicatedTally) startSingleNode() {
 	c.nodes["a"] = startNode(c.T, "a", "--data", filepath.Join(c.data, "a"))
 }
 
-func (c *replicatedTally) file(name, content string) string {
+func (c *replicatedTally) writeFile(name, content string) string {
 	name = filepath.Join(c.data, name)
 	c.must(os.WriteFile(name, []byte(content), 0o644))
 	return name
@@ -56,7 +56,7 @@ func (c *replicatedTally) backUp(module, dir string) (s backup.Summary) {
 	return s
 }
 
-func (c *replicatedTally) refuses(want string, args ...string) {
+func (c *replicatedTally) expectFailure(want string, args ...string) {
 	c.Helper()
 	if out, err := c.try(args...); err == nil || !strings.Contains(out, want) {
 		c.Fatalf("%v: %v: %s\nwant a failure with: %s", args, err, out, want)
@@ -64,7 +64,7 @@ func (c *replicatedTally) refuses(want string, args ...string) {
 }
 
 func (c *replicatedTally) module(name string) (m *meta.Module) {
-	c.ask("the state is available", func(n *api.Client) bool {
+	c.pollNode("the state is available", func(n *api.Client) bool {
 		seen, err := n.State(c.Context(), api.StateQuery{Fresh: true})
 		if err == nil {
 			m = seen.State.Modules[name]
@@ -74,8 +74,8 @@ func (c *replicatedTally) module(name string) (m *meta.Module) {
 	return m
 }
 
-// tallied waits until the module Tally has processed every stored record, and returns the number of records.
-func (c *replicatedTally) tallied() (stored int64) {
+// awaitTally waits until the module Tally has processed every stored record, and returns the number of records.
+func (c *replicatedTally) awaitTally() (stored int64) {
 	c.Helper()
 	cluster, err := rama.OpenCluster(c.Context(), c.anyNode().address)
 	c.must(err)
@@ -92,15 +92,15 @@ func (c *replicatedTally) tallied() (stored int64) {
 	return stored
 }
 
-func (c *replicatedTally) hasTally(want int64) {
+func (c *replicatedTally) checkTally(want int64) {
 	c.Helper()
-	if got := c.tallied(); got != want {
+	if got := c.awaitTally(); got != want {
 		c.Fatalf("Tally has %d records, want %d", got, want)
 	}
 }
 
 func TestRestoreUnreplicated(t *testing.T) {
-	old, dir := emptyNodes(t, 1), t.TempDir()
+	old, dir := startEmptyCluster(t, 1), t.TempDir()
 	old.run("is running", "deploy", "--action", "launch", "--source", old.source, "--threads", "2", "--workers", "2")
 	old.run("", "set-option", "Tally", "topology.stream.timeout.seconds", "77")
 	cluster, err := rama.OpenCluster(t.Context(), old.anyNode().address)
@@ -119,19 +119,19 @@ func TestRestoreUnreplicated(t *testing.T) {
 	if first.NewBytes != first.Bytes || second.NewBytes == 0 || second.NewBytes > first.Bytes/3 {
 		t.Errorf("the first backup: %+v\nthe second backup: %+v", first, second)
 	}
-	old.refuses("already exists", "restore", "Tally", "--from", dir)
+	old.expectFailure("already exists", "restore", "Tally", "--from", dir)
 	old.signal("a", syscall.SIGTERM)
 
 	// Check that the restore command rejects a damaged backup before it launches the module. Then bypass the command's
 	// validation by calling Restore directly, and check that the launch itself fails.
-	c, damaged := emptyNodes(t, 1), filepath.Join(t.TempDir(), "copy")
+	c, damaged := startEmptyCluster(t, 1), filepath.Join(t.TempDir(), "copy")
 	c.must(os.CopyFS(damaged, os.DirFS(dir)))
 	d := backup.At(damaged, "Tally")
 	b, err := d.Manifest("")
 	c.must(err)
 	files, _ := filepath.Glob(filepath.Join(damaged, "*", "chunks", "*", b.Chunks[3][1].String()))
 	c.must(os.Truncate(files[0], 100))
-	if c.refuses("is truncated or altered", "restore", "Tally", "--from", damaged); c.module("Tally") != nil {
+	if c.expectFailure("is truncated or altered", "restore", "Tally", "--from", damaged); c.module("Tally") != nil {
 		t.Fatal("a damaged backup was launched")
 	}
 	opened, err := client.Open(t.Context(), c.anyNode().address, nil)
@@ -144,7 +144,7 @@ func TestRestoreUnreplicated(t *testing.T) {
 	suite.Eventually(t, "the launch fails", func() bool { return c.module("Tally").State == meta.Failed })
 
 	c.run("2 threads, 2 workers", "restore", "Tally", "--from", dir)
-	c.hasTally(records + 1)
+	c.checkTally(records + 1)
 	if options := c.module("Tally").Options; len(options) != 1 || !strings.HasPrefix(string(options[0].Value), "77") {
 		t.Errorf("the restored options: %+v", options)
 	}
@@ -153,14 +153,14 @@ func TestRestoreUnreplicated(t *testing.T) {
 	} {
 		c.run("processed", "append", "Tally", "*words", fmt.Sprintf(`"step %d"`, i))
 		c.signal("a", syscall.SIGKILL)
-		c.startAlone()
-		if c.hasTally(records + 2 + int64(i)); step != nil {
+		c.startSingleNode()
+		if c.checkTally(records + 2 + int64(i)); step != nil {
 			c.run("is running", step...)
 		}
 	}
 	c.run("Destroyed", "destroy", "Tally")
 	c.run("1 thread, 1 worker", "restore", "Tally", "--from", dir, "--id", first.ID, "--threads", "1")
-	c.hasTally(records)
+	c.checkTally(records)
 	c.run("is running", "restore", "Words", "--from", "../../cluster/backup/testdata/format1")
 	c.run("2", "select", "Words", "$$counts", `Key("hello")`)
 }
@@ -175,7 +175,7 @@ func TestRestoreReplicated(t *testing.T) {
 	suite.Eventually(t, "a backup of unchanged data transfers nothing", func() bool {
 		return old.backUp("Tally", dir).NewBytes == 0
 	})
-	old.signal(old.await("all replicas run", healthy).Workers[0].Node, syscall.SIGKILL)
+	old.signal(old.await("all replicas run", isHealthy).Workers[0].Node, syscall.SIGKILL)
 	if s := old.backUp("Tally", dir); s.NewBytes != 0 {
 		t.Errorf("the backup after a failover: %+v", s)
 	}
@@ -183,7 +183,7 @@ func TestRestoreReplicated(t *testing.T) {
 		old.signal(name, syscall.SIGKILL)
 	}
 
-	c := emptyNodes(t, 3)
+	c := startEmptyCluster(t, 3)
 	ids, err := backup.At(dir, "Tally").IDs()
 	c.must(err)
 	suite.Eventually(t, "the restore succeeds", func() bool {
@@ -194,22 +194,22 @@ func TestRestoreReplicated(t *testing.T) {
 		}
 		return err == nil
 	})
-	restored := c.tallied()
+	restored := c.awaitTally()
 	if restored < before || restored > old.acked.Load() {
 		t.Fatalf("%d records were restored, want %d to %d", restored, before, old.acked.Load())
 	}
 	c.run("processed", "append", "Tally", "*words", `"after the restore"`)
-	leader := c.await("all replicas run", healthy).Workers[0].Node
+	leader := c.await("all replicas run", isHealthy).Workers[0].Node
 	c.signal(leader, syscall.SIGKILL)
-	c.hasTally(restored + 1)
+	c.checkTally(restored + 1)
 	c.start(leader)
-	c.await("all replicas run", healthy)
+	c.await("all replicas run", isHealthy)
 	c.run("is running", "deploy", "--action", "update", "--source", c.source)
-	c.hasTally(restored + 1)
+	c.checkTally(restored + 1)
 
 	c.run("Destroyed", "destroy", "Tally")
 	c.run("2 workers.", "restore", "Tally", "--from", dir, "--replication-factor", "1")
-	c.hasTally(old.acked.Load())
+	c.checkTally(old.acked.Load())
 }
 
 // readerSource is a format string for a module's source. Its arguments are the kind of topology and the code that binds
@@ -232,9 +232,9 @@ var Reader = Module("Reader", func(setup *Setup, topologies *Topologies) {
 func TestRestoreMirrors(t *testing.T) {
 	for kind, binds := range map[string]string{"Stream": `"*word"`, "Microbatch": `"%b", Invoke("%b").Out("*word")`} {
 		t.Run(kind, func(t *testing.T) {
-			c, dir := emptyNodes(t, 1), t.TempDir()
+			c, dir := startEmptyCluster(t, 1), t.TempDir()
 			launch := func(source string) {
-				c.run("is running", "deploy", "--action", "launch", "--source", c.file("module.go", source))
+				c.run("is running", "deploy", "--action", "launch", "--source", c.writeFile("module.go", source))
 			}
 			hello := func(count string) {
 				c.run("processed", "append", "Words", "*words", `"hello"`)
@@ -263,12 +263,12 @@ func TestRestoreMirrors(t *testing.T) {
 			c.run("Destroyed", "destroy", "Reader")
 			c.run("Destroyed", "destroy", "Words")
 
-			c.refuses("restore Words first", "restore", "Reader", "--from", dir)
+			c.expectFailure("restore Words first", "restore", "Reader", "--from", dir)
 			launch(words)
-			c.refuses("has been launched again", "restore", "Reader", "--from", dir)
+			c.expectFailure("has been launched again", "restore", "Reader", "--from", dir)
 			c.run("Destroyed", "destroy", "Words")
 			c.run("is running", "restore", "Words", "--from", dir, "--id", tooOld.ID)
-			c.refuses("up to offset 1, but that partition ends at offset 0", "restore", "Reader", "--from", dir)
+			c.expectFailure("up to offset 1, but that partition ends at offset 0", "restore", "Reader", "--from", dir)
 			c.run("Destroyed", "destroy", "Words")
 			c.run("is running", "restore", "Words", "--from", dir)
 			c.run("is running", "restore", "Reader", "--from", dir)

@@ -46,7 +46,7 @@ func newScale() *cobra.Command {
 			if asJSON {
 				return printJSON(cmd.OutOrStdout(), status.RowOf(m))
 			}
-			return deployed(cmd.OutOrStdout(), status.RowOf(m))
+			return printDeployed(cmd.OutOrStdout(), status.RowOf(m))
 		},
 	}
 	r.add(cmd)

@@ -25,7 +25,7 @@ func newSelect() *cobra.Command {
 		Example: "  ramaworkshop select Words '$$counts' 'Key(\"hello\")'\n" +
 			"  ramaworkshop select Users '$$users' 'Key(\"alice\"), MapVals'\n" +
 			"  ramaworkshop select Words '$$counts' 'Subselect(All)' --pkey '\"hello\"'",
-	}, 3, 3, func(ctx context.Context, c *client.Opened, args []string) ([]printed, error) {
+	}, 3, 3, func(ctx context.Context, c *client.Opened, args []string) ([]printable, error) {
 		schema, err := pstateOf(c, args[0], args[1])
 		if err != nil {
 			return nil, err
@@ -52,12 +52,12 @@ func newSelect() *cobra.Command {
 		if why := cliargs.CheckKeys(schema, p.Nav()); why != "" && err == nil {
 			fmt.Fprintf(cmd.ErrOrStderr(), "The schema of %s is %s: %s\n", args[1], schema, why)
 		}
-		out := make([]printed, len(vs))
+		out := make([]printable, len(vs))
 		for i, v := range vs {
-			out[i] = printed{v}
+			out[i] = printable{v}
 		}
 		return out, err
-	}, func(cmd *cobra.Command, vs []printed) error {
+	}, func(cmd *cobra.Command, vs []printable) error {
 		if len(vs) == 0 {
 			fmt.Fprintln(cmd.ErrOrStderr(), "The path matched no values.")
 		}
@@ -67,7 +67,7 @@ func newSelect() *cobra.Command {
 			}
 		}
 		return nil
-	}, pstates, schemas)
+	}, pstateNames, schemaHint)
 	cmd.Flags().StringVar(&pkey, "pkey", "", "partitioning key, as JSON, that determines which partition is read")
 	return cmd
 }

@@ -103,8 +103,8 @@ func serve(cmd *cobra.Command, c node.Config) error {
 	case <-n.Failed():
 		err = n.Err()
 	}
-	if closed := n.Close(); err == nil {
-		err = closed
+	if closeErr := n.Close(); err == nil {
+		err = closeErr
 	}
 	return err
 }

@@ -18,23 +18,24 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 )
 
-// served is a running "ramaworkshop serve" process. It listens on free ports of 127.0.0.1.
-type served struct {
-	cmd            *exec.Cmd
-	file           string // the file that receives the node's output
-	address, joins string
+// nodeProcess is a running "ramaworkshop serve" process. It listens on free ports of 127.0.0.1.
+type nodeProcess struct {
+	cmd             *exec.Cmd
+	file            string // the file that receives the node's output
+	address, gossip string
 }
 
-func (s *served) said() string {
+func (s *nodeProcess) output() string {
 	b, _ := os.ReadFile(s.file)
 	return string(b)
 }
 
-func startNode(t *testing.T, name string, flags ...string) *served {
+func startNode(t *testing.T, name string, flags ...string) *nodeProcess {
 	t.Helper()
 	args := append([]string{"serve", "--name", name, "--data", filepath.Join(t.TempDir(), name), "--bind", "127.0.0.1:0",
 		"--rpc", "127.0.0.1:0", "--http", "127.0.0.1:0"}, flags...)
-	s := &served{cmd: exec.CommandContext(t.Context(), "ramaworkshop", args...), file: filepath.Join(t.TempDir(), "said")}
+	s := &nodeProcess{cmd: exec.CommandContext(t.Context(), "ramaworkshop", args...),
+		file: filepath.Join(t.TempDir(), "said")}
 	f, err := os.Create(s.file)
 	if err != nil {
 		t.Fatal(err)
@@ -48,24 +49,24 @@ func startNode(t *testing.T, name string, flags ...string) *served {
 		_ = s.cmd.Process.Kill()
 		_ = s.cmd.Wait()
 	})
-	for end := time.Now().Add(waitLimit); !strings.Contains(s.said(), "In another terminal, run"); {
+	for end := time.Now().Add(waitLimit); !strings.Contains(s.output(), "In another terminal, run"); {
 		if time.Now().After(end) {
-			t.Fatalf("%s says %q", name, s.said())
+			t.Fatalf("%s says %q", name, s.output())
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
 	find := func(what string) string {
-		m := regexp.MustCompile(`(\S+:\d+) +` + what).FindStringSubmatch(s.said())
+		m := regexp.MustCompile(`(\S+:\d+) +` + what).FindStringSubmatch(s.output())
 		if m == nil {
-			t.Fatalf("%s says %q", name, s.said())
+			t.Fatalf("%s says %q", name, s.output())
 		}
 		return m[1]
 	}
-	s.address, s.joins = find("RPC"), find("gossip")
+	s.address, s.gossip = find("RPC"), find("gossip")
 	return s
 }
 
-func (s *served) nodes(t *testing.T) []api.Node {
+func (s *nodeProcess) nodes(t *testing.T) []api.Node {
 	t.Helper()
 	out, err := exec.Command("ramaworkshop", "nodes", "--json", "--cluster", s.address).Output()
 	var nodes []api.Node
@@ -85,17 +86,18 @@ func TestServe(t *testing.T) {
 	t.Setenv("RAMAWORKSHOP_TLS_DIR", dir)
 	t.Setenv("RAMAWORKSHOP_BOOTSTRAP_EXPECT", "3")
 	first := startNode(t, "node1")
-	all := []*served{first, startNode(t, "node2", "--join", first.joins), startNode(t, "node3", "--join", first.joins)}
+	all := []*nodeProcess{first, startNode(t, "node2", "--join", first.gossip),
+		startNode(t, "node3", "--join", first.gossip)}
 
-	until := func(what string, ok func(nodes []api.Node) bool) {
+	await := func(what string, ok func(nodes []api.Node) bool) {
 		t.Helper()
 		for end := time.Now().Add(waitLimit); !ok(first.nodes(t)); time.Sleep(50 * time.Millisecond) {
 			if time.Now().After(end) {
-				t.Fatalf("timed out: %s; there are %+v\n%s", what, first.nodes(t), first.said())
+				t.Fatalf("timed out: %s; there are %+v\n%s", what, first.nodes(t), first.output())
 			}
 		}
 	}
-	until("three nodes have a leader", func(nodes []api.Node) bool {
+	await("three nodes have a leader", func(nodes []api.Node) bool {
 		return len(nodes) == 3 && (nodes[0].Leader || nodes[1].Leader || nodes[2].Leader)
 	})
 	if out, err := exec.Command("ramaworkshop", "modules", "--cluster", all[2].address).CombinedOutput(); err != nil ||
@@ -107,20 +109,20 @@ func TestServe(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := all[1].cmd.Wait(); err != nil {
-		t.Errorf("a node that is told to end says %q, %v", all[1].said(), err)
+		t.Errorf("a node that is told to end says %q, %v", all[1].output(), err)
 	}
 	out, err := exec.Command("ramaworkshop", "nodes", "--cluster", all[1].address).CombinedOutput()
 	if err == nil || !strings.Contains(string(out), `Start a node with "ramaworkshop serve"`) {
 		t.Errorf("asked when it has ended, it says %q, %v", out, err)
 	}
-	until("it has left", func(nodes []api.Node) bool { return nodes[1].State == "left" })
+	await("it has left", func(nodes []api.Node) bool { return nodes[1].State == "left" })
 	if err := all[2].cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	until("the other is gone", func(nodes []api.Node) bool { return nodes[2].State == "failed" })
+	await("the other is gone", func(nodes []api.Node) bool { return nodes[2].State == "failed" })
 
 	key, err := os.ReadFile(filepath.Join(dir, "gossip.key"))
-	if err != nil || strings.Contains(first.said()+all[1].said()+all[2].said(), strings.TrimSpace(string(key))) {
+	if err != nil || strings.Contains(first.output()+all[1].output()+all[2].output(), strings.TrimSpace(string(key))) {
 		t.Error("the key of gossip is told", err)
 	}
 }

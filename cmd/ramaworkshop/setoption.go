@@ -12,10 +12,10 @@ import (
 
 // setting is the result of the set-option command.
 type setting struct {
-	Module string  `json:"module"`
-	Object string  `json:"object,omitempty"`
-	Option string  `json:"option"`
-	Value  printed `json:"value"`
+	Module string    `json:"module"`
+	Object string    `json:"object,omitempty"`
+	Option string    `json:"option"`
+	Value  printable `json:"value"`
 }
 
 func newSetOption() *cobra.Command {
@@ -35,14 +35,14 @@ func newSetOption() *cobra.Command {
 		if err != nil {
 			return s, err
 		}
-		s.Value = printed{v}
+		s.Value = printable{v}
 		return s, c.SetOption(ctx, s.Module, s.Object, s.Option, v)
 	}, func(cmd *cobra.Command, s setting) error {
-		of := s.Module
+		target := s.Module
 		if s.Object != "" {
-			of = s.Object + " in " + of
+			target = s.Object + " in " + target
 		}
-		_, err := fmt.Fprintf(cmd.OutOrStdout(), "Set %s to %s for %s.\n", s.Option, s.Value, of)
+		_, err := fmt.Fprintf(cmd.OutOrStdout(), "Set %s to %s for %s.\n", s.Option, s.Value, target)
 		return err
-	}, configurable, optionsOf)
+	}, optionTargets, optionsOf)
 }

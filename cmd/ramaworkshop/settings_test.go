@@ -7,7 +7,7 @@ import (
 
 // init registers the program that tests the sample in docs/cluster/deploying.md.
 func init() {
-	manualPrograms = append(manualPrograms, struct{ name, program, want string }{"settings", manualHead + `
+	manualPrograms = append(manualPrograms, struct{ name, program, want string }{"settings", manualPreamble + `
 var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {
 	SAMPLE setup.RequiredSetting("webhook.url")
 	setup.DeclareDepot("*words", Random)

@@ -13,33 +13,33 @@ import (
 )
 
 // The interrupted type is the error that context.Cause returns after a signal has canceled the command's context.
-type interrupted struct{ by syscall.Signal }
+type interrupted struct{ sig syscall.Signal }
 
 // Error returns the message that the command prints when it exits.
 func (i interrupted) Error() string {
-	if i.by == syscall.SIGINT {
+	if i.sig == syscall.SIGINT {
 		return "interrupted"
 	}
-	return fmt.Sprintf("stopped by signal %q", i.by)
+	return fmt.Sprintf("stopped by signal %q", i.sig)
 }
 
 // status returns the shell's conventional exit status for the signal.
-func (i interrupted) status() int { return 128 + int(i.by) }
+func (i interrupted) status() int { return 128 + int(i.sig) }
 
 // say prints an error and returns the exit status for the signal. On a terminal, the message overwrites the echoed ^C.
-func (i interrupted) say(what error) int {
+func (i interrupted) say(err error) int {
 	if term.IsTerminal(os.Stderr.Fd()) {
 		fmt.Fprint(os.Stderr, "\r")
 	}
-	fmt.Fprintln(os.Stderr, "ramaworkshop:", errorText(what))
+	fmt.Fprintln(os.Stderr, "ramaworkshop:", errorText(err))
 	return i.status()
 }
 
 // signals catches the termination signals. A signal cancels the program's context, so that the command can clean up.
 type signals struct {
-	all  []os.Signal
-	got  chan os.Signal
-	lent atomic.Bool // true while another program, such as an editor, controls the terminal
+	all          []os.Signal
+	received     chan os.Signal
+	terminalLent atomic.Bool // true while another program, such as an editor, controls the terminal
 }
 
 type signalsKey struct{}
@@ -49,7 +49,7 @@ const shutdownTimeout = 20 * time.Second
 
 // catchSignals returns the root context for all commands. A termination signal cancels the context.
 func catchSignals() context.Context {
-	s := &signals{got: make(chan os.Signal, 8)}
+	s := &signals{received: make(chan os.Signal, 8)}
 	for _, sig := range []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT} {
 		// Keep ignoring a signal that is already ignored, such as SIGHUP under nohup.
 		if !signal.Ignored(sig) {
@@ -57,16 +57,16 @@ func catchSignals() context.Context {
 		}
 	}
 	s.listen()
-	ctx, end := context.WithCancelCause(context.WithValue(context.Background(), signalsKey{}, s))
+	ctx, cancel := context.WithCancelCause(context.WithValue(context.Background(), signalsKey{}, s))
 	go func() {
-		for sig := range s.got {
-			if s.lent.Load() && sig != syscall.SIGTERM && sig != syscall.SIGHUP {
+		for sig := range s.received {
+			if s.terminalLent.Load() && sig != syscall.SIGTERM && sig != syscall.SIGHUP {
 				continue
 			}
-			by := interrupted{sig.(syscall.Signal)}
-			end(by)
+			cause := interrupted{sig.(syscall.Signal)}
+			cancel(cause)
 			time.Sleep(shutdownTimeout)
-			os.Exit(by.status())
+			os.Exit(cause.status())
 		}
 	}()
 	return ctx
@@ -74,40 +74,40 @@ func catchSignals() context.Context {
 
 func (s *signals) listen() {
 	if len(s.all) > 0 { // with an empty list, Notify would relay all signals
-		signal.Notify(s.got, s.all...)
+		signal.Notify(s.received, s.all...)
 	}
 }
 
-// lend hands the terminal over to another program, such as an editor. It calls start() to launch that program. This
-// process then ignores keyboard signals, such as Ctrl+C, until back() is called.
-func (s *signals) lend(start func() error) (back func(), err error) {
-	s.lent.Store(true)
-	if err := start(); err != nil {
-		s.lent.Store(false)
+// lendTerminal calls launch to start another program that uses the terminal, such as an editor. This process then
+// ignores keyboard signals, such as Ctrl+C, until reclaim is called.
+func (s *signals) lendTerminal(launch func() error) (reclaim func(), err error) {
+	s.terminalLent.Store(true)
+	if err := launch(); err != nil {
+		s.terminalLent.Store(false)
 		return nil, err
 	}
 	// Make the kernel discard keyboard signals. Otherwise a Ctrl+C that was meant for the child could be handled here
-	// after the child has exited. Do this after start(), so that the child does not inherit the setting.
+	// after the child has exited. Do this after the launch, so that the child does not inherit the setting.
 	signal.Ignore(os.Interrupt, syscall.SIGQUIT)
 	return func() {
 		s.listen()
-		s.lent.Store(false)
+		s.terminalLent.Store(false)
 	}, nil
 }
 
-// lender returns the function that hands the terminal over to another program (see signals.lend). It returns nil if ctx
-// has no signal handler.
-func lender(ctx context.Context) func(start func() error) (back func(), err error) {
+// lender returns the function that hands the terminal over to another program (see signals.lendTerminal). It returns
+// nil if ctx has no signal handler.
+func lender(ctx context.Context) func(launch func() error) (reclaim func(), err error) {
 	if s, ok := ctx.Value(signalsKey{}).(*signals); ok {
-		return s.lend
+		return s.lendTerminal
 	}
 	return nil
 }
 
-// left() returns the final error of a command that runs until a signal stops it. It returns nil after Ctrl+C (SIGINT),
-// the normal way to stop such a command. It returns an error after any other signal.
+// left() returns an error if ctx was canceled by a signal other than Ctrl+C (SIGINT). It is for commands that run until
+// they are stopped, for which Ctrl+C is a normal exit.
 func left(ctx context.Context) error {
-	if by, ok := context.Cause(ctx).(interrupted); ok && by.by != syscall.SIGINT {
+	if by, ok := context.Cause(ctx).(interrupted); ok && by.sig != syscall.SIGINT {
 		return by
 	}
 	return nil
@@ -120,7 +120,7 @@ func interrupts(ctx context.Context, interactive bool) (keys chan os.Signal, sto
 	if !interactive || lend == nil {
 		return nil, func() {}, nil
 	}
-	own, err := lend(func() error { return nil })
+	reclaim, err := lend(func() error { return nil })
 	if err != nil {
 		return nil, nil, err
 	}
@@ -128,6 +128,6 @@ func interrupts(ctx context.Context, interactive bool) (keys chan os.Signal, sto
 	signal.Notify(keys, os.Interrupt)
 	return keys, func() {
 		signal.Stop(keys)
-		own()
+		reclaim()
 	}, nil
 }

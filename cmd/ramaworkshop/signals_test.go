@@ -26,14 +26,14 @@ import (
 
 // window is a pseudo-terminal that runs the workshop.
 type window struct {
-	t      *testing.T
-	home   string
-	cmd    *exec.Cmd
-	master *os.File
-	before *term.State
+	t            *testing.T
+	home         string
+	cmd          *exec.Cmd
+	master       *os.File
+	initialState *term.State
 
 	mu      sync.Mutex
-	shows   vt10x.Terminal
+	screen  vt10x.Terminal
 	changed chan struct{}
 	closed  chan struct{}
 }
@@ -43,7 +43,7 @@ type window struct {
 func openWindow(t *testing.T, name string, args ...string) *window {
 	t.Helper()
 	w := &window{
-		t: t, home: t.TempDir(), shows: vt10x.New(vt10x.WithSize(80, 24), vt10x.WithWriter(io.Discard)),
+		t: t, home: t.TempDir(), screen: vt10x.New(vt10x.WithSize(80, 24), vt10x.WithWriter(io.Discard)),
 		changed: make(chan struct{}, 1), closed: make(chan struct{}),
 	}
 	write := func(name, text string) {
@@ -79,7 +79,7 @@ func openWindow(t *testing.T, name string, args ...string) *window {
 	if err := pty.Setsize(master, &pty.Winsize{Rows: 24, Cols: 80}); err != nil {
 		t.Fatal(err)
 	}
-	if w.before, err = term.GetState(slave.Fd()); err != nil {
+	if w.initialState, err = term.GetState(slave.Fd()); err != nil {
 		t.Fatal(err)
 	}
 	w.master, w.cmd.Stdin, w.cmd.Stdout, w.cmd.Stderr = master, slave, slave, slave
@@ -114,7 +114,7 @@ func (w *window) read() {
 		text := kittyKeyboard.ReplaceAll(append(held, buf[:n]...), nil)
 		held = bytes.Clone(unfinishedSequence.Find(text))
 		w.mu.Lock()
-		_, _ = w.shows.Write(text[:len(text)-len(held)])
+		_, _ = w.screen.Write(text[:len(text)-len(held)])
 		w.mu.Unlock()
 		select {
 		case w.changed <- struct{}{}:
@@ -123,12 +123,12 @@ func (w *window) read() {
 	}
 }
 
-// sees waits until the given text is on the screen. It fails the test after a minute without new output.
-func (w *window) sees(text string) *window {
+// awaitText waits until the given text is on the screen. It fails the test after a minute without new output.
+func (w *window) awaitText(text string) *window {
 	w.t.Helper()
 	for {
 		w.mu.Lock()
-		screen := w.shows.String()
+		screen := w.screen.String()
 		w.mu.Unlock()
 		if strings.Contains(screen, text) {
 			return w
@@ -179,10 +179,10 @@ func (w *window) awaitRestored() {
 	const taken = vt10x.ModeAltScreen | vt10x.ModeHide | vt10x.ModeMouseMask
 	for deadline := time.Now().Add(time.Minute); ; {
 		w.mu.Lock()
-		mode := w.shows.Mode() & taken
+		mode := w.screen.Mode() & taken
 		w.mu.Unlock()
 		now, err := term.GetState(w.master.Fd())
-		if err == nil && mode == 0 && reflect.DeepEqual(now, w.before) {
+		if err == nil && mode == 0 && reflect.DeepEqual(now, w.initialState) {
 			return
 		}
 		if time.Now().After(deadline) {
@@ -196,11 +196,12 @@ func (w *window) awaitRestored() {
 	}
 }
 
-// exercise opens the exercise "mend-the-counts" in the UI.
-func (w *window) exercise() *window {
+// openExercise opens the exercise "mend-the-counts" in the UI.
+func (w *window) openExercise() *window {
 	const id = "mend-the-counts"
-	w.sees("quit").press("/").sees("find:").press(id).sees("find: " + id).press("\r").sees("Showing matches for")
-	return w.press("\r").sees("1 Task").sees("Recorded a run")
+	w.awaitText("quit").press("/").awaitText("find:").press(id).awaitText("find: " + id).
+		press("\r").awaitText("Showing matches for")
+	return w.press("\r").awaitText("1 Task").awaitText("Recorded a run")
 }
 
 const endless = "package main\n\nimport \"context\"\n\nfunc Main(ctx context.Context) error {\n\tfor {\n\t}\n}\n"
@@ -209,18 +210,20 @@ const endless = "package main\n\nimport \"context\"\n\nfunc Main(ctx context.Con
 func TestSignals(t *testing.T) {
 	t.Parallel()
 	states := map[string]func(t *testing.T) *window{
-		"chapters": func(t *testing.T) *window { return openWindow(t, "ramaworkshop").sees("quit") },
-		"help":     func(t *testing.T) *window { return openWindow(t, "ramaworkshop").sees("quit").press("?").sees("Keys") },
+		"chapters": func(t *testing.T) *window { return openWindow(t, "ramaworkshop").awaitText("quit") },
+		"help": func(t *testing.T) *window {
+			return openWindow(t, "ramaworkshop").awaitText("quit").press("?").awaitText("Keys")
+		},
 		"editor": func(t *testing.T) *window {
-			return openWindow(t, "ramaworkshop").exercise().press("e").sees("Editor 1 runs.")
+			return openWindow(t, "ramaworkshop").openExercise().press("e").awaitText("Editor 1 runs.")
 		},
 		"Main": func(t *testing.T) *window {
-			w := openWindow(t, "ramaworkshop").exercise()
+			w := openWindow(t, "ramaworkshop").openExercise()
 			file := filepath.Join(w.home, "ramaworkshop", "03-streams", "mend-the-counts", "main.go")
 			if err := os.WriteFile(file, []byte(endless), 0o644); err != nil {
 				t.Fatal(err)
 			}
-			return w.press("x").sees("Main is running")
+			return w.press("x").awaitText("Main is running")
 		},
 		"run": func(t *testing.T) *window {
 			file := filepath.Join(t.TempDir(), "endless.go")
@@ -228,7 +231,7 @@ func TestSignals(t *testing.T) {
 			if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 				t.Fatal(err)
 			}
-			return openWindow(t, "ramaworkshop", "run", file).sees("it runs")
+			return openWindow(t, "ramaworkshop", "run", file).awaitText("it runs")
 		},
 	}
 	// The default suite tests each UI state only with the signal listed here. The long suite tests all combinations.
@@ -260,12 +263,13 @@ func TestSignals(t *testing.T) {
 // Otherwise, it makes the UI or the watch command exit with status 0.
 func TestInterruptKey(t *testing.T) {
 	t.Parallel()
-	w := openWindow(t, "ramaworkshop").exercise()
+	w := openWindow(t, "ramaworkshop").openExercise()
 	for i := range 3 {
-		w.press("e").sees(fmt.Sprintf("Editor %d runs.", i+1)).press("\x03").sees("The editor was interrupted.")
+		w.press("e").awaitText(fmt.Sprintf("Editor %d runs.", i+1)).
+			press("\x03").awaitText("The editor was interrupted.")
 	}
 	w.press("\x03").awaitExit(0)
-	openWindow(t, "ramaworkshop", "watch").sees("Save a file").press("\x03").awaitExit(0)
+	openWindow(t, "ramaworkshop", "watch").awaitText("Save a file").press("\x03").awaitExit(0)
 }
 
 // TestStopped checks that ctrl+z suspends the workshop and fg resumes it, repeatedly. A suspended workshop can be
@@ -276,14 +280,16 @@ func TestStopped(t *testing.T) {
 	if err != nil {
 		t.Skip(err)
 	}
-	w := openWindow(t, shell, "--norc", "--noprofile", "-i").sees("$ ").press("ramaworkshop\r").sees("q quit")
+	w := openWindow(t, shell, "--norc", "--noprofile", "-i").awaitText("$ ").press("ramaworkshop\r").awaitText("q quit")
 	for range 2 {
-		w.press("\x1a").sees("Stopped").press("clear; echo $((6*7)) > seen; cat seen\r").sees("42").press("fg\r").sees("q quit")
+		w.press("\x1a").awaitText("Stopped").press("clear; echo $((6*7)) > seen; cat seen\r").awaitText("42").
+			press("fg\r").awaitText("q quit")
 	}
 	// Suspend the job, kill it, and poll until it has exited. Do not use bash's "wait" builtin, which returns early for
 	// a suspended job.
-	w.press("\x1a").sees("Stopped").press("clear; p=$(jobs -p); kill %1; while kill -0 $p 2>&-; do sleep .1; done\r")
-	w.sees("Exit 143")
-	w.press("stty -a | grep -o ' isig'\r").sees("isig").press("exit\r")
+	w.press("\x1a").awaitText("Stopped").
+		press("clear; p=$(jobs -p); kill %1; while kill -0 $p 2>&-; do sleep .1; done\r")
+	w.awaitText("Exit 143")
+	w.press("stty -a | grep -o ' isig'\r").awaitText("isig").press("exit\r")
 	_ = w.cmd.Wait()
 }

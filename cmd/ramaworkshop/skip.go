@@ -38,15 +38,15 @@ chapters, and reopens any skipped exercises from that chapter on.`,
 			return cobra.MinimumNArgs(1)(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			moves := cmd.Flags().Changed("to")
-			if moves && len(args) > 0 {
+			hasTarget := cmd.Flags().Changed("to")
+			if hasTarget && len(args) > 0 {
 				return fmt.Errorf("--to cannot be combined with exercise arguments: remove either --to or %q", args)
 			}
 			folder, err := f.open(cmd, args...)
 			if err != nil {
 				return err
 			}
-			if moves {
+			if hasTarget {
 				f.sayWhere(cmd, folder)
 				return skipTo(cmd.OutOrStdout(), folder, to)
 			}

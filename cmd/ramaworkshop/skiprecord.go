@@ -50,7 +50,7 @@ func newSkipRecord() *cobra.Command {
 		_, err := fmt.Fprintf(cmd.OutOrStdout(), "Topology %s skipped the record at offset %d in partition %d of %s.\n",
 			s.Topology, s.Offset, s.Partition, s.Depot)
 		return err
-	}, streams, depots)
+	}, streamNames, depotNames)
 	cmd.Flags().StringVar(&source, "source", "", "ID of the source, if the topology has several sources on this depot")
 	return cmd
 }

@@ -36,7 +36,7 @@ func printStatus(w io.Writer, s status.Module) error {
 	fmt.Fprint(w, value.Escape(s.Name+" "+s.Summary()))
 	switch {
 	case s.Reason == "":
-	// Reason describes a past event here, not the module's current Condition, so print it with "Earlier".
+	// In this case Reason describes a past event, not the module's current condition.
 	case s.State == meta.Running && s.Condition != status.Condition(s.State):
 		fmt.Fprintf(w, "\nEarlier, %s", hangingIndent(s.Reason))
 	default:
@@ -73,17 +73,18 @@ func printStatus(w io.Writer, s status.Module) error {
 	}
 	fmt.Fprintln(w, "\nRecent operations:")
 	for _, o := range s.Operations[max(0, len(s.Operations)-10):] {
-		came := "in progress"
+		outcome := "in progress"
 		if o.Requested() {
-			came = "requested"
+			outcome = "requested"
 		} else if o.Ended != nil {
 			// Never print a negative duration. The start and end times may come from the clocks of different nodes.
-			came = fmt.Sprint(max(0, o.Ended.Sub(o.At).Round(time.Millisecond)))
+			outcome = fmt.Sprint(max(0, o.Ended.Sub(o.At).Round(time.Millisecond)))
 		}
 		if o.Failed != "" {
-			came = "failed: " + hangingIndent(o.Failed)
+			outcome = "failed: " + hangingIndent(o.Failed)
 		}
-		fmt.Fprintf(w, "  %s  %s  %s\n", o.At.Local().Format(time.DateTime), value.Escape(status.Describe(o, "")), came)
+		fmt.Fprintf(w, "  %s  %s  %s\n", o.At.Local().Format(time.DateTime), value.Escape(status.Describe(o, "")),
+			outcome)
 	}
 	return nil
 }

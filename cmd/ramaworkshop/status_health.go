@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// shownRecords is the maximum number of failing records to print. A few suffice, because they often share a cause.
-const shownRecords = 5
+// maxShownRecords is the maximum number of failing records to print. A few suffice, because they often share a cause.
+const maxShownRecords = 5
 
 func printHealth(w io.Writer, h *status.Health, module string) {
 	if h.Silent != "" {
@@ -94,8 +94,8 @@ func printFailing(w io.Writer, records []status.Failing, module string) {
 		return
 	}
 	more := ""
-	if n > shownRecords {
-		more = fmt.Sprintf(" (showing %d; to see all, run: ramaworkshop status %s --json)", shownRecords,
+	if n > maxShownRecords {
+		more = fmt.Sprintf(" (showing %d; to see all, run: ramaworkshop status %s --json)", maxShownRecords,
 			cliargs.Quote(module))
 	}
 	fmt.Fprintln(w)
@@ -111,7 +111,7 @@ func printFailing(w io.Writer, records []status.Failing, module string) {
 		return 2
 	}
 	slices.SortStableFunc(records, func(a, b status.Failing) int { return rank(a) - rank(b) })
-	for _, f := range records[:min(n, shownRecords)] {
+	for _, f := range records[:min(n, maxShownRecords)] {
 		next := "retrying now"
 		switch {
 		case f.GivenUp:

@@ -8,21 +8,21 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
-func printObjects(w io.Writer, os []status.Object) {
-	if len(os) == 0 {
+func printObjects(w io.Writer, objects []status.Object) {
+	if len(objects) == 0 {
 		return
 	}
 	fmt.Fprintln(w)
 	t := newTable(w, "OBJECT", "PARTITIONER OR SCHEMA")
-	for _, o := range os {
-		is := o.Partitioner + o.Schema
+	for _, o := range objects {
+		details := o.Partitioner + o.Schema
 		if o.Global {
-			is += ", global"
+			details += ", global"
 		}
 		if o.Private {
-			is += ", private"
+			details += ", private"
 		}
-		t.row(o.Name, is)
+		t.row(o.Name, details)
 	}
 	_ = t.Flush() // ignore write errors, as the other print calls do
 }
@@ -33,17 +33,17 @@ func printTopologies(w io.Writer, ts []status.Topology) {
 	}
 	fmt.Fprintln(w)
 	t := newTable(w, "TOPOLOGY", "KIND", "BACKLOG")
-	for _, of := range ts {
-		waits := fmt.Sprint(of.Behind)
+	for _, topology := range ts {
+		backlog := fmt.Sprint(topology.Behind)
 		switch {
-		case of.Kind == telemetry.Query:
-			waits = "-"
-		case of.Partial && of.Behind > 0:
-			waits = "unknown, at least " + waits
-		case of.Partial:
-			waits = "unknown"
+		case topology.Kind == telemetry.Query:
+			backlog = "-"
+		case topology.Partial && topology.Behind > 0:
+			backlog = "unknown, at least " + backlog
+		case topology.Partial:
+			backlog = "unknown"
 		}
-		t.row(of.Name, of.Kind, waits)
+		t.row(topology.Name, topology.Kind, backlog)
 	}
 	_ = t.Flush() // ignore write errors, as the other print calls do
 }

@@ -26,8 +26,8 @@ func matchesAll(t *testing.T, text string, patterns ...string) {
 	}
 }
 
-// bankWith returns a cluster state that contains one module, Bank. Worker 0 is serving, and worker 1 is w.
-func bankWith(leader string, w meta.Worker) *api.Seen {
+// bankState returns a cluster state that contains one module, Bank. Worker 0 is serving, and worker 1 is w.
+func bankState(leader string, w meta.Worker) *api.Seen {
 	return &api.Seen{Leader: leader, State: &meta.State{Modules: map[string]*meta.Module{"Bank": {
 		Name: "Bank", State: meta.Running,
 		Instances: []*meta.Instance{{Workers: []meta.Worker{{Node: "n1", State: meta.Serving}, w}}},
@@ -37,7 +37,7 @@ func bankWith(leader string, w meta.Worker) *api.Seen {
 // TestPrintReplicas checks that the commands show replicas only for replicated modules, and that the advice depends on
 // whether a quorum remains.
 func TestPrintReplicas(t *testing.T) {
-	printed := func(seen *api.Seen) string {
+	render := func(seen *api.Seen) string {
 		var out strings.Builder
 		nodes := status.Nodes{{Name: "n1", State: "alive", Leader: true}}.Rows(seen.State)
 		if err := errors.Join(printModules(&out, moduleList{rows: status.Rows(seen)}), printNodes(&out, nodes),
@@ -46,8 +46,8 @@ func TestPrintReplicas(t *testing.T) {
 		}
 		return out.String()
 	}
-	seen := bankWith("n1", meta.Worker{})
-	matchesAll(t, printed(seen), `!(?i)replica`)
+	seen := bankState("n1", meta.Worker{})
+	matchesAll(t, render(seen), `!(?i)replica`)
 	i := seen.State.Modules["Bank"].Now()
 	i.Replication, i.Workers, i.Replicas = 3, i.Workers[:1], make([][]meta.Replica, 1)
 	for n, node := range []string{"n1", "n2", "n3"} {
@@ -55,17 +55,17 @@ func TestPrintReplicas(t *testing.T) {
 	}
 	i.Replicas[0][0].Leads = meta.Leadership{Term: 2, State: meta.Serving}
 	seen.State, _ = seen.State.Observed(nil, []string{"n3"})
-	matchesAll(t, printed(seen), `Bank +under-replicated`, `REPLICAS +LEADING\nn1 .* 1 +1\n`, `0 +n1 +under-replicated +2/3 +2`,
-		`0 +3 +n3 +lost`, `node remove n3`)
+	matchesAll(t, render(seen), `Bank +under-replicated`, `REPLICAS +LEADING\nn1 .* 1 +1\n`,
+		`0 +n1 +under-replicated +2/3 +2`, `0 +3 +n3 +lost`, `node remove n3`)
 	seen.State, _ = seen.State.Observed(nil, []string{"n1"})
-	matchesAll(t, printed(seen), `0 +- +no quorum +1/3`, `Start or reconnect node n1`, `!node remove`)
+	matchesAll(t, render(seen), `0 +- +no quorum +1/3`, `Start or reconnect node n1`, `!node remove`)
 	m := seen.State.Modules["Bank"]
 	matchesAll(t, (&targetFlags{}).describeDownWorker(m, m.Now(), 0), `^Worker 0 has no quorum: it needs 2 of its 3 replicas, but has 1\.`,
 		`replica on n3 is lost; to restart that node, run "ramaworkshop serve"`, `!keeps trying`)
 }
 
 func TestPrintWithoutLeader(t *testing.T) {
-	seen := bankWith("", meta.Worker{Node: "n2", State: meta.Lost})
+	seen := bankState("", meta.Worker{Node: "n2", State: meta.Lost})
 	const first = `^The cluster has no leader, so the state shown may be out of date`
 	var modules, module, nodes strings.Builder
 	for _, err := range []error{
@@ -84,7 +84,8 @@ func TestPrintWithoutLeader(t *testing.T) {
 // TestPrintFrozenWorker checks the advice to skip or filter a failing record. The advice must not appear for a record
 // that is only waiting for a frozen worker. It must appear for a bad record.
 func TestPrintFrozenWorker(t *testing.T) {
-	m := status.Known(bankWith("n1", meta.Worker{Node: "n2", State: meta.Serving, Reason: supervisor.Unresponsive}), "Bank")
+	m := status.Known(bankState("n1", meta.Worker{Node: "n2", State: meta.Serving, Reason: supervisor.Unresponsive}),
+		"Bank")
 	m.Missing = []status.Missing{{Worker: 1, Node: "n2", Why: "is not responding"}}
 	m.Failing = []status.Failing{{Topology: "ids", Blame: status.BlameWorker}}
 	m.Microbatches = []status.Microbatch{{Topology: "money", Failed: 1, Blame: status.BlameWorker}}

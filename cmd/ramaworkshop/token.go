@@ -40,7 +40,7 @@ type createdToken struct {
 func newTokenCreate() *cobra.Command {
 	r := &targetFlags{}
 	c := meta.CreateToken{}
-	role, lasts := "", ""
+	role, lifetime := "", ""
 	asJSON := false
 	cmd := &cobra.Command{
 		Use: "create", Short: "Create an access token", Args: cobra.NoArgs,
@@ -53,27 +53,27 @@ func newTokenCreate() *cobra.Command {
 			}
 			c.Role = meta.Role(role)
 			var err error
-			if c.For, err = parseDays(lasts); err != nil {
+			if c.For, err = parseDays(lifetime); err != nil {
 				return err
 			}
-			_, security, err := r.resolve()
+			_, tlsConfig, err := r.resolve()
 			if err != nil {
 				return err
 			}
-			var made createdToken
-			made.Text, c.Hash = auth.NewToken()
-			made.Token, err = r.createToken(cmd.Context(), &c)
+			var created createdToken
+			created.Text, c.Hash = auth.NewToken()
+			created.Token, err = r.createToken(cmd.Context(), &c)
 			if err != nil {
 				return err
 			}
 			if asJSON {
-				return printJSON(cmd.OutOrStdout(), made)
+				return printJSON(cmd.OutOrStdout(), created)
 			}
 			w := cmd.ErrOrStderr()
 			fmt.Fprintf(w, "Created token %s with the role %s, valid until %s. Copy the token now, because it will not be "+
 				"shown again:\n",
-				made.Called(), made.Role, expiry(made.Token, "revoked"))
-			if _, err = fmt.Fprintln(cmd.OutOrStdout(), made.Text); err == nil && security == nil {
+				created.Called(), created.Role, formatExpiry(created.Token, "revoked"))
+			if _, err = fmt.Fprintln(cmd.OutOrStdout(), created.Text); err == nil && tlsConfig == nil {
 				fmt.Fprintln(w, "The nodes have no certificates, so they accept local requests without a token.")
 			}
 			return err
@@ -83,7 +83,7 @@ func newTokenCreate() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&role, "role", "", "role of the token: read, append or admin (required)")
 	f.StringVar(&c.Name, "name", "", `name to show in "token list" and in the history of operations`)
-	f.StringVar(&lasts, "for", "", "lifetime of the token, such as 30d or 12h (default: until revoked)")
+	f.StringVar(&lifetime, "for", "", "lifetime of the token, such as 30d or 12h (default: until revoked)")
 	f.BoolVar(&asJSON, "json", false, "print the output as JSON")
 	_ = cmd.RegisterFlagCompletionFunc("role", cobra.FixedCompletions([]string{"read", "append", "admin"},
 		cobra.ShellCompDirectiveNoFileComp))
@@ -116,9 +116,9 @@ func parseDays(text string) (time.Duration, error) {
 		return 0, nil
 	}
 	var d time.Duration
-	number, rest, some := strings.Cut(text, "d")
+	number, rest, hasDays := strings.Cut(text, "d")
 	n, err := strconv.ParseUint(number, 10, 15)
-	if !some {
+	if !hasDays {
 		n, rest, err = 0, text, nil
 	}
 	if err == nil && rest != "" {
@@ -130,10 +130,10 @@ func parseDays(text string) (time.Duration, error) {
 	return d, nil
 }
 
-// expiry formats a token's expiry time. If the token never expires, it returns the second argument.
-func expiry(t meta.Token, otherwise string) string {
+// formatExpiry formats a token's expiry time, or returns fallback if the token never expires.
+func formatExpiry(t meta.Token, fallback string) string {
 	if t.Until == nil {
-		return otherwise
+		return fallback
 	}
 	return t.Until.Local().Format("2006-01-02 15:04")
 }
@@ -158,7 +158,7 @@ func newTokenList() *cobra.Command {
 		}
 		t := newTable(w, "ID", "NAME", "ROLE", "CREATOR", "CREATED", "EXPIRES")
 		for _, k := range tokens {
-			t.row(k.ID, k.Name, k.Role, k.By, k.Made.Local().Format("2006-01-02 15:04"), expiry(k, "never"))
+			t.row(k.ID, k.Name, k.Role, k.By, k.Made.Local().Format("2006-01-02 15:04"), formatExpiry(k, "never"))
 		}
 		return t.Flush()
 	})

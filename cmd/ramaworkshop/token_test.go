@@ -15,35 +15,36 @@ import (
 	"time"
 )
 
-// guardedNode starts a node with TLS certificates. The returned function runs a command with a client certificate.
-func guardedNode(t *testing.T, flags ...string) (site string, run func(args ...string) (out, said string)) {
+// startTLSNode starts a node with TLS certificates. The returned function runs a command with a client certificate.
+func startTLSNode(t *testing.T, flags ...string) (site string, run func(args ...string) (out, stderr string)) {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "tls")
 	if out, err := exec.Command("ramaworkshop", "tls", "init", "--tls-dir", dir).CombinedOutput(); err != nil {
 		t.Fatalf("%s %v", out, err)
 	}
 	n := startNode(t, "node1", append(flags, "--tls-dir", dir)...)
-	m := regexp.MustCompile(`(https?://\S+) +web UI`).FindStringSubmatch(n.said())
+	m := regexp.MustCompile(`(https?://\S+) +web UI`).FindStringSubmatch(n.output())
 	if m == nil {
-		t.Fatalf("the node says %q", n.said())
+		t.Fatalf("the node says %q", n.output())
 	}
 	return m[1], func(args ...string) (string, string) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "ramaworkshop", append(args, "--cluster", n.address, "--tls-dir", dir)...)
-		var out, said bytes.Buffer
-		cmd.Stdout, cmd.Stderr = &out, &said
+		var out, stderr bytes.Buffer
+		cmd.Stdout, cmd.Stderr = &out, &stderr
 		_ = cmd.Run() // errors appear in the output
-		return out.String(), said.String()
+		return out.String(), stderr.String()
 	}
 }
 
 // TestToken checks that a token is printed once, authenticates a client, and can be revoked by name.
 func TestToken(t *testing.T) {
 	t.Parallel()
-	site, run := guardedNode(t)
-	text, said := run("token", "create", "--role", "read", "--name", "shop", "--for", "30d")
-	if !regexp.MustCompile(`^rama_\w{26}\n$`).MatchString(text) || !strings.Contains(said, "Created token shop with the role read") {
-		t.Fatalf("create prints %q and says %q", text, said)
+	site, run := startTLSNode(t)
+	text, stderr := run("token", "create", "--role", "read", "--name", "shop", "--for", "30d")
+	if !regexp.MustCompile(`^rama_\w{26}\n$`).MatchString(text) ||
+		!strings.Contains(stderr, "Created token shop with the role read") {
+		t.Fatalf("create prints %q and says %q", text, stderr)
 	}
 	status := func() int {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, site+"/api/modules", http.NoBody)
@@ -75,19 +76,21 @@ func TestToken(t *testing.T) {
 		{"create --role read --name shop", "token shop already exists"},
 		{"revoke nobody", `token "nobody" not found`},
 	} {
-		if out, said := run(append([]string{"token"}, strings.Fields(f.args)...)...); out != "" || !strings.Contains(said, f.want) {
-			t.Errorf("token %s prints %q and says %q", f.args, out, said)
+		if out, stderr := run(append([]string{"token"}, strings.Fields(f.args)...)...); out != "" ||
+			!strings.Contains(stderr, f.want) {
+			t.Errorf("token %s prints %q and says %q", f.args, out, stderr)
 		}
 	}
 	other, _ := run("token", "create", "--role", "admin")
 	// Revoke the token twice, identifying it by its secret. Neither attempt may print the secret.
 	for range 2 {
-		if out, said := run("token", "revoke", strings.TrimSpace(other)); strings.Contains(out+said, "rama_") || out+said == "" {
-			t.Errorf("revoke prints %q and says %q", out, said)
+		if out, stderr := run("token", "revoke", strings.TrimSpace(other)); strings.Contains(out+stderr, "rama_") ||
+			out+stderr == "" {
+			t.Errorf("revoke prints %q and says %q", out, stderr)
 		}
 	}
-	if out, said := run("token", "revoke", "shop"); out != "Revoked token shop.\n" {
-		t.Errorf("revoke prints %q and says %q", out, said)
+	if out, stderr := run("token", "revoke", "shop"); out != "Revoked token shop.\n" {
+		t.Errorf("revoke prints %q and says %q", out, stderr)
 	}
 	if got := status(); got != http.StatusUnauthorized {
 		t.Errorf("with the token that was revoked there is %d", got)
@@ -97,7 +100,7 @@ func TestToken(t *testing.T) {
 // TestProfile checks that the profile command writes a file in the format of "go tool pprof".
 func TestProfile(t *testing.T) {
 	t.Parallel()
-	_, run := guardedNode(t)
+	_, run := startTLSNode(t)
 	file := filepath.Join(t.TempDir(), "p")
 	for _, f := range []struct{ args, want string }{
 		{"--node node1 --kind goroutine -o " + file, "Saved the profile to"},
@@ -108,9 +111,9 @@ func TestProfile(t *testing.T) {
 		{"Words", `module "Words" not found`},
 		{"Words first", "expected a worker number"},
 	} {
-		out, said := run(append([]string{"profile"}, strings.Fields(f.args)...)...)
-		if !strings.Contains(out+said, f.want) {
-			t.Errorf("profile %s prints %q and says %q", f.args, out, said)
+		out, stderr := run(append([]string{"profile"}, strings.Fields(f.args)...)...)
+		if !strings.Contains(out+stderr, f.want) {
+			t.Errorf("profile %s prints %q and says %q", f.args, out, stderr)
 		}
 	}
 	if b, err := os.ReadFile(file); err != nil || !bytes.HasPrefix(b, []byte("\x1f\x8b")) {

@@ -20,7 +20,7 @@ type pauseResult struct {
 }
 
 func newPause() *cobra.Command {
-	return pauser(&cobra.Command{
+	return pauseCommand(&cobra.Command{
 		Use: "pause-topology MODULE TOPOLOGY", Short: "Pause a microbatch topology",
 		Long: "Pause a microbatch topology when its current microbatch finishes. New records\nwait in their depots until " +
 			`you run "ramaworkshop resume-topology".`,
@@ -29,7 +29,7 @@ func newPause() *cobra.Command {
 }
 
 func newResume() *cobra.Command {
-	return pauser(&cobra.Command{
+	return pauseCommand(&cobra.Command{
 		Use: "resume-topology MODULE TOPOLOGY", Short: "Resume a paused microbatch topology",
 		Long: "Resume a microbatch topology that was paused with \"ramaworkshop pause-topology\".\nThe topology then " +
 			"processes the records that arrived while it was paused.",
@@ -37,7 +37,7 @@ func newResume() *cobra.Command {
 	}, false)
 }
 
-func pauser(cmd *cobra.Command, pause bool) *cobra.Command {
+func pauseCommand(cmd *cobra.Command, pause bool) *cobra.Command {
 	return moduleCommand(cmd, 2, 2, func(ctx context.Context, c *client.Opened, args []string) (pauseResult, error) {
 		p, err := c.Program(args[0])
 		if err != nil {
@@ -58,5 +58,5 @@ func pauser(cmd *cobra.Command, pause bool) *cobra.Command {
 			"To resume it, run: ramaworkshop resume-topology %s %s\n",
 			p.Topology, p.Module, cliargs.Quote(p.Module), cliargs.Quote(p.Topology))
 		return err
-	}, microbatches)
+	}, microbatchNames)
 }

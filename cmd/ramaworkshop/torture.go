@@ -89,8 +89,8 @@ history and the logs, and prints their location.`,
 	return cmd
 }
 
-// shownViolations is the maximum number of violations in the text report. One lost batch can cause hundreds.
-const shownViolations = 10
+// maxShownViolations is the maximum number of violations in the text report. One lost batch can cause hundreds.
+const maxShownViolations = 10
 
 func printTortureReport(w io.Writer, r *torture.Report) error {
 	t := newTable(w, "WORKLOAD", "ACKED", "ERRORS", "READS", "KILLS", "MEDIAN PAUSE", "P99", "MAX")
@@ -119,7 +119,7 @@ func printTortureReport(w io.Writer, r *torture.Report) error {
 		return err
 	}
 	fmt.Fprintf(w, "Found %s:\n", plural.Count(len(r.Violations), "violation"))
-	for _, v := range r.Violations[:min(len(r.Violations), shownViolations)] {
+	for _, v := range r.Violations[:min(len(r.Violations), maxShownViolations)] {
 		fmt.Fprintf(w, "  %s\n", errorText(v))
 	}
 	_, err := fmt.Fprintf(w, "The full report, the history and the logs are in %s.\n"+

@@ -104,7 +104,7 @@ func TestTortureCatchesBrokenBuild(t *testing.T) {
 	cases := []struct {
 		tag, faults, workloads string
 		kinds                  []string // at least one of these kinds of violation must be reported
-		also                   []string // other kinds of violation that are allowed
+		tolerated              []string // other kinds of violation that are allowed
 	}{
 		{"broken_fence", "replay", "set", []string{"unfenced"}, nil},
 		{"broken_readindex", "depose", "set,register", []string{"stale", "nonlinearizable"}, nil},
@@ -129,7 +129,7 @@ func TestTortureCatchesBrokenBuild(t *testing.T) {
 			for _, v := range report.Violations {
 				if slices.Contains(c.kinds, v.Kind) {
 					found = true
-				} else if !slices.Contains(c.also, v.Kind) {
+				} else if !slices.Contains(c.tolerated, v.Kind) {
 					t.Errorf("unexpected violation: %v", v)
 				}
 			}

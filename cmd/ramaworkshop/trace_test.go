@@ -21,7 +21,7 @@ import (
 // TestTracePage enables tracing in the web UI. It checks that the next record's trace appears as text and as a diagram,
 // in wide and narrow windows.
 func TestTracePage(t *testing.T) {
-	l, site := withPages(t)
+	l, site := startWebCluster(t)
 	traces := site + "/modules/" + url.PathEscape("Visits <b>")
 	get := func(path string) string {
 		t.Helper()
@@ -50,9 +50,9 @@ func TestTracePage(t *testing.T) {
 		t.Fatal(set, err)
 	}
 	set.Body.Close()
-	l.sees("stored and processed", "append", "Visits <b>", "*visits", fmt.Sprintf("%q", textOfUsers))
+	l.expect("stored and processed", "append", "Visits <b>", "*visits", fmt.Sprintf("%q", untrustedText))
 	link := regexp.MustCompile(`href="([^"]*depot=%2Avisits[^"]*)"`)
-	var way string
+	var traceURL string
 	for end := time.Now().Add(waitLimit); ; time.Sleep(50 * time.Millisecond) {
 		list := get(traces + "/traces")
 		m := link.FindStringSubmatch(list)
@@ -60,18 +60,18 @@ func TestTracePage(t *testing.T) {
 			if strings.Contains(list, "<script>document") || !strings.Contains(list, html.EscapeString("<script>document")) {
 				t.Errorf("the key is not there as text:\n%s", list)
 			}
-			way = site + html.UnescapeString(m[1])
+			traceURL = site + html.UnescapeString(m[1])
 			break
 		}
 		if time.Now().After(end) {
 			t.Fatalf("the record is not there, or not processed:\n%s", list)
 		}
 	}
-	body := get(way)
+	body := get(traceURL)
 	for end := time.Now().Add(waitLimit); !strings.Contains(body, "total starts processing") && time.Now().Before(end); {
 		// Poll, because the microbatch topology does not process the record immediately.
 		time.Sleep(50 * time.Millisecond)
-		body = get(way)
+		body = get(traceURL)
 	}
 	for _, want := range []string{
 		"Record stored", "count starts processing", "count runs an event at visits.go", "HashPartition at visits.go", "total starts processing",
@@ -84,14 +84,14 @@ func TestTracePage(t *testing.T) {
 	if body := get(traces + "/traces?depot=*visits&partition=x&offset=99"); !strings.Contains(body, "There is no trace") {
 		t.Errorf("a record without a trace:\n%s", body)
 	}
-	t.Run("browser", func(t *testing.T) { fitsBrowser(t, way) })
+	t.Run("browser", func(t *testing.T) { checkTraceFits(t, traceURL) })
 }
 
-// fitsBrowser checks that the trace page at the given URL fits both a wide and a narrow window.
-func fitsBrowser(t *testing.T, way string) {
+// checkTraceFits checks that the trace page at the given URL fits both a wide and a narrow window.
+func checkTraceFits(t *testing.T, traceURL string) {
 	for _, width := range []int{1280, 390} {
 		ctx := newBrowser(t, width).ctx
-		if err := chromedp.Do(ctx, chromedp.Navigate(way)); err != nil {
+		if err := chromedp.Do(ctx, chromedp.Navigate(traceURL)); err != nil {
 			t.Fatal(err)
 		}
 		// Check that the diagram's style sheet has been applied, and that nothing is wider than the window.
@@ -128,18 +128,20 @@ var After = Module("After", func(setup *Setup, topologies *Topologies) {
 // TestTraceOverModules checks the links between trace pages for a record that passes through three modules.
 func TestTraceOverModules(t *testing.T) {
 	b := newBrowser(t, 1280)
-	l, site := withPages(t)
+	l, site := startWebCluster(t)
 	source := filepath.Join(t.TempDir(), "after.go")
 	if err := os.WriteFile(source, []byte(forwarderSource), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, module := range []string{"Log", "After"} {
-		l.sees("is running", "deploy", "--action", "launch", "--source", source, "--module", module, "--tasks", "2")
+		l.expect("is running", "deploy", "--action", "launch", "--source", source, "--module", module, "--tasks", "2")
 	}
-	l.sees("", "set-option", "Visits <b>", "*visits", "depot.trace.one.in", "1")
-	l.sees("stored and processed", "append", "Visits <b>", "*visits", `"/far"`)
+	l.expect("", "set-option", "Visits <b>", "*visits", "depot.trace.one.in", "1")
+	l.expect("stored and processed", "append", "Visits <b>", "*visits", `"/far"`)
 	b.do(chromedp.Navigate(site + "/modules/After/traces"))
-	b.sees("processed")
-	b.followLinks(to{"*seen", "DepotAppend appends to *lines"}, to{"*lines", "appended while processing *seen"},
-		to{"*seen", "Record received from *visits"}, to{"*visits", "The trace continues in another module, as *seen"})
+	b.awaitText("processed")
+	b.followLinks(navStep{"*seen", "DepotAppend appends to *lines"},
+		navStep{"*lines", "appended while processing *seen"},
+		navStep{"*seen", "Record received from *visits"},
+		navStep{"*visits", "The trace continues in another module, as *seen"})
 }

@@ -50,26 +50,26 @@ func ledgerCluster(t *testing.T) *learner {
 	suite.OnlyLong(t)
 	t.Parallel()
 	l := newLearner(t)
-	l.up(1)
+	l.startCluster(1)
 	source := filepath.Join(t.TempDir(), "ledger.go")
 	if err := os.WriteFile(source, []byte(ledger), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Module Ledger is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2")
+	l.expect("Module Ledger is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2")
 	return l
 }
 
-// inShell returns a command that runs a script in the workshop folder.
-func (l *learner) inShell(script string) *exec.Cmd {
+// shellCommand returns a command that runs a script in the workshop folder.
+func (l *learner) shellCommand(script string) *exec.Cmd {
 	cmd := exec.CommandContext(l.Context(), "sh", "-c", script)
 	cmd.Dir, cmd.Env = l.dir, append(os.Environ(), "RAMAWORKSHOP_CLUSTER=")
 	return cmd
 }
 
-// shellPrints runs a script, and checks its exit status and parts of its output.
-func (l *learner) shellPrints(script string, status int, parts ...string) string {
+// expectShell runs a script, and checks its exit status and parts of its output.
+func (l *learner) expectShell(script string, status int, parts ...string) string {
 	l.Helper()
-	cmd := l.inShell(script)
+	cmd := l.shellCommand(script)
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState.ExitCode() != status {
 		l.Fatalf("%s: %v, want status %d\n%s", script, err, status, out)
@@ -85,8 +85,8 @@ func (l *learner) shellPrints(script string, status int, parts ...string) string
 func TestImportAndExport(t *testing.T) {
 	l := ledgerCluster(t)
 	const deposit = `{"#__record":["ledger.Deposit","to","cents","note"],"to":"ann","cents":%s,"note":"#__YAQ=="}` + "\n"
-	l.shellPrints(`ramaworkshop append Ledger '*in' 'Deposit{"ann", 5, []byte{1}}'`, 0)
-	l.shellPrints(`ramaworkshop export Ledger '*in'`, 0, fmt.Sprintf(deposit, "5"))
+	l.expectShell(`ramaworkshop append Ledger '*in' 'Deposit{"ann", 5, []byte{1}}'`, 0)
+	l.expectShell(`ramaworkshop export Ledger '*in'`, 0, fmt.Sprintf(deposit, "5"))
 
 	// Check that an import stops at a bad line and prints a command for resuming the import.
 	write := func(cents ...string) {
@@ -100,32 +100,35 @@ func TestImportAndExport(t *testing.T) {
 	}
 	write("6", "7", "eight", "9")
 	const resume = `ramaworkshop append Ledger '*in' --file 'my deposits' --format lines --skip 1-3`
-	l.shellPrints(`ramaworkshop append Ledger '*in' --file 'my deposits'`, 2, "line 5: ", "Stored: lines 1-3 (2 records).",
-		"\n  "+resume+"\n")
+	l.expectShell(`ramaworkshop append Ledger '*in' --file 'my deposits'`, 2, "line 5: ",
+		"Stored: lines 1-3 (2 records).", "\n  "+resume+"\n")
 	write("6", "7", "8", "9")
-	l.shellPrints(resume, 0, "Appended 2 records to *in.")
-	if out := l.shellPrints(`ramaworkshop export Ledger '$$cents'`, 0, `"path":["ann",4],"value":9}`); strings.Count(out, "\n") != 5 {
+	l.expectShell(resume, 0, "Appended 2 records to *in.")
+	out := l.expectShell(`ramaworkshop export Ledger '$$cents'`, 0, `"path":["ann",4],"value":9}`)
+	if strings.Count(out, "\n") != 5 {
 		t.Errorf("the PState has\n%s", out)
 	}
 
 	// Copy a depot through a compressed file, and check that the copy has the same records.
-	l.shellPrints(`ramaworkshop export Ledger '*in' --file in.jsonl.gz && ramaworkshop append Ledger '*copy' - <in.jsonl.gz &&
+	l.expectShell(
+		`ramaworkshop export Ledger '*in' --file in.jsonl.gz && ramaworkshop append Ledger '*copy' - <in.jsonl.gz &&
 		ramaworkshop export Ledger '*copy' >copy && gzip -dc in.jsonl.gz | cmp - copy`, 0, "Exported 5 lines", "Appended 5")
-	l.shellPrints(`ramaworkshop export Ledger '*inn' --file copy`, 2, "did you mean *in?")
-	l.shellPrints(`gzip -dc in.jsonl.gz | cmp - copy && ! ls *.partial 2>/dev/null`, 0)
-	l.shellPrints(`ramaworkshop export Ledger $$cents`, 2, "as in '$$cents'")
-	l.shellPrints(`ramaworkshop export Ledger '*in' --partition 2`, 2, "has no partition 2")
-	l.shellPrints(`echo '[{"to": "bo"}, 5]' | ramaworkshop append Ledger '*in' - --json`, 2, "No topology handles 1 stored",
+	l.expectShell(`ramaworkshop export Ledger '*inn' --file copy`, 2, "did you mean *in?")
+	l.expectShell(`gzip -dc in.jsonl.gz | cmp - copy && ! ls *.partial 2>/dev/null`, 0)
+	l.expectShell(`ramaworkshop export Ledger $$cents`, 2, "as in '$$cents'")
+	l.expectShell(`ramaworkshop export Ledger '*in' --partition 2`, 2, "has no partition 2")
+	l.expectShell(`echo '[{"to": "bo"}, 5]' | ramaworkshop append Ledger '*in' - --json`, 2,
+		"No topology handles 1 stored",
 		`"unit": "element"`, `"stored_ranges": "1"`, `"failed_at": 2`, `- --format array --skip 1"`)
-	l.shellPrints(`ramaworkshop append Ledger '*in' --file nothing`, 2, "no such file")
-	l.shellPrints(`ramaworkshop append Ledger '*in' 5 --skip 1`, 2, "apply only to an import")
+	l.expectShell(`ramaworkshop append Ledger '*in' --file nothing`, 2, "no such file")
+	l.expectShell(`ramaworkshop append Ledger '*in' 5 --skip 1`, 2, "apply only to an import")
 
 	// Run an import on a terminal, and press Ctrl-C once it has shown its progress.
 	var numbers strings.Builder
 	for i := range 30_000 {
 		fmt.Fprintln(&numbers, 1_000_000+i)
 	}
-	cmd := l.inShell(`exec ramaworkshop append Ledger '*numbers' - --json`)
+	cmd := l.shellCommand(`exec ramaworkshop append Ledger '*numbers' - --json`)
 	terminal, tty, err := pty.Open()
 	if err != nil {
 		t.Fatal(err)
@@ -158,14 +161,15 @@ func TestImportAndExport(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(l.dir, "numbers"), []byte(numbers.String()), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.shellPrints(report.Resume+" <numbers", 0)
-	l.shellPrints(`ramaworkshop export Ledger '*numbers' | sort >got; test -z "$(uniq -d got)"`, 0)
+	l.expectShell(report.Resume+" <numbers", 0)
+	l.expectShell(`ramaworkshop export Ledger '*numbers' | sort >got; test -z "$(uniq -d got)"`, 0)
 	// If the outcome of every append is known, the stored records must equal the input. On a busy machine, some
 	// outcomes may be unknown, because the last acknowledgements arrive too late.
 	if report.Unknown == "" {
-		l.shellPrints(`cmp got numbers`, 0)
+		l.expectShell(`cmp got numbers`, 0)
 	}
-	if out := l.shellPrints(`(ramaworkshop export Ledger '*numbers'; echo $? >&2) | head -n 1 >/dev/null`, 0); out != "141\n" {
+	out = l.expectShell(`(ramaworkshop export Ledger '*numbers'; echo $? >&2) | head -n 1 >/dev/null`, 0)
+	if out != "141\n" {
 		t.Errorf("after a broken pipe, export prints %q", out)
 	}
 }
@@ -179,7 +183,7 @@ func TestLongImportReportIsSaved(t *testing.T) {
 		out.Unknown = append(out.Unknown, transfer.Range{From: line + 1, To: line + 1})
 	}
 	out.Records, out.UnknownRecords = 100, 100
-	text := (&importFlags{file: "f"}).failed(errors.New("no quorum"), out, "M", nil).Error()
+	text := (&importFlags{file: "f"}).importError(errors.New("no quorum"), out, "M", nil).Error()
 	_, file, _ := strings.Cut(text, "The complete lists are in ")
 	saved, err := os.ReadFile(strings.TrimSuffix(file, "."))
 	if !strings.Contains(text, "Unknown: lines 2,4,6,… (97 more ranges) (100 records)") || err != nil ||

@@ -43,15 +43,15 @@ var Pages = Module("Pages", func(setup *Setup, topologies *Topologies) {
 		}
 	}
 	l.env = []string{"RAMAWORKSHOP_SECRET_PASSWORD=old-password"}
-	l.up(1)
+	l.startCluster(1)
 	write("old-password")
-	l.sees("Module Pages is running", "deploy", "--action", "launch", "--source", file, "--tasks", "1")
-	l.sees("processed", "append", "Pages", "*pages", `"a"`)
-	l.sees("Killed ", "cluster", "kill", "node1")
+	l.expect("Module Pages is running", "deploy", "--action", "launch", "--source", file, "--tasks", "1")
+	l.expect("processed", "append", "Pages", "*pages", `"a"`)
+	l.expect("Killed ", "cluster", "kill", "node1")
 	l.env = []string{"RAMAWORKSHOP_SECRET_PASSWORD=new-password"}
-	l.sees("Started node", "cluster", "start", "node1")
+	l.expect("Started node", "cluster", "start", "node1")
 	write("new-password")
-	l.sees("Module Pages is running", "deploy", "--action", "update", "--source", file)
-	l.sees("processed", "append", "Pages", "*pages", `"a"`)
-	l.sees("2", "select", "Pages", "$$pages", `Key("a")`)
+	l.expect("Module Pages is running", "deploy", "--action", "update", "--source", file)
+	l.expect("processed", "append", "Pages", "*pages", `"a"`)
+	l.expect("2", "select", "Pages", "$$pages", `Key("a")`)
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// firstWorker returns the directory of worker 0 on a node.
-func (c *replicatedTally) firstWorker(node string) string {
+// firstWorkerDir returns the directory of worker 0 on a node.
+func (c *replicatedTally) firstWorkerDir(node string) string {
 	c.Helper()
 	dirs := slices.DeleteFunc(c.directories(node), func(dir string) bool { return filepath.Base(dir)[0] != '0' })
 	if len(dirs) != 1 {
@@ -39,45 +39,45 @@ func (c *replicatedTally) damageFiles(dir, pattern string) {
 	}
 }
 
-// replaced waits until worker 0 has a replica that it lacks in the given earlier instance. It also waits until all dirs
-// have been deleted.
-func (c *replicatedTally) replaced(before *meta.Instance, dirs ...string) *meta.Instance {
+// awaitReplacement waits until a replica of worker 0 in the old instance has been replaced, and all dirs have been
+// deleted.
+func (c *replicatedTally) awaitReplacement(old *meta.Instance, dirs ...string) *meta.Instance {
 	c.Helper()
 	i := c.await("the replica is replaced", func(i *meta.Instance) bool {
-		return healthy(i) && meta.Generation(i.Replicas[0]) > meta.Generation(before.Replicas[0]) &&
+		return isHealthy(i) && meta.Generation(i.Replicas[0]) > meta.Generation(old.Replicas[0]) &&
 			!slices.ContainsFunc(dirs, func(dir string) bool { _, err := os.Stat(dir); return err == nil })
 	})
-	c.progress()
+	c.awaitProgress()
 	return i
 }
 
 func TestVerify(t *testing.T) {
 	c := newReplicatedTally(t)
-	i := c.await("all replicas run", healthy)
+	i := c.await("all replicas run", isHealthy)
 	c.run("All replicas of module Tally are intact and have the same data.", "verify", "Tally")
 
 	// Damage two of the three running replicas, including the leader.
 	leader := i.Leader(0).Node
 	other := map[string]string{"a": "b", "b": "c", "c": "a"}[leader]
-	dirs := []string{c.firstWorker(leader), c.firstWorker(other)}
+	dirs := []string{c.firstWorkerDir(leader), c.firstWorkerDir(other)}
 	c.damageFiles(dirs[0], "MANIFEST-*")
 	c.damageFiles(dirs[1], "MANIFEST-*")
 	if out, err := c.try("verify", "Tally"); err == nil || !strings.Contains(out, "is damaged or truncated at byte 0") ||
 		!strings.Contains(out, "is replaced automatically") {
 		t.Errorf("verify with damaged replicas: %v: %s", err, out)
 	}
-	i = c.replaced(i, dirs...)
+	i = c.awaitReplacement(i, dirs...)
 
 	// Kill a node, and then damage its replica's log.
-	dir := c.firstWorker("a")
+	dir := c.firstWorkerDir("a")
 	c.signal("a", syscall.SIGKILL)
 	c.await("the node is lost", func(i *meta.Instance) bool { return i.Voters(0, meta.Lost) == 1 })
 	c.damageFiles(dir, "*.log")
 	c.start("a")
-	i = c.replaced(i, dir)
+	i = c.awaitReplacement(i, dir)
 
 	// Add a stray key to one replica. Its files stay valid, but its data now differs from that of the other replicas.
-	dir = c.firstWorker("b")
+	dir = c.firstWorkerDir("b")
 	c.signal("b", syscall.SIGTERM)
 	db, err := storage.Open(storage.Options{Dir: dir})
 	c.must(err)
@@ -85,7 +85,7 @@ func TestVerify(t *testing.T) {
 	b.Set(storage.MetaKey("stray"), nil)
 	c.must(errors.Join(db.Apply(b), db.Close()))
 	c.start("b")
-	c.await("the replica is back", healthy)
+	c.await("the replica is back", isHealthy)
 	suite.Eventually(t, "verify reports the diverged replica", func() bool {
 		out, _ := c.try("verify", "Tally", "--json")
 		var v status.Verification
@@ -94,7 +94,7 @@ func TestVerify(t *testing.T) {
 			return r.Node == "b" && (r.Verdict == status.Diverged || strings.Contains(r.Reason, "diverged"))
 		})
 	})
-	c.replaced(i, dir)
+	c.awaitReplacement(i, dir)
 	if kept, _ := filepath.Glob(filepath.Join(c.data, "b", "orphaned", "*", meta.DivergedFile)); len(kept) != 1 {
 		t.Errorf("the diverged replica's data was not set aside: %v", kept)
 	}

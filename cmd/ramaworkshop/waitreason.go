@@ -20,18 +20,17 @@ const explainAfter = 3 * time.Second
 
 // explainDelay explains on standard error why a module is slow to respond. Call the returned function
 // when the response arrives.
-func (r *targetFlags) explainDelay(cmd *cobra.Command, c *client.Opened, module string) (answered func()) {
-	return whenSlow(cmd, func(ctx context.Context) string { return r.whyWait(ctx, c, module) })
+func (r *targetFlags) explainDelay(cmd *cobra.Command, c *client.Opened, module string) (stop func()) {
+	return explainIfSlow(cmd, func(ctx context.Context) string { return r.delayReason(ctx, c, module) })
 }
 
-// whenSlow explains a slow request to the user. After the delay explainAfter, it runs the "explain" callback in the
-// background, and prints the result on standard error. Call the returned function when the response arrives, to cancel
-// the explanation.
-func whenSlow(cmd *cobra.Command, explain func(context.Context) string) (answered func()) {
+// explainIfSlow tells the user why a request is slow. If stop has not been called within explainAfter, it calls explain
+// in the background and prints the result on standard error.
+func explainIfSlow(cmd *cobra.Command, explain func(context.Context) string) (stop func()) {
 	ctx, cancel := context.WithCancel(cmd.Context())
-	over := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
-		defer close(over)
+		defer close(done)
 		select {
 		case <-ctx.Done():
 			return
@@ -43,12 +42,12 @@ func whenSlow(cmd *cobra.Command, explain func(context.Context) string) (answere
 	}()
 	return func() {
 		cancel()
-		<-over
+		<-done
 	}
 }
 
-// whyWait describes what is blocking requests to a module, or returns "" if that is unknown.
-func (r *targetFlags) whyWait(ctx context.Context, c *client.Opened, module string) string {
+// delayReason describes what is blocking requests to a module, or returns "" if that is unknown.
+func (r *targetFlags) delayReason(ctx context.Context, c *client.Opened, module string) string {
 	ctx, cancel := context.WithTimeout(ctx, status.Answers)
 	defer cancel()
 	var out []string
@@ -69,9 +68,9 @@ func (r *targetFlags) whyWait(ctx context.Context, c *client.Opened, module stri
 
 const needsLeader = "Waiting for a leader: a majority of the conductors must be running."
 
-// sayIfNoLeader prints a message on standard error if a command is slow because the cluster has no leader.
-func sayIfNoLeader(cmd *cobra.Command, c *api.Client) (answered func()) {
-	return whenSlow(cmd, func(ctx context.Context) string {
+// warnIfNoLeader prints a message on standard error if a command is slow because the cluster has no leader.
+func warnIfNoLeader(cmd *cobra.Command, c *api.Client) (stop func()) {
+	return explainIfSlow(cmd, func(ctx context.Context) string {
 		if seen, err := c.StateNow(ctx, api.StateQuery{}); api.Later(err) || err == nil && seen.Leader == "" {
 			return needsLeader
 		}
@@ -79,8 +78,8 @@ func sayIfNoLeader(cmd *cobra.Command, c *api.Client) (answered func()) {
 	})
 }
 
-// whyNotDestroyed describes what the destroy command is waiting for, or returns "" if that is unknown.
-func whyNotDestroyed(ctx context.Context, c *client.Opened, module string) string {
+// destroyDelayReason describes what the destroy command is waiting for, or returns "" if that is unknown.
+func destroyDelayReason(ctx context.Context, c *client.Opened, module string) string {
 	seen, err := c.Node().State(ctx, api.StateQuery{})
 	if err != nil {
 		return ""
@@ -147,25 +146,25 @@ func (r *targetFlags) restoreCommand(node string) string {
 	if r.local == nil {
 		return `"ramaworkshop serve" on that machine, with the same flags as before`
 	}
-	do := "start"
+	subcommand := "start"
 	nodes, _ := r.local.Nodes() // an error is unlikely, because the same files were read a moment ago
 	for _, n := range nodes {
 		switch {
 		case n.Name != node:
 		case n.Paused:
-			do = "resume"
+			subcommand = "resume"
 		case n.Cut:
-			do = "heal"
+			subcommand = "heal"
 		}
 	}
 	f := &flags{dir: r.cmd.Flag("dir").Value.String()}
-	return fmt.Sprintf("\"ramaworkshop cluster %s %s%s\"", do, node, f.dirFlag())
+	return fmt.Sprintf("\"ramaworkshop cluster %s %s%s\"", subcommand, node, f.dirFlag())
 }
 
 // downWorkerReporter returns a function that prints a module's lost or down workers on standard error. It does not
 // repeat a message. The output explains why an operation, such as an update, is waiting.
 func (r *targetFlags) downWorkerReporter(cmd *cobra.Command) func(m *meta.Module) {
-	said := map[string]bool{}
+	reported := map[string]bool{}
 	return func(m *meta.Module) {
 		if len(m.Instances) == 0 {
 			return
@@ -173,10 +172,10 @@ func (r *targetFlags) downWorkerReporter(cmd *cobra.Command) func(m *meta.Module
 		i := m.Instances[len(m.Instances)-1]
 		for n, w := range i.Workers {
 			key := fmt.Sprint(n, w.Node, w.State)
-			if w.State != meta.Lost && w.State != meta.Down || said[key] {
+			if w.State != meta.Lost && w.State != meta.Down || reported[key] {
 				continue
 			}
-			said[key] = true
+			reported[key] = true
 			fmt.Fprintf(cmd.ErrOrStderr(), "Module %s (state: %s) is waiting for a worker. %s\n", m.Name, m.State,
 				r.describeDownWorker(m, i, n))
 		}

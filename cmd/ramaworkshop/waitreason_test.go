@@ -45,9 +45,10 @@ func TestDeploySaysWhyItWaits(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	l.up(3)
+	l.startCluster(3)
 	write("0")
-	l.sees("is running", "deploy", "--action", "launch", "--source", file, "--tasks", "4", "--threads", "3", "--workers", "3")
+	l.expect("is running", "deploy", "--action", "launch", "--source", file, "--tasks", "4", "--threads", "3",
+		"--workers", "3")
 
 	// The node must be killed while the update's new workers are still starting. If the kill comes too late, double the
 	// module's startup time and retry.
@@ -55,36 +56,37 @@ func TestDeploySaysWhyItWaits(t *testing.T) {
 		write(fmt.Sprint(seconds, " * time.Second"))
 		update := exec.CommandContext(t.Context(), "ramaworkshop", "deploy", "--dir", l.dir, "--action", "update",
 			"--source", file)
-		shown := newSaid()
-		update.Stdout, update.Stderr = shown, shown
+		output := newSaid()
+		update.Stdout, update.Stderr = output, output
 		if err := update.Start(); err != nil {
 			t.Fatal(err)
 		}
 		const done = "Module Slow is running"
 		if !eventually(func() bool {
 			out, _ := l.run("status", "Slow", "--dir", l.dir)
-			return shown.has(done) || strings.Contains(out, "is updating") && !strings.Contains(out, "(shutting down)") &&
-				strings.Count(out, "\nInstance") == 1
+			return output.has(done) || strings.Contains(out, "is updating") &&
+				!strings.Contains(out, "(shutting down)") && strings.Count(out, "\nInstance") == 1
 		}) {
 			t.Fatal("the workers before the update do not end")
 		}
-		l.sees("Killed node3", "cluster", "kill", "node3")
-		const why = "on node3 is lost: its node is unavailable. To restart the worker's node, run \"ramaworkshop cluster start node3 --dir "
-		if !eventually(func() bool { return shown.has(why) || shown.has(done) }) {
-			t.Fatalf("it prints %q", <-shown.text)
+		l.expect("Killed node3", "cluster", "kill", "node3")
+		const explanation = "on node3 is lost: its node is unavailable. " +
+			"To restart the worker's node, run \"ramaworkshop cluster start node3 --dir "
+		if !eventually(func() bool { return output.has(explanation) || output.has(done) }) {
+			t.Fatalf("it prints %q", <-output.text)
 		}
-		waited := shown.has(why)
+		waited := output.has(explanation)
 		if waited {
-			shown.expect(why)
+			output.expect(explanation)
 		}
-		l.sees("Started node3", "cluster", "start", "node3")
+		l.expect("Started node3", "cluster", "start", "node3")
 		if err := update.Wait(); err != nil {
 			t.Fatal(err)
 		}
 		if !waited && seconds < 20 {
 			continue
 		}
-		if text := <-shown.text; !waited || !strings.Contains(text, done) || strings.Contains(text, "is lost") {
+		if text := <-output.text; !waited || !strings.Contains(text, done) || strings.Contains(text, "is lost") {
 			t.Errorf("it prints %q", text)
 		}
 		return

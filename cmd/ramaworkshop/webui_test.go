@@ -26,7 +26,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-const visited = `package visits
+const webVisitsSource = `package visits
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"
 import "github.com/ramaworkshop/ramaworkshop/rama/aggs"
@@ -51,38 +51,38 @@ var Visits = Module("Visits <b>", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-const textOfUsers = `<script>document.title="no text"</script> שלום`
+const untrustedText = `<script>document.title="no text"</script> שלום`
 
-// withPages starts a one-node cluster for web UI tests. It launches a module and appends a record. To test escaping,
-// the module's name and the record both contain HTML.
-func withPages(t *testing.T) (l *learner, site string) {
-	return withPagesOn(t, "1")
+// startWebCluster starts a one-node cluster for web UI tests. It launches a module and appends a record. To test
+// escaping, the module's name and the record both contain HTML.
+func startWebCluster(t *testing.T) (l *learner, site string) {
+	return startWebClusterN(t, "1")
 }
 
-// withPagesOn starts a cluster with the given number of nodes for web UI tests. It launches a module with one worker
-// per node, and appends a record.
-func withPagesOn(t *testing.T, nodes string) (l *learner, site string) {
+// startWebClusterN starts a cluster with the given number of nodes for web UI tests. It launches a module with one
+// worker per node, and appends a record.
+func startWebClusterN(t *testing.T, nodes string) (l *learner, site string) {
 	l = newLearner(t)
 	count, err := strconv.Atoi(nodes)
 	if err != nil {
 		t.Fatal(err)
 	}
-	l.up(count)
+	l.startCluster(count)
 	source := filepath.Join(t.TempDir(), "visits.go")
-	if err := os.WriteFile(source, []byte(visited), 0o600); err != nil {
+	if err := os.WriteFile(source, []byte(webVisitsSource), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "4", "--threads", nodes,
+	l.expect("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "4", "--threads", nodes,
 		"--workers", nodes)
-	l.sees("stored and processed", "append", "Visits <b>", "*visits", fmt.Sprintf("%q", textOfUsers))
-	return l, l.http()
+	l.expect("stored and processed", "append", "Visits <b>", "*visits", fmt.Sprintf("%q", untrustedText))
+	return l, l.baseURL()
 }
 
 // TestPages checks that every linked page exists and escapes user data.
 func TestPages(t *testing.T) {
 	t.Parallel()
-	l, site := withPages(t)
-	l.sees("Monitoring is running", "deploy", "--action", "launch", "--system-module", "monitoring", "--tasks", "1")
+	l, site := startWebCluster(t)
+	l.expect("Monitoring is running", "deploy", "--action", "launch", "--system-module", "monitoring", "--tasks", "1")
 	get := func(path string) (int, string) {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, site+path, nil)
 		if err != nil {
@@ -143,8 +143,9 @@ func TestPages(t *testing.T) {
 		t.Errorf("the lines with nothing are %s", body)
 	}
 	for _, f := range []struct{ pstate, key, want string }{
-		{"$$counts", textOfUsers, "<dd><code>1</code></dd>"}, {"$$counts", "none", "Key <code>none</code> was not found on any task"},
-		{"$$total", fmt.Sprint(utf8.RuneCountInString(textOfUsers)), "<dd><code>1</code></dd>"},
+		{"$$counts", untrustedText, "<dd><code>1</code></dd>"},
+		{"$$counts", "none", "Key <code>none</code> was not found on any task"},
+		{"$$total", fmt.Sprint(utf8.RuneCountInString(untrustedText)), "<dd><code>1</code></dd>"},
 		{"$$total", "none", "the key must be a Long, but got none"},
 	} {
 		at := "/modules/" + url.PathEscape("Visits <b>") + "/pstates/" + f.pstate + "?" + url.Values{"key": {f.key}}.Encode()
@@ -162,14 +163,14 @@ func TestPages(t *testing.T) {
 		}
 	}
 	// Append a number, which makes the topology fail. The overview page must link to the failing record.
-	l.sees("!the record is being retried", "append", "Visits <b>", "*visits", "5")
-	leads := `topologies/count">Topology count of Visits &lt;b&gt;</a>: 1 record is failing`
-	for late := time.Now().Add(waitLimit); ; time.Sleep(200 * time.Millisecond) {
+	l.expect("!the record is being retried", "append", "Visits <b>", "*visits", "5")
+	wantLink := `topologies/count">Topology count of Visits &lt;b&gt;</a>: 1 record is failing`
+	for deadline := time.Now().Add(waitLimit); ; time.Sleep(200 * time.Millisecond) {
 		_, body := get("/")
-		if strings.Contains(body, leads) {
+		if strings.Contains(body, wantLink) {
 			break
 		}
-		if time.Now().After(late) {
+		if time.Now().After(deadline) {
 			t.Fatalf("the first page does not lead to what fails: %s", body)
 		}
 	}
@@ -200,12 +201,13 @@ var Early = Module("Early", func(setup *Setup, topologies *Topologies) {
 func TestLogOfFailedLaunch(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)
-	l.up(2)
+	l.startCluster(2)
 	source := filepath.Join(t.TempDir(), "early.go")
 	if err := os.WriteFile(source, []byte(earlyExitSource), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("!out of luck", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "2", "--workers", "2")
+	l.expect("!out of luck", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "2",
+		"--workers", "2")
 	link := regexp.MustCompile(`<a href="([^"]+)">View log</a>`)
 	follow := func(page string) {
 		t.Helper()
@@ -224,7 +226,7 @@ func TestLogOfFailedLaunch(t *testing.T) {
 	}
 	follow("/operations")
 	follow("/modules/Early")
-	l.sees("deleted its data", "destroy", "Early")
+	l.expect("deleted its data", "destroy", "Early")
 	follow("/")
 	for _, wrong := range []string{"0/log", "0/log?node=node9", "x/log?node=node1"} {
 		if answer := l.get("/modules/Early/workers/" + wrong); !strings.HasPrefix(answer, "404 ") {
@@ -287,15 +289,16 @@ func (b *tab) do(step chromedp.Action[chromedp.Void]) {
 const tooWide = `document.documentElement.scrollWidth > innerWidth ||
 	innerWidth < 640 && [...document.querySelectorAll(".wide")].some(t => t.scrollWidth > t.clientWidth)`
 
-// sees waits until the page contains the given text. It then checks that the page fits the window's width.
-func (b *tab) sees(text string) {
+// awaitText waits until the page contains the given text. It then checks that the page fits the window's width.
+func (b *tab) awaitText(text string) {
 	b.Helper()
-	there, err := false, error(nil)
-	for end := time.Now().Add(waitLimit); !there && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	found, err := false, error(nil)
+	for end := time.Now().Add(waitLimit); !found && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
 		// Retry on errors too, because evaluation fails while the browser is navigating.
-		there, err = chromedp.Run(b.ctx, chromedp.Evaluate[bool](fmt.Sprintf("document.body.innerText.includes(%q)", text)))
+		found, err = chromedp.Run(b.ctx,
+			chromedp.Evaluate[bool](fmt.Sprintf("document.body.innerText.includes(%q)", text)))
 	}
-	if !there {
+	if !found {
 		body, _ := chromedp.Run(b.ctx, chromedp.Text(chromedp.CSS("body")))
 		b.Fatalf("%q is not to be seen, %v:\n%s", text, err, body)
 	}
@@ -308,12 +311,13 @@ func (b *tab) sees(text string) {
 // awaitGone waits until the page no longer contains the given text.
 func (b *tab) awaitGone(text string) {
 	b.Helper()
-	there, err := true, error(nil)
-	for end := time.Now().Add(waitLimit); there && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
-		there, err = chromedp.Run(b.ctx, chromedp.Evaluate[bool](fmt.Sprintf("document.body.innerText.includes(%q)", text)))
-		there = there || err != nil
+	found, err := true, error(nil)
+	for end := time.Now().Add(waitLimit); found && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+		found, err = chromedp.Run(b.ctx,
+			chromedp.Evaluate[bool](fmt.Sprintf("document.body.innerText.includes(%q)", text)))
+		found = found || err != nil
 	}
-	if there {
+	if found {
 		b.Errorf("%q is to be seen, %v", text, err)
 	}
 }
@@ -323,7 +327,7 @@ func (b *tab) awaitGone(text string) {
 func (b *tab) click(text string) {
 	b.Helper()
 	for range 10 {
-		b.number(fmt.Sprintf(`window.wanted = %q; window.guard ??= e => {
+		b.evalNumber(fmt.Sprintf(`window.wanted = %q; window.guard ??= e => {
 			if (window.wanted && !e.target.closest("a, button")?.textContent.includes(wanted)) e.preventDefault()
 			else window.wanted = ""
 		}; addEventListener("click", guard, true); 0`, text))
@@ -342,12 +346,12 @@ func (b *tab) followLinks(steps ...struct{ click, sees string }) {
 	b.Helper()
 	for _, step := range steps {
 		b.click(step.click)
-		b.sees(step.sees)
+		b.awaitText(step.sees)
 	}
 }
 
-// number evaluates a script that returns a number.
-func (b *tab) number(script string) float64 {
+// evalNumber evaluates a script that returns a number.
+func (b *tab) evalNumber(script string) float64 {
 	b.Helper()
 	n, err := chromedp.Run(b.ctx, chromedp.Evaluate[float64](script, chromedp.EvalAwaitPromise))
 	if err != nil {
@@ -356,7 +360,7 @@ func (b *tab) number(script string) float64 {
 	return n
 }
 
-type to = struct{ click, sees string }
+type navStep = struct{ click, sees string }
 
 // TestBrowser checks that a user can navigate, see new records without reloading, and pause a topology. It runs at
 // desktop and phone widths.
@@ -364,32 +368,32 @@ func TestBrowser(t *testing.T) {
 	for _, width := range []int{1280, 390} {
 		t.Run(fmt.Sprint(width), func(t *testing.T) {
 			b := newBrowser(t, width)
-			l, site := withPages(t)
+			l, site := startWebCluster(t)
 			b.do(chromedp.Navigate(site))
-			b.sees("Visits <b>")
-			b.followLinks(to{"Visits", "microbatch"}, to{"total", "reads *visits"}, to{"Pause", "It is paused"},
-				to{"*visits", "</script> שלום"})
-			l.sees("stored", "append", "Visits <b>", "*visits", `"comes later"`)
-			b.sees("comes later")                  // the page refreshes itself
+			b.awaitText("Visits <b>")
+			b.followLinks(navStep{"Visits", "microbatch"}, navStep{"total", "reads *visits"},
+				navStep{"Pause", "It is paused"}, navStep{"*visits", "</script> שלום"})
+			l.expect("stored", "append", "Visits <b>", "*visits", `"comes later"`)
+			b.awaitText("comes later")             // the page refreshes itself
 			for _, n := range []string{"5", "7"} { // numbers make the topology fail
-				l.sees("!the record is being retried", "append", "Visits <b>", "*visits", n)
+				l.expect("!the record is being retried", "append", "Visits <b>", "*visits", n)
 			}
-			b.followLinks(to{"Visits", "2 records failing"}, to{"count", "Failing records"})
+			b.followLinks(navStep{"Visits", "2 records failing"}, navStep{"count", "Failing records"})
 			skip := func() {
 				b.do(chromedp.Click(chromedp.CSS(".failing summary")))
-				b.sees("cannot be undone")
+				b.awaitText("cannot be undone")
 				b.click("Skip this record")
 			}
 			skip()
-			b.sees("1 record failing") // the other record is still listed
+			b.awaitText("1 record failing") // the other record is still listed
 			skip()
 			b.awaitGone("Failing records")
-			b.followLinks(to{"Visits", "Topologies"})
+			b.followLinks(navStep{"Visits", "Topologies"})
 			b.do(chromedp.Click(chromedp.CSS("#set-option summary")))
-			b.sees("Whole module")
-			b.followLinks(to{"$$counts", `"comes later"`}, to{"Workers", "running"},
-				to{"Visits", "Restarts"}, to{"Nodes", "Address"}, to{"node1", "node process"},
-				to{"Conductors", "up to date"}, to{"Operations", "launch"})
+			b.awaitText("Whole module")
+			b.followLinks(navStep{"$$counts", `"comes later"`}, navStep{"Workers", "running"},
+				navStep{"Visits", "Restarts"}, navStep{"Nodes", "Address"}, navStep{"node1", "node process"},
+				navStep{"Conductors", "up to date"}, navStep{"Operations", "launch"})
 		})
 	}
 }
@@ -398,44 +402,45 @@ func TestBrowser(t *testing.T) {
 // recover when the node returns. Its polling must leak no memory in the browser or the node.
 func TestTabForAWeek(t *testing.T) {
 	b := newBrowser(t, 1280)
-	l, site := withPagesOn(t, "2")
+	l, site := startWebClusterN(t, "2")
 	b.do(chromedp.Navigate(site + "/nodes/node2"))
-	b.sees("node process")
-	b.followLinks(to{"Visits", "ready 127.0.0.1"}) // the worker's page shows its log
-	asks := func(times int) (elements, goroutines float64) {
-		elements = b.number(fmt.Sprintf(`(async () => {
+	b.awaitText("node process")
+	b.followLinks(navStep{"Visits", "ready 127.0.0.1"}) // the worker's page shows its log
+	refresh := func(times int) (elements, goroutines float64) {
+		elements = b.evalNumber(fmt.Sprintf(`(async () => {
 			for (let i = 0; i < %d; i++) await look()
 			return document.querySelectorAll("*").length
 		})()`, times))
-		return elements, b.number(`fetch("/metrics").then(a => a.text()).then(t => +/^go_goroutines (\d+)/m.exec(t)[1])`)
+		return elements, b.evalNumber(
+			`fetch("/metrics").then(a => a.text()).then(t => +/^go_goroutines (\d+)/m.exec(t)[1])`)
 	}
-	elements, goroutines := asks(10)
-	if e, g := asks(300); e > elements || g > goroutines+20 {
+	elements, goroutines := refresh(10)
+	if e, g := refresh(300); e > elements || g > goroutines+20 {
 		t.Errorf("the page had %v elements, and has %v; the node had %v goroutines, and has %v", elements, e, goroutines, g)
 	}
-	l.sees("Killed node2", "cluster", "kill", "node2")
-	b.sees("Cannot fetch the log from node2")
-	l.sees("Started node2", "cluster", "start", "node2")
-	b.sees("Restarts")
-	l.sees("Killed node1", "cluster", "kill", "node1")
-	b.sees("Node node1 has not responded since")
-	l.sees("Started node1", "cluster", "start", "node1")
-	for end := time.Now().Add(waitLimit); b.number(`+document.getElementById("lost").hidden`) == 0; {
+	l.expect("Killed node2", "cluster", "kill", "node2")
+	b.awaitText("Cannot fetch the log from node2")
+	l.expect("Started node2", "cluster", "start", "node2")
+	b.awaitText("Restarts")
+	l.expect("Killed node1", "cluster", "kill", "node1")
+	b.awaitText("Node node1 has not responded since")
+	l.expect("Started node1", "cluster", "start", "node1")
+	for end := time.Now().Add(waitLimit); b.evalNumber(`+document.getElementById("lost").hidden`) == 0; {
 		if time.Now().After(end) {
 			t.Fatal("the page does not go on")
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
-	b.sees("Restarts")
-	l.sees("deleted its data", "destroy", "Visits <b>")
-	b.sees(`module "Visits <b>" not found`)
+	b.awaitText("Restarts")
+	l.expect("deleted its data", "destroy", "Visits <b>")
+	b.awaitText(`module "Visits <b>" not found`)
 }
 
 // TestBrowserWithToken checks that the web UI asks for a token if the nodes have certificates. Changes require an admin
 // token.
 func TestBrowserWithToken(t *testing.T) {
 	b := newBrowser(t, 390)
-	site, run := guardedNode(t, "--http", "https://127.0.0.1:0")
+	site, run := startTLSNode(t, "--http", "https://127.0.0.1:0")
 	token := func(role string) string {
 		text, _ := run("token", "create", "--role", role, "--name", role)
 		return strings.TrimSpace(text)
@@ -445,26 +450,26 @@ func TestBrowserWithToken(t *testing.T) {
 		b.do(chromedp.SendKeys(chromedp.CSS("input[name=token]"), text))
 		b.click("Sign in")
 	}
-	reads := token("read") // creating a token also waits until the cluster is ready
+	readToken := token("read") // creating a token also waits until the cluster is ready
 	b.do(chromedp.Navigate(site + "/nodes/node1"))
-	b.sees("Anyone with a certificate")
+	b.awaitText("Anyone with a certificate")
 	signIn("rama_wrong")
-	b.sees("the token is not valid")
-	signIn(reads)
-	b.sees("This node has no workers") // signing in redirects back to /nodes/node1
-	b.awaitGone("Profiles")            // a read token cannot access profiles
+	b.awaitText("the token is not valid")
+	signIn(readToken)
+	b.awaitText("This node has no workers") // signing in redirects back to /nodes/node1
+	b.awaitGone("Profiles")                 // a read token cannot access profiles
 	b.do(chromedp.Navigate(site + "/nodes/node1/profile/heap"))
-	b.sees("your token has the read role")
-	b.followLinks(to{"Sign in with another token", "Anyone with a certificate"})
+	b.awaitText("your token has the read role")
+	b.followLinks(navStep{"Sign in with another token", "Anyone with a certificate"})
 	signIn(token("admin"))
-	b.sees("Recent operations")
+	b.awaitText("Recent operations")
 	b.do(chromedp.Navigate(site + "/nodes/node1"))
-	b.sees("Profiles")
-	b.followLinks(to{"Operations", "create token admin"})
+	b.awaitText("Profiles")
+	b.followLinks(navStep{"Operations", "create token admin"})
 	if out, _ := run("token", "revoke", "admin"); out == "" {
 		t.Fatal("the token is not revoked")
 	}
-	b.sees("Anyone with a certificate") // the page refreshes itself
+	b.awaitText("Anyone with a certificate") // the page refreshes itself
 	signIn(token("append"))
-	b.followLinks(to{"Sign out", "Anyone with a certificate"})
+	b.followLinks(navStep{"Sign out", "Anyone with a certificate"})
 }

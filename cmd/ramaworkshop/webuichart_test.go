@@ -15,11 +15,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// tip waits until the chart tooltip matches a JavaScript regular expression.
-func (b *tab) tip(pattern string) {
+// awaitTooltip waits until the chart tooltip matches a JavaScript regular expression.
+func (b *tab) awaitTooltip(pattern string) {
 	b.Helper()
 	script := fmt.Sprintf(`+(tip => /%s/.test(tip.hidden ? "hidden" : tip.textContent))(document.getElementById("tip"))`, pattern)
-	if !eventually(func() bool { return b.number(script) == 1 }) {
+	if !eventually(func() bool { return b.evalNumber(script) == 1 }) {
 		text, _ := chromedp.Run(b.ctx, chromedp.Evaluate[string](`document.getElementById("tip").outerHTML`))
 		b.Fatalf("the tooltip does not match %s: %s", pattern, text)
 	}
@@ -30,50 +30,52 @@ func (b *tab) tip(pattern string) {
 func TestBrowserCharts(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Setenv("TZ", "UTC")
-	l, site := withPages(t)
-	// withPages has appended one record. Wait until that record is processed, so that the lag starts at 0.
+	l, site := startWebCluster(t)
+	// startWebCluster has appended one record. Wait until that record is processed, so that the lag starts at 0.
 	l.awaitPage("/", `"Lag"><span>0<`)
-	l.sees("Monitoring is running", "deploy", "--action", "launch", "--system-module", "monitoring", "--tasks", "1")
-	l.sees("", "pause-topology", "Visits <b>", "total")
+	l.expect("Monitoring is running", "deploy", "--action", "launch", "--system-module", "monitoring", "--tasks", "1")
+	l.expect("", "pause-topology", "Visits <b>", "total")
 	for range 3 {
-		l.sees("stored", "append", "Visits <b>", "*visits", `"home"`)
+		l.expect("stored", "append", "Visits <b>", "*visits", `"home"`)
 	}
 	t.Setenv("TZ", "Asia/Kolkata")
 	b := newBrowser(t, 390)
 	b.do(chromedp.Navigate(site + "/modules/" + url.PathEscape("Visits <b>") + "/topologies/total?window=5m"))
-	b.sees("UTC+05:30")
-	b.sees("a lag of 3 records in 1 of 4 partitions")
+	b.awaitText("UTC+05:30")
+	b.awaitText("a lag of 3 records in 1 of 4 partitions")
 	if !eventually(func() bool {
-		return b.number(`+(document.querySelectorAll("figure")[1]?.querySelector("b")?.textContent === "3")`) == 1
+		return b.evalNumber(`+(document.querySelectorAll("figure")[1]?.querySelector("b")?.textContent === "3")`) == 1
 	}) {
 		t.Fatal("the chart does not show the lag")
 	}
 
 	const lag = `document.querySelectorAll(".plot")[1]`
-	b.number(lag + `.scrollIntoView({block: "center"}), 0`)
-	box := func(field string) float64 { return b.number(lag + ".getBoundingClientRect()." + field) }
+	b.evalNumber(lag + `.scrollIntoView({block: "center"}), 0`)
+	box := func(field string) float64 { return b.evalNumber(lag + ".getBoundingClientRect()." + field) }
 	b.do(chromedp.MouseEvent("mouseMoved", box("left")+2, box("top")+20))
-	b.tip(`^\d\d:\d\d:\d0 \S+\nno data$`) // the left edge is five minutes ago, before there was any data
+	b.awaitTooltip(`^\d\d:\d\d:\d0 \S+\nno data$`) // the left edge is five minutes ago, before there was any data
 	b.do(chromedp.MouseEvent("mouseMoved", 1, 1))
-	b.tip("^hidden$")
+	b.awaitTooltip("^hidden$")
 
-	b.number(lag + ".focus(), 0")
-	b.tip(`\n3$`)
+	b.evalNumber(lag + ".focus(), 0")
+	b.awaitTooltip(`\n3$`)
 	b.do(chromedp.KeyEvent(kb.Home))
-	b.tip(`\nno data$`)
+	b.awaitTooltip(`\nno data$`)
 	b.do(chromedp.KeyEvent("\t"))
-	b.tip(`\nmedian: .*\np99: `)
+	b.awaitTooltip(`\nmedian: .*\np99: `)
 
-	b.number(`document.querySelector(".bars .plot").focus(), 0`)
+	b.evalNumber(`document.querySelector(".bars .plot").focus(), 0`)
 	b.do(chromedp.KeyEvent(kb.ArrowRight))
-	b.number("look().then(() => 0)")
-	b.tip(`^Partition 1\n[03]$`)
-	b.sees("Lag per partition") // this also checks that the tooltip does not widen the page
+	b.evalNumber("look().then(() => 0)")
+	b.awaitTooltip(`^Partition 1\n[03]$`)
+	b.awaitText("Lag per partition") // this also checks that the tooltip does not widen the page
 	b.do(chromedp.KeyEvent(kb.Escape))
-	b.tip("^hidden$")
+	b.awaitTooltip("^hidden$")
 
-	b.followLinks(to{"Modules", "Sparklines"})
-	if !eventually(func() bool { return b.number(`document.querySelectorAll("tr[id*=Visits] .spark").length`) == 5 }) {
+	b.followLinks(navStep{"Modules", "Sparklines"})
+	if !eventually(func() bool {
+		return b.evalNumber(`document.querySelectorAll("tr[id*=Visits] .spark").length`) == 5
+	}) {
 		t.Error("the first page has no sparklines")
 	}
 }
@@ -84,14 +86,14 @@ func TestFirstPageCountsReplicas(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
 	l := newLearner(t)
-	l.up(3)
+	l.startCluster(3)
 	source := filepath.Join(t.TempDir(), "visits.go")
-	if err := os.WriteFile(source, []byte(visited), 0o600); err != nil {
+	if err := os.WriteFile(source, []byte(webVisitsSource), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "1", "--workers", "1",
-		"--replication-factor", "3")
+	l.expect("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "1",
+		"--workers", "1", "--replication-factor", "3")
 	l.awaitPage("/", `"Lag"><span>0<.*"Disk"><span>[\d.]+ .?B</span><small>3 replicas<.*"Memory"><span>[\d.]+ .?B</span>`)
-	l.sees("Killed node3", "cluster", "kill", "node3")
+	l.expect("Killed node3", "cluster", "kill", "node3")
 	l.awaitPage("/", `class="attention".*"Memory"><span>≥ [\d.]+ .?B</span><small>2 of 3 replicas<`)
 }

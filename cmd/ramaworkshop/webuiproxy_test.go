@@ -24,35 +24,36 @@ import (
 
 const proxyPrefix = "/ops/rama"
 
-// withPrefix starts a node that serves HTTP under proxyPrefix and requires tokens. It then launches a module whose name
-// needs escaping in a URL.
-func withPrefix(t *testing.T) (node *url.URL, token string) {
-	site, run := guardedNode(t, "--http-prefix", proxyPrefix+"/")
+// startPrefixedNode starts a node that serves HTTP under proxyPrefix and requires tokens. It then launches a module
+// whose name needs escaping in a URL.
+func startPrefixedNode(t *testing.T) (node *url.URL, token string) {
+	site, run := startTLSNode(t, "--http-prefix", proxyPrefix+"/")
 	node, err := url.Parse(strings.TrimSuffix(site, proxyPrefix))
 	source := filepath.Join(t.TempDir(), "visits.go")
 	if err == nil {
-		err = os.WriteFile(source, []byte(strings.Replace(visited, "Visits <b>", "Visits a/b", 1)), 0o600)
+		err = os.WriteFile(source, []byte(strings.Replace(webVisitsSource, "Visits <b>", "Visits a/b", 1)), 0o600)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	token, _ = run("token", "create", "--role", "admin", "--name", "admin")
 	for _, what := range [][]string{{"--source", source, "--tasks", "4"}, {"--system-module", "monitoring", "--tasks", "1"}} {
-		if out, said := run(append([]string{"deploy", "--action", "launch"}, what...)...); !strings.Contains(out+said, "is running") {
-			t.Fatal(out, said)
+		out, stderr := run(append([]string{"deploy", "--action", "launch"}, what...)...)
+		if !strings.Contains(out+stderr, "is running") {
+			t.Fatal(out, stderr)
 		}
 	}
 	return node, strings.TrimSpace(token)
 }
 
-// proxyTo starts a reverse proxy that terminates TLS. If strips is true, the proxy removes proxyPrefix from each path.
-// A request for a path outside proxyPrefix fails the test.
-func proxyTo(t *testing.T, node *url.URL, strips bool) *httptest.Server {
+// startProxy starts a reverse proxy that terminates TLS, and optionally strips proxyPrefix from each path. A request
+// for a path outside proxyPrefix fails the test.
+func startProxy(t *testing.T, node *url.URL, stripPrefix bool) *httptest.Server {
 	var forward http.Handler = &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 		r.SetURL(node)
 		r.SetXForwarded()
 	}}
-	if strips {
+	if stripPrefix {
 		forward = http.StripPrefix(proxyPrefix, forward)
 	}
 	proxy := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -71,10 +72,10 @@ func proxyTo(t *testing.T, node *url.URL, strips bool) *httptest.Server {
 func TestPagesBehindProxy(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
-	node, token := withPrefix(t)
+	node, token := startPrefixedNode(t)
 	module := url.PathEscape("Visits a/b")
-	for _, strips := range []bool{false, true} {
-		proxy := proxyTo(t, node, strips)
+	for _, stripPrefix := range []bool{false, true} {
+		proxy := startProxy(t, node, stripPrefix)
 		c, site := proxy.Client(), proxy.URL+proxyPrefix
 		c.Jar, _ = cookiejar.New(nil) // never fails
 		// send makes a request. It returns the URL after any redirects, and a string with the response's status and
@@ -144,15 +145,17 @@ func TestPagesBehindProxy(t *testing.T) {
 // TestBrowserBehindProxy checks that a browser signs in, submits forms and keeps refreshing the page behind a proxy.
 func TestBrowserBehindProxy(t *testing.T) {
 	b := newBrowser(t, 1280)
-	node, token := withPrefix(t)
-	b.do(chromedp.Navigate(proxyTo(t, node, true).URL + proxyPrefix + "/"))
+	node, token := startPrefixedNode(t)
+	b.do(chromedp.Navigate(startProxy(t, node, true).URL + proxyPrefix + "/"))
 	b.do(chromedp.SendKeys(chromedp.CSS("input[name=token]"), token))
-	b.followLinks(to{"Sign in", "Throughput"}, to{"Visits", "microbatch"}, to{"total", "reads *visits"}, to{"Pause", "It is paused"})
-	status := b.number(`fetch(document.querySelector("meta[name=root]").content + "rest/Visits%20a%2Fb/depot/*visits/append",
+	b.followLinks(navStep{"Sign in", "Throughput"}, navStep{"Visits", "microbatch"}, navStep{"total", "reads *visits"},
+		navStep{"Pause", "It is paused"})
+	status := b.evalNumber(
+		`fetch(document.querySelector("meta[name=root]").content + "rest/Visits%20a%2Fb/depot/*visits/append",
 		{method: "POST", headers: {"Content-Type": "application/json"}, body: '{"data": "home"}'}).then(r => r.status)`)
 	if status != http.StatusOK {
 		t.Errorf("an append gets %v", status)
 	}
-	b.sees("a lag of 1 record in 1 of 4 partitions") // the page refreshes itself
-	b.followLinks(to{"Sign out", "Anyone with a certificate"})
+	b.awaitText("a lag of 1 record in 1 of 4 partitions") // the page refreshes itself
+	b.followLinks(navStep{"Sign out", "Anyone with a certificate"})
 }

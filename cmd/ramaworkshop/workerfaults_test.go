@@ -53,7 +53,7 @@ var Tally = Module("Tally", func(setup *Setup, topologies *Topologies) {
 type tallyCluster struct {
 	*testing.T
 	data   string
-	nodes  [3]*served
+	nodes  [3]*nodeProcess
 	client *rama.Cluster
 	words  int64 // the number of distinct words appended
 }
@@ -62,8 +62,8 @@ func newTallyCluster(t *testing.T) *tallyCluster {
 	suite.OnlyLong(t)
 	c := &tallyCluster{T: t, data: t.TempDir()}
 	c.start(0)
-	c.start(1, "--join", c.nodes[0].joins)
-	c.start(2, "--join", c.nodes[0].joins)
+	c.start(1, "--join", c.nodes[0].gossip)
+	c.start(2, "--join", c.nodes[0].gossip)
 	c.await("three nodes can run workers", func() bool {
 		names, _ := c.node(0).Supervisors(t.Context())
 		return len(names) == 3
@@ -109,8 +109,8 @@ func (c *tallyCluster) await(what string, ok func() bool) {
 	}
 }
 
-// worker waits until the worker on node i is serving and satisfies ok. It returns the worker and its process ID.
-func (c *tallyCluster) worker(i int, what string, ok func(meta.Worker) bool) (w meta.Worker, pid int) {
+// awaitWorker waits until the worker on node i is serving and satisfies ok. It returns the worker and its process ID.
+func (c *tallyCluster) awaitWorker(i int, what string, ok func(meta.Worker) bool) (w meta.Worker, pid int) {
 	c.Helper()
 	node := c.node(i)
 	c.await(what, func() bool {
@@ -123,22 +123,22 @@ func (c *tallyCluster) worker(i int, what string, ok func(meta.Worker) bool) (w 
 		if w = now.Workers[number]; w.State != meta.Serving || !ok(w) {
 			return false
 		}
-		has, err := node.Worker(c.Context(), api.WorkerQuery{Module: "Tally", Instance: now.Number, Worker: number})
-		if err != nil || len(has.Processes) == 0 {
+		details, err := node.Worker(c.Context(), api.WorkerQuery{Module: "Tally", Instance: now.Number, Worker: number})
+		if err != nil || len(details.Processes) == 0 {
 			return false
 		}
-		last := has.Processes[len(has.Processes)-1]
+		last := details.Processes[len(details.Processes)-1]
 		pid = last.PID
 		return last.Incarnation == w.Incarnation
 	})
 	return w, pid
 }
 
-// successor waits until node i runs a newer incarnation of the given worker. It returns the new worker and its process
-// ID.
-func (c *tallyCluster) successor(i int, was meta.Worker) (meta.Worker, int) {
+// awaitSuccessor waits until node i runs a newer incarnation of the given worker. It returns the new worker and its
+// process ID.
+func (c *tallyCluster) awaitSuccessor(i int, old meta.Worker) (meta.Worker, int) {
 	c.Helper()
-	return c.worker(i, "the worker serves", func(w meta.Worker) bool { return w.Incarnation > was.Incarnation })
+	return c.awaitWorker(i, "the worker serves", func(w meta.Worker) bool { return w.Incarnation > old.Incarnation })
 }
 
 // checkClient checks that the client can append and query.
@@ -170,11 +170,11 @@ func TestClientFollowsMovedNodes(t *testing.T) {
 	}
 	defer admin.Close()
 	for i := 2; i >= 0; i-- {
-		was, _ := c.successor(i, meta.Worker{})
+		old, _ := c.awaitSuccessor(i, meta.Worker{})
 		c.nodes[i].cmd.Process.Signal(syscall.SIGTERM)
 		c.nodes[i].cmd.Wait()
-		c.start(i, "--join", c.nodes[(i+1)%3].joins)
-		c.successor(i, was)
+		c.start(i, "--join", c.nodes[(i+1)%3].gossip)
+		c.awaitSuccessor(i, old)
 		c.checkClient()
 	}
 	if err := admin.SetOption(c.Context(), "Tally", "seen", "topology.max.retries", int64(5)); err != nil {
@@ -216,7 +216,7 @@ func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 		// Pause one follower node, and kill the worker on the other. The client's node, n0, is never paused, because it
 		// is listed first and so cannot be followers[1].
 		paused, killed := c.nodes[followers[1]].cmd.Process, followers[0]
-		was, pid := c.successor(killed, meta.Worker{})
+		old, pid := c.awaitSuccessor(killed, meta.Worker{})
 
 		var queries sync.WaitGroup
 		sending, stop := context.WithCancel(c.Context())
@@ -237,7 +237,7 @@ func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 			defer paused.Signal(syscall.SIGCONT)
 			paused.Signal(syscall.SIGSTOP)
 			syscall.Kill(pid, syscall.SIGKILL)
-			c.successor(killed, was)
+			c.awaitSuccessor(killed, old)
 			// Wait until the client has connected to the new worker. Reading from every task forces that connection.
 			for n := range c.words {
 				if _, err := c.client.PState("Tally", "$$seen").SelectOne(c.Context(), rama.Key(fmt.Sprint(n))); err != nil {
@@ -251,28 +251,28 @@ func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 
 func TestFrozenWorkerAndFailingRecordAreLogged(t *testing.T) {
 	c := newTallyCluster(t)
-	was, pid := c.successor(1, meta.Worker{})
+	old, pid := c.awaitSuccessor(1, meta.Worker{})
 	syscall.Kill(pid, syscall.SIGSTOP)
-	c.worker(1, "the worker is shown as unresponsive", func(w meta.Worker) bool {
+	c.awaitWorker(1, "the worker is shown as unresponsive", func(w meta.Worker) bool {
 		return strings.HasPrefix(w.Reason, supervisor.Unresponsive)
 	})
-	if now, _ := c.successor(1, was); !strings.Contains(now.Reason, "did not respond for 30s") {
+	if now, _ := c.awaitSuccessor(1, old); !strings.Contains(now.Reason, "did not respond for 30s") {
 		t.Errorf("the new worker is %+v", now)
 	}
-	if said := c.nodes[1].said(); !strings.Contains(said, "worker is not responding") {
-		t.Errorf("the node's log is:\n%s", said)
+	if output := c.nodes[1].output(); !strings.Contains(output, "worker is not responding") {
+		t.Errorf("the node's log is:\n%s", output)
 	}
 	c.checkClient()
 
 	if _, err := c.client.Depot("Tally", "*words").Append(c.Context(), "bad"); err == nil {
 		t.Error("the bad record is processed")
 	}
-	var said string
+	var output string
 	c.await("a node logs the record", func() bool {
-		said = c.nodes[0].said() + c.nodes[1].said() + c.nodes[2].said()
-		return strings.Contains(said, "[2J word")
+		output = c.nodes[0].output() + c.nodes[1].output() + c.nodes[2].output()
+		return strings.Contains(output, "[2J word")
 	})
-	if strings.Contains(said, "\x1b[2J") || !strings.Contains(said, "topology seen, depot *words, partition ") {
-		t.Errorf("the logs of the nodes are:\n%q", said)
+	if strings.Contains(output, "\x1b[2J") || !strings.Contains(output, "topology seen, depot *words, partition ") {
+		t.Errorf("the logs of the nodes are:\n%q", output)
 	}
 }

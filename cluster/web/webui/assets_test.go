@@ -9,7 +9,7 @@ import (
 
 // TestAssetsAreKept checks that browsers can cache a style sheet or script until its content changes.
 func TestAssetsAreKept(t *testing.T) {
-	pages := large()
+	pages := newLargeCluster()
 	get := func(path string) *httptest.ResponseRecorder {
 		w := httptest.NewRecorder()
 		pages.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))

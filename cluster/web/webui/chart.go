@@ -42,24 +42,24 @@ func (c charts) Zone() string {
 	return name + " (" + offset + ")"
 }
 
-// change is a marker on a chart. It shows when a cluster operation, such as a module update, took place.
-type change struct {
+// A marker shows on a chart when a cluster operation, such as a module update, took place.
+type marker struct {
 	operation
 	X float64 // the horizontal position, in percent
 }
 
-// mostMarks is the largest number of operations that a chart marks.
-const mostMarks = 20
+// maxMarks is the largest number of operations that a chart marks.
+const maxMarks = 20
 
 // marks returns chart markers for a module's latest operations within the time span s.
-func (a *pageRequest) marks(module string, s span) []change {
-	var out []change
-	for _, o := range a.latest(a.seen.State.Log, len(a.seen.State.Log)) {
+func (a *pageRequest) marks(module string, s span) []marker {
+	var out []marker
+	for _, o := range a.latestOperations(a.snapshot.State.Log, len(a.snapshot.State.Log)) {
 		x := s.percent(o.At)
 		if module == "" || o.Module != module || x < 0 || x > 100 {
 			continue
 		}
-		if out = append(out, change{o, x}); len(out) == mostMarks {
+		if out = append(out, marker{o, x}); len(out) == maxMarks {
 			break
 		}
 	}
@@ -73,11 +73,10 @@ func (a *pageRequest) newCharts() charts {
 		w = monitoring.Windows[0]
 	}
 	out := charts{Window: w, now: time.Now().In(zoneOf(a.r))}
-	if m := a.seen.State.Modules[monitoring.Module]; m == nil {
+	if m := a.snapshot.State.Modules[monitoring.Module]; m == nil {
 		out.Missing = true
 	} else if status.RowOf(m).State == status.Down {
-		// Record an error, so that the page does not query the monitoring module. The queries would block, because that
-		// module's workers are down.
+		// Record an error to keep the page from querying the monitoring module, which would block while it is down.
 		out.Wrong = "it has no running workers"
 	}
 	return out
@@ -86,27 +85,27 @@ func (a *pageRequest) newCharts() charts {
 // available reports whether the monitoring module can be queried.
 func (c *charts) available() bool { return !c.Missing && c.Wrong == "" }
 
-// A measure describes one plot: its title, its unit and its series.
-type measure[P any] struct {
-	title string
-	unit  unit
-	of    []field[P]
+// A plotSpec describes one plot: its title, its unit and its series.
+type plotSpec[P any] struct {
+	title  string
+	unit   unit
+	series []seriesSpec[P]
 }
 
-// A field describes one series (one line) of a plot. Its name is empty if the plot has only one series.
-type field[P any] struct {
+// A seriesSpec describes one series (one line) of a plot. Its name is empty if the plot has only one series.
+type seriesSpec[P any] struct {
 	name  string
 	value func(p P) float64
 }
 
-func single[P any](title string, u unit, value func(p P) float64) measure[P] {
-	return measure[P]{title, u, []field[P]{{"", value}}}
+func single[P any](title string, u unit, value func(p P) float64) plotSpec[P] {
+	return plotSpec[P]{title, u, []seriesSpec[P]{{"", value}}}
 }
 
-// draw fetches a series and adds a plot to c for each measure.
-func draw[P any](
+// addPlots fetches a time series and adds a plot to c for each spec.
+func addPlots[P any](
 	a *pageRequest, c *charts, fetch func(w monitoring.Window) (monitoring.Series[P], error), at func(p P) time.Time,
-	ms ...measure[P],
+	specs ...plotSpec[P],
 ) {
 	if !c.available() {
 		return
@@ -123,48 +122,49 @@ func draw[P any](
 	if len(c.Plots) == 0 {
 		c.Axis, c.Marks, c.Coarse = shown.axis(), a.marks(a.r.PathValue("module"), shown), shown.width > w.Width()
 	} else if shown.slots != c.Axis.Slots {
-		// Skip this series, because its resolution differs from that of the first plot, whose time axis all plots
-		// share. This can happen if only some series have high-resolution data.
+		// Skip this series, because all plots share one time axis and its resolution does not match. This can happen if
+		// only some series have high-resolution data.
 		return
 	}
-	for _, m := range ms {
+	for _, m := range specs {
 		var values [][]float64
-		for _, f := range m.of {
-			values = append(values, slotted(shown, s.Points, at, f.value))
+		for _, f := range m.series {
+			values = append(values, slotValues(shown, s.Points, at, f.value))
 		}
 		peak := peakOf(slices.Concat(values...))
 		top, ticks := m.unit.yAxis(peak)
 		p := plot{Title: m.title, Ticks: ticks}
 		if len(values) == 1 {
-			p.Peak = m.unit.write(peak)
+			p.Peak = m.unit.format(peak)
 		}
 		for i, v := range values {
-			one := series{Name: m.of[i].name, Now: "no data", Values: m.unit.values(v)}
+			one := series{Name: m.series[i].name, Now: "no data", Values: m.unit.formatAll(v)}
 			// Show the value of the latest time slot as the current value. If that slot has no data yet, use the slot
 			// before it.
 			for _, recent := range v[len(v)-2:] {
 				if !math.IsNaN(recent) {
-					one.Now = m.unit.write(recent)
+					one.Now = m.unit.format(recent)
 				}
 			}
-			one.Path, one.Dots = line(v, top)
+			one.Path, one.Dots = linePaths(v, top)
 			p.Series = append(p.Series, one)
 		}
 		c.Plots = append(c.Plots, p)
 	}
 }
 
-func (a *pageRequest) loads(c *client.Opened, of telemetry.Key) charts {
+func (a *pageRequest) loadCharts(c *client.Opened, key telemetry.Key) charts {
 	out := a.newCharts()
-	a.addLoads(&out, c, of)
+	a.addLoads(&out, c, key)
 	return out
 }
 
-func (a *pageRequest) addLoads(out *charts, c *client.Opened, of telemetry.Key) {
+func (a *pageRequest) addLoads(out *charts, c *client.Opened, key telemetry.Key) {
 	type point = monitoring.Load
-	draw(a, out, func(w monitoring.Window) (monitoring.Series[point], error) { return monitoring.Loads(a.ctx, c, of, w) },
+	addPlots(a, out,
+		func(w monitoring.Window) (monitoring.Series[point], error) { return monitoring.Loads(a.ctx, c, key, w) },
 		func(p point) time.Time { return p.At },
-		measure[point]{"Thread time", inPercent, []field[point]{
+		plotSpec[point]{"Thread time", inPercent, []seriesSpec[point]{
 			{"running", func(p point) float64 { return p.Load }},
 			{"disk wait", func(p point) float64 { return p.Storing }},
 		}},
@@ -177,12 +177,12 @@ func (a *pageRequest) addLoads(out *charts, c *client.Opened, of telemetry.Key) 
 func (a *pageRequest) moduleCharts(c *client.Opened, module string) charts {
 	type point = monitoring.Summary
 	out := a.newCharts()
-	draw(a, &out,
+	addPlots(a, &out,
 		func(w monitoring.Window) (monitoring.Series[point], error) {
 			return monitoring.SummaryOf(a.ctx, c, module, w)
 		},
 		func(p point) time.Time { return p.At },
-		measure[point]{"Records", perSecond, []field[point]{
+		plotSpec[point]{"Records", perSecond, []seriesSpec[point]{
 			{"processed", func(p point) float64 { return p.Processed }},
 			{"appended", func(p point) float64 { return p.Appended }},
 		}},
@@ -193,7 +193,7 @@ func (a *pageRequest) moduleCharts(c *client.Opened, module string) charts {
 	return out
 }
 
-func (a *pageRequest) work(c *client.Opened, module string, t topology) charts {
+func (a *pageRequest) topologyCharts(c *client.Opened, module string, t topology) charts {
 	type point = monitoring.Work
 	latency := func(seconds float64) float64 {
 		// Draw a gap, because a latency of 0 means that nothing was processed.
@@ -202,10 +202,10 @@ func (a *pageRequest) work(c *client.Opened, module string, t topology) charts {
 		}
 		return seconds
 	}
-	ms := []measure[point]{
+	ms := []plotSpec[point]{
 		single("Records processed", perSecond, func(p point) float64 { return p.Records }),
 		single("Lag (records)", inItems, func(p point) float64 { return p.Behind }),
-		{"Latency", inSeconds, []field[point]{
+		{"Latency", inSeconds, []seriesSpec[point]{
 			{"median", func(p point) float64 { return latency(p.Took.P50) }},
 			{"p99", func(p point) float64 { return latency(p.Took.P99) }},
 		}},
@@ -217,16 +217,16 @@ func (a *pageRequest) work(c *client.Opened, module string, t topology) charts {
 		ms = slices.Delete(ms, 1, 2)
 	}
 	out := a.newCharts()
-	draw(a, &out, func(w monitoring.Window) (monitoring.Series[point], error) {
+	addPlots(a, &out, func(w monitoring.Window) (monitoring.Series[point], error) {
 		return monitoring.WorkOf(a.ctx, c, module, t.Name, w)
 	}, func(p point) time.Time { return p.At }, ms...)
 	return out
 }
 
-func (a *pageRequest) appended(c *client.Opened, module, depot string) charts {
+func (a *pageRequest) depotCharts(c *client.Opened, module, depot string) charts {
 	type point = monitoring.Records
 	out := a.newCharts()
-	draw(a, &out,
+	addPlots(a, &out,
 		func(w monitoring.Window) (monitoring.Series[point], error) {
 			return monitoring.RecordsOf(a.ctx, c, module, depot, w)
 		},
@@ -236,13 +236,13 @@ func (a *pageRequest) appended(c *client.Opened, module, depot string) charts {
 	return out
 }
 
-// skewWarning returns a hot-partition warning if one task has far more load than the others, and "" otherwise. parts[i]
+// skewWarning returns a hot-partition warning if one task has far more load than the others, and "" otherwise. loads[i]
 // is the load of task i.
-func skewWarning(parts []float64, what string) string {
-	full, share := telemetry.Uneven(parts)
-	if full < 0 {
+func skewWarning(loads []float64, what string) string {
+	hottest, share := telemetry.Uneven(loads)
+	if hottest < 0 {
 		return ""
 	}
 	return fmt.Sprintf("Hot partition: task %d has %s of %s. This happens when the partitioning key has few distinct "+
-		"values, or one very common value.", full, percent(share), what)
+		"values, or one very common value.", hottest, percent(share), what)
 }

@@ -30,7 +30,7 @@ func TestMarks(t *testing.T) {
 	} {
 		s.Log = append(s.Log, meta.Operation{Module: o.module, What: o.what, At: now.Add(-o.ago)})
 	}
-	a := &pageRequest{seen: &api.Seen{State: s}}
+	a := &pageRequest{snapshot: &api.Seen{State: s}}
 	for module, want := range map[string]string{"Shop": "destroy 100, update 50, ", "Words": "update 67, ", "": ""} {
 		got := ""
 		for _, m := range a.marks(module, spanOf(now, time.Hour, time.Minute)) {
@@ -42,7 +42,7 @@ func TestMarks(t *testing.T) {
 	}
 }
 
-func texts(ticks []tick) string {
+func tickTexts(ticks []tick) string {
 	var out []string
 	for _, t := range ticks {
 		out = append(out, t.Text)
@@ -61,11 +61,11 @@ func TestYAxis(t *testing.T) {
 		{inItems, 1.2e6, "0, 500 k, 1 M, 1.5 M"}, {inPercent, 1, "0%, 50%, 100%"}, {inPercent, 0, "0%, 1%, 2%, 3%"},
 		{inSeconds, 0.0071, "0s, 2ms, 4ms, 6ms, 8ms"}, {inBytes, 1.1e9, "0 B, 512 MB, 1 GB, 1.5 GB"},
 	} {
-		if top, ticks := c.unit.yAxis(c.peak); texts(ticks) != c.want || top < c.peak {
-			t.Errorf("for a peak of %v the axis reaches %v with %s, want %s", c.peak, top, texts(ticks), c.want)
+		if top, ticks := c.unit.yAxis(c.peak); tickTexts(ticks) != c.want || top < c.peak {
+			t.Errorf("for a peak of %v the axis reaches %v with %s, want %s", c.peak, top, tickTexts(ticks), c.want)
 		}
 	}
-	if got := inBytes.write(512 << 20); got != "512 MB" {
+	if got := inBytes.format(512 << 20); got != "512 MB" {
 		t.Errorf("--worker-memory 512MB is displayed as %s", got)
 	}
 }
@@ -82,7 +82,7 @@ func TestTimeAxis(t *testing.T) {
 		"month": "Nov 30, Dec 7, Dec 14, Dec 21", "year": "Jan 2026, Apr 2026, Jul 2026, Oct 2026",
 	}
 	for _, w := range monitoring.Windows {
-		if got := texts(spanOf(now, w.Lasts(), w.Width()).axis().Ticks); got != want[w.Name] {
+		if got := tickTexts(spanOf(now, w.Lasts(), w.Width()).axis().Ticks); got != want[w.Name] {
 			t.Errorf("the ticks of the %s are %s", w.Label, got)
 		}
 	}
@@ -100,27 +100,27 @@ func TestTimeAxis(t *testing.T) {
 // TestGaps checks that a missing point is drawn as a gap, and that points outside the time window are dropped.
 func TestGaps(t *testing.T) {
 	s := spanOf(time.Unix(59, 0), time.Minute, 10*time.Second)
-	values := slotted(s, []int64{-10, 0, 10, 40, 60}, func(p int64) time.Time { return time.Unix(p, 0) },
+	values := slotValues(s, []int64{-10, 0, 10, 40, 60}, func(p int64) time.Time { return time.Unix(p, 0) },
 		func(p int64) float64 { return float64(p) })
-	path, dots := line(values, 50)
-	if got := path + ";" + dots + ";" + inItems.values(values); got != "M0.5 100 1.5 80;M4.5 20h0;0|10|||40|" {
+	path, dots := linePaths(values, 50)
+	if got := path + ";" + dots + ";" + inItems.formatAll(values); got != "M0.5 100 1.5 80;M4.5 20h0;0|10|||40|" {
 		t.Error(got)
 	}
 }
 
 func TestLagOfManyPartitions(t *testing.T) {
 	for _, n := range []int{256, 4096} {
-		of := status.Lag{Topology: "count", Depot: "*in", Partitions: make([]*int64, n), Partial: true}
+		input := status.Lag{Topology: "count", Depot: "*in", Partitions: make([]*int64, n), Partial: true}
 		for i := 16; i < n; i++ {
-			of.Partitions[i] = new(int64(i % 200))
-			of.Total += *of.Partitions[i]
+			input.Partitions[i] = new(int64(i % 200))
+			input.Total += *input.Partitions[i]
 		}
 		w := httptest.NewRecorder()
-		lags := lagsOf("M", []status.Lag{of})
+		lags := lagsOf("M", []status.Lag{input})
 		Cluster{pages: templates}.write(w, http.StatusOK, "topology", view{Module: "M", Body: topologyBody{Lags: lags}})
-		contains(t, w.Body.String(), "The lag of 16 partitions is unknown", "Partition 199 has the highest value: 199",
-			"?task=199", `class="absent"`, `data-values="|`)
-		if l := lags[0]; len(l.Worst) != mostLagging || l.Bars.Axis.Slots != 256 || w.Body.Len() > 30_000 {
+		assertContains(t, w.Body.String(), "The lag of 16 partitions is unknown",
+			"Partition 199 has the highest value: 199", "?task=199", `class="absent"`, `data-values="|`)
+		if l := lags[0]; len(l.Worst) != maxLagging || l.Bars.Axis.Slots != 256 || w.Body.Len() > 30_000 {
 			t.Errorf("%d partitions have %d rows, %d bars and %d bytes", n, len(l.Worst), l.Bars.Axis.Slots, w.Body.Len())
 		}
 	}

@@ -14,7 +14,7 @@ import (
 // maxRows is the maximum number of rows in a list.
 const maxRows = 200
 
-// The listed type holds the rows of a table, filtered by a search text and truncated to maxRows.
+// listed[R] holds the rows of a table that match a search, truncated to maxRows.
 type listed[R any] struct {
 	Rows  []R
 	Find  string // the filter text
@@ -22,11 +22,11 @@ type listed[R any] struct {
 	All   int
 }
 
-// list returns up to maxRows rows that contain the search text.
-func list[R any](find string, all []R, text func(r R) string) listed[R] {
-	out := listed[R]{Find: find, All: len(all)}
+// filterRows returns up to maxRows rows that contain the search text.
+func filterRows[R any](search string, all []R, text func(r R) string) listed[R] {
+	out := listed[R]{Find: search, All: len(all)}
 	for _, r := range all {
-		if !matches(text(r), find) {
+		if !matches(text(r), search) {
 			continue
 		}
 		if out.Found++; out.Found <= maxRows {
@@ -36,24 +36,23 @@ func list[R any](find string, all []R, text func(r R) string) listed[R] {
 	return out
 }
 
-func matches(text, find string) bool {
-	return strings.Contains(strings.ToLower(text), strings.ToLower(strings.TrimSpace(find)))
+func matches(text, search string) bool {
+	return strings.Contains(strings.ToLower(text), strings.ToLower(strings.TrimSpace(search)))
 }
 
 // trouble is a problem that needs the operator's attention.
 type trouble struct {
 	Module, Topology, Node string // the affected objects
 	What                   string
-	// Predicate is true if the What field is a sentence without a subject. The page then puts the module's name in
-	// front of it.
+	// Predicate is true if the message has no subject, so the page must put the module's name in front of it.
 	Predicate bool
 }
 
 // maxTroubles is the maximum number of problems shown on a page.
 const maxTroubles = 20
 
-// operation is an entry of the operation log. Its field "There" is true if the entry's module still exists, in which
-// case the page can link to the module.
+// operation is an entry of the operation log, with a flag that is set if the entry's module still exists and can be
+// linked to.
 type operation struct {
 	meta.Operation
 	There bool
@@ -72,12 +71,12 @@ func nodeFailure(s *meta.State, node string) string {
 //
 // Unresponsive workers are reported only when the page refreshes itself, not on the initial load. The initial load has
 // a short timeout that even a healthy worker may miss.
-func (a *pageRequest) evidence(m *meta.Module, asked []worker) status.Evidence {
-	e := status.Evidence{NoLeader: a.seen.Leader == "", Leaders: map[int]*telemetry.Group{}}
+func (a *pageRequest) evidence(m *meta.Module, workers []worker) status.Evidence {
+	e := status.Evidence{NoLeader: a.snapshot.Leader == "", Leaders: map[int]*telemetry.Group{}}
 	if m.Now() == nil {
 		return e
 	}
-	for _, w := range asked {
+	for _, w := range workers {
 		if w.Instance == m.Now().Number {
 			if e.Asked = true; w.Told.Threads == nil {
 				e.Silent = append(e.Silent, w.Nth)
@@ -92,17 +91,17 @@ func (a *pageRequest) evidence(m *meta.Module, asked []worker) status.Evidence {
 	return e
 }
 
-// latest returns the last n operations, newest first.
-func (a *pageRequest) latest(log []meta.Operation, n int) []operation {
+// latestOperations returns the last n operations, newest first.
+func (a *pageRequest) latestOperations(log []meta.Operation, n int) []operation {
 	var out []operation
 	for _, o := range slices.Backward(log[max(0, len(log)-n):]) {
-		out = append(out, operation{o, a.seen.State.Modules[o.Module] != nil})
+		out = append(out, operation{o, a.snapshot.State.Modules[o.Module] != nil})
 	}
 	return out
 }
 
 func (a *pageRequest) allNodes() (string, any, error) {
-	rows := list(a.r.FormValue("find"), a.nodes, func(n api.Node) string { return n.Name + " " + n.State })
+	rows := filterRows(a.r.FormValue("find"), a.nodes, func(n api.Node) string { return n.Name + " " + n.State })
 	return "Nodes", nodesBody{rows, a.nodes}, nil
 }
 
@@ -146,13 +145,13 @@ func (a *pageRequest) node() (string, any, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	b.Charts = a.loads(c, telemetry.OfNode(name))
+	b.Charts = a.loadCharts(c, telemetry.OfNode(name))
 	return name, b, nil
 }
 
 func (a *pageRequest) operations() (string, any, error) {
-	log := a.latest(a.seen.State.Log, len(a.seen.State.Log))
-	return "Operations", list(a.r.FormValue("find"), log, func(o operation) string {
+	log := a.latestOperations(a.snapshot.State.Log, len(a.snapshot.State.Log))
+	return "Operations", filterRows(a.r.FormValue("find"), log, func(o operation) string {
 		return o.Module + " " + o.What + " " + o.By + " " + o.Failed
 	}), nil
 }

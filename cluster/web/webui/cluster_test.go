@@ -24,7 +24,7 @@ import (
 
 var templates = sync.OnceValue(func() map[string]*template.Template { return parsePages("") })
 
-func contains(t *testing.T, page string, wants ...string) {
+func assertContains(t *testing.T, page string, wants ...string) {
 	t.Helper()
 	for _, want := range wants {
 		if !strings.Contains(html.UnescapeString(page), want) {
@@ -44,7 +44,7 @@ func TestFirstPageReportsFaults(t *testing.T) {
 	seen := &api.Seen{State: &meta.State{Modules: map[string]*meta.Module{
 		"Bank": module("Bank", supervisor.Unresponsive), "Words": module("Words", ""),
 	}}}
-	silent := errors.New("no answer")
+	errNoAnswer := errors.New("no answer")
 	pages := New(Cluster{
 		State: func(context.Context, *api.StateQuery) (*api.Seen, error) { return seen, nil },
 		Nodes: func(context.Context, *api.NodesQuery) ([]api.Node, error) {
@@ -53,17 +53,18 @@ func TestFirstPageReportsFaults(t *testing.T) {
 				{Name: "c", State: "missing", Voter: true},
 			}, nil
 		},
-		Open: func(context.Context) (*client.Opened, error) { return nil, silent },
-		Dial: func(string) (*api.Client, error) { return nil, silent },
+		Open: func(context.Context) (*client.Opened, error) { return nil, errNoAnswer },
+		Dial: func(string) (*api.Client, error) { return nil, errNoAnswer },
 	})
 	get := func(path string) string {
 		w := httptest.NewRecorder()
 		pages.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))
 		return w.Body.String()
 	}
-	contains(t, get("/"), status.NoLeader, "Conductor c is missing", "Bank</a> is degraded: worker 1 on b is not responding", ">unknown<")
-	contains(t, get("/nodes"), status.NoLeader, "Conductor c is missing", ", drained")
-	contains(t, get("/conductors"), "Conductor c is missing")
+	assertContains(t, get("/"), status.NoLeader, "Conductor c is missing",
+		"Bank</a> is degraded: worker 1 on b is not responding", ">unknown<")
+	assertContains(t, get("/nodes"), status.NoLeader, "Conductor c is missing", ", drained")
+	assertContains(t, get("/conductors"), "Conductor c is missing")
 	seen.Leader = "a"
 	if page := get("/"); strings.Contains(page, "no leader") || !strings.Contains(page, ">running<") {
 		t.Errorf("with a leader: %s", page)
@@ -80,15 +81,15 @@ func TestReplicaTables(t *testing.T) {
 	in.Replicas[0][0].Leads = meta.Leadership{Term: 5, State: meta.Serving}
 	state := &meta.State{Modules: map[string]*meta.Module{"Bank": {Name: "Bank", State: meta.Running, Instances: []*meta.Instance{in}}}}
 	state, _ = state.Observed(nil, []string{"<c>"})
-	a, none := &pageRequest{seen: &api.Seen{Leader: "a", State: state}}, charts{Missing: true}
+	a, none := &pageRequest{snapshot: &api.Seen{Leader: "a", State: state}}, charts{Missing: true}
 	for name, body := range map[string]any{
-		"module": moduleBody{Module: status.Known(a.seen, "Bank"), Charts: none},
+		"module": moduleBody{Module: status.Known(a.snapshot, "Bank"), Charts: none},
 		"worker": workerBody{logBody: logBody{worker: a.workerOf("Bank", state.Modules["Bank"].Now(), 0), On: &api.Worker{}}, Charts: none},
 	} {
 		w := httptest.NewRecorder()
 		Cluster{pages: templates}.write(w, http.StatusOK, name, view{Module: "Bank", Body: body})
-		contains(t, w.Body.String(), ">under-replicated<", "2 of 3 replicas working, term 5", ">leader<", ">follower<", ">lost<",
-			"/modules/Bank/workers/0/log?node=b", "node remove <c>")
+		assertContains(t, w.Body.String(), ">under-replicated<", "2 of 3 replicas working, term 5", ">leader<",
+			">follower<", ">lost<", "/modules/Bank/workers/0/log?node=b", "node remove <c>")
 		if strings.Contains(w.Body.String(), "<c>") {
 			t.Errorf("the %s page does not escape the name of a node", name)
 		}
@@ -107,9 +108,9 @@ func TestNoSkipButtonForLostWorker(t *testing.T) {
 		}})
 		return w.Body.String()
 	}
-	contains(t, render(status.BlameRecord), "Skip this record")
+	assertContains(t, render(status.BlameRecord), "Skip this record")
 	page := render(status.BlameWorker)
-	contains(t, page, "1 record waiting for worker 1 on b")
+	assertContains(t, page, "1 record waiting for worker 1 on b")
 	if strings.Contains(page+render(status.BlameBatch), "Skip this record") {
 		t.Error("the page offers to skip a good record")
 	}
@@ -125,10 +126,11 @@ func TestShowWholeEntries(t *testing.T) {
 	left := maxElementBytes
 	sent := value.Beginning(value.NewSet(ids...), &left)
 	whole := regexp.MustCompile(`^#\{("r1a2ae70696d-10-\d{3}" )+… \d+ more\}$`)
-	for room := 60; room < 800; room += 7 {
-		s := show(room, sent)
-		if !whole.MatchString(s) || !strings.HasSuffix(s, fmt.Sprintf(" %d more}", 100-strings.Count(s, "r1a"))) || len(s) > room {
-			t.Fatalf("in %d bytes: %s", room, s)
+	for maxBytes := 60; maxBytes < 800; maxBytes += 7 {
+		s := formatValue(maxBytes, sent)
+		if !whole.MatchString(s) || !strings.HasSuffix(s, fmt.Sprintf(" %d more}", 100-strings.Count(s, "r1a"))) ||
+			len(s) > maxBytes {
+			t.Fatalf("in %d bytes: %s", maxBytes, s)
 		}
 	}
 }

@@ -21,7 +21,7 @@ func conductorLag(c status.Conductor) string {
 		if n == 1 {
 			return "1 entry"
 		}
-		return grouped(int64(n)) + " entries"
+		return groupDigits(int64(n)) + " entries"
 	}
 	text := "up to date"
 	if c.Behind > 0 {
@@ -34,8 +34,8 @@ func conductorLag(c status.Conductor) string {
 }
 
 func (a *pageRequest) conductors() (string, any, error) {
-	there := slices.DeleteFunc(slices.Clone(a.nodes), func(n api.Node) bool { return n.State == "left" && !n.Voter })
-	b := conductorsBody{Cluster: a.seen.State.Cluster, Rows: status.Conductors(a.ctx, there, a.Dial)}
+	members := slices.DeleteFunc(slices.Clone(a.nodes), func(n api.Node) bool { return n.State == "left" && !n.Voter })
+	b := conductorsBody{Cluster: a.snapshot.State.Cluster, Rows: status.Conductors(a.ctx, members, a.Dial)}
 	for _, r := range b.Rows {
 		if r.Progress != nil {
 			b.Voters = max(b.Voters, r.Progress.Members)

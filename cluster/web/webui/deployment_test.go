@@ -24,7 +24,7 @@ func TestDeployment(t *testing.T) {
 	page := render(meta.Deployment{
 		Binary: &meta.Binary{Hash: "abc123", Size: 40 << 20, Platform: "linux/arm64"}, Settings: map[string]string{"region": "<eu>"},
 	})
-	contains(t, page, "Compiled for <code>linux/arm64", "40 MB", "abc123", "region", "<eu>")
+	assertContains(t, page, "Compiled for <code>linux/arm64", "40 MB", "abc123", "region", "<eu>")
 	if strings.Contains(page, "<eu>") || strings.Contains(render(meta.Deployment{}), "Deployment") {
 		t.Error("a setting is not escaped, or a module without a binary and settings has the section")
 	}

@@ -75,56 +75,56 @@ type objectBody struct {
 	Lags           []lag
 }
 
-// readPartitions reads n partitions by calling ask(i) for each, with limited concurrency. A partition is marked Silent
+// readPartitions reads n partitions by calling read(i) for each, with limited concurrency. A partition is marked Silent
 // if it has not responded when ctx is done.
-func readPartitions(ctx context.Context, n int, ask func(i int) (partition, error)) ([]partition, error) {
+func readPartitions(ctx context.Context, n int, read func(i int) (partition, error)) ([]partition, error) {
 	out := make([]partition, n)
 	for i := range out {
 		out[i] = partition{Task: i, Silent: true}
 	}
 	// The mutex is needed because this function may return while requests are still running.
 	var mu sync.Mutex
-	var failed error
-	given := false
-	turn := make(chan struct{}, maxConcurrentReads)
-	var asking sync.WaitGroup
+	var readErr error
+	returned := false
+	sem := make(chan struct{}, maxConcurrentReads)
+	var wg sync.WaitGroup
 	for i := range n {
 		select {
-		case turn <- struct{}{}:
+		case sem <- struct{}{}:
 		case <-ctx.Done():
 		}
 		if ctx.Err() != nil {
 			break
 		}
-		asking.Go(func() {
-			defer func() { <-turn }()
-			p, err := ask(i)
+		wg.Go(func() {
+			defer func() { <-sem }()
+			p, err := read(i)
 			mu.Lock()
 			defer mu.Unlock()
-			if given || ctx.Err() != nil {
+			if returned || ctx.Err() != nil {
 				return
 			}
 			if err != nil {
-				failed = err
+				readErr = err
 				return
 			}
 			p.Task = i
 			out[i] = p
 		})
 	}
-	all := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
-		asking.Wait()
-		close(all)
+		wg.Wait()
+		close(done)
 	}()
 	select {
-	case <-all:
+	case <-done:
 	case <-ctx.Done():
 	}
 	mu.Lock()
 	defer mu.Unlock()
-	given = true
-	return out, failed
+	returned = true
+	return out, readErr
 }
 
 func (a *pageRequest) depot() (string, any, error) {
@@ -144,17 +144,17 @@ func (a *pageRequest) depot() (string, any, error) {
 		return name, b, nil
 	}
 	// Send the requests concurrently, so that a slow worker does not delay the other requests.
-	var asking sync.WaitGroup
-	asking.Go(func() { b.Charts = a.appended(c, p.Name, name) })
-	asking.Go(func() {
-		_, lags := status.Backlog(a.ctx, c, a.seen.State.Modules[p.Name])
+	var wg sync.WaitGroup
+	wg.Go(func() { b.Charts = a.depotCharts(c, p.Name, name) })
+	wg.Go(func() {
+		_, lags := status.Backlog(a.ctx, c, a.snapshot.State.Modules[p.Name])
 		b.Lags = lagsOf(p.Name, status.DepotLags(lags, name))
 	})
-	all, whole, err := a.partitions(c, p.Name, name)
+	all, complete, err := a.partitions(c, p.Name, name)
 	if err != nil {
 		return "", nil, err
 	}
-	b.Partial = !whole
+	b.Partial = !complete
 	var parts, drawn []float64
 	for _, q := range all {
 		parts, drawn = append(parts, float64(q.Len())), append(drawn, float64(q.Len()))
@@ -164,46 +164,46 @@ func (a *pageRequest) depot() (string, any, error) {
 		b.Total += q.Len()
 	}
 	b.Bars = barsOf(drawn, "Records per task", "Task", inRecords)
-	var now []float64
+	var recent []float64
 	// Measure the partitions' growth only if all of them have responded. An unresponsive partition counts as empty, so
 	// all of its records would look new on the next page view.
-	if whole {
-		now = a.watched.grown(fmt.Sprint(p.Name, "/", name), parts)
+	if complete {
+		recent = a.depots.recentGrowth(fmt.Sprint(p.Name, "/", name), parts)
 	}
-	if now != nil {
-		b.Uneven = skewWarning(now, "the recent records")
+	if recent != nil {
+		b.Uneven = skewWarning(recent, "the recent records")
 	} else if at, share := telemetry.Uneven(parts); at >= 0 && b.Total > 4*int64(b.All) {
 		b.Spread = fmt.Sprintf("Task %d has %s of all stored records.", at, percent(share))
 	}
 	from := int64(-1)
 	_, _ = fmt.Sscan(a.r.FormValue("from"), &from) // a missing or invalid offset selects the latest records
-	chosen := b.chosen(all)
+	chosen := b.selectPartitions(all)
 	b.Partitions, err = readPartitions(a.ctx, len(chosen), func(i int) (partition, error) {
 		return a.records(c, p.Name, name, chosen[i], from)
 	})
 	for i := range b.Partitions {
 		b.Partitions[i].Task = chosen[i].Task
 	}
-	asking.Wait()
+	wg.Wait()
 	b.fit()
 	return name, b, err
 }
 
 // partitions returns the offsets of a depot's partitions, and reports whether all partitions responded. It waits for at
 // most half of the request's remaining time, so that the caller can still read records.
-func (a *pageRequest) partitions(c *client.Opened, module, depot string) (all []partition, whole bool, err error) {
+func (a *pageRequest) partitions(c *client.Opened, module, depot string) (all []partition, complete bool, err error) {
 	ctx, cancel := context.WithCancel(a.ctx)
 	defer cancel()
 	if end, ok := a.ctx.Deadline(); ok {
 		defer time.AfterFunc(time.Until(end)/2, cancel).Stop()
 	}
 	ps, err := status.Within(a.ctx, func() ([]engine.Partition, error) { return c.Partitions(ctx, module, depot) })
-	whole = true
+	complete = true
 	for i, p := range ps {
 		all = append(all, partition{Task: i, Silent: p.Err != nil, Offsets: p.Offsets})
-		whole = whole && p.Err == nil
+		complete = complete && p.Err == nil
 	}
-	return all, whole, err
+	return all, complete, err
 }
 
 // task returns the task that the request selects, or -1.
@@ -213,9 +213,9 @@ func (a *pageRequest) task() int {
 	return n
 }
 
-// chosen returns the partitions to show in detail. If the user has selected a partition, it returns only that one.
-// Otherwise it returns the first few non-empty partitions and the largest partition.
-func (b *objectBody) chosen(all []partition) []partition {
+// selectPartitions returns the partitions to show in detail. If the user has selected a partition, it returns only that
+// one. Otherwise it returns the first few non-empty partitions and the largest partition.
+func (b *objectBody) selectPartitions(all []partition) []partition {
 	if b.Task >= 0 && b.Task < len(all) {
 		return all[b.Task : b.Task+1]
 	}
@@ -229,10 +229,10 @@ func (b *objectBody) chosen(all []partition) []partition {
 	if b.Holding = len(out); b.Holding <= maxPartitions {
 		return out
 	}
-	full := slices.MaxFunc(out, func(p, q partition) int { return cmp.Compare(p.Len(), q.Len()) })
+	largest := slices.MaxFunc(out, func(p, q partition) int { return cmp.Compare(p.Len(), q.Len()) })
 	out = out[:maxPartitions]
-	if full.Task > out[len(out)-1].Task {
-		out = append([]partition{full}, out[:len(out)-1]...)
+	if largest.Task > out[len(out)-1].Task {
+		out = append([]partition{largest}, out[:len(out)-1]...)
 	}
 	return out
 }
@@ -255,18 +255,18 @@ func (a *pageRequest) pstate() (string, any, error) {
 	if s.Private {
 		return name, b, nil
 	}
-	if b.Keyed = keyed(s.Schema); b.Keyed {
+	if b.Keyed = isKeyed(s.Schema); b.Keyed {
 		b.Key = strings.TrimSpace(a.r.FormValue("key"))
 	}
 	if b.Key != "" {
-		if err := a.find(c, p, &s, &b); err != nil {
+		if err := a.lookUpKey(c, p, &s, &b); err != nil {
 			b.Misfit = err.Error()
 		}
 		b.Task, b.Looked = -1, b.All
 		b.fit()
 		return name, b, nil
 	}
-	look := func(from, n int) (all []partition, err error) {
+	readRange := func(from, n int) (all []partition, err error) {
 		all, err = readPartitions(a.ctx, n, func(i int) (q partition, err error) {
 			q.Preview, err = c.Preview(a.ctx, p.Name, name, from+i, maxElements, maxElementBytes)
 			return q, err
@@ -277,7 +277,7 @@ func (a *pageRequest) pstate() (string, any, error) {
 		return all, err
 	}
 	if b.Task >= 0 && b.Task < b.All {
-		b.Partitions, err = look(b.Task, 1)
+		b.Partitions, err = readRange(b.Task, 1)
 		b.fit()
 		return name, b, err
 	}
@@ -285,7 +285,7 @@ func (a *pageRequest) pstate() (string, any, error) {
 	// Search for non-empty partitions in batches that double in size. Most partitions may be empty, for example if a
 	// PState has few keys and thousands of tasks.
 	for n := maxPartitions; b.Looked < b.All && len(b.Partitions) < maxPartitions; n *= 2 {
-		all, err := look(b.Looked, min(n, b.All-b.Looked))
+		all, err := readRange(b.Looked, min(n, b.All-b.Looked))
 		if err != nil {
 			return "", nil, err
 		}
@@ -307,10 +307,10 @@ func (b *objectBody) fit() {
 	texts := 1
 	for i := range b.Partitions {
 		p := &b.Partitions[i]
-		if most := max(1, maxPageElements/len(b.Partitions)); len(p.Elems) > most {
-			p.Elems, p.More = p.Elems[:most], true
+		if limit := max(1, maxPageElements/len(b.Partitions)); len(p.Elems) > limit {
+			p.Elems, p.More = p.Elems[:limit], true
 		}
 		texts += len(p.Records) + 2*len(p.Elems)
 	}
-	b.Room = min(longestShown, maxPageBytes/texts)
+	b.Room = min(maxShownBytes, maxPageBytes/texts)
 }

@@ -15,18 +15,18 @@ import (
 // depotCache caches record previews and record counts between refreshes of depot pages. Records are worth caching
 // because they may be large and never change.
 type depotCache struct {
-	mu     sync.Mutex
-	shown  map[string]shown
-	depots map[string]*growth
+	mu       sync.Mutex
+	previews map[string]cachedRecords
+	depots   map[string]*growth
 }
 
-type shown struct {
+type cachedRecords struct {
 	records []record // in offset order
 	at      time.Time
 }
 
 // since returns the cached records from offset onward, or nil if that offset is not cached.
-func (s shown) since(offset int64) []record {
+func (s cachedRecords) since(offset int64) []record {
 	if i := slices.IndexFunc(s.records, func(r record) bool { return r.Offset == offset }); i >= 0 {
 		return s.records[i:]
 	}
@@ -35,7 +35,7 @@ func (s shown) since(offset int64) []record {
 
 type growth struct {
 	began, at time.Time
-	was       []float64 // each partition's record count at the start of the measurement
+	baseline  []float64 // each partition's record count at the start of the measurement
 	latest    []float64 // each partition's number of new records
 }
 
@@ -46,31 +46,30 @@ const (
 	growthWindow      = time.Minute
 )
 
-// grown returns how many records each partition of a depot has gained recently. It compares the current record counts
-// (now) with those from earlier page views. The result is nil until there are enough new records to detect a hot
-// partition.
-func (w *depotCache) grown(depot string, now []float64) []float64 {
+// recentGrowth returns how many records each partition of a depot has gained recently, by comparing counts with the
+// counts of earlier page views. It returns nil until there are enough new records to detect a hot partition.
+func (w *depotCache) recentGrowth(depot string, counts []float64) []float64 {
 	at := time.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	maps.DeleteFunc(w.depots, func(_ string, g *growth) bool { return at.Sub(g.at) > cacheTTL })
 	g := w.depots[depot]
-	if g == nil || len(g.was) != len(now) {
+	if g == nil || len(g.baseline) != len(counts) {
 		if w.depots == nil {
 			w.depots = map[string]*growth{}
 		}
-		w.depots[depot] = &growth{began: at, at: at, was: now}
+		w.depots[depot] = &growth{began: at, at: at, baseline: counts}
 		return nil
 	}
 	g.at = at
-	since, sum := make([]float64, len(now)), 0.0
-	for i := range now {
-		since[i] = max(0, now[i]-g.was[i])
+	since, sum := make([]float64, len(counts)), 0.0
+	for i := range counts {
+		since[i] = max(0, counts[i]-g.baseline[i])
 		sum += since[i]
 	}
 	if sum >= minRecordsForSkew {
 		if g.latest = since; at.Sub(g.began) > growthWindow {
-			g.began, g.was = at, now
+			g.began, g.baseline = at, counts
 		}
 	}
 	return g.latest
@@ -86,37 +85,37 @@ func (a *pageRequest) records(c *client.Opened, module, depot string, q partitio
 		from = max(q.Offsets.Start, q.Offsets.End-maxRecords)
 	}
 	to := min(from+maxRecords, q.Offsets.End)
-	key := fmt.Sprint(module, "/", a.seen.State.Modules[module].Now().Number, "/", depot, "/", q.Task)
-	w := a.watched
+	key := fmt.Sprint(module, "/", a.snapshot.State.Modules[module].Now().Number, "/", depot, "/", q.Task)
+	w := a.depots
 	w.mu.Lock()
-	maps.DeleteFunc(w.shown, func(_ string, s shown) bool { return time.Since(s.at) > cacheTTL })
-	had := w.shown[key]
+	maps.DeleteFunc(w.previews, func(_ string, s cachedRecords) bool { return time.Since(s.at) > cacheTTL })
+	cached := w.previews[key]
 	w.mu.Unlock()
-	now := shown{records: had.since(from), at: time.Now()}
-	now.records = now.records[:min(int64(len(now.records)), to-from)]
-	missing := from + int64(len(now.records))
-	if missing < to {
-		rs, err := status.Records(a.ctx, c, module, depot, q.Task, missing, to)
+	page := cachedRecords{records: cached.since(from), at: time.Now()}
+	page.records = page.records[:min(int64(len(page.records)), to-from)]
+	next := from + int64(len(page.records))
+	if next < to {
+		rs, err := status.Records(a.ctx, c, module, depot, q.Task, next, to)
 		if err != nil {
 			return q, err
 		}
 		// Clip the slice so that append copies it, because concurrent requests share the cached slice.
-		now.records = now.records[:len(now.records):len(now.records)]
+		page.records = page.records[:len(page.records):len(page.records)]
 		for _, r := range rs {
-			left, text := longestShown, r.Why
+			left, text := maxShownBytes, r.Why
 			if r.Dropped {
 				text = "dropped by a migration"
 			}
-			now.records = append(now.records, record{r.Offset, value.Beginning(r.Value, &left), text})
+			page.records = append(page.records, record{r.Offset, value.Beginning(r.Value, &left), text})
 		}
 	}
 	w.mu.Lock()
-	if w.shown == nil {
-		w.shown = map[string]shown{}
+	if w.previews == nil {
+		w.previews = map[string]cachedRecords{}
 	}
-	w.shown[key] = now
+	w.previews[key] = page
 	w.mu.Unlock()
-	q.Records = slices.Clone(now.records)
+	q.Records = slices.Clone(page.records)
 	slices.Reverse(q.Records) // the latest first
 	return q, nil
 }

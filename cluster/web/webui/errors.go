@@ -21,7 +21,7 @@ type problem struct {
 func (a *pageRequest) problem(err error) problem {
 	p := problem{What: err.Error(), Code: codeOf(err)}
 	name := a.r.PathValue("module")
-	if a.seen != nil && a.seen.State.Modules[name] != nil && a.r.URL.Path != "/modules/"+name {
+	if a.snapshot != nil && a.snapshot.State.Modules[name] != nil && a.r.URL.Path != "/modules/"+name {
 		p.Back = name
 	}
 	return p

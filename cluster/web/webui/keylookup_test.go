@@ -19,7 +19,7 @@ func TestKeyOf(t *testing.T) {
 		{value.KindLong, "17", "17 <nil>"}, {value.KindLong, "x", "nil the key must be a Long, but got x"},
 		{value.KindDouble, "2", "2.0 <nil>"}, {value.KindNone, "17", "17 <nil>"}, {value.KindNone, "x y", `"x y" <nil>`},
 	} {
-		key, err := keyOf(&pstate.Schema{Kind: pstate.MapSchema, Key: &pstate.Schema{Class: c.class}}, c.text)
+		key, err := parseKey(&pstate.Schema{Kind: pstate.MapSchema, Key: &pstate.Schema{Class: c.class}}, c.text)
 		if got := fmt.Sprint(value.String(key), " ", err); got != c.want {
 			t.Errorf("%s as a %v is %s, want %s", c.text, c.class, got, c.want)
 		}

@@ -15,11 +15,11 @@ import (
 )
 
 const (
-	// mostSurveyed limits how many processes (workers and their replicas) a page asks for metrics. A module is always
+	// maxSurveyed limits how many processes (workers and their replicas) a page asks for metrics. A module is always
 	// surveyed in full, so the total may exceed the limit.
-	mostSurveyed = 500
-	// mostLookups is the maximum number of modules whose metric history or lag a page fetches concurrently.
-	mostLookups = 8
+	maxSurveyed = 500
+	// maxLookups is the maximum number of modules whose metric history or lag a page fetches concurrently.
+	maxLookups = 8
 	// newWorkerUptime is how long a worker counts as newly started. Computing a rate normally takes two metrics
 	// reports. For a new worker one report is enough, because its counters started at zero only recently.
 	newWorkerUptime = 20 * time.Second
@@ -43,13 +43,13 @@ type readings struct {
 }
 
 // survey fetches metrics from the workers and followers of the given modules, in order. It stops when it reaches the
-// limit of mostSurveyed processes.
+// limit of maxSurveyed processes.
 func (a *pageRequest) survey(modules []*meta.Module) map[string]*readings {
 	out := map[string]*readings{}
 	var ws []worker
 	followers, processes := map[string][]client.Follower{}, 0 // followers is keyed by node name
 	for _, m := range modules {
-		if processes >= mostSurveyed {
+		if processes >= maxSurveyed {
 			break
 		}
 		out[m.Name] = &readings{}
@@ -67,14 +67,14 @@ func (a *pageRequest) survey(modules []*meta.Module) map[string]*readings {
 			}
 		}
 	}
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	var mu sync.Mutex
 	// If Open fails, the page shows only the state that is recorded in the cluster's metadata.
 	c, err := a.Open(a.ctx)
 	if err == nil {
 		// Make one call per node, so that a frozen node does not delay the requests to the others.
 		for _, onNode := range followers {
-			asking.Go(func() {
+			wg.Go(func() {
 				usage := c.Usage(a.ctx, onNode)
 				mu.Lock()
 				defer mu.Unlock()
@@ -92,19 +92,19 @@ func (a *pageRequest) survey(modules []*meta.Module) map[string]*readings {
 	for _, w := range ws {
 		out[w.Module].workers = append(out[w.Module].workers, w)
 	}
-	free := make(chan struct{}, mostLookups)
+	sem := make(chan struct{}, maxLookups)
 	for name, r := range out {
 		if err == nil && r.readsMirror() {
-			asking.Go(func() {
-				free <- struct{}{}
-				defer func() { <-free }()
+			wg.Go(func() {
+				sem <- struct{}{}
+				defer func() { <-sem }()
 				if p, err := status.Within(a.ctx, func() (*task.Program, error) { return c.Program(name) }); err == nil {
 					r.lags = status.LagsOf(a.ctx, c, p, reportsOf(r.workers))
 				}
 			})
 		}
 	}
-	asking.Wait()
+	wg.Wait()
 	return out
 }
 
@@ -151,8 +151,7 @@ func (r *readings) totals() (t totals) {
 		if w.Before == nil && w.Told.Up > newWorkerUptime {
 			continue
 		}
-		// Compute this worker's own rates from its report, w.Told. Set Workers to 1, because Since divides the elapsed
-		// time by that field.
+		// Compute the rates of this worker alone. Set Workers to 1, because Since divides the elapsed time by it.
 		w.Told.Workers = 1
 		s := monitoring.SummaryAt(time.Time{}, w.Told.Since(w.Before, "")[telemetry.OfSummary(w.Told.Module)])
 		t.rated++
@@ -174,8 +173,8 @@ func (r *readings) totals() (t totals) {
 	return t
 }
 
-// vitals returns a module's throughput, lag, failures, disk usage and memory. The history argument provides the
-// sparklines, and may be empty.
+// vitals returns a module's throughput, lag, failures, disk usage and memory. Their sparklines are drawn from history,
+// which may be empty.
 func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.Summary]) []vital {
 	type point = monitoring.Summary
 	t, workers, processes := r.totals(), 0, 0
@@ -184,8 +183,8 @@ func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.S
 			workers, processes = workers+1, processes+len(i.Processes(n))
 		}
 	}
-	of := func(name string, u unit, complete bool, value func(point) float64) vital {
-		v := vital{Name: name, Text: u.write(value(t.Summary)), Spark: sparkOf(history, u, value)}
+	newVital := func(name string, u unit, complete bool, value func(point) float64) vital {
+		v := vital{Name: name, Text: u.format(value(t.Summary)), Spark: sparkOf(history, u, value)}
 		if !complete || workers == 0 {
 			if v.Text = "≥ " + v.Text; value(t.Summary) == 0 {
 				v.Text, v.Unknown = "unknown", true
@@ -193,11 +192,12 @@ func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.S
 		}
 		return v
 	}
-	throughput := of("Throughput", perSecond, t.rated == workers, func(p point) float64 { return p.Processed })
-	lag := of("Lag", inItems, t.responded == workers && !t.lagPartial, func(p point) float64 { return p.Behind })
-	failures := of("Failures", perSecond, t.rated == workers, func(p point) float64 { return p.Failed })
-	disk := of("Disk", inBytes, t.responded+t.followers == processes, func(p point) float64 { return p.Disk })
-	memory := of("Memory", inBytes, t.responded+t.followers == processes, func(p point) float64 { return p.Memory })
+	throughput := newVital("Throughput", perSecond, t.rated == workers, func(p point) float64 { return p.Processed })
+	lag := newVital("Lag", inItems, t.responded == workers && !t.lagPartial, func(p point) float64 { return p.Behind })
+	failures := newVital("Failures", perSecond, t.rated == workers, func(p point) float64 { return p.Failed })
+	disk := newVital("Disk", inBytes, t.responded+t.followers == processes, func(p point) float64 { return p.Disk })
+	memory := newVital("Memory", inBytes, t.responded+t.followers == processes,
+		func(p point) float64 { return p.Memory })
 	if t.rated == 0 && t.responded > 0 { // rates are unknown until a worker has reported twice
 		throughput.Text, failures.Text = "measuring…", "measuring…"
 	}
@@ -215,7 +215,7 @@ func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.S
 		if !failures.Unknown {
 			failures.Note = failures.Text + " failed attempts"
 		}
-		failures.Text = grouped(t.failing) + " failing"
+		failures.Text = groupDigits(t.failing) + " failing"
 	}
 	lag.Bad = t.Behind > 0 && slices.ContainsFunc(r.troubles, func(t telemetry.Trouble) bool { return t.Lagging })
 	if r.readsMirror() {
@@ -224,9 +224,9 @@ func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.S
 		lag.Spark = nil
 	}
 	if answered := t.responded + t.followers; processes > workers && answered > 0 {
-		disk.Note = many(int64(processes), "replica")
+		disk.Note = countNoun(int64(processes), "replica")
 		if answered < processes {
-			disk.Note = grouped(int64(answered)) + " of " + disk.Note
+			disk.Note = groupDigits(int64(answered)) + " of " + disk.Note
 		}
 		memory.Note = disk.Note
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// large returns the web UI of a fake cluster with 100 nodes and 1,000 modules. The workers never respond.
-func large(changes ...func(s *meta.State)) http.Handler {
+// newLargeCluster returns the web UI of a fake cluster with 100 nodes and 1,000 modules. The workers never respond.
+func newLargeCluster(changes ...func(s *meta.State)) http.Handler {
 	s := &meta.State{Cluster: "large", Modules: map[string]*meta.Module{}}
 	for i := range 1000 {
 		in := &meta.Instance{Number: uint64(i + 1), Tasks: 64, Threads: 8}
@@ -49,7 +49,7 @@ var overviews = []string{"/", "/?find=Module09", "/nodes", "/operations"}
 
 // TestLargeCluster checks that the list pages stay small even for a large cluster.
 func TestLargeCluster(t *testing.T) {
-	pages := large()
+	pages := newLargeCluster()
 	for _, path := range overviews {
 		w := httptest.NewRecorder()
 		pages.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))
@@ -60,7 +60,7 @@ func TestLargeCluster(t *testing.T) {
 }
 
 func BenchmarkLargeCluster(b *testing.B) {
-	pages := large()
+	pages := newLargeCluster()
 	for b.Loop() {
 		for _, path := range overviews {
 			pages.ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(b.Context(), http.MethodGet, path, nil))

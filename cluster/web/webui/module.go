@@ -67,7 +67,7 @@ type choice struct{ Name, Help, Default string }
 
 // program returns the cluster client, and the description of the requested module's depots, PStates and topologies.
 func (a *pageRequest) program() (*client.Opened, *task.Program, error) {
-	m, err := a.seen.State.Module(a.r.PathValue("module"))
+	m, err := a.snapshot.State.Module(a.r.PathValue("module"))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -88,7 +88,7 @@ func (a *pageRequest) program() (*client.Opened, *task.Program, error) {
 
 func (a *pageRequest) module() (string, any, error) {
 	name := a.r.PathValue("module")
-	if _, err := a.seen.State.Module(name); err != nil {
+	if _, err := a.snapshot.State.Module(name); err != nil {
 		return "", nil, err
 	}
 	c, err := a.Open(a.ctx)
@@ -96,26 +96,26 @@ func (a *pageRequest) module() (string, any, error) {
 		return "", nil, err
 	}
 	b := moduleBody{}
-	b.Module = status.Known(a.seen, name)
+	b.Module = status.Known(a.snapshot, name)
 	// Send the requests concurrently, so that a slow worker does not delay the other requests.
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	switch {
 	case b.Condition == status.Condition(status.Down):
-		b.Ask(a.ctx, c, a.seen.State.Modules[name])
+		b.Ask(a.ctx, c, a.snapshot.State.Modules[name])
 	case len(b.Instances) > 0:
-		asking.Go(func() {
+		wg.Go(func() {
 			p, err := status.Within(a.ctx, func() (*task.Program, error) { return c.Program(name) })
-			b.Ask(a.ctx, c, a.seen.State.Modules[name])
+			b.Ask(a.ctx, c, a.snapshot.State.Modules[name])
 			if err == nil {
 				b.Topologies, b.Of, b.Objects = topologies(p, &b.Health), targets(p), status.Objects(p)
 			}
 		})
-		asking.Go(func() {
+		wg.Go(func() {
 			r := a.readingsOf(name)
-			b.Troubles, b.Vitals = r.troubles, r.vitals(a.seen.State.Modules[name], history{})
+			b.Troubles, b.Vitals = r.troubles, r.vitals(a.snapshot.State.Modules[name], history{})
 		})
 	}
-	b.Latest = a.latest(b.Operations, 10)
+	b.Latest = a.latestOperations(b.Operations, 10)
 	for _, o := range b.Module.Options {
 		b.Options = append(b.Options, setting{
 			o.Target, o.Name, string(o.Value), value.String(task.OptionDefault(o.Name)), task.OptionHelp(o.Name),
@@ -131,7 +131,7 @@ func (a *pageRequest) module() (string, any, error) {
 			}
 		}
 	}
-	asking.Wait()
+	wg.Wait()
 	if len(b.Busy) > 0 {
 		// The page already lists the blocked task threads (b.Busy). Remove the problems that are merely their symptoms,
 		// such as a worker that is running but does not respond.
@@ -147,27 +147,27 @@ const minBusyFraction = 0.05
 // topologies returns a module's topologies, ordered by kind.
 func topologies(p *task.Program, h *status.Health) []topology {
 	var out []topology
-	away := slices.ContainsFunc(h.Missing, func(m status.Missing) bool { return m.Unavailable })
+	unavailable := slices.ContainsFunc(h.Missing, func(m status.Missing) bool { return m.Unavailable })
 	unknown := h.Silent != "" || len(h.Missing) > 0
 	waiting, failing := status.Waiting(h.Failing)
 	for _, s := range p.Streams {
 		t := topology{Name: s.Name, Kind: "stream", Reads: status.Reads(p, s.Sources), Unknown: unknown}
-		if away {
+		if unavailable {
 			t.Waits = "running only on the available workers"
 		}
 		other := func(f status.Failing) bool { return f.Topology != s.Name }
 		t.Failing = slices.DeleteFunc(slices.Clone(failing), other)
 		if n := len(slices.DeleteFunc(slices.Clone(waiting), other)); n > 0 {
-			t.Waits = many(int64(n), "record") + " waiting for " + h.Awaited()
+			t.Waits = countNoun(int64(n), "record") + " waiting for " + h.Awaited()
 		}
 		if n := len(t.Failing); n > 0 {
-			t.Trouble = many(int64(n), "record") + " failing: " + t.Failing[0].Why
+			t.Trouble = countNoun(int64(n), "record") + " failing: " + t.Failing[0].Why
 		}
 		out = append(out, t)
 	}
 	for _, m := range p.Microbatches {
 		t := topology{Name: m.Name, Kind: "microbatch", Reads: status.Reads(p, m.Sources), Unknown: true}
-		if away {
+		if unavailable {
 			t.Waits = "waiting until all workers are available"
 		}
 		for _, b := range h.Microbatches {
@@ -176,7 +176,7 @@ func topologies(p *task.Program, h *status.Health) []topology {
 				if b.Blame == status.BlameWorker {
 					t.Waits = "waiting for " + h.Awaited()
 				} else if b.Failed > 0 {
-					t.Trouble = "blocked after " + many(int64(b.Failed), "failed attempt") + ": " + b.Why
+					t.Trouble = "blocked after " + countNoun(int64(b.Failed), "failed attempt") + ": " + b.Why
 				}
 			}
 		}
@@ -202,14 +202,14 @@ func targets(p *task.Program) []target {
 	}
 	var out []target
 	for _, name := range append([]string{""}, names...) {
-		var of []choice
+		var options []choice
 		for _, o := range p.OptionNames(name) {
-			of = append(of, choice{o, task.OptionHelp(o), value.String(task.OptionDefault(o))})
+			options = append(options, choice{o, task.OptionHelp(o), value.String(task.OptionDefault(o))})
 		}
-		i := slices.IndexFunc(out, func(t target) bool { return t.Names[0] != "" && slices.Equal(t.Options, of) })
+		i := slices.IndexFunc(out, func(t target) bool { return t.Names[0] != "" && slices.Equal(t.Options, options) })
 		if i < 0 {
 			i = len(out)
-			out = append(out, target{Options: of})
+			out = append(out, target{Options: options})
 		}
 		out[i].Names = append(out[i].Names, name)
 	}
@@ -230,19 +230,19 @@ func (a *pageRequest) topology() (string, any, error) {
 		return "", nil, err
 	}
 	name, h := a.r.PathValue("name"), status.Health{}
-	of := topologies(p, &h)
-	i := slices.IndexFunc(of, func(t topology) bool { return t.Name == name })
+	all := topologies(p, &h)
+	i := slices.IndexFunc(all, func(t topology) bool { return t.Name == name })
 	if i < 0 {
 		return "", nil, status.NoObject(p, "topology", name)
 	}
-	b := topologyBody{topology: of[i]}
+	b := topologyBody{topology: all[i]}
 	// Send the requests concurrently, so that a slow worker does not delay the other requests.
-	var asking sync.WaitGroup
-	asking.Go(func() {
-		h = status.HealthOf(a.ctx, c, a.seen.State.Modules[p.Name])
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		h = status.HealthOf(a.ctx, c, a.snapshot.State.Modules[p.Name])
 		b.topology, b.Busy = topologies(p, &h)[i], h.Busy
 	})
-	asking.Go(func() {
+	wg.Go(func() {
 		r := a.readingsOf(p.Name)
 		if r.lags == nil {
 			r.lags = status.LagsOf(a.ctx, c, p, reportsOf(r.workers))
@@ -254,18 +254,18 @@ func (a *pageRequest) topology() (string, any, error) {
 			}
 		}
 	})
-	asking.Go(func() { b.Charts = a.work(c, p.Name, of[i]) })
-	asking.Wait()
+	wg.Go(func() { b.Charts = a.topologyCharts(c, p.Name, all[i]) })
+	wg.Wait()
 	return name, b, nil
 }
 
-// pause pauses a microbatch topology if its argument is true, and resumes the topology otherwise.
-func (a *pageRequest) pause(on bool) error {
+// setPaused pauses or resumes a microbatch topology.
+func (a *pageRequest) setPaused(paused bool) error {
 	c, p, err := a.program()
 	if err != nil {
 		return err
 	}
-	return c.PauseMicrobatch(a.ctx, p.Name, a.r.PathValue("name"), on)
+	return c.PauseMicrobatch(a.ctx, p.Name, a.r.PathValue("name"), paused)
 }
 
 // skip makes a stream topology skip a failing record.

@@ -37,7 +37,7 @@ func TestTargets(t *testing.T) {
 
 // TestNoLinkToNothing checks that the operations page and the page of a destroyed module have no dead links.
 func TestNoLinkToNothing(t *testing.T) {
-	pages := large()
+	pages := newLargeCluster()
 	get := func(path string) string {
 		w := httptest.NewRecorder()
 		pages.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))

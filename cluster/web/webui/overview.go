@@ -13,14 +13,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/monitoring"
 )
 
-// mostModules is the maximum number of modules on the overview page.
-const mostModules = 100
+// maxModules is the maximum number of modules on the overview page.
+const maxModules = 100
 
 type modulesBody struct {
 	listed[moduleRow]
 	Troubles []trouble
-	// The More field counts the problems that are not listed. The Unasked field counts the modules whose workers were
-	// not queried.
+	// The number of problems that are not listed, and the number of modules whose workers were not queried.
 	More, Unasked int
 	Latest        []operation
 	NoHistory     bool
@@ -70,9 +69,9 @@ func sortModules(rows []moduleRow) {
 // modules builds the overview page. It queries the conductors, the workers and the monitoring module at the same
 // time.
 func (a *pageRequest) modules() (string, any, error) {
-	find, recorded := a.r.FormValue("find"), status.Evidence{NoLeader: a.seen.Leader == ""}
+	find, recorded := a.r.FormValue("find"), status.Evidence{NoLeader: a.snapshot.Leader == ""}
 	var rows []moduleRow
-	for m := range maps.Values(a.seen.State.Modules) {
+	for m := range maps.Values(a.snapshot.State.Modules) {
 		rows = append(rows, moduleRow{Row: recorded.Row(m), module: m, readings: &readings{}})
 	}
 	sortModules(rows)
@@ -80,7 +79,7 @@ func (a *pageRequest) modules() (string, any, error) {
 	// of workers, so the shown modules go first.
 	var shown, others []*meta.Module
 	for _, r := range rows {
-		if matches(r.searchText(), find) && len(shown) < mostModules {
+		if matches(r.searchText(), find) && len(shown) < maxModules {
 			shown = append(shown, r.module)
 		} else {
 			others = append(others, r.module)
@@ -88,11 +87,11 @@ func (a *pageRequest) modules() (string, any, error) {
 	}
 	var conductors []status.Conductor
 	var past map[string]history
-	var asking sync.WaitGroup
-	asking.Go(func() { conductors = status.Conductors(a.ctx, a.nodes, a.Dial) })
-	asking.Go(func() { past = a.historiesOf(shown) })
+	var wg sync.WaitGroup
+	wg.Go(func() { conductors = status.Conductors(a.ctx, a.nodes, a.Dial) })
+	wg.Go(func() { past = a.historiesOf(shown) })
 	surveyed := a.survey(slices.Concat(shown, others))
-	asking.Wait()
+	wg.Wait()
 	for i := range rows {
 		if r := &rows[i]; surveyed[r.Name] != nil {
 			r.readings = surveyed[r.Name]
@@ -101,13 +100,14 @@ func (a *pageRequest) modules() (string, any, error) {
 	}
 	sortModules(rows)
 	b := modulesBody{
-		listed: list(find, rows, moduleRow.searchText), Troubles: a.problems(conductors, rows),
-		Unasked: len(rows) - len(surveyed), Latest: a.latest(a.seen.State.Log, 5), NoHistory: a.newCharts().Missing,
+		listed: filterRows(find, rows, moduleRow.searchText), Troubles: a.problems(conductors, rows),
+		Unasked: len(rows) - len(surveyed), Latest: a.latestOperations(a.snapshot.State.Log, 5),
+		NoHistory: a.newCharts().Missing,
 	}
 	if b.More = max(0, len(b.Troubles)-maxTroubles); b.More > 0 {
 		b.Troubles = b.Troubles[:maxTroubles]
 	}
-	b.Rows = b.Rows[:min(len(b.Rows), mostModules)]
+	b.Rows = b.Rows[:min(len(b.Rows), maxModules)]
 	for i, r := range b.Rows {
 		b.Rows[i].Vitals = r.readings.vitals(r.module, past[r.Name])
 	}
@@ -142,7 +142,7 @@ func (a *pageRequest) problems(conductors []status.Conductor, rows []moduleRow) 
 	}
 	for _, n := range a.nodes {
 		if n.State == "failed" {
-			out = append(out, trouble{Node: n.Name, What: nodeFailure(a.seen.State, n.Name)})
+			out = append(out, trouble{Node: n.Name, What: nodeFailure(a.snapshot.State, n.Name)})
 		}
 	}
 	for _, r := range rows {

@@ -53,12 +53,12 @@ func TestVitals(t *testing.T) {
 // regardless of its name.
 func TestTroubleComesFirst(t *testing.T) {
 	w := httptest.NewRecorder()
-	large(func(s *meta.State) {
+	newLargeCluster(func(s *meta.State) {
 		s.Modules["Module0500"].Now().Workers[0].State = meta.Lost
 		s.Modules["Module0999"].State = meta.Failed
 	}).ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil))
 	rows := strings.Split(w.Body.String(), `<tr id="module-Module`)[1:]
-	if len(rows) != mostModules || rows[0][:4]+" "+rows[1][:4]+" "+rows[2][:4] != "0999 0500 0000" {
+	if len(rows) != maxModules || rows[0][:4]+" "+rows[1][:4]+" "+rows[2][:4] != "0999 0500 0000" {
 		t.Errorf("the %d rows start with %.4q", len(rows), rows[:min(3, len(rows))])
 	}
 }
@@ -77,14 +77,14 @@ func TestHistoriesAreBounded(t *testing.T) {
 		<-respond
 		return history{Seconds: 10}, nil
 	}
-	h := &histories{of: map[string]cachedHistory{}}
+	h := &histories{byModule: map[string]cachedHistory{}}
 	expired, cancel := context.WithCancel(t.Context())
 	cancel()
 	suite.Eventually(t, "the refresh has started", func() bool {
 		h.get(expired, modules, fetch)
-		return calls.Load() >= mostLookups
+		return calls.Load() >= maxLookups
 	})
-	if h.get(expired, modules, fetch); calls.Load() != mostLookups {
+	if h.get(expired, modules, fetch); calls.Load() != maxLookups {
 		t.Errorf("%d requests are running", calls.Load())
 	}
 	close(respond)

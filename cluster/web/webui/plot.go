@@ -21,7 +21,7 @@ import (
 type plots struct {
 	Axis  xAxis
 	Plots []plot
-	Marks []change
+	Marks []marker
 	Bars  bool
 }
 
@@ -56,7 +56,7 @@ type tick struct {
 
 // unit defines how the values of a plot are formatted and how its y axis is scaled.
 type unit struct {
-	write func(v float64) string
+	format func(v float64) string
 	// The y axis always extends at least to minTop, so that tiny values do not fill the plot. Its ticks are at least
 	// minStep apart.
 	minTop, minStep float64
@@ -67,30 +67,30 @@ type unit struct {
 var (
 	perSecond = unit{rate, 1, 0, roundStep}
 	inItems   = unit{formatCompact, 1, 1, roundStep}
-	inRecords = unit{func(v float64) string { return grouped(int64(v)) }, 1, 1, roundStep}
+	inRecords = unit{func(v float64) string { return groupDigits(int64(v)) }, 1, 1, roundStep}
 	inPercent = unit{percent, 0.03, 0.01, roundStep}
-	inSeconds = unit{lasted, 0.001, 0, roundStep}
+	inSeconds = unit{formatSeconds, 0.001, 0, roundStep}
 	inBytes   = unit{bytesize.Format[float64], 1024, 0, binaryStep}
 )
 
-// mostSteps is the largest number of intervals on an axis.
-const mostSteps = 4
+// maxSteps is the largest number of intervals on an axis.
+const maxSteps = 4
 
-// roundStep returns the distance between the ticks of an axis whose maximum is top. The result is the smallest round
-// number (1, 2, 5, 10, 20 and so on) that gives at most mostSteps intervals.
+// roundStep returns the tick spacing for an axis from 0 to top: the smallest round number (1, 2, 5, 10, 20 and so on)
+// that gives at most maxSteps intervals.
 func roundStep(top float64) float64 {
-	power := math.Pow(10, math.Floor(math.Log10(top/mostSteps)))
+	power := math.Pow(10, math.Floor(math.Log10(top/maxSteps)))
 	for _, n := range []float64{1, 2, 5} {
-		if n*power*mostSteps >= top*(1-1e-9) {
+		if n*power*maxSteps >= top*(1-1e-9) {
 			return n * power
 		}
 	}
 	return 10 * power
 }
 
-// binaryStep returns the distance between the ticks of an axis whose maximum is top. The result is the smallest power
-// of two that gives at most mostSteps intervals.
-func binaryStep(top float64) float64 { return math.Exp2(math.Ceil(math.Log2(top / mostSteps))) }
+// binaryStep returns the tick spacing for an axis from 0 to top: the smallest power of two that gives at most maxSteps
+// intervals.
+func binaryStep(top float64) float64 { return math.Exp2(math.Ceil(math.Log2(top / maxSteps))) }
 
 // yAxis lays out a y axis for values from 0 to peak. It returns the axis's maximum and its ticks.
 func (u unit) yAxis(peak float64) (top float64, ticks []tick) {
@@ -98,7 +98,7 @@ func (u unit) yAxis(peak float64) (top float64, ticks []tick) {
 	step := max(u.step(peak), u.minStep)
 	steps := math.Ceil(peak/step - 1e-9)
 	for i := 0.0; i <= steps; i++ {
-		ticks = append(ticks, tick{round(100*(1-i/steps), 2), u.write(i * step)})
+		ticks = append(ticks, tick{round(100*(1-i/steps), 2), u.format(i * step)})
 	}
 	return steps * step, ticks
 }
@@ -116,19 +116,19 @@ func peakOf(values []float64) (peak float64) {
 	return peak
 }
 
-func (u unit) values(of []float64) string {
-	texts := make([]string, len(of))
-	for i, v := range of {
+func (u unit) formatAll(values []float64) string {
+	texts := make([]string, len(values))
+	for i, v := range values {
 		if !math.IsNaN(v) {
-			texts[i] = u.write(v)
+			texts[i] = u.format(v)
 		}
 	}
 	return strings.Join(texts, "|")
 }
 
-// line returns two SVG paths for a series. The first is the line, which has a gap wherever a value is missing. The
+// linePaths returns two SVG paths for a series. The first is the line, which has a gap wherever a value is missing. The
 // second has a dot for each isolated value.
-func line(values []float64, top float64) (path, dots string) {
+func linePaths(values []float64, top float64) (path, dots string) {
 	var p, d strings.Builder
 	missing := func(i int) bool { return i < 0 || i == len(values) || math.IsNaN(values[i]) }
 	for i, v := range values {
@@ -154,38 +154,38 @@ type bars struct {
 	Says string
 }
 
-// mostBars is the maximum number of bars in a chart. If there are more values, each bar covers several values and shows
+// maxBars is the maximum number of bars in a chart. If there are more values, each bar covers several values and shows
 // the highest.
-const mostBars = 256
+const maxBars = 256
 
-// barsOf draws a bar for each value. The part argument says what a bar represents, such as "Task". The chart is empty
-// if there are fewer than two values, or if no value is positive.
-func barsOf(values []float64, title, part string, u unit) bars {
+// barsOf draws a bar for each value, labeled with noun, such as "Task". The chart is empty if there are fewer than two
+// values, or if no value is positive.
+func barsOf(values []float64, title, noun string, u unit) bars {
 	if peakOf(values) <= 0 {
 		return bars{}
 	}
-	return drawBars(values, title, part, u)
+	return drawBars(values, title, noun, u)
 }
 
-// drawBars draws a bar chart of at least two values. Unlike barsOf, it does so even if all values are 0. The part
-// argument says what a bar represents, such as "Task".
-func drawBars(values []float64, title, part string, u unit) bars {
+// drawBars draws a bar for each value, labeled with noun, such as "Task". Unlike barsOf, it draws the chart even if all
+// values are 0.
+func drawBars(values []float64, title, noun string, u unit) bars {
 	if len(values) < 2 {
 		return bars{}
 	}
 	peak := peakOf(values)
-	each := (len(values) + mostBars - 1) / mostBars
+	perBar := (len(values) + maxBars - 1) / maxBars
 	top, ticks := u.yAxis(peak)
 	var heights []float64
 	var labels []string
 	var path, absent strings.Builder
-	for some := range slices.Chunk(values, each) {
-		i, height := len(heights), peakOf(some)
-		label := fmt.Sprint(part, " ", i*each)
-		if len(some) > 1 {
-			label = fmt.Sprintf("%ss %d to %d", part, i*each, i*each+len(some)-1)
+	for chunk := range slices.Chunk(values, perBar) {
+		i, height := len(heights), peakOf(chunk)
+		label := fmt.Sprint(noun, " ", i*perBar)
+		if len(chunk) > 1 {
+			label = fmt.Sprintf("%ss %d to %d", noun, i*perBar, i*perBar+len(chunk)-1)
 		}
-		if slices.ContainsFunc(some, math.IsNaN) {
+		if slices.ContainsFunc(chunk, math.IsNaN) {
 			if fmt.Fprintf(&absent, "M%d 0h1v100h-1z", i); height == 0 {
 				height = math.NaN()
 			}
@@ -198,19 +198,20 @@ func drawBars(values []float64, title, part string, u unit) bars {
 	}
 	axis := xAxis{Slots: len(heights), Labels: strings.Join(labels, "|")}
 	for n := 0; n < len(values); n += max(1, len(values)/8) {
-		axis.Ticks = append(axis.Ticks, tick{round(100*(float64(n/each)+0.5)/float64(axis.Slots), 2), strconv.Itoa(n)})
+		axis.Ticks = append(axis.Ticks,
+			tick{round(100*(float64(n/perBar)+0.5)/float64(axis.Slots), 2), strconv.Itoa(n)})
 	}
-	drawn := series{Path: path.String(), Values: u.values(heights)}
+	drawn := series{Path: path.String(), Values: u.formatAll(heights)}
 	b := bars{
-		plots{Axis: axis, Plots: []plot{{title, u.write(peak), ticks, []series{drawn}, absent.String()}}, Bars: true},
-		fmt.Sprintf("%s %d has the highest value: %s.", part, slices.Index(values, peak), u.write(peak)),
+		plots{Axis: axis, Plots: []plot{{title, u.format(peak), ticks, []series{drawn}, absent.String()}}, Bars: true},
+		fmt.Sprintf("%s %d has the highest value: %s.", noun, slices.Index(values, peak), u.format(peak)),
 	}
 	if peak == 0 {
 		b.Says = "All known values are 0."
 	}
-	if each > 1 {
-		b.Says += fmt.Sprintf(" Each bar covers %d %ss and shows the highest value among them.", each,
-			strings.ToLower(part))
+	if perBar > 1 {
+		b.Says += fmt.Sprintf(" Each bar covers %d %ss and shows the highest value among them.", perBar,
+			strings.ToLower(noun))
 	}
 	return b
 }
@@ -241,7 +242,7 @@ func percent(v float64) string {
 	return fmt.Sprintf("%.0f%%", 100*v)
 }
 
-func lasted(v float64) string {
+func formatSeconds(v float64) string {
 	d := time.Duration(math.Round(v * float64(time.Second)))
 	for _, unit := range []time.Duration{time.Second, time.Millisecond, time.Microsecond} {
 		if d >= unit {

@@ -33,7 +33,7 @@ func (c Cluster) profile(w http.ResponseWriter, r *http.Request) {
 	if !a.authorize(w, &v, meta.Admin) {
 		return
 	}
-	b, name, err := a.profiled(&v)
+	b, name, err := a.takeProfile(&v)
 	if err != nil {
 		p := a.problem(err)
 		v.Title, v.Body = "Profiling failed", p
@@ -47,19 +47,19 @@ func (c Cluster) profile(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(b) // fails if the client has disconnected
 }
 
-func (a *pageRequest) profiled(v *view) (b []byte, name string, err error) {
+func (a *pageRequest) takeProfile(v *view) (b []byte, name string, err error) {
 	// Reject requests from other sites, because profiling is expensive.
 	if from := a.r.Header.Get("Sec-Fetch-Site"); from == "cross-site" || from == "same-site" {
 		return nil, "", badProfileRequest{errors.New("cross-site requests are not allowed")}
 	}
-	kind, lasts := a.r.PathValue("kind"), time.Duration(0)
+	kind, duration := a.r.PathValue("kind"), time.Duration(0)
 	if kind == "cpu" {
 		seconds, err := strconv.Atoi(cmp.Or(a.r.FormValue("seconds"), strconv.Itoa(int(defaultProfileDuration.Seconds()))))
-		if lasts = time.Duration(seconds) * time.Second; err != nil || lasts <= 0 {
+		if duration = time.Duration(seconds) * time.Second; err != nil || duration <= 0 {
 			return nil, "", badProfileRequest{errors.New("seconds must be a positive integer")}
 		}
 	}
-	if err := telemetry.CheckProfile(kind, lasts); err != nil {
+	if err := telemetry.CheckProfile(kind, duration); err != nil {
 		return nil, "", badProfileRequest{err}
 	}
 	if err := a.loadCluster(v); err != nil {
@@ -68,17 +68,17 @@ func (a *pageRequest) profiled(v *view) (b []byte, name string, err error) {
 	if node := a.r.PathValue("node"); node != "" {
 		c, err := a.nodeNamed(node)
 		if err == nil {
-			b, err = c.Profile(a.ctx, api.ProfileQuery{Kind: kind, Lasts: lasts})
+			b, err = c.Profile(a.ctx, api.ProfileQuery{Kind: kind, Lasts: duration})
 		}
 		return b, node + "-" + kind, err
 	}
-	w, _, err := a.oneWorker()
+	w, _, err := a.requestedWorker()
 	if err != nil {
 		return nil, "", err
 	}
 	c, err := a.Open(a.ctx)
 	if err == nil {
-		b, err = c.Profile(a.ctx, w.Module, w.Nth, kind, lasts)
+		b, err = c.Profile(a.ctx, w.Module, w.Nth, kind, duration)
 	}
 	return b, fmt.Sprintf("%s-%d-%s", w.Module, w.Nth, kind), err
 }

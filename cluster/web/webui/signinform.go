@@ -16,18 +16,18 @@ import (
 //
 // If there is no valid token, authorize serves the sign-in form at the requested URL, without a redirect. Once the user
 // has signed in, even in another tab, the browser shows the requested page.
-func (a *pageRequest) authorize(w http.ResponseWriter, v *view, needs meta.Role) bool {
+func (a *pageRequest) authorize(w http.ResponseWriter, v *view, role meta.Role) bool {
 	if a.Auth == nil {
 		return true
 	}
-	token, err := a.Auth.Check(a.r, needs)
-	var no *auth.Refusal
+	token, err := a.Auth.Check(a.r, role)
+	var refusal *auth.Refusal
 	switch {
 	case err == nil:
 		a.token, v.Who = token, &token
 		a.ctx = api.As(a.ctx, "token "+token.Called())
 		return true
-	case errors.As(err, &no) && no.Code == http.StatusUnauthorized:
+	case errors.As(err, &refusal) && refusal.Code == http.StatusUnauthorized:
 		back := "/"
 		if a.r.Method == http.MethodGet {
 			back = a.r.URL.RequestURI()
@@ -36,17 +36,17 @@ func (a *pageRequest) authorize(w http.ResponseWriter, v *view, needs meta.Role)
 		if len(a.r.Cookies()) > len(a.r.CookiesNamed(zoneCookie)) {
 			// The browser sent more than the time zone cookie, so the user was probably signed in before. Show why
 			// their token is no longer accepted.
-			b.Ended = no.Error()
+			b.Ended = refusal.Error()
 		}
-		a.askToken(w, no.Code, b)
+		a.showSignIn(w, refusal.Code, b)
 		return false
 	}
 	v.Title, v.Still = "Request denied", a.r.Method == http.MethodPost
-	v.Body = problem{What: err.Error(), Code: no.Code}
-	if v.Who = &token; no.Code != http.StatusForbidden {
+	v.Body = problem{What: err.Error(), Code: refusal.Code}
+	if v.Who = &token; refusal.Code != http.StatusForbidden {
 		v.Who = nil
 	}
-	a.write(w, no.Code, "error", *v)
+	a.write(w, refusal.Code, "error", *v)
 	return false
 }
 
@@ -57,7 +57,7 @@ type signInBody struct {
 	Ended string // why the token in the cookie was rejected
 }
 
-func (c Cluster) askToken(w http.ResponseWriter, code int, b signInBody) {
+func (c Cluster) showSignIn(w http.ResponseWriter, code int, b signInBody) {
 	c.write(w, code, "sign-in", view{Title: "Sign in", Still: b.Wrong != "", Body: b})
 }
 
@@ -67,9 +67,9 @@ func (c Cluster) signIn(w http.ResponseWriter, r *http.Request) {
 	if c.Auth != nil {
 		text := r.PostFormValue("token")
 		_, err := c.Auth.Lookup(r.Context(), text)
-		var no *auth.Refusal
-		if errors.As(err, &no) {
-			c.askToken(w, no.Code, signInBody{Back: back, Wrong: no.Text})
+		var refusal *auth.Refusal
+		if errors.As(err, &refusal) {
+			c.showSignIn(w, refusal.Code, signInBody{Back: back, Wrong: refusal.Text})
 			return
 		}
 		c.Auth.SetCookie(w, r, text)

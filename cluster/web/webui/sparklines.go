@@ -25,9 +25,9 @@ func sparkOf(h history, u unit, value func(monitoring.Summary) float64) *spark {
 		return nil
 	}
 	s := spanOf(time.Now(), monitoring.Recent.Lasts(), time.Duration(h.Seconds)*time.Second)
-	values := slotted(s, h.Points, func(p monitoring.Summary) time.Time { return p.At }, value)
-	out := &spark{Slots: s.slots, Peak: u.write(peakOf(values))}
-	if out.Path, out.Dots = line(values, max(peakOf(values), u.minTop)); out.Path+out.Dots == "" {
+	values := slotValues(s, h.Points, func(p monitoring.Summary) time.Time { return p.At }, value)
+	out := &spark{Slots: s.slots, Peak: u.format(peakOf(values))}
+	if out.Path, out.Dots = linePaths(values, max(peakOf(values), u.minTop)); out.Path+out.Dots == "" {
 		return nil
 	}
 	return out
@@ -37,7 +37,7 @@ func sparkOf(h history, u unit, value func(monitoring.Summary) float64) *spark {
 // An entry is refreshed at most once per sampling interval.
 type histories struct {
 	mu         sync.Mutex
-	of         map[string]cachedHistory
+	byModule   map[string]cachedHistory
 	refreshing chan struct{} // closed when the running refresh ends; nil if there is none
 }
 
@@ -52,9 +52,9 @@ func (h *histories) get(
 	ctx context.Context, modules []string, fetch func(ctx context.Context, module string) (history, error),
 ) map[string]history {
 	h.mu.Lock()
-	maps.DeleteFunc(h.of, func(_ string, c cachedHistory) bool { return time.Since(c.fetched) > cacheTTL })
+	maps.DeleteFunc(h.byModule, func(_ string, c cachedHistory) bool { return time.Since(c.fetched) > cacheTTL })
 	outdated := slices.DeleteFunc(slices.Clone(modules), func(m string) bool {
-		return time.Since(h.of[m].fetched) < monitoring.Recent.Width()
+		return time.Since(h.byModule[m].fetched) < monitoring.Recent.Width()
 	})
 	if h.refreshing == nil && len(outdated) > 0 {
 		h.refreshing = make(chan struct{})
@@ -72,7 +72,7 @@ func (h *histories) get(
 	defer h.mu.Unlock()
 	out := map[string]history{}
 	for _, m := range modules {
-		out[m] = h.of[m].history
+		out[m] = h.byModule[m].history
 	}
 	return out
 }
@@ -83,21 +83,21 @@ func (h *histories) refresh(
 	ctx, cancel := context.WithTimeout(ctx, monitoring.Recent.Width())
 	defer cancel()
 	var fetching sync.WaitGroup
-	free := make(chan struct{}, mostLookups)
+	sem := make(chan struct{}, maxLookups)
 	for _, m := range modules {
-		if free <- struct{}{}; ctx.Err() != nil {
+		if sem <- struct{}{}; ctx.Err() != nil {
 			break
 		}
 		fetching.Go(func() {
-			defer func() { <-free }()
+			defer func() { <-sem }()
 			got, err := status.Within(ctx, func() (history, error) { return fetch(ctx, m) })
 			h.mu.Lock()
 			defer h.mu.Unlock()
 			// If the refresh failed, keep the cached history. The sparkline then ends with a gap.
 			if err != nil {
-				got = h.of[m].history
+				got = h.byModule[m].history
 			}
-			h.of[m] = cachedHistory{got, time.Now()}
+			h.byModule[m] = cachedHistory{got, time.Now()}
 		})
 	}
 	fetching.Wait()

@@ -34,12 +34,12 @@ var funcs = template.FuncMap{
 	"size":     bytesize.Format[int64],
 	"lasted":   func(d time.Duration) string { return d.Round(time.Second).String() },
 	"less":     func(n int) int { return n - 1 },
-	"tasks":    tasks,
-	"many":     func(n any, of string) string { return many(toInt64(n), of) },
-	"count":    func(n any) string { return grouped(toInt64(n)) },
+	"tasks":    formatTasks,
+	"many":     func(n any, of string) string { return countNoun(toInt64(n), of) },
+	"count":    func(n any) string { return groupDigits(toInt64(n)) },
 	"ago":      ago,
-	"show":     show,
-	"element":  element,
+	"show":     formatValue,
+	"element":  formatElement,
 	"begin":    truncateHTML,
 	// Clamp the duration to 0. It can be negative if its start and end were measured by different clocks.
 	"took": func(d time.Duration) string { return max(0, d).Round(time.Millisecond).String() },
@@ -77,14 +77,14 @@ var version = func() string {
 // it changes.
 func asset(name string) string { return "/assets/" + name + "?" + version }
 
-// tasks formats task numbers as a comma-separated list. A long list is truncated.
-func tasks(of []task.TaskStats) string {
-	const most = 16
+// formatTasks formats task numbers as a comma-separated list. A long list is truncated.
+func formatTasks(stats []task.TaskStats) string {
+	const maxShown = 16
 	var out []string
-	for _, t := range of[:min(len(of), most)] {
+	for _, t := range stats[:min(len(stats), maxShown)] {
 		out = append(out, strconv.Itoa(t.Task))
 	}
-	if left := len(of) - most; left > 0 {
+	if left := len(stats) - maxShown; left > 0 {
 		out = append(out, fmt.Sprintf("and %d more", left))
 	}
 	return strings.Join(out, ", ")
@@ -99,8 +99,8 @@ func objectLink(module, kind, name string) string {
 
 // blamedLogLink finds the worker that a failure message blames, and returns the URL of that worker's log. It returns ""
 // if the message names no worker.
-func blamedLogLink(module, why string) string {
-	n, node, ok := meta.Blamed(why)
+func blamedLogLink(module, message string) string {
+	n, node, ok := meta.Blamed(message)
 	if !ok {
 		return ""
 	}
@@ -121,10 +121,10 @@ func toInt64(n any) int64 {
 	}
 }
 
-func many(n int64, of string) string { return grouped(n) + " " + plural.Noun(int(n), of) }
+func countNoun(n int64, noun string) string { return groupDigits(n) + " " + plural.Noun(int(n), noun) }
 
-// grouped formats a number with a thin space between thousands.
-func grouped(n int64) string {
+// groupDigits formats a number with a thin space between thousands.
+func groupDigits(n int64) string {
 	s := fmt.Sprint(n)
 	sign := ""
 	if n < 0 {
@@ -146,49 +146,49 @@ func ago(t time.Time) string {
 	case d < time.Minute:
 		return "just now"
 	case d < time.Hour:
-		return many(int64(d.Minutes()), "minute") + " ago"
+		return countNoun(int64(d.Minutes()), "minute") + " ago"
 	case d < 48*time.Hour:
-		return many(int64(d.Hours()), "hour") + " ago"
+		return countNoun(int64(d.Hours()), "hour") + " ago"
 	}
-	return many(int64(d.Hours()/24), "day") + " ago"
+	return countNoun(int64(d.Hours()/24), "day") + " ago"
 }
 
-// longestShown is the maximum number of bytes of a value that a page shows.
-const longestShown = 2 << 10
+// maxShownBytes is the maximum number of bytes of a value that a page shows.
+const maxShownBytes = 2 << 10
 
-// show formats v in approximately the given number of bytes. If the text is too long, show drops entries from the value
-// and formats the value again. Simply cutting the text could split an entry or remove a marker such as "… 5 more".
-func show(room int, v any) string {
-	for budget := room; ; budget = budget * 3 / 4 {
+// formatValue formats v in about maxBytes, dropping entries from v until its text fits. Simply cutting the text could
+// split an entry or remove a marker such as "… 5 more".
+func formatValue(maxBytes int, v any) string {
+	for budget := maxBytes; ; budget = budget * 3 / 4 {
 		left := budget
 		s := strings.ToValidUTF8(value.String(value.Beginning(v, &left)), "\uFFFD")
-		if truncateHTML(room, s) == s {
+		if truncateHTML(maxBytes, s) == s {
 			return s
 		}
 		// Cut the text as a last resort, because the value itself cannot be shortened further. An example is a record
 		// with very many fields.
 		if budget <= 1 {
-			return truncateHTML(room, s)
+			return truncateHTML(maxBytes, s)
 		}
 	}
 }
 
-// element formats the value of a PState element.
-func element(room int, e pstate.PreviewElem) string {
+// formatElement formats the value of a PState element.
+func formatElement(maxBytes int, e pstate.PreviewElem) string {
 	if e.Unmarked() {
-		return show(room, e.Value) + "…"
+		return formatValue(maxBytes, e.Value) + "…"
 	}
-	return show(room, e.Value)
+	return formatValue(maxBytes, e.Value)
 }
 
-// truncateHTML truncates s so that it takes at most the given number of bytes after HTML escaping. It appends an
-// ellipsis if it has removed anything.
-func truncateHTML(room int, s string) string {
+// truncateHTML truncates s so that it takes at most maxBytes after HTML escaping. It appends an ellipsis if it has
+// removed anything.
+func truncateHTML(maxBytes int, s string) string {
 	for i, r := range s {
-		if room -= utf8.RuneLen(r); strings.ContainsRune(`"'&<>+`, r) {
-			room -= len("&#34;") - 1
+		if maxBytes -= utf8.RuneLen(r); strings.ContainsRune(`"'&<>+`, r) {
+			maxBytes -= len("&#34;") - 1
 		}
-		if room < 0 {
+		if maxBytes < 0 {
 			return s[:i] + "…"
 		}
 	}

@@ -48,26 +48,26 @@ type span struct {
 
 // spanOf returns the time range of a plot that ends at the current time. The range has the given duration, and is
 // divided into slots of the given width. The slots line up with the monitoring module's data points.
-func spanOf(now time.Time, lasts, width time.Duration) span {
+func spanOf(now time.Time, duration, width time.Duration) span {
 	last := time.UnixMilli(now.UnixMilli() / width.Milliseconds() * width.Milliseconds())
-	return span{last.Add(width - lasts).In(now.Location()), width, int(lasts / width)}
+	return span{last.Add(width - duration).In(now.Location()), width, int(duration / width)}
 }
 
-func (s span) lasts() time.Duration { return s.width * time.Duration(s.slots) }
+func (s span) duration() time.Duration { return s.width * time.Duration(s.slots) }
 
 // percent returns the position of t within the span, in percent.
 func (s span) percent(t time.Time) float64 {
-	return round(100*float64(t.Sub(s.start))/float64(s.lasts()), 2)
+	return round(100*float64(t.Sub(s.start))/float64(s.duration()), 2)
 }
 
-// slotted converts a time series to one value for each time slot of the span. A slot with no data point gets NaN.
-func slotted[P any](s span, points []P, at func(P) time.Time, value func(P) float64) []float64 {
+// slotValues converts a time series to one value for each time slot of the span. A slot with no data point gets NaN.
+func slotValues[P any](s span, points []P, at func(P) time.Time, value func(P) float64) []float64 {
 	out := make([]float64, s.slots)
 	for i := range out {
 		out[i] = math.NaN()
 	}
 	for _, p := range points {
-		if d := at(p).Sub(s.start); d >= 0 && d < s.lasts() {
+		if d := at(p).Sub(s.start); d >= 0 && d < s.duration() {
 			out[d/s.width] = value(p)
 		}
 	}
@@ -89,10 +89,10 @@ func (s span) axis() xAxis {
 	// Search for tick positions in steps of 15 minutes. All UTC offsets are multiples of 15 minutes, so the search hits
 	// every full hour in any time zone.
 	step := 15 * time.Minute
-	if s.lasts() < time.Hour {
+	if s.duration() < time.Hour {
 		step = time.Minute
 	}
-	for t := s.start.Truncate(step); t.Sub(s.start) < s.lasts(); t = t.Add(step) {
+	for t := s.start.Truncate(step); t.Sub(s.start) < s.duration(); t = t.Add(step) {
 		// Omit ticks beyond 96%, because their labels would overflow the right edge.
 		if text := s.tickText(t); text != "" && s.percent(t) >= 0 && s.percent(t) < 96 {
 			out.Ticks = append(out.Ticks, tick{s.percent(t), text})
@@ -105,14 +105,14 @@ func (s span) axis() xAxis {
 func (s span) tickText(t time.Time) string {
 	const day = 24 * time.Hour
 	hour, minute, _ := t.Clock()
-	switch lasts := s.lasts(); {
-	case lasts <= time.Hour, lasts <= day && minute == 0 && hour%6 == 0 && hour > 0:
+	switch length := s.duration(); {
+	case length <= time.Hour, length <= day && minute == 0 && hour%6 == 0 && hour > 0:
 		return t.Format("15:04")
 	case hour != 0 || minute != 0:
-	case lasts <= day, lasts <= 7*day && t.YearDay()%2 == 0,
-		lasts > 7*day && lasts <= 31*day && t.Weekday() == time.Monday:
+	case length <= day, length <= 7*day && t.YearDay()%2 == 0,
+		length > 7*day && length <= 31*day && t.Weekday() == time.Monday:
 		return t.Format("Jan 2")
-	case lasts > 31*day && t.Day() == 1 && t.Month()%3 == 1:
+	case length > 31*day && t.Day() == 1 && t.Month()%3 == 1:
 		return t.Format("Jan 2006")
 	}
 	return ""

@@ -17,7 +17,7 @@ import (
 const traceOption = "depot.trace.one.in"
 
 type tracesBody struct {
-	// The Way field holds the trace of the requested record. It is nil on the page that lists all traces.
+	// The trace of the requested record, or nil on the page that lists all traces.
 	Way *traceView
 	// Depots lists the depots that can be traced, and Option is the option that enables tracing.
 	Depots []string
@@ -35,59 +35,59 @@ type tracedRow struct {
 	Failed          string
 }
 
-// traces() handles the page that shows either a module's latest traces or the trace of one record.
-func (a *pageRequest) traces() (string, any, error) {
+// tracesPage shows either a module's latest traces or the trace of one record.
+func (a *pageRequest) tracesPage() (string, any, error) {
 	c, p, err := a.program()
 	if err != nil {
 		return "", nil, err
 	}
-	of, one := a.record()
-	told, err := status.Within(a.ctx, func() ([]telemetry.Traced, error) { return c.Traces(a.ctx, p.Name, of) })
+	rec, hasRecord := a.parseRecord()
+	reports, err := status.Within(a.ctx, func() ([]telemetry.Traced, error) { return c.Traces(a.ctx, p.Name, rec) })
 	if err != nil {
 		return "", nil, err
 	}
 	b := tracesBody{Option: traceOption}
-	for _, w := range told {
+	for _, w := range reports {
 		if w.Traces == nil {
 			b.Silent = append(b.Silent, w.Worker)
 		}
 	}
-	if one {
-		b.Way = a.traceViewOf(c, p.Name, of, told, len(b.Silent) == 0)
-		return fmt.Sprintf("%s %d/%d", of.Depot, of.Partition, of.Offset), b, nil
+	if hasRecord {
+		b.Way = a.traceViewOf(c, p.Name, rec, reports, len(b.Silent) == 0)
+		return fmt.Sprintf("%s %d/%d", rec.Depot, rec.Partition, rec.Offset), b, nil
 	}
 	for _, d := range p.Depots {
 		if d.Every == 0 {
 			b.Depots = append(b.Depots, d.Name)
 		}
 	}
-	latest := telemetry.Latest(told)
+	latest := telemetry.Latest(reports)
 	for _, t := range latest[:min(maxRows, len(latest))] {
 		b.Latest = append(b.Latest, rowOf(p.Name, t))
 	}
 	return "Traces of " + p.Name, b, nil
 }
 
-// record parses the depot, partition and offset of a record from the URL. ok is false if the URL names no depot.
-func (a *pageRequest) record() (of trace.Record, ok bool) {
-	if of.Depot = a.r.FormValue("depot"); of.Depot == "" {
-		return of, false
+// parseRecord parses the depot, partition and offset of a record from the URL. ok is false if the URL names no depot.
+func (a *pageRequest) parseRecord() (rec trace.Record, ok bool) {
+	if rec.Depot = a.r.FormValue("depot"); rec.Depot == "" {
+		return rec, false
 	}
-	of.Partition, _ = strconv.Atoi(a.r.FormValue("partition")) // an invalid number is treated as 0
-	of.Offset, _ = strconv.ParseInt(a.r.FormValue("offset"), 10, 64)
-	return of, true
+	rec.Partition, _ = strconv.Atoi(a.r.FormValue("partition")) // an invalid number is treated as 0
+	rec.Offset, _ = strconv.ParseInt(a.r.FormValue("offset"), 10, 64)
+	return rec, true
 }
 
-func traceLink(module string, of trace.Record) string {
-	q := url.Values{"depot": {of.Depot}, "partition": {fmt.Sprint(of.Partition)}, "offset": {fmt.Sprint(of.Offset)}}
+func traceLink(module string, rec trace.Record) string {
+	q := url.Values{"depot": {rec.Depot}, "partition": {fmt.Sprint(rec.Partition)}, "offset": {fmt.Sprint(rec.Offset)}}
 	return moduleLink(module) + "/traces?" + q.Encode()
 }
 
 func rowOf(module string, t trace.Trace) tracedRow {
-	began, ended, goesOn := t.Took()
+	began, ended, running := t.Took()
 	r := tracedRow{
-		Record: t.Record, Link: traceLink(module, t.Record), Took: after(ended - began),
-		At: time.Unix(0, began), GoesOn: goesOn, Failed: t.Failed(),
+		Record: t.Record, Link: traceLink(module, t.Record), Took: formatNanos(ended - began),
+		At: time.Unix(0, began), GoesOn: running, Failed: t.Failed(),
 	}
 	for _, s := range t.Spans {
 		if s.Kind == trace.Append {
@@ -115,7 +115,7 @@ type traceStep struct {
 	After, Took, Stored string
 	Lane                lane
 	What                string
-	// If this step refers to another record, Other links to that record's trace. Otherwise it is nil.
+	// Other links to the trace of the record that this step refers to, if any.
 	Other *relatedRecord
 	Bad   string
 }
@@ -128,14 +128,14 @@ type lane struct {
 
 // traceViewOf builds the template data for a record's trace. allResponded is true if every worker responded.
 func (a *pageRequest) traceViewOf(
-	c *client.Opened, module string, of trace.Record, told []telemetry.Traced, allResponded bool,
+	c *client.Opened, module string, rec trace.Record, reports []telemetry.Traced, allResponded bool,
 ) *traceView {
-	joined := telemetry.WayOf(told)
-	w := &traceView{Record: of, More: joined.More}
+	joined := telemetry.WayOf(reports)
+	w := &traceView{Record: rec, More: joined.More}
 	if len(joined.Steps) == 0 {
 		return w
 	}
-	all, led, stored := trace.Trace{Record: of}, map[uint64]bool{}, map[uint64]trace.Span{}
+	all, led, stored := trace.Trace{Record: rec}, map[uint64]bool{}, map[uint64]trace.Span{}
 	for _, s := range joined.Steps {
 		all.Spans = append(all.Spans, s.Span)
 		led[s.Parent] = true
@@ -143,11 +143,11 @@ func (a *pageRequest) traceViewOf(
 			stored[s.Parent] = s.Span
 		}
 	}
-	began, ended, goesOn := all.Took()
+	began, ended, running := all.Took()
 	w.Failed = all.Failed()
 	nodes := a.workerNodes(module)
-	lost, beside := map[uint64]bool{}, relatedFinder{a: a, c: c, module: module}
-	w.Follow = beside.follow(of)
+	lost, related := map[uint64]bool{}, relatedFinder{a: a, c: c, module: module}
+	w.Follow = related.mirrorLinks(rec)
 	for _, s := range joined.Steps {
 		l := lane{Task: s.Task, Worker: s.Worker}
 		if s.Worker < len(nodes) {
@@ -159,19 +159,19 @@ func (a *pageRequest) traceViewOf(
 		if s.Kind == trace.Store {
 			continue
 		}
-		row := traceStep{After: after(s.Began - began), Lane: l, What: describeSpan(s.Span), Bad: s.Failed}
+		row := traceStep{After: formatNanos(s.Began - began), Lane: l, What: describeSpan(s.Span), Bad: s.Failed}
 		if s.Ended > s.Began && s.Kind != trace.Hop {
-			row.Took = after(s.Ended - s.Began)
+			row.Took = formatNanos(s.Ended - s.Began)
 		}
 		if d, ok := stored[s.ID]; ok {
-			row.Stored = after(d.Ended - d.Began)
+			row.Stored = formatNanos(d.Ended - d.Began)
 		}
 		if s.Other != nil {
-			row.Other = beside.forSpan(s.Span)
+			row.Other = related.forSpan(s.Span)
 		}
 		if s.Kind == trace.Hop && s.Other == nil && !led[s.ID] && allResponded && w.More == 0 {
 			lost[s.ID] = true
-			if row.Bad = "this hop has not triggered an event"; goesOn {
+			if row.Bad = "this hop has not triggered an event"; running {
 				row.Bad += " yet"
 			}
 		}
@@ -180,16 +180,16 @@ func (a *pageRequest) traceViewOf(
 	w.picture = drawTrace(joined.Steps, lost, func(s telemetry.Step) int {
 		return slices.IndexFunc(w.Lanes, func(l lane) bool { return l.Task == s.Task && l.Worker == s.Worker })
 	})
-	w.Says = w.summary(after(ended-began), goesOn)
+	w.Says = w.summary(formatNanos(ended-began), running)
 	return w
 }
 
-func after(nanos int64) string { return lasted(float64(nanos) / 1e9) }
+func formatNanos(nanos int64) string { return formatSeconds(float64(nanos) / 1e9) }
 
 // workerNodes returns the nodes of a module's workers.
 func (a *pageRequest) workerNodes(module string) []string {
 	var out []string
-	if i := a.seen.State.Modules[module].Now(); i != nil {
+	if i := a.snapshot.State.Modules[module].Now(); i != nil {
 		for _, w := range i.Workers {
 			out = append(out, w.Node)
 		}
@@ -198,14 +198,14 @@ func (a *pageRequest) workerNodes(module string) []string {
 }
 
 // summary describes the trace's duration, and how many tasks, workers and nodes it involves.
-func (w *traceView) summary(took string, goesOn bool) string {
+func (w *traceView) summary(took string, running bool) string {
 	workers, nodes := map[int]bool{}, map[string]bool{}
 	for _, l := range w.Lanes {
 		workers[l.Worker], nodes[l.Node] = true, true
 	}
-	s := fmt.Sprintf("%s on %s, %s and %s.", took, many(int64(len(w.Lanes)), "task"),
-		many(int64(len(workers)), "worker"), many(int64(len(nodes)), "node"))
-	if goesOn {
+	s := fmt.Sprintf("%s on %s, %s and %s.", took, countNoun(int64(len(w.Lanes)), "task"),
+		countNoun(int64(len(workers)), "worker"), countNoun(int64(len(nodes)), "node"))
+	if running {
 		return "Processing is in progress. So far it has taken " + s
 	}
 	return "Processing took " + s

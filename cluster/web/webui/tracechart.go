@@ -14,9 +14,9 @@ import (
 type picture struct {
 	High  int
 	Marks []mark
-	Hops  []flight
-	Times []moment
-	End   moment
+	Hops  []hopLine
+	Times []timeLabel
+	End   timeLabel
 }
 
 // mark is a bar of the chart. Kind is its CSS class.
@@ -26,15 +26,15 @@ type mark struct {
 	Kind    string
 }
 
-// A flight is the chart line for a hop, which is a message from one task to another. A lost hop is drawn as a point.
-type flight struct {
+// A hopLine is the chart line for a hop, which is a message from one task to another. A lost hop is drawn as a point.
+type hopLine struct {
 	X1, X2 percents
 	Y1, Y2 int
 	Lost   bool
 }
 
-// moment is a label on the time axis of the trace chart.
-type moment struct {
+// timeLabel is a label on the time axis of the trace chart.
+type timeLabel struct {
 	X    percents
 	Text string
 }
@@ -43,11 +43,10 @@ type percents float64
 
 func (p percents) String() string { return fmt.Sprintf("%.2f%%", float64(p)) }
 
-// laneHigh is the height of a lane, and timesHigh is the height of the time labels, in pixels. Both must match
-// trace.css.
+// The heights of a lane and of the time axis, in pixels. Both must match trace.css.
 const (
-	laneHigh  = 40
-	timesHigh = 24
+	laneHeight = 40
+	axisHeight = 24
 )
 
 // timeline maps times to X coordinates. It compresses long gaps so that short events stay visible: an event takes
@@ -77,7 +76,7 @@ func newTimeline(steps []telemetry.Step) *timeline {
 	return t
 }
 
-func (t *timeline) of(at int64) percents {
+func (t *timeline) position(at int64) percents {
 	i, _ := slices.BinarySearch(t.at, at)
 	return t.place[min(i, len(t.place)-1)]
 }
@@ -92,16 +91,16 @@ func drawTrace(steps []telemetry.Step, lost map[uint64]bool, laneOf func(s telem
 		if s.Kind == trace.Event {
 			events[s.Parent] = append(events[s.Parent], s)
 		}
-		if x := t.of(s.Began); s.Kind == trace.Append || s.Kind == trace.Attempt {
-			p.time(x, s.Began-first)
+		if x := t.position(s.Began); s.Kind == trace.Append || s.Kind == trace.Attempt {
+			p.addTimeLabel(x, s.Began-first)
 		}
 	}
 	lanes := 0
 	for _, s := range steps {
 		lane := laneOf(s)
 		lanes = max(lanes, lane+1)
-		top := timesHigh + lane*laneHigh
-		x, end := t.of(s.Began), t.of(max(s.Began, s.Ended))
+		top := axisHeight + lane*laneHeight
+		x, end := t.position(s.Began), t.position(max(s.Began, s.Ended))
 		if s.Ended == 0 {
 			end = 100
 		}
@@ -109,7 +108,7 @@ func drawTrace(steps []telemetry.Step, lost map[uint64]bool, laneOf func(s telem
 		m := mark{X: x, Wide: max(end-x, 0.05), Y: top + 10, High: 14, Kind: string(s.Kind)}
 		switch s.Kind {
 		case trace.Hop:
-			p.hop(s, end, top+17, lost[s.ID], events[s.ID], t, laneOf)
+			p.addHop(s, end, top+17, lost[s.ID], events[s.ID], t, laneOf)
 			continue
 		case trace.Attempt:
 			m.Y, m.High = top+29, 4
@@ -121,28 +120,29 @@ func drawTrace(steps []telemetry.Step, lost map[uint64]bool, laneOf func(s telem
 		}
 		p.Marks = append(p.Marks, m)
 	}
-	p.High = timesHigh + lanes*laneHigh
-	p.End = moment{t.place[len(t.place)-1], after(t.at[len(t.at)-1] - first)}
+	p.High = axisHeight + lanes*laneHeight
+	p.End = timeLabel{t.place[len(t.place)-1], formatNanos(t.at[len(t.at)-1] - first)}
 	return p
 }
 
-func (p *picture) hop(
+func (p *picture) addHop(
 	s telemetry.Step, x percents, y int, lost bool, to []telemetry.Step, t *timeline, laneOf func(telemetry.Step) int,
 ) {
 	if lost {
-		p.Hops = append(p.Hops, flight{X1: x, X2: x, Y1: y, Y2: y, Lost: true})
+		p.Hops = append(p.Hops, hopLine{X1: x, X2: x, Y1: y, Y2: y, Lost: true})
 	}
 	for _, e := range to {
-		p.Hops = append(p.Hops, flight{X1: x, X2: t.of(e.Began), Y1: y, Y2: timesHigh + laneOf(e)*laneHigh + 17})
+		p.Hops = append(p.Hops,
+			hopLine{X1: x, X2: t.position(e.Began), Y1: y, Y2: axisHeight + laneOf(e)*laneHeight + 17})
 	}
 }
 
-// time adds a label to the time axis at position x. It adds nothing if the label would overlap the previous label or
-// the right edge.
-func (p *picture) time(x percents, since int64) {
-	const room = 18 // a label's width, in percent of a narrow window
-	if n := len(p.Times); n > 0 && x-p.Times[n-1].X < room || x > 100-room {
+// addTimeLabel adds a label to the time axis at position x. It adds nothing if the label would overlap the previous
+// label or the right edge.
+func (p *picture) addTimeLabel(x percents, since int64) {
+	const labelWidth = 18 // in percent of a narrow window
+	if n := len(p.Times); n > 0 && x-p.Times[n-1].X < labelWidth || x > 100-labelWidth {
 		return
 	}
-	p.Times = append(p.Times, moment{x, after(since)})
+	p.Times = append(p.Times, timeLabel{x, formatNanos(since)})
 }

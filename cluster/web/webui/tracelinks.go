@@ -30,13 +30,16 @@ type relatedFinder struct {
 	received map[string]map[uint64]trace.Record
 }
 
-// ask fetches traces from another module's workers. It returns nil on error, so that the page can still be shown.
-func (o *relatedFinder) ask(module string, of trace.Record) []trace.Trace {
-	told, err := status.Within(o.a.ctx, func() ([]telemetry.Traced, error) { return o.c.Traces(o.a.ctx, module, of) })
+// fetchTraces fetches traces from another module's workers. It returns nil on error, so that the page can still be
+// shown.
+func (o *relatedFinder) fetchTraces(module string, rec trace.Record) []trace.Trace {
+	reports, err := status.Within(o.a.ctx, func() ([]telemetry.Traced, error) {
+		return o.c.Traces(o.a.ctx, module, rec)
+	})
 	if err != nil {
 		return nil
 	}
-	return telemetry.Latest(told)
+	return telemetry.Latest(reports)
 }
 
 // forSpan returns the related record that a span refers to.
@@ -63,22 +66,23 @@ func (o *relatedFinder) forSpan(s trace.Span) *relatedRecord {
 }
 
 func (o *relatedFinder) arrivals(module string) map[uint64]trace.Record {
-	came := map[uint64]trace.Record{}
-	for _, t := range o.ask(module, trace.Record{}) {
+	bySpan := map[uint64]trace.Record{}
+	for _, t := range o.fetchTraces(module, trace.Record{}) {
 		for _, s := range t.Spans {
 			if s.Kind == trace.Append && s.Other != nil && s.Other.Module == o.module {
-				came[s.Other.Span] = t.Record
+				bySpan[s.Other.Span] = t.Record
 			}
 		}
 	}
-	return came
+	return bySpan
 }
 
-// follow returns links to a record's traces in other modules. It searches the modules that mirror the record's depot.
-func (o *relatedFinder) follow(of trace.Record) []relatedRecord {
+// mirrorLinks returns links to a record's traces in other modules. It searches the modules that mirror the record's
+// depot.
+func (o *relatedFinder) mirrorLinks(rec trace.Record) []relatedRecord {
 	var out []relatedRecord
-	for _, name := range slices.Sorted(maps.Keys(o.a.seen.State.Modules)) {
-		in := o.a.seen.State.Modules[name].Now()
+	for _, name := range slices.Sorted(maps.Keys(o.a.snapshot.State.Modules)) {
+		in := o.a.snapshot.State.Modules[name].Now()
 		if in == nil || !slices.Contains(in.Needs, o.module) {
 			continue
 		}
@@ -87,12 +91,13 @@ func (o *relatedFinder) follow(of trace.Record) []relatedRecord {
 			continue // skip the module; its own page reports the error
 		}
 		for _, d := range p.Depots {
-			if d.Mirror == nil || *d.Mirror != (task.Mirror{Module: o.module, Object: of.Depot}) {
+			if d.Mirror == nil || *d.Mirror != (task.Mirror{Module: o.module, Object: rec.Depot}) {
 				continue
 			}
-			there := trace.Record{Depot: d.Name, Partition: of.Partition, Offset: of.Offset}
-			if slices.ContainsFunc(o.ask(name, there), func(t trace.Trace) bool { return len(t.Spans) > 0 }) {
-				out = append(out, relatedRecord{name, there, traceLink(name, there)})
+			mirrored := trace.Record{Depot: d.Name, Partition: rec.Partition, Offset: rec.Offset}
+			traces := o.fetchTraces(name, mirrored)
+			if slices.ContainsFunc(traces, func(t trace.Trace) bool { return len(t.Spans) > 0 }) {
+				out = append(out, relatedRecord{name, mirrored, traceLink(name, mirrored)})
 			}
 		}
 	}

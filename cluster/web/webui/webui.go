@@ -39,8 +39,8 @@ type Cluster struct {
 	Prefix string
 
 	pages     func() map[string]*template.Template
-	paces     *reportHistory
-	watched   *depotCache
+	reports   *reportHistory
+	depots    *depotCache
 	histories *histories
 }
 
@@ -79,10 +79,10 @@ type view struct {
 	Leader       string
 	Alive, Nodes int
 	Module       string // the page's module, or ""
-	// The Who field is the signed-in user's token, or nil if authentication is off.
+	// The signed-in user's token, or nil if authentication is off.
 	Who *meta.Token
-	// The Still field disables the page's automatic refresh. It is set on the response to a form submission, because
-	// fetching the same URL again would return a different page.
+	// If true, the page does not refresh itself. The response to a form submission sets this, because fetching its URL
+	// again would return a different page.
 	Still bool
 	Body  any
 }
@@ -93,11 +93,11 @@ func (v view) Changes() bool { return v.Who == nil || v.Who.Role == meta.Admin }
 // pageRequest holds the state of one request for a page.
 type pageRequest struct {
 	Cluster
-	ctx   context.Context
-	r     *http.Request
-	token meta.Token
-	seen  *api.Seen
-	nodes status.Nodes
+	ctx      context.Context
+	r        *http.Request
+	token    meta.Token
+	snapshot *api.Seen
+	nodes    status.Nodes
 }
 
 // Profiles lists the route patterns of profile requests. These are the only requests that run for more than a few
@@ -106,7 +106,7 @@ var Profiles = []string{"GET /modules/{module}/workers/{worker}/profile/{kind}",
 
 // New returns the HTTP handler of the web UI.
 func New(c Cluster) http.Handler {
-	c.paces, c.watched, c.histories = &reportHistory{}, &depotCache{}, &histories{of: map[string]cachedHistory{}}
+	c.reports, c.depots, c.histories = &reportHistory{}, &depotCache{}, &histories{byModule: map[string]cachedHistory{}}
 	c.pages = sync.OnceValue(func() map[string]*template.Template { return parsePages(c.Prefix) })
 	mux := http.NewServeMux()
 	show := func(pattern, name string, body func(a *pageRequest) (title string, body any, err error)) {
@@ -117,9 +117,9 @@ func New(c Cluster) http.Handler {
 	show("/modules/{module}/topologies/{name}", "topology", (*pageRequest).topology)
 	show("/modules/{module}/depots/{name}", "depot", (*pageRequest).depot)
 	show("/modules/{module}/pstates/{name}", "pstate", (*pageRequest).pstate)
-	show("/modules/{module}/traces", "traces", (*pageRequest).traces)
+	show("/modules/{module}/traces", "traces", (*pageRequest).tracesPage)
 	show("/modules/{module}/workers/{worker}", "worker", (*pageRequest).worker)
-	show("/modules/{module}/workers/{worker}/log", "log", (*pageRequest).log)
+	show("/modules/{module}/workers/{worker}/log", "log", (*pageRequest).logPage)
 	show("/workers", "workers", (*pageRequest).allWorkers)
 	show("/conductors", "conductors", (*pageRequest).conductors)
 	show("/nodes", "nodes", (*pageRequest).allNodes)
@@ -132,12 +132,12 @@ func New(c Cluster) http.Handler {
 	do := func(pattern string, act func(a *pageRequest) error) {
 		mux.HandleFunc("POST "+pattern, func(w http.ResponseWriter, r *http.Request) { c.act(w, r, act) })
 	}
-	do("/modules/{module}/topologies/{name}/pause", func(a *pageRequest) error { return a.pause(true) })
-	do("/modules/{module}/topologies/{name}/resume", func(a *pageRequest) error { return a.pause(false) })
+	do("/modules/{module}/topologies/{name}/pause", func(a *pageRequest) error { return a.setPaused(true) })
+	do("/modules/{module}/topologies/{name}/resume", func(a *pageRequest) error { return a.setPaused(false) })
 	do("/modules/{module}/topologies/{name}/skip", (*pageRequest).skip)
 	do("/modules/{module}/options", (*pageRequest).setOption)
 	mux.HandleFunc("GET /sign-in", func(w http.ResponseWriter, _ *http.Request) {
-		c.askToken(w, http.StatusOK, signInBody{Back: "/"})
+		c.showSignIn(w, http.StatusOK, signInBody{Back: "/"})
 	})
 	mux.HandleFunc("POST /sign-in", c.signIn)
 	mux.HandleFunc("POST /sign-out", c.signOut)
@@ -177,11 +177,11 @@ func isRefresh(r *http.Request) bool { return r.Header.Get("X-Again") != "" }
 func (c Cluster) show(
 	w http.ResponseWriter, r *http.Request, name string, body func(a *pageRequest) (string, any, error),
 ) {
-	patience := firstRenderTimeout
+	timeout := firstRenderTimeout
 	if isRefresh(r) {
-		patience = refreshTimeout
+		timeout = refreshTimeout
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.Context(), timeout)
 	defer cancel()
 	a := &pageRequest{Cluster: c, ctx: ctx, r: r}
 	v := view{Node: c.Node, At: "modules", Module: r.PathValue("module")}
@@ -220,10 +220,10 @@ func (c Cluster) write(w http.ResponseWriter, code int, name string, v view) {
 
 // loadCluster fetches the cluster state and the nodes, and fills in the page header.
 func (a *pageRequest) loadCluster(v *view) (err error) {
-	if a.seen, err = a.State(a.ctx, &api.StateQuery{Log: true}); err != nil {
+	if a.snapshot, err = a.State(a.ctx, &api.StateQuery{Log: true}); err != nil {
 		return err
 	}
-	v.Leader = a.seen.Leader
+	v.Leader = a.snapshot.Leader
 	if a.nodes, err = a.Nodes(a.ctx, &api.NodesQuery{}); err != nil {
 		return err
 	}

@@ -21,9 +21,9 @@ type worker struct {
 	Nth      int
 	meta.Worker
 	Condition status.Condition
-	// The Told field is the worker's latest metrics report. Its Threads field is nil if the worker did not respond.
+	// The worker's latest metrics report. Its Threads field is nil if the worker did not respond.
 	Told telemetry.Worker
-	// The Before field is an earlier metrics report, from which rates are computed. It is nil if there is none.
+	// An earlier metrics report, from which rates are computed, or nil if there is none.
 	Before *telemetry.Worker
 	// Busy is the percentage of time that the threads are busy, or "" if it is not known yet.
 	Busy string
@@ -74,12 +74,12 @@ func replicasOf(module string, groups []status.Group) replicaTable {
 }
 
 // workersOf returns the cluster's workers that match a filter.
-func (a *pageRequest) workersOf(which func(w worker) bool) []worker {
+func (a *pageRequest) workersOf(match func(w worker) bool) []worker {
 	var out []worker
-	for _, m := range slices.Sorted(maps.Keys(a.seen.State.Modules)) {
-		for _, in := range a.seen.State.Modules[m].Instances {
+	for _, m := range slices.Sorted(maps.Keys(a.snapshot.State.Modules)) {
+		for _, in := range a.snapshot.State.Modules[m].Instances {
 			for n := range in.Workers {
-				if one := a.workerOf(m, in, n); which(one) {
+				if one := a.workerOf(m, in, n); match(one) {
 					out = append(out, one)
 				}
 			}
@@ -91,8 +91,8 @@ func (a *pageRequest) workersOf(which func(w worker) bool) []worker {
 // workerOf describes worker n of a module instance, using only the cluster's metadata. It fetches no metrics.
 func (a *pageRequest) workerOf(module string, in *meta.Instance, n int) worker {
 	w := worker{Module: module, Instance: in.Number, Nth: n, Worker: in.Workers[n]}
-	w.module, w.instance = a.seen.State.Modules[module], in
-	w.assess(status.Evidence{NoLeader: a.seen.Leader == ""})
+	w.module, w.instance = a.snapshot.State.Modules[module], in
+	w.assess(status.Evidence{NoLeader: a.snapshot.Leader == ""})
 	return w
 }
 
@@ -115,33 +115,33 @@ func (a *pageRequest) fetchMetrics(ws []worker) error {
 	}
 	// Call Telemetry once per node, because each call has its own limit on concurrent requests. In a single call, the
 	// workers of a frozen node could use up that limit and block all other requests.
-	var told []telemetry.Worker
+	var reports []telemetry.Worker
 	var mu sync.Mutex
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	for node, shown := range byNode {
 		only := &meta.State{Modules: map[string]*meta.Module{}}
 		for k := range shown {
-			only.Modules[k.module] = a.seen.State.Modules[k.module]
+			only.Modules[k.module] = a.snapshot.State.Modules[k.module]
 		}
-		asking.Go(func() {
-			some := c.Telemetry(a.ctx, only, func(m *meta.Module, w meta.Worker) bool {
+		wg.Go(func() {
+			fromNode := c.Telemetry(a.ctx, only, func(m *meta.Module, w meta.Worker) bool {
 				return w.Node == node && shown[key{m.Name, w.Incarnation}] && status.Available(w)
 			})
 			mu.Lock()
 			defer mu.Unlock()
-			told = append(told, some...)
+			reports = append(reports, fromNode...)
 		})
 	}
-	asking.Wait()
+	wg.Wait()
 	for i := range ws {
 		w := &ws[i]
-		at := slices.IndexFunc(told, func(t telemetry.Worker) bool {
+		at := slices.IndexFunc(reports, func(t telemetry.Worker) bool {
 			return t.Module == w.Module && t.Instance == w.Instance && t.Worker == w.Nth
 		})
-		if at >= 0 && told[at].Threads != nil {
-			w.Told = told[at]
-			w.Before = a.paces.baseline(&told[at])
-			w.Busy = busy(&w.Told, w.Before)
+		if at >= 0 && reports[at].Threads != nil {
+			w.Told = reports[at]
+			w.Before = a.reports.baseline(&reports[at])
+			w.Busy = busyPercent(&w.Told, w.Before)
 			w.assess(status.Evidence{Asked: true})
 		} else if at >= 0 {
 			w.assess(status.Evidence{Asked: true, Silent: []int{w.Nth}})
@@ -155,15 +155,15 @@ func (a *pageRequest) troubles(ws []worker) ([]telemetry.Trouble, error) {
 	if err := a.fetchMetrics(ws); err != nil {
 		return nil, err
 	}
-	var of []telemetry.Change
+	var changes []telemetry.Change
 	for i := range ws {
-		of = append(of, telemetry.Change{Now: &ws[i].Told, Before: ws[i].Before})
+		changes = append(changes, telemetry.Change{Now: &ws[i].Told, Before: ws[i].Before})
 	}
-	found := telemetry.Troubles(of)
+	found := telemetry.Troubles(changes)
 	for i, t := range found {
 		// The counters show that a topology is failing or lagging, but not why. Check whether a missing worker is the
 		// cause.
-		m := a.seen.State.Modules[t.Module]
+		m := a.snapshot.State.Modules[t.Module]
 		if awaited := a.evidence(m, ws).Awaited(m); awaited != "" && t.Topology != "" {
 			found[i].What = "records are waiting for " + awaited
 		}
@@ -173,12 +173,12 @@ func (a *pageRequest) troubles(ws []worker) ([]telemetry.Trouble, error) {
 
 // readingsOf fetches the metrics of one module.
 func (a *pageRequest) readingsOf(module string) *readings {
-	return a.survey([]*meta.Module{a.seen.State.Modules[module]})[module]
+	return a.survey([]*meta.Module{a.snapshot.State.Modules[module]})[module]
 }
 
 func (a *pageRequest) allWorkers() (string, any, error) {
 	all := a.workersOf(func(worker) bool { return true })
-	b := list(a.r.FormValue("find"), all, func(w worker) string {
+	b := filterRows(a.r.FormValue("find"), all, func(w worker) string {
 		return fmt.Sprint(w.Module, " ", w.Host(), " ", w.Shown())
 	})
 	return "Workers", b, a.fetchMetrics(b.Rows)
@@ -191,9 +191,9 @@ type workerBody struct {
 	Profiles []string
 }
 
-// oneWorker returns the worker named in the URL, and the module's number of workers.
-func (a *pageRequest) oneWorker() (w worker, of int, err error) {
-	m, err := a.seen.State.Module(a.r.PathValue("module"))
+// requestedWorker returns the worker named in the URL, and the module's number of workers.
+func (a *pageRequest) requestedWorker() (w worker, total int, err error) {
+	m, err := a.snapshot.State.Module(a.r.PathValue("module"))
 	if err != nil {
 		return w, 0, err
 	}
@@ -209,7 +209,7 @@ func (a *pageRequest) oneWorker() (w worker, of int, err error) {
 }
 
 func (a *pageRequest) worker() (string, any, error) {
-	w, of, err := a.oneWorker()
+	w, total, err := a.requestedWorker()
 	if err != nil {
 		return "", nil, err
 	}
@@ -217,12 +217,12 @@ func (a *pageRequest) worker() (string, any, error) {
 	if err := a.fetchMetrics(ws); err != nil {
 		return "", nil, err
 	}
-	b := workerBody{logBody: a.logOf(ws[0]), Of: of, Profiles: telemetry.Profiles}
+	b := workerBody{logBody: a.logOf(ws[0]), Of: total, Profiles: telemetry.Profiles}
 	c, err := a.Open(a.ctx)
 	if err != nil {
 		return "", nil, err
 	}
-	b.Charts = a.loads(c, telemetry.OfWorker(w.Module, w.Nth))
+	b.Charts = a.loadCharts(c, telemetry.OfWorker(w.Module, w.Nth))
 	return fmt.Sprintf("Worker %d of %s", w.Nth, w.Module), b, nil
 }
 
@@ -240,8 +240,8 @@ func (a *pageRequest) nodeNamed(name string) (*api.Client, error) {
 
 // reportHistory keeps earlier worker reports, so that pages can show current rates.
 type reportHistory struct {
-	mu   sync.Mutex
-	told map[string]*reportPair
+	mu       sync.Mutex
+	byWorker map[string]*reportPair
 }
 
 // reportPair holds two earlier reports of a worker.
@@ -264,14 +264,14 @@ func (p *reportHistory) baseline(w *telemetry.Worker) *telemetry.Worker {
 	key := fmt.Sprint(w.Module, "/", w.Instance, "/", w.Worker, "/", w.Incarnation)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	maps.DeleteFunc(p.told, func(_ string, o *reportPair) bool { return now.Sub(o.at) > cacheTTL })
-	if p.told == nil {
-		p.told = map[string]*reportPair{}
+	maps.DeleteFunc(p.byWorker, func(_ string, o *reportPair) bool { return now.Sub(o.at) > cacheTTL })
+	if p.byWorker == nil {
+		p.byWorker = map[string]*reportPair{}
 	}
-	o := p.told[key]
+	o := p.byWorker[key]
 	if o == nil {
 		o = &reportPair{newer: w}
-		p.told[key] = o
+		p.byWorker[key] = o
 	}
 	o.at = now
 	before := o.older
@@ -284,11 +284,11 @@ func (p *reportHistory) baseline(w *telemetry.Worker) *telemetry.Worker {
 	return before
 }
 
-// busy returns the percentage of time that a worker's threads were busy between two reports.
-func busy(w, before *telemetry.Worker) string {
+// busyPercent returns the percentage of time that a worker's threads were busy between two reports.
+func busyPercent(w, before *telemetry.Worker) string {
 	if before == nil || w.Up <= before.Up {
 		return ""
 	}
-	now, was := w.Sum(), before.Sum()
-	return percent(float64(now.Ran.Sum-was.Ran.Sum) / float64(w.Up-before.Up) / float64(max(1, len(w.Threads))))
+	now, prev := w.Sum(), before.Sum()
+	return percent(float64(now.Ran.Sum-prev.Ran.Sum) / float64(w.Up-before.Up) / float64(max(1, len(w.Threads))))
 }

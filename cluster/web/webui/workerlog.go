@@ -16,27 +16,26 @@ const maxLogLines = 1000
 // logBody holds the data for showing a worker's log on a page.
 type logBody struct {
 	worker
-	// The On field holds the worker's process history and log, as fetched from its node. The Silent field is the error
-	// message if that fetch failed.
+	// The worker's process history and log as fetched from its node, or the error message if the fetch failed.
 	On     *api.Worker
 	Silent string
 	Find   string
-	// Other is the name of the node that stores the log. It is set on the standalone log page, and is "" on the
-	// worker's page.
+	// The name of the node that stores the log. It is set only on the standalone log page.
 	Other string
 }
 
 func (a *pageRequest) logOf(w worker) logBody {
 	b := logBody{worker: w, Find: a.r.FormValue("find")}
 	var err error
-	if b.On, err = a.onNode(w, b.Find); err != nil {
+	if b.On, err = a.fetchLog(w, b.Find); err != nil {
 		b.Silent = err.Error()
 	}
 	return b
 }
 
-// log shows a worker's log on the node named in the URL. It works even if the worker or the module no longer exists.
-func (a *pageRequest) log() (string, any, error) {
+// logPage shows a worker's log on the node named in the URL. It works even if the worker or the module no longer
+// exists.
+func (a *pageRequest) logPage() (string, any, error) {
 	w := worker{Module: a.r.PathValue("module"), Worker: meta.Worker{Node: a.r.FormValue("node")}}
 	var err error
 	if w.Nth, err = strconv.Atoi(a.r.PathValue("worker")); err != nil || w.Nth < 0 {
@@ -50,14 +49,14 @@ func (a *pageRequest) log() (string, any, error) {
 	return fmt.Sprintf("Log of worker %d of %s", w.Nth, w.Module), b, nil
 }
 
-// onNode fetches a worker's process history and log from its node.
-func (a *pageRequest) onNode(w worker, find string) (*api.Worker, error) {
+// fetchLog fetches a worker's process history and log from its node.
+func (a *pageRequest) fetchLog(w worker, search string) (*api.Worker, error) {
 	c, err := a.nodeNamed(w.Node)
 	if err != nil {
 		return nil, err
 	}
 	on, err := c.Worker(a.ctx, api.WorkerQuery{
-		Module: w.Module, Instance: w.Instance, Worker: w.Nth, Find: find, Lines: maxLogLines,
+		Module: w.Module, Instance: w.Instance, Worker: w.Nth, Find: search, Lines: maxLogLines,
 	})
 	if a.ctx.Err() != nil {
 		return nil, errors.New("no response yet")

@@ -56,23 +56,23 @@ func newFailureLog(now func() time.Time) *failureLog {
 
 // add logs a failure, subject to the rate limit. It must not block on output, because it runs on task threads.
 func (l *failureLog) add(f task.FailedAttempt) {
-	what := fmt.Sprintf("topology %s, depot %s, partition %d, offset %d", f.Topology, f.Depot, f.Partition, f.Offset)
+	subject := fmt.Sprintf("topology %s, depot %s, partition %d, offset %d", f.Topology, f.Depot, f.Partition, f.Offset)
 	if f.Microbatch > 0 {
-		what = fmt.Sprintf("topology %s, microbatch %d", f.Topology, f.Microbatch)
+		subject = fmt.Sprintf("topology %s, microbatch %d", f.Topology, f.Microbatch)
 	}
-	why := (&task.Failure{At: f.Why.At, Text: f.Why.Text}).Error()
-	if len(why) > maxFailureBytes {
-		why = strings.ToValidUTF8(why[:maxFailureBytes], "") + "…"
+	reason := (&task.Failure{At: f.Why.At, Text: f.Why.Text}).Error()
+	if len(reason) > maxFailureBytes {
+		reason = strings.ToValidUTF8(reason[:maxFailureBytes], "") + "…"
 	}
-	ok, suppressed := l.allow(f, what+why)
+	ok, suppressed := l.allow(f, subject+reason)
 	if !ok {
 		return
 	}
-	line := fmt.Sprintf("%s: attempt %d failed", what, f.Attempt)
+	line := fmt.Sprintf("%s: attempt %d failed", subject, f.Attempt)
 	if f.Final {
 		line += " and will not be retried"
 	}
-	line += ": " + why
+	line += ": " + reason
 	if suppressed > 0 {
 		line += fmt.Sprintf(" (%d similar failures of this topology were not logged)", suppressed)
 	}
@@ -82,15 +82,15 @@ func (l *failureLog) add(f task.FailedAttempt) {
 	}
 }
 
-// allow applies the rate limit to a failure. The id argument identifies the record and its error, so that repeated
-// failures can be recognized.
-func (l *failureLog) allow(f task.FailedAttempt, id string) (ok bool, suppressed int) {
+// allow applies the rate limit to a failure. failureKey identifies the record and its error, so that repeated failures
+// can be recognized.
+func (l *failureLog) allow(f task.FailedAttempt, failureKey string) (ok bool, suppressed int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	class := failureClass{f.Topology, firstFailure}
 	if f.Why.Cause == task.CauseBatch || f.Why.Cause == task.CauseDied {
 		class.kind = indirectFailure
-	} else if l.logged[id] {
+	} else if l.logged[failureKey] {
 		class.kind = repeatedFailure
 	}
 	if l.limits[class] == nil {
@@ -100,7 +100,7 @@ func (l *failureLog) allow(f task.FailedAttempt, id string) (ok bool, suppressed
 		if len(l.logged) == maxFailures {
 			clear(l.logged)
 		}
-		l.logged[id] = true
+		l.logged[failureKey] = true
 	}
 	return ok, suppressed
 }

@@ -22,9 +22,9 @@ func (p *process) options(ctx context.Context) ([]engine.Option, error) {
 		return nil, err
 	}
 	if seen.Leader != "" {
-		soon, cancel := context.WithTimeout(ctx, confirmTimeout)
+		freshCtx, cancel := context.WithTimeout(ctx, confirmTimeout)
 		defer cancel()
-		if fresh, err := p.node.State(soon, api.StateQuery{Fresh: true}); err == nil {
+		if fresh, err := p.node.State(freshCtx, api.StateQuery{Fresh: true}); err == nil {
 			seen = fresh
 		}
 	}

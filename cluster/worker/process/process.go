@@ -27,26 +27,26 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A Loader loads a module from its packed source code. The second argument is the name of the package-level variable
-// that holds the module. The module's output goes to log.
-type Loader func(source []byte, variable string, d ramabridge.Deployment, log io.Writer) (*engine.Module, error)
+// A Loader loads a module from its packed source code. varName is the package-level variable that holds the module. The
+// module's output goes to log.
+type Loader func(source []byte, varName string, d ramabridge.Deployment, log io.Writer) (*engine.Module, error)
 
-// Main is the main function of a worker process. The in and out arguments connect it to its supervisor (see package
-// supervisor for the protocol). All other output goes to the log argument.
-func Main(ctx context.Context, load Loader, in io.Reader, out, log io.Writer) error {
-	lines := bufio.NewReader(in)
+// Main is the main function of a worker process. It talks to its supervisor through stdin and stdout (see package
+// supervisor for the protocol), and writes all other output to log.
+func Main(ctx context.Context, load Loader, stdin io.Reader, stdout, log io.Writer) error {
+	lines := bufio.NewReader(stdin)
 	first, err := lines.ReadBytes('\n')
 	if err != nil {
 		return fmt.Errorf("cannot read the worker's configuration (a worker must be started by a node): %w", err)
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	out = &syncWriter{w: out}
-	// The orders channel has space for both of the supervisor's orders, "run" and "leave". The goroutine below
-	// therefore never blocks on the channel, and can keep answering heartbeats.
+	stdout = &syncWriter{w: stdout}
+	// Buffer both of the supervisor's orders, "run" and "leave", so that the goroutine below never blocks and can keep
+	// answering heartbeats.
 	p := &process{log: &syncWriter{w: log}, orders: make(chan string, 2)}
 	if err = json.Unmarshal(first, &p.spec); p.spec.Heartbeat {
-		fmt.Fprintln(out, "pong")
+		fmt.Fprintln(stdout, "pong")
 	}
 	go func() {
 		for {
@@ -56,29 +56,29 @@ func Main(ctx context.Context, load Loader, in io.Reader, out, log io.Writer) er
 				return
 			}
 			if order = strings.TrimSpace(order); order == "ping" {
-				fmt.Fprintln(out, "pong")
+				fmt.Fprintln(stdout, "pong")
 			} else {
 				p.orders <- order
 			}
 		}
 	}()
 	if err == nil {
-		err = p.run(ctx, load, out)
+		err = p.run(ctx, load, stdout)
 	}
 	if err != nil {
-		fmt.Fprintln(out, exitKeyword(err), strings.ReplaceAll(err.Error(), "\n", "; "))
+		fmt.Fprintln(stdout, exitKeyword(err), strings.ReplaceAll(err.Error(), "\n", "; "))
 	}
 	return nil
 }
 
 type process struct {
-	spec   supervisor.Spec
-	args   meta.Args
-	log    io.Writer
-	orders chan string
-	server *tls.Config // nil without certificates
-	out    *tls.Config
-	node   *api.Client
+	spec      supervisor.Spec
+	args      meta.Args
+	log       io.Writer
+	orders    chan string
+	serverTLS *tls.Config // nil without certificates
+	clientTLS *tls.Config
+	node      *api.Client
 	// identity holds the IDs of the worker's cluster and store.
 	identity client.Identity
 }
@@ -88,8 +88,8 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	if err := json.Unmarshal(p.spec.Args, &p.args); err != nil {
 		return fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 	}
-	// Scaling (spec.Before is set) makes this worker read the old workers' data. That requires the module's metadata,
-	// which the scaling request supplies in args.After.
+	// A worker that is started by a scaling operation needs the module's metadata (args.After) to read the old workers'
+	// data.
 	if p.spec.Before != nil && p.args.After == nil {
 		return errors.New("the request to scale the module does not include the module's metadata: retry the command")
 	}
@@ -105,11 +105,11 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	budget := worker.Budget(p.spec.Memory)
 	worker.KeepHeadroom(budget)
 	if p.spec.TLSDir != "" {
-		if p.server, p.out, err = certs.Node(p.spec.TLSDir); err != nil {
+		if p.serverTLS, p.clientTLS, err = certs.Node(p.spec.TLSDir); err != nil {
 			return err
 		}
 	}
-	if p.node, err = api.Dial(p.spec.Node, p.out); err != nil {
+	if p.node, err = api.Dial(p.spec.Node, p.clientTLS); err != nil {
 		return err
 	}
 	defer p.node.Close()
@@ -123,7 +123,7 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	cfg := worker.Config{
 		Instance: p.spec.Instance, Worker: p.spec.Worker, Workers: p.spec.Workers, Incarnation: p.spec.Incarnation,
 		Identity: p.identity, Dir: p.spec.Dir, Memory: budget, Where: client.Nodes{Client: p.node},
-		Dial:  client.Dial(p.out),
+		Dial:  client.Dial(p.clientTLS),
 		Print: func(text string) { io.WriteString(p.log, text) }, Report: func(err error) { fmt.Fprintln(p.log, err) },
 	}
 	failures := newFailureLog(time.Now)
@@ -143,7 +143,7 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 			return err
 		}
 	}
-	if p.restores() {
+	if p.isRestoring() {
 		if start, err := p.restore(ctx, cfg, out); !start {
 			return err
 		}
@@ -165,7 +165,7 @@ func (p *process) awaitTakeover(ctx context.Context, cfg worker.Config, out io.W
 	prepared := func() { fmt.Fprintln(out, "prepared") }
 	if p.spec.Before == nil {
 		prepared()
-		return p.order(ctx)
+		return p.nextOrder(ctx)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -185,7 +185,7 @@ func (p *process) awaitTakeover(ctx context.Context, cfg worker.Config, out io.W
 		return "", fmt.Errorf("copy data: %w", err)
 	}
 	fmt.Fprintln(out, "copied")
-	return p.order(ctx)
+	return p.nextOrder(ctx)
 }
 
 // fetch copies the worker's data from the instance that is being scaled.
@@ -193,8 +193,8 @@ func (p *process) fetch(ctx context.Context, cfg worker.Config, prepared func())
 	return worker.Fetch(ctx, cfg, p.spec.Module, p.spec.Tasks, p.spec.Threads, worker.Before(*p.spec.Before), prepared)
 }
 
-// order waits for the supervisor's next command.
-func (p *process) order(ctx context.Context) (string, error) {
+// nextOrder waits for the supervisor's next command.
+func (p *process) nextOrder(ctx context.Context) (string, error) {
 	select {
 	case o := <-p.orders:
 		return o, nil
@@ -248,7 +248,7 @@ func (p *process) listen(server link.Server) (address net.Addr, stop func(), err
 	}
 	report := func(err error) { fmt.Fprintln(p.log, err) }
 	guard := &link.Guard{Server: server, Check: p.identity.Admit, Report: report}
-	return l.Addr(), link.Listen(l, p.server, guard, report), nil
+	return l.Addr(), link.Listen(l, p.serverTLS, guard, report), nil
 }
 
 // identify asks the node for the identity of the worker's instance.
@@ -283,16 +283,16 @@ func (l *syncWriter) Write(b []byte) (int, error) {
 }
 
 // saveMetadata saves the module's metadata to the conductors.
-func (p *process) saveMetadata(ctx context.Context, kept []byte) error {
-	now, _ := json.Marshal(meta.SavedMetadata{Instance: p.spec.Instance, Metadata: kept}) // cannot fail
+func (p *process) saveMetadata(ctx context.Context, metadata []byte) error {
+	encoded, _ := json.Marshal(meta.SavedMetadata{Instance: p.spec.Instance, Metadata: metadata}) // cannot fail
 	for {
 		seen, err := p.node.State(ctx, api.StateQuery{Fresh: true})
 		if err == nil {
 			m := seen.State.Modules[p.spec.Module]
-			if m == nil || bytes.Equal(m.Metadata.Bytes, now) {
+			if m == nil || bytes.Equal(m.Metadata.Bytes, encoded) {
 				return nil
 			}
-			_, err = p.node.Do(ctx, &meta.SetMetadata{Module: m.Name, Version: m.Metadata.Version, Bytes: now})
+			_, err = p.node.Do(ctx, &meta.SetMetadata{Module: m.Name, Version: m.Metadata.Version, Bytes: encoded})
 		}
 		if err == nil {
 			return nil

@@ -20,8 +20,9 @@ func TestWorkerFails(t *testing.T) {
 	} {
 		var out strings.Builder
 		err := process.Main(t.Context(), bundle.LoadPacked, strings.NewReader(line+"\n"), &out, io.Discard)
-		if said := out.String(); err != nil || !strings.HasPrefix(said, "failed ") || !strings.Contains(said, want) {
-			t.Errorf("%s: it says %q, %v, want failed ...%s...", line, said, err, want)
+		if output := out.String(); err != nil || !strings.HasPrefix(output, "failed ") ||
+			!strings.Contains(output, want) {
+			t.Errorf("%s: it says %q, %v, want failed ...%s...", line, output, err, want)
 		}
 	}
 }

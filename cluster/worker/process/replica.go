@@ -46,10 +46,10 @@ func (p *process) runReplica(
 		Started: func(started *worker.Worker) func() { return p.sendTraces(ctx, started.Part(), w.Report) },
 	}
 	switch {
-	case p.restores(): // a restore has no previous instance to wait for
-		now := make(chan struct{})
-		close(now)
-		cfg.Fill, cfg.Run = worker.Restore, now
+	case p.isRestoring(): // a restore has no previous instance to wait for
+		closed := make(chan struct{})
+		close(closed)
+		cfg.Fill, cfg.Run = worker.Restore, closed
 	// Scaling creates a new replica group, whose leader copies the data and replicates it through the Raft log.
 	case p.spec.Successor && p.spec.Before != nil:
 		cfg.Fill = p.fetch

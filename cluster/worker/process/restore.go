@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 )
 
-// restores reports whether the worker's instance gets its data from a backup.
-func (p *process) restores() bool { return p.args.Restore != 0 && p.args.Restore == p.spec.Instance }
+// isRestoring reports whether the worker's instance gets its data from a backup.
+func (p *process) isRestoring() bool { return p.args.Restore != 0 && p.args.Restore == p.spec.Instance }
 
 // restore receives the backup data for an unreplicated worker, and reports whether the worker should start. It returns
 // false if the restore failed or the supervisor asked the worker to stop.

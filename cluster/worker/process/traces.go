@@ -13,7 +13,7 @@ import (
 const traceFlushTimeout = time.Second
 
 // sendTraces sends traces to a collector, if the environment names one, until the returned function is called.
-func (p *process) sendTraces(ctx context.Context, part engine.Part, report func(error)) (end func()) {
+func (p *process) sendTraces(ctx context.Context, part engine.Part, report func(error)) (stop func()) {
 	e, err := otlp.Start(ctx, otlp.Source{
 		Cluster: p.spec.Cluster, ID: part.Program.ID, Module: p.spec.Module, Worker: p.spec.Worker,
 	}, report)

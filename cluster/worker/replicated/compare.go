@@ -22,16 +22,16 @@ import (
 // The leader checks that all replicas have the same data. It compares one key range (a part) at a time, so that no
 // store snapshot stays open for long.
 //
-// To compare a part (a key range), the leader commits a log entry called a checkpoint. Each replica opens a snapshot (a
+// To compare a part, the leader commits a log entry called a checkpoint. Each replica opens a snapshot (a
 // storage.Export) when it applies the checkpoint, so all snapshots show the same log position. The leader then asks
 // each replica for a digest of the part.
 
 const (
 	// partBytes is the amount of data that the replicas compare per checkpoint.
 	partBytes = 16 << 20
-	// checkpointLimit is how long a digest request waits for the replica to apply the checkpoint. It is also how long
+	// checkpointTimeout is how long a digest request waits for the replica to apply the checkpoint. It is also how long
 	// the replica keeps a snapshot open if no request arrives.
-	checkpointLimit = 10 * time.Second
+	checkpointTimeout = 10 * time.Second
 )
 
 var checkpointKey = storage.GroupKey("checkpoint")
@@ -51,14 +51,13 @@ type checkpoint struct {
 type compareState struct {
 	// partMu ensures that the leader compares only one key range at a time. It is held for the duration of comparePart.
 	partMu sync.Mutex
-	// undecided is set on the leader if the last comparison found that the replicas differ, and that no majority of
-	// them agrees.
-	undecided atomic.Bool
+	// noMajority is set on the leader if the last comparison found no majority of replicas with the same data.
+	noMajority atomic.Bool
 
-	exporting sync.Mutex
-	export    *storage.Export // the store's snapshot at the checkpoint in the "exported" field, or nil
-	exported  checkpoint
-	arrived   chan struct{} // closed once the export field holds a snapshot
+	exportMu         sync.Mutex
+	export           *storage.Export // the store's snapshot at exportCheckpoint, or nil
+	exportCheckpoint checkpoint
+	exportReady      chan struct{} // closed and replaced whenever a new snapshot is opened
 }
 
 func (r *Replica) lastCheckpoint() (c checkpoint, err error) {
@@ -69,11 +68,10 @@ func (r *Replica) lastCheckpoint() (c checkpoint, err error) {
 	return c, err
 }
 
-// onCheckpoint runs after the store has applied a checkpoint entry of the log, and before any later entry.
+// onCheckpoint runs after the store has applied a checkpoint, and before any later log entry.
 //
-// If the checkpoint lists this replica as diverged, the replica stops. A checkpoint with an ID requests a digest of the
-// data, to compare the replicas. onCheckpoint then opens a snapshot (r.export), from which the digest is later
-// computed. After an error, this replica provides no digest.
+// It stops this replica if the checkpoint lists it as diverged. If the checkpoint has an ID, it opens the snapshot from
+// which the digest is later computed. If that fails, this replica provides no digest.
 func (r *Replica) onCheckpoint() {
 	c, err := r.lastCheckpoint()
 	if slices.Contains(c.Diverged, r.cfg.ID) {
@@ -87,20 +85,20 @@ func (r *Replica) onCheckpoint() {
 		return
 	}
 	r.dropExport(0)
-	r.exporting.Lock()
-	defer r.exporting.Unlock()
-	r.export, r.exported = export, c
-	close(r.arrived)
-	r.arrived = make(chan struct{})
-	time.AfterFunc(checkpointLimit, func() { r.dropExport(c.ID) })
+	r.exportMu.Lock()
+	defer r.exportMu.Unlock()
+	r.export, r.exportCheckpoint = export, c
+	close(r.exportReady)
+	r.exportReady = make(chan struct{})
+	time.AfterFunc(checkpointTimeout, func() { r.dropExport(c.ID) })
 }
 
 // dropExport closes the store snapshot that was opened for the checkpoint with the given ID. An ID of 0 matches any
 // checkpoint.
 func (r *Replica) dropExport(id uint64) {
-	r.exporting.Lock()
-	defer r.exporting.Unlock()
-	if r.export != nil && (id == 0 || id == r.exported.ID) {
+	r.exportMu.Lock()
+	defer r.exportMu.Unlock()
+	if r.export != nil && (id == 0 || id == r.exportCheckpoint.ID) {
 		r.export.Close()
 		r.export = nil
 	}
@@ -108,22 +106,22 @@ func (r *Replica) dropExport(id uint64) {
 
 // digest waits for the checkpoint with the given ID, and returns the digest of the checkpoint's key range.
 func (r *Replica) digest(ctx context.Context, id uint64) (c client.Checked) {
-	ctx, cancel := context.WithTimeout(ctx, checkpointLimit)
+	ctx, cancel := context.WithTimeout(ctx, checkpointTimeout)
 	defer cancel()
-	r.exporting.Lock()
-	for r.export == nil || r.exported.ID != id {
-		arrived := r.arrived
-		r.exporting.Unlock()
+	r.exportMu.Lock()
+	for r.export == nil || r.exportCheckpoint.ID != id {
+		ready := r.exportReady
+		r.exportMu.Unlock()
 		select {
-		case <-arrived:
+		case <-ready:
 		case <-ctx.Done():
 			return client.Checked{Error: "it is behind its leader"}
 		}
-		r.exporting.Lock()
+		r.exportMu.Lock()
 	}
-	export, from := r.export, r.exported.From
+	export, from := r.export, r.exportCheckpoint.From
 	r.export = nil
-	r.exporting.Unlock()
+	r.exportMu.Unlock()
 	defer export.Close()
 	var err error
 	if c.Sum, c.Next, err = replica.Digest(export, from, partBytes); err != nil {
@@ -150,24 +148,24 @@ func (r *Replica) serveCheck(l *link.Link, c client.Check) link.Handler {
 // compareInBackground periodically compares the replicas' data until the term ends. It skips a pass if nothing has been
 // written since the last complete comparison.
 func (l *leader) compareInBackground(ctx context.Context) {
-	defer l.undecided.Store(false)
-	for compared := uint64(0); sleep(ctx, 2*l.cfg.CheckEvery); {
+	defer l.noMajority.Store(false)
+	for idleIndex := uint64(0); sleep(ctx, 2*l.cfg.CheckEvery); {
 		last, err := l.lastCheckpoint()
 		g, _ := l.watchGroup()
-		if err != nil || !g.Steady || l.driver.status().Last == compared {
+		if err != nil || !g.Steady || l.driver.status().Last == idleIndex {
 			continue
 		}
 		before := l.driver.status().Last
 		parts := uint64(0)
-		c := l.compare(ctx, l.term, last.From, func(worked time.Duration) {
+		c := l.compare(ctx, l.term, last.From, func(elapsed time.Duration) {
 			parts++
-			throttle(ctx)(worked)
+			throttle(ctx)(elapsed)
 		})
 		l.recordComparison(l.term, c)
 		if c.Error == "" && last.From == nil && len(c.Compared) == len(g.Replicas) {
-			// Remember the expected last index of the Raft log. The comparison itself has added parts+1 entries. If the
-			// log still ends at this index on the next pass, no data has changed, and the pass is skipped.
-			compared = before + parts + 1
+			// The comparison itself has added parts+1 entries to the Raft log. If the log has grown no further by the
+			// next pass, no data has changed.
+			idleIndex = before + parts + 1
 		}
 	}
 }
@@ -175,7 +173,7 @@ func (l *leader) compareInBackground(ctx context.Context) {
 // recordComparison commits the result of a completed comparison, which makes any diverged replicas stop.
 func (r *Replica) recordComparison(t *term, c client.Checked) {
 	if c.Error == "" {
-		r.undecided.Store(c.Undecided && t.alive.Err() == nil)
+		r.noMajority.Store(c.Undecided && t.alive.Err() == nil)
 		// Ignore the error. If the commit fails, the next leader repeats the comparison.
 		_ = t.commitCheckpoint(checkpoint{Diverged: c.Diverged})
 	}
@@ -188,9 +186,11 @@ func (t *term) commitCheckpoint(c checkpoint) error {
 	return t.propose(t.d.node.Split(b.Bytes()).Observed())
 }
 
-// compare checks that this replica and the active followers hold the same data. It starts at the key "from", and stops
-// at the first difference. After each matching key range, it passes the time spent to the "step" callback.
-func (r *Replica) compare(ctx context.Context, t *term, from []byte, step func(time.Duration)) (c client.Checked) {
+// compare checks that this replica and the active followers hold the same data, from startKey up to the first
+// difference. After each matching key range, it calls progress with the time spent.
+func (r *Replica) compare(
+	ctx context.Context, t *term, startKey []byte, progress func(time.Duration),
+) (c client.Checked) {
 	if t == nil {
 		return client.Checked{Error: errDeposed.Error()}
 	}
@@ -204,7 +204,7 @@ func (r *Replica) compare(ctx context.Context, t *term, from []byte, step func(t
 		}
 	}
 	for {
-		digests, worked, err := r.comparePart(ctx, t, from, c.Compared)
+		digests, elapsed, err := r.comparePart(ctx, t, startKey, c.Compared)
 		if err != nil {
 			return client.Checked{Error: err.Error()}
 		}
@@ -224,8 +224,8 @@ func (r *Replica) compare(ctx context.Context, t *term, from []byte, step func(t
 			}
 			return c
 		}
-		step(worked)
-		if from = digests[r.cfg.ID].Next; from == nil {
+		progress(elapsed)
+		if startKey = digests[r.cfg.ID].Next; startKey == nil {
 			return c
 		}
 	}
@@ -235,7 +235,7 @@ func (r *Replica) compare(ctx context.Context, t *term, from []byte, step func(t
 // returns the time spent on the local digest.
 func (r *Replica) comparePart(
 	ctx context.Context, t *term, from []byte, replicas []uint64,
-) (digests map[uint64]client.Checked, worked time.Duration, err error) {
+) (digests map[uint64]client.Checked, elapsed time.Duration, err error) {
 	r.partMu.Lock()
 	defer r.partMu.Unlock()
 	id := rand.Uint64() | 1
@@ -247,16 +247,16 @@ func (r *Replica) comparePart(
 	}
 	g, _ := r.watchGroup()
 	results := make([]client.Checked, len(g.Replicas))
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	for n, m := range g.Replicas {
 		if m.ID != r.cfg.ID && slices.Contains(replicas, m.ID) {
-			asking.Go(func() { results[n] = r.transport.askDigest(ctx, m, id) })
+			wg.Go(func() { results[n] = r.transport.requestDigest(ctx, m, id) })
 		}
 	}
 	began := time.Now()
 	own := r.digest(ctx, id)
-	worked = time.Since(began)
-	if asking.Wait(); own.Error != "" {
+	elapsed = time.Since(began)
+	if wg.Wait(); own.Error != "" {
 		return nil, 0, errors.New(own.Error)
 	}
 	digests = map[uint64]client.Checked{r.cfg.ID: own}
@@ -265,5 +265,5 @@ func (r *Replica) comparePart(
 			digests[g.Replicas[n].ID] = c
 		}
 	}
-	return digests, worked, ctx.Err()
+	return digests, elapsed, ctx.Err()
 }

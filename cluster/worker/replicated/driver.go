@@ -25,12 +25,12 @@ type driver struct {
 	node    *replica.Node
 	timer   *time.Timer
 	timerAt int64
-	state   state
+	state   raftState
 	changed chan struct{} // closed when state changes
 }
 
-// The state type holds the parts of a replica's status whose changes other goroutines can wait for.
-type state struct {
+// raftState is the part of a replica's status that other goroutines can watch for changes.
+type raftState struct {
 	// term is the current leadership term, or nil if this replica is not the leader.
 	term     *term
 	leader   uint64
@@ -113,7 +113,7 @@ func (d *driver) publish() {
 	next, leading := d.state, d.node.Leading()
 	if next.term != nil && next.term.number != leading {
 		next.term.end(errDeposed)
-		next = state{}
+		next = raftState{}
 	}
 	if next.term == nil && leading != 0 {
 		next.term = &term{d: d, number: leading}
@@ -123,7 +123,7 @@ func (d *driver) publish() {
 	d.set(next)
 }
 
-func (d *driver) set(next state) {
+func (d *driver) set(next raftState) {
 	if next != d.state {
 		d.state = next
 		close(d.changed)
@@ -132,17 +132,17 @@ func (d *driver) set(next state) {
 }
 
 // watch returns the current state, and a channel that is closed on the next state change.
-func (d *driver) watch() (state, <-chan struct{}) {
+func (d *driver) watch() (raftState, <-chan struct{}) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.state, d.changed
 }
 
 // await waits until the state satisfies a condition or ctx ends.
-func (d *driver) await(ctx context.Context, holds func(state) bool) (state, error) {
+func (d *driver) await(ctx context.Context, cond func(raftState) bool) (raftState, error) {
 	for {
 		s, changed := d.watch()
-		if ctx.Err() != nil || holds(s) {
+		if ctx.Err() != nil || cond(s) {
 			return s, context.Cause(ctx)
 		}
 		select {
@@ -204,9 +204,9 @@ func (t *term) Confirm() error {
 	return t.wait(func(n *replica.Node, now int64, done func()) { n.Confirm(now, t.number, done) })
 }
 
-func (t *term) wait(ask func(n *replica.Node, now int64, done func())) error {
+func (t *term) wait(request func(n *replica.Node, now int64, done func())) error {
 	done := make(chan struct{})
-	t.d.do(func(n *replica.Node, now int64) { ask(n, now, func() { close(done) }) })
+	t.d.do(func(n *replica.Node, now int64) { request(n, now, func() { close(done) }) })
 	select {
 	case <-done:
 		return nil

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
 )
 
-// reliefRetry is the interval between attempts to move the leadership away from an impaired node.
-const reliefRetry = 200 * time.Millisecond
+// handOverRetryInterval is the interval between attempts to move the leadership away from an impaired node.
+const handOverRetryInterval = 200 * time.Millisecond
 
 // handOverWhenImpaired waits until the leader's store is damaged or its node is impaired. It then transfers the
 // leadership to a healthier replica. It does not finish the work in progress first, because that work is probably
@@ -21,7 +21,7 @@ func (l *leader) handOverWhenImpaired(ctx context.Context) {
 		g, changed := l.watchGroup()
 		var retry <-chan time.Time
 		if own, damaged := g.nodeOf(l.cfg.ID), l.db.Damage() != nil; damaged || !g.Impaired[own].IsZero() {
-			retry = time.After(reliefRetry)
+			retry = time.After(handOverRetryInterval)
 			to := l.successor(g, func(r meta.Replica) bool {
 				if damaged {
 					return !r.Damaged && g.Impaired[r.Node].Disk != meta.DiskStalled
@@ -74,17 +74,16 @@ func (l *leader) preferred() uint64 {
 }
 
 // handOver finishes the work in progress and transfers the leadership.
-func (l *leader) handOver(w *worker.Worker, to uint64) error {
-	defer l.transfer(to)
+func (l *leader) handOver(w *worker.Worker, target uint64) error {
+	defer l.transfer(target)
 	return w.Leave(l.term.alive, true)
 }
 
-// transfer hands leadership to the replica with the given ID, which ends this leader's term. An ID of 0 means any
-// replica.
-func (l *leader) transfer(to uint64) {
+// transfer hands the leadership to the target replica, or to any replica if target is 0. This ends the term.
+func (l *leader) transfer(target uint64) {
 	l.driver.do(func(n *replica.Node, now int64) {
 		if n.Leading() == l.term.number {
-			n.HandOver(now, to)
+			n.HandOver(now, target)
 		}
 	})
 }

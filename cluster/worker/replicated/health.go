@@ -31,7 +31,7 @@ func sleep(ctx context.Context, d time.Duration) bool {
 // throttle returns a callback that slows down a background check. After each step of the check, the callback sleeps for
 // restFactor times the step's duration.
 func throttle(ctx context.Context) func(time.Duration) {
-	return func(worked time.Duration) { sleep(ctx, restFactor*worked) }
+	return func(elapsed time.Duration) { sleep(ctx, restFactor*elapsed) }
 }
 
 // scrub verifies the store's files periodically, until it finds damage.
@@ -74,7 +74,7 @@ func (r *Replica) health() meta.Health {
 			"all replicas are running. If one is lost permanently, stop this node, copy the replica's directory, "+
 			"delete %s and start the node",
 			filepath.Join(r.cfg.Worker.Dir, storage.SyncedFile))}
-	case r.undecided.Load():
+	case r.noMajority.Load():
 		return meta.Health{Reason: `the replicas have different data, and no majority agrees: run "ramaworkshop verify"`}
 	}
 	return meta.Health{}

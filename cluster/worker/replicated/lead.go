@@ -18,23 +18,22 @@ import (
 
 // These are keys in the group's replicated state. Each key holds a number (see worker.Term.Number).
 const (
-	// The lastInstance key records the newest module instance that has used this group's data.
-	lastInstance = "instance"
-	// The fillState key records the progress of Config.Fill: fillBegun or fillDone. The value is 0 if Config.Fill has
-	// never run.
-	fillState = "fill"
+	// lastInstanceKey records the newest module instance that has used this group's data.
+	lastInstanceKey = "instance"
+	// fillStateKey records the progress of Config.Fill: fillBegun, fillDone, or 0 if it has never run.
+	fillStateKey = "fill"
 
 	fillBegun, fillDone = 1, 2
 )
 
-// closeLimit is how long a Worker's threads may take to finish their turns after the replica has lost the leadership.
-const closeLimit = 10 * time.Second
+// closeTimeout is how long a Worker's threads may take to finish their turns after the replica has lost the leadership.
+const closeTimeout = 10 * time.Second
 
 // lead runs a Worker for each term in which the replica is the leader.
 func (r *Replica) lead() {
 	defer close(r.leadDone)
 	for last := uint64(0); ; {
-		s, err := r.driver.await(r.leadCtx, func(s state) bool { return s.term != nil && s.term.number > last })
+		s, err := r.driver.await(r.leadCtx, func(s raftState) bool { return s.term != nil && s.term.number > last })
 		if err != nil {
 			return
 		}
@@ -66,15 +65,15 @@ type leader struct {
 	// because another leader could not resume the copy.
 	filling atomic.Bool
 
-	reporting sync.Mutex
-	reported  meta.Leadership
+	reportMu sync.Mutex
+	reported meta.Leadership
 }
 
 // report passes the leader's status to Config.Leads, if the status has changed. If state is "", the previously reported
 // state is kept.
 func (l *leader) report(state meta.WorkerState) {
-	l.reporting.Lock()
-	defer l.reporting.Unlock()
+	l.reportMu.Lock()
+	defer l.reportMu.Unlock()
 	s, _ := l.driver.watch()
 	next := meta.Leadership{Term: l.term.number, State: cmp.Or(state, l.reported.State), Settled: s.settled}
 	if next != l.reported && l.term.alive.Err() == nil {
@@ -125,7 +124,7 @@ func (l *leader) run() error {
 // and waits while the data is sealed.
 func (l *leader) prepare(ctx context.Context) error {
 	shared, instance := l.config.Term, l.config.Instance
-	last, err := shared.Number(lastInstance)
+	last, err := shared.Number(lastInstanceKey)
 	switch {
 	case err != nil:
 		return err
@@ -134,16 +133,16 @@ func (l *leader) prepare(ctx context.Context) error {
 		// read.
 		return fmt.Errorf("the worker's data was last used by instance %d, which is newer than instance %d", last, instance)
 	case last == 0:
-		_, err = l.driver.await(ctx, func(s state) bool { return s.settled != 0 })
+		_, err = l.driver.await(ctx, func(s raftState) bool { return s.settled != 0 })
 	}
 	if err == nil && last < instance {
-		err = shared.SetNumber(lastInstance, instance)
+		err = shared.SetNumber(lastInstanceKey, instance)
 	}
 	if err == nil {
 		err = l.fill(ctx)
 	}
 	if err == nil {
-		err = l.unseal(ctx)
+		err = l.waitWhileSealed(ctx)
 	}
 	return err
 }
@@ -152,7 +151,7 @@ func (l *leader) prepare(ctx context.Context) error {
 // because a copy cannot be resumed.
 func (l *leader) fill(ctx context.Context) error {
 	shared := l.config.Term
-	state, err := shared.Number(fillState)
+	state, err := shared.Number(fillStateKey)
 	switch {
 	case err != nil:
 		return err
@@ -162,13 +161,13 @@ func (l *leader) fill(ctx context.Context) error {
 		return nil
 	case state != fillDone:
 		l.filling.Store(true)
-		if err := shared.SetNumber(fillState, fillBegun); err != nil {
+		if err := shared.SetNumber(fillStateKey, fillBegun); err != nil {
 			return err
 		}
 		if err := l.cfg.Fill(ctx, l.config, func() { l.report(meta.Prepared) }); err != nil {
 			return fmt.Errorf("copy data: %w", err)
 		}
-		if err := shared.SetNumber(fillState, fillDone); err != nil {
+		if err := shared.SetNumber(fillStateKey, fillDone); err != nil {
 			return err
 		}
 		l.filling.Store(false)
@@ -187,10 +186,9 @@ func (l *leader) fill(ctx context.Context) error {
 	}
 }
 
-// unseal blocks a new leader while its group is sealed. A group is sealed (see worker.Seal) when a scaling operation
-// has copied its data to a successor instance, so it must not serve that data. If the scaling is abandoned, unseal
-// removes the seal and returns. Otherwise it blocks until ctx ends.
-func (l *leader) unseal(ctx context.Context) error {
+// waitWhileSealed keeps a new leader from serving data that a scaling operation has already copied (see worker.Seal).
+// If the scaling is abandoned, it removes the seal and returns. Otherwise it blocks until ctx ends.
+func (l *leader) waitWhileSealed(ctx context.Context) error {
 	successor, err := l.config.Term.Number(worker.Seal)
 	for err == nil && successor != 0 {
 		g, changed := l.watchGroup()
@@ -232,7 +230,7 @@ func (l *leader) serve(w *worker.Worker) error {
 			if l.alive.Err() != nil {
 				return closeDeposed(w.Close)
 			}
-			return w.Leave(l.term.alive, l.leaveAlone)
+			return w.Leave(l.term.alive, l.peersStay)
 		}
 	}
 }
@@ -248,7 +246,7 @@ func closeDeposed(closeWorker func() error) error {
 	select {
 	case <-closed:
 		return nil
-	case <-time.After(closeLimit):
+	case <-time.After(closeTimeout):
 		return fmt.Errorf("the replica lost its leadership, and %w", sched.ErrEndless)
 	}
 }

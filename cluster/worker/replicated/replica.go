@@ -32,15 +32,15 @@ type Config struct {
 	Module *engine.Module
 	Launch engine.Launch
 	// Fill, if set, loads the initial data of a new replica group, from a backup or from another instance. It writes
-	// the data through cfg.Term. When Fill calls prepared(), the leader reports the state meta.Prepared. The Worker
+	// the data through cfg.Term. When Fill calls onPrepared, the leader reports the state meta.Prepared. The Worker
 	// starts after Fill has returned and the Run channel has been closed.
-	Fill func(ctx context.Context, cfg worker.Config, prepared func()) error
+	Fill func(ctx context.Context, cfg worker.Config, onPrepared func()) error
 	Run  <-chan struct{}
 	// Leads is called whenever the replica's leadership changes. It must not block.
 	Leads func(meta.Leadership)
 	// Started, if set, is called after each Worker starts. It returns a cleanup function, which is called when that
 	// Worker stops.
-	Started func(*worker.Worker) (ended func())
+	Started func(*worker.Worker) (cleanup func())
 	// Rebalance is the delay before the leadership returns to the preferred replica. That replica must stay caught up
 	// for the whole delay. For worker n, the default is 30 + 5*n seconds, so that a module's leaders move one at a
 	// time.
@@ -77,22 +77,22 @@ type Replica struct {
 	driver    *driver
 	transport *transport
 	server    link.Switch
-	// reset is a request to rebuild the replica group. It is set if the replica applied such a request at startup.
+	// reset is the request to rebuild the replica group that this replica applied at startup, if any.
 	reset meta.Reset
 
 	// Both contexts are canceled when the replica fails or is closed. leadCtx is also canceled by Leave.
 	alive, leadCtx context.Context
 	fail           context.CancelCauseFunc
 	leave          context.CancelFunc
-	// leaveAlone is true if only this replica is stopping (see Leave). stuckErr is sched.ErrEndless if a Worker has a
+	// peersStay is true if only this replica is stopping (see Leave). stuckErr is sched.ErrEndless if a Worker has a
 	// stuck thread. leadDone is closed when the replica will run no more Workers.
-	leaveAlone bool
-	stuckErr   error
-	leadDone   chan struct{}
+	peersStay bool
+	stuckErr  error
+	leadDone  chan struct{}
 	// leaderGone is canceled when the leader disconnects while this replica is shutting down.
 	leaderGone context.Context
 	leaderLeft context.CancelFunc
-	closing    sync.Once
+	closeOnce  sync.Once
 
 	checks sync.WaitGroup // tracks the checks that are still reading the store
 	compareState
@@ -131,7 +131,7 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	}
 	cfg.CheckEvery = cmp.Or(cfg.CheckEvery, defaultCheckEvery)
 	r := &Replica{cfg: cfg, db: db, leadDone: make(chan struct{}), groupChanged: make(chan struct{})}
-	r.arrived = make(chan struct{})
+	r.exportReady = make(chan struct{})
 	began := time.Now()
 	var node *replica.Node
 	if r.reset, err = g.Replicas[at].Reset, r.claim(g.Replicas[at].Opened); err == nil && r.reset.Term != 0 {
@@ -144,7 +144,7 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 		}, 0)
 	}
 	if err != nil {
-		if err = r.explain(err); errors.Is(err, storage.ErrCorrupt) && !errors.Is(err, replica.ErrDamaged) {
+		if err = r.preferDiskError(err); errors.Is(err, storage.ErrCorrupt) && !errors.Is(err, replica.ErrDamaged) {
 			err = fmt.Errorf("%w: %w", replica.ErrDamaged, err)
 		}
 		_ = db.Close() // report the first error instead
@@ -164,9 +164,9 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	return r, nil
 }
 
-// claim checks that the store belongs to this replica and has not lost data. The argument comes from the conductors: it
-// is the incarnation of the last process that opened the store, or 0 for a new replica.
-func (r *Replica) claim(opened uint64) error {
+// claim checks that the store belongs to this replica and has not lost data. lastIncarnation identifies the last
+// process that opened the store, according to the conductors. It is 0 for a new replica.
+func (r *Replica) claim(lastIncarnation uint64) error {
 	dir := r.cfg.Worker.Dir
 	id, err := replica.StoredID(r.db)
 	if err != nil {
@@ -176,17 +176,17 @@ func (r *Replica) claim(opened uint64) error {
 	if err != nil {
 		return err
 	}
-	why, damaged, err := r.db.Get(nil, damagedKey)
+	reason, damaged, err := r.db.Get(nil, damagedKey)
 	switch incarnation, _ := binary.Uvarint(last); {
 	case err != nil:
 		return err
 	case damaged:
-		return fmt.Errorf("%w%s", replica.ErrDamaged, bytes.TrimPrefix(why, []byte(replica.ErrDamaged.Error())))
-	case id == 0 && opened > 0:
+		return fmt.Errorf("%w%s", replica.ErrDamaged, bytes.TrimPrefix(reason, []byte(replica.ErrDamaged.Error())))
+	case id == 0 && lastIncarnation > 0:
 		return fmt.Errorf("%w: it is missing from %s", replica.ErrDamaged, dir)
 	case id != 0 && id != r.cfg.ID:
 		return fmt.Errorf("%w: %s contains the data of replica %d", replica.ErrDamaged, dir, id)
-	case incarnation < opened:
+	case incarnation < lastIncarnation:
 		return fmt.Errorf("%w: %s is an old copy", replica.ErrDamaged, dir)
 	case id == 0:
 		var voters []uint64
@@ -207,8 +207,8 @@ func (r *Replica) put(key, val []byte) error {
 	return r.db.Apply(b)
 }
 
-// explain returns an ErrStorage with the disk's error if the disk has failed. Otherwise it returns err.
-func (r *Replica) explain(err error) error {
+// preferDiskError returns an ErrStorage with the disk's error if the disk has failed. Otherwise it returns err.
+func (r *Replica) preferDiskError(err error) error {
 	if cause := r.db.Cause(); cause != nil {
 		return fmt.Errorf("%w: %w", ErrStorage, cause)
 	}
@@ -222,7 +222,7 @@ func (r *Replica) Server() link.Server { return &r.server }
 func (r *Replica) Failed() <-chan struct{} { return r.alive.Done() }
 
 // Err returns why the replica has stopped.
-func (r *Replica) Err() error { return r.explain(context.Cause(r.alive)) }
+func (r *Replica) Err() error { return r.preferDiskError(context.Cause(r.alive)) }
 
 // SetGroup notifies the replica that its group has changed.
 func (r *Replica) SetGroup(g Group) {
@@ -270,21 +270,20 @@ func (r *Replica) watchGroup() (Group, <-chan struct{}) {
 }
 
 const (
-	// handOverLimit is how long a leader that is shutting down waits for a new leader to take over.
-	handOverLimit = time.Second
-	// leaderLimit is how long a follower that is shutting down waits for its leader to finish. It must be less than the
-	// 10 seconds that the supervisor allows for a shutdown.
-	leaderLimit = 8 * time.Second
+	// handOverTimeout is how long a leader that is shutting down waits for a new leader to take over.
+	handOverTimeout = time.Second
+	// leaderExitTimeout is how long a follower that is shutting down waits for its leader to finish. It must be less
+	// than the 10 seconds that the supervisor allows for a shutdown.
+	leaderExitTimeout = 8 * time.Second
 )
 
 // Leave finishes the work in progress and closes the replica. If it returns sched.ErrEndless, the process must exit.
 //
-// If the "alone" argument is true, only this replica is stopping, so a leader transfers its leadership. Otherwise the
-// whole group is stopping. In that case a follower waits for the leader, because the leader needs a quorum to finish
-// its work.
-func (r *Replica) Leave(ctx context.Context, alone bool) error {
+// If peersStay is true, only this replica is stopping, so a leader transfers its leadership. Otherwise the whole group
+// is stopping, and a follower waits for the leader, which needs a quorum to finish its work.
+func (r *Replica) Leave(ctx context.Context, peersStay bool) error {
 	r.driver.do(func(n *replica.Node, _ int64) { n.Retire() })
-	r.leaveAlone = alone
+	r.peersStay = peersStay
 	r.leave()
 	select {
 	case <-r.leadDone:
@@ -295,22 +294,24 @@ func (r *Replica) Leave(ctx context.Context, alone bool) error {
 		return r.stuckErr
 	}
 	switch s, _ := r.driver.watch(); {
-	case s.leader == r.cfg.ID && alone:
+	case s.leader == r.cfg.ID && peersStay:
 		r.driver.do(func(n *replica.Node, now int64) { n.HandOver(now, 0) })
-		soon, cancel := context.WithTimeout(r.alive, handOverLimit)
+		waitCtx, cancel := context.WithTimeout(r.alive, handOverTimeout)
 		defer cancel()
-		_, _ = r.driver.await(soon, func(s state) bool { return s.leader != 0 && s.leader != r.cfg.ID }) // best effort
-	case s.leader != r.cfg.ID && !alone:
-		soon, cancel := context.WithTimeout(r.leaderGone, leaderLimit)
+		// Ignore a timeout, because the handover is best effort.
+		_, _ = r.driver.await(waitCtx, func(s raftState) bool { return s.leader != 0 && s.leader != r.cfg.ID })
+	case s.leader != r.cfg.ID && !peersStay:
+		waitCtx, cancel := context.WithTimeout(r.leaderGone, leaderExitTimeout)
 		defer cancel()
-		_, _ = r.driver.await(soon, func(s state) bool { return s.leader == 0 }) // times out if the leader is stuck
+		// The wait times out if the leader is stuck.
+		_, _ = r.driver.await(waitCtx, func(s raftState) bool { return s.leader == 0 })
 	}
 	return r.Close()
 }
 
 // Close stops the replica immediately and keeps its data. It is idempotent.
 func (r *Replica) Close() (err error) {
-	r.closing.Do(func() {
+	r.closeOnce.Do(func() {
 		r.fail(errClosed)
 		<-r.leadDone
 		r.transport.close()

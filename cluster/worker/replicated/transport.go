@@ -43,11 +43,11 @@ type outgoing struct {
 }
 
 const (
-	// mostQueued limits the unacknowledged bytes on a link. At the limit, new messages are dropped. That is safe,
+	// maxQueuedBytes limits the unacknowledged bytes on a link. At the limit, new messages are dropped. That is safe,
 	// because Raft retransmits them.
-	mostQueued = 16 << 20
-	// redial is the delay before reconnecting to a replica.
-	redial = 100 * time.Millisecond
+	maxQueuedBytes = 16 << 20
+	// redialDelay is the delay before reconnecting to a replica.
+	redialDelay = 100 * time.Millisecond
 )
 
 func newTransport(r *Replica) *transport {
@@ -97,7 +97,7 @@ func (*outgoing) Receive(*link.Link, [][]byte) {}
 
 // Gone implements link.Handler.
 func (o *outgoing) Gone(*link.Link, error) {
-	time.AfterFunc(redial, func() {
+	time.AfterFunc(redialDelay, func() {
 		o.t.mu.Lock()
 		defer o.t.mu.Unlock()
 		if o.t.routes[o.route] == o {
@@ -111,11 +111,11 @@ func (t *transport) send(m replica.Message) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	o := t.routes[route{m.To, m.Bulk}]
-	return o != nil && o.link.Connected() && o.link.Waiting() < mostQueued && o.link.Send(m.Data) == nil
+	return o != nil && o.link.Connected() && o.link.Waiting() < maxQueuedBytes && o.link.Send(m.Data) == nil
 }
 
-// askDigest asks another replica for the digest of its data as of the given checkpoint.
-func (t *transport) askDigest(ctx context.Context, to meta.Replica, checkpoint uint64) client.Checked {
+// requestDigest asks another replica for the digest of its data as of the given checkpoint.
+func (t *transport) requestDigest(ctx context.Context, to meta.Replica, checkpoint uint64) client.Checked {
 	cfg := &t.r.cfg
 	return client.AskCheck(ctx, t.host, to.Address, client.ReplicaID(cfg.Worker.Instance, cfg.Worker.Worker, to.ID),
 		client.Greeting{
@@ -135,23 +135,23 @@ func (t *transport) announce(a client.Announcement) {
 }
 
 func (t *transport) accept(l *link.Link, greeting []byte) (link.Handler, error) {
-	var hi client.Greeting
-	switch err := json.Unmarshal(greeting, &hi); {
+	var hello client.Greeting
+	switch err := json.Unmarshal(greeting, &hello); {
 	case err != nil:
 		return nil, fmt.Errorf("invalid replica handshake: %w", err)
-	case hi.Wire != task.WireVersion:
+	case hello.Wire != task.WireVersion:
 		return nil, fmt.Errorf("the caller uses version %d of the worker protocol, but this replica uses version %d: run "+
-			"the same release of ramaworkshop on both sides", hi.Wire, task.WireVersion)
-	case hi.Module != t.r.cfg.Module.Name:
-		return nil, fmt.Errorf("this replica belongs to module %s, not %s", t.r.cfg.Module.Name, hi.Module)
-	case hi.Check != nil:
-		return t.r.serveCheck(l, *hi.Check), nil
-	case hi.Telemetry:
+			"the same release of ramaworkshop on both sides", hello.Wire, task.WireVersion)
+	case hello.Module != t.r.cfg.Module.Name:
+		return nil, fmt.Errorf("this replica belongs to module %s, not %s", t.r.cfg.Module.Name, hello.Module)
+	case hello.Check != nil:
+		return t.r.serveCheck(l, *hello.Check), nil
+	case hello.Telemetry:
 		return subscriber{t}, t.sendUsage(l)
 	// The caller is another replica. client.Identity.Admit has already checked that it has a node certificate.
-	case hi.Replica != 0:
-		return incoming{t.r, hi.Replica}, nil
-	case !hi.Subscribe:
+	case hello.Replica != 0:
+		return incoming{t.r, hello.Replica}, nil
+	case !hello.Subscribe:
 		return nil, errors.New("this replica does not support the request: run the same release of ramaworkshop on both " +
 			"sides")
 	}
@@ -202,8 +202,9 @@ func (in incoming) TryReceive(l *link.Link, message []byte) bool {
 }
 
 // Gone implements link.Handler.
-func (in incoming) Gone(_ *link.Link, why error) {
-	if s, _ := in.r.driver.watch(); errors.Is(why, link.ErrClosed) && s.leader == in.from && in.r.leadCtx.Err() != nil {
+func (in incoming) Gone(_ *link.Link, cause error) {
+	if s, _ := in.r.driver.watch(); errors.Is(cause, link.ErrClosed) && s.leader == in.from &&
+		in.r.leadCtx.Err() != nil {
 		in.r.leaderLeft()
 	}
 }
