@@ -33,10 +33,10 @@ func ParseDocument(text string) (Document, error) {
 	text = strings.ReplaceAll(text, "\r\n", "\n")
 	d := Document{source: text}
 	kept, from := "", 0
-	for _, at := range Comments(text) {
-		d.comments = append(d.comments, text[at[0]+len("<!--"):at[1]-len("-->")])
-		kept += text[from:at[0]]
-		before, after := strings.TrimRight(kept, " \t"), strings.TrimLeft(text[at[1]:], " \t")
+	for _, span := range Comments(text) {
+		d.comments = append(d.comments, text[span[0]+len("<!--"):span[1]-len("-->")])
+		kept += text[from:span[0]]
+		before, after := strings.TrimRight(kept, " \t"), strings.TrimLeft(text[span[1]:], " \t")
 		startsLine, endsLine := before == "" || strings.HasSuffix(before, "\n"), after == "" || after[0] == '\n'
 		switch {
 		case startsLine && endsLine:
@@ -48,7 +48,7 @@ func ParseDocument(text string) (Document, error) {
 			kept = before
 		// No space precedes the HTML comment. Keep the space that follows, so that two words are not joined.
 		case !startsLine && before == kept:
-			after = text[at[1]:]
+			after = text[span[1]:]
 		}
 		from = len(text) - len(after)
 	}

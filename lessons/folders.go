@@ -49,16 +49,16 @@ func contentDirs(fsys fs.FS, parent, marker string) ([]string, error) {
 			continue
 		}
 		dir := path.Join(parent, e.Name())
-		_, missing := fs.Stat(fsys, path.Join(dir, marker))
-		if missing == nil || sequenceNumber.MatchString(e.Name()) && !onlyAssets(fsys, dir) {
+		_, statErr := fs.Stat(fsys, path.Join(dir, marker))
+		if statErr == nil || sequenceNumber.MatchString(e.Name()) && !hasOnlyAssets(fsys, dir) {
 			dirs = append(dirs, dir)
 		}
 	}
 	return dirs, err
 }
 
-// onlyAssets reports whether a directory tree contains at least one file, but no Markdown or Go files.
-func onlyAssets(fsys fs.FS, dir string) bool {
+// hasOnlyAssets reports whether a directory tree contains at least one file, but no Markdown or Go files.
+func hasOnlyAssets(fsys fs.FS, dir string) bool {
 	assets := false
 	err := fs.WalkDir(fsys, dir, func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {

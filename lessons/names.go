@@ -41,12 +41,12 @@ var NameTables = sync.OnceValue(func() []NameTable {
 	var out []NameTable
 	for _, section := range strings.Split(namesPage, "\n## ")[1:] {
 		title, body, _ := strings.Cut(section, "\n")
-		out = append(out, nameTable(title, body))
+		out = append(out, parseNameTable(title, body))
 	}
 	return append(out, referenceTables()...)
 })
 
-func nameTable(title, body string) NameTable {
+func parseNameTable(title, body string) NameTable {
 	lines := strings.Split(strings.TrimSpace(body), "\n")
 	t := NameTable{Title: title, Columns: rowCells(lines[0])}
 	for _, line := range lines[2:] { // skip the header row and the separator line
@@ -98,19 +98,19 @@ func (r NameRow) Names() []string {
 // of only punctuation is matched literally.
 func FindNames(word string) []NameTable {
 	if words := splitWords(word); words != "" {
-		return nameRows(func(cell string) bool { return strings.Contains(splitWords(cell), words) })
+		return filterRows(func(cell string) bool { return strings.Contains(splitWords(cell), words) })
 	}
 	word = strings.TrimSpace(word)
-	return nameRows(func(cell string) bool { return word != "" && strings.Contains(cell, word) })
+	return filterRows(func(cell string) bool { return word != "" && strings.Contains(cell, word) })
 }
 
-func nameRows(fits func(cell string) bool) []NameTable {
+func filterRows(match func(cell string) bool) []NameTable {
 	var out []NameTable
 	for _, t := range NameTables() {
 		found := t
 		found.Rows = nil
 		for _, r := range t.Rows {
-			if slices.ContainsFunc(r.Cells, fits) {
+			if slices.ContainsFunc(r.Cells, match) {
 				found.Rows = append(found.Rows, r)
 			}
 		}
@@ -122,15 +122,15 @@ func nameRows(fits func(cell string) bool) []NameTable {
 }
 
 var (
-	wordBegins = regexp.MustCompile(`([a-z0-9])([A-Z])`)
-	noWord     = regexp.MustCompile(`[^a-z0-9]+`)
+	camelBoundary = regexp.MustCompile(`([a-z0-9])([A-Z])`)
+	nonWord       = regexp.MustCompile(`[^a-z0-9]+`)
 )
 
 // splitWords normalizes a name for searching. It returns lower-case words with spaces around them. For example, both
 // "LocalSelect" and "local-select>" become " local select ".
 func splitWords(text string) string {
-	text = strings.ToLower(wordBegins.ReplaceAllString(text, "$1 $2"))
-	if text = strings.Trim(noWord.ReplaceAllString(text, " "), " "); text == "" {
+	text = strings.ToLower(camelBoundary.ReplaceAllString(text, "$1 $2"))
+	if text = strings.Trim(nonWord.ReplaceAllString(text, " "), " "); text == "" {
 		return ""
 	}
 	return " " + text + " "
@@ -170,23 +170,23 @@ func NamesText(ts []NameTable) string {
 		line(t.Columns)
 		b.WriteString(strings.Repeat("|---", len(t.Columns)) + "|\n")
 		var notes []string
-		of := map[string]string{} // note → the names of the rows that have this note
+		namesByNote := map[string]string{}
 		for _, r := range t.Rows {
 			cells := slices.Clone(r.Cells)
 			if len(r.Differs) > 0 {
 				cells[0] += differenceMark
 			}
 			line(cells)
-			for _, says := range r.Differs {
-				if of[says] == "" {
-					notes = append(notes, says)
+			for _, note := range r.Differs {
+				if namesByNote[note] == "" {
+					notes = append(notes, note)
 				}
-				of[says] += "`" + qualifiedName.FindString(strings.Trim(r.Cells[0], "`")) + "` "
+				namesByNote[note] += "`" + qualifiedName.FindString(strings.Trim(r.Cells[0], "`")) + "` "
 			}
 		}
 		b.WriteString("\n")
-		for _, says := range notes {
-			b.WriteString("- " + strings.TrimSpace(of[says]) + differenceMark + " " + says + "\n")
+		for _, note := range notes {
+			b.WriteString("- " + strings.TrimSpace(namesByNote[note]) + differenceMark + " " + note + "\n")
 		}
 		b.WriteString("\n")
 	}
@@ -195,9 +195,9 @@ func NamesText(ts []NameTable) string {
 
 // LessonsWith returns the lessons whose code uses the given Go name. The lesson with the most uses comes first.
 func LessonsWith(cs []*Chapter, name string) []*Lesson {
-	as := regexp.MustCompile(`\b` + regexp.QuoteMeta(name) + `\b`)
+	pattern := regexp.MustCompile(`\b` + regexp.QuoteMeta(name) + `\b`)
 	var out []*Lesson
-	times := map[*Lesson]int{}
+	uses := map[*Lesson]int{}
 	for _, c := range cs {
 		for _, l := range c.Lessons {
 			if !strings.Contains(l.Text, name) {
@@ -205,15 +205,15 @@ func LessonsWith(cs []*Chapter, name string) []*Lesson {
 			}
 			for _, code := range lessonCode.FindAllString(l.Text, -1) {
 				if strings.Contains(code, name) {
-					times[l] += len(as.FindAllString(code, -1))
+					uses[l] += len(pattern.FindAllString(code, -1))
 				}
 			}
-			if times[l] > 0 {
+			if uses[l] > 0 {
 				out = append(out, l)
 			}
 		}
 	}
-	slices.SortStableFunc(out, func(a, b *Lesson) int { return times[b] - times[a] })
+	slices.SortStableFunc(out, func(a, b *Lesson) int { return uses[b] - uses[a] })
 	return out
 }
 

@@ -56,14 +56,14 @@ func TestNamesOfLessons(t *testing.T) {
 		}
 	}
 	code := regexp.MustCompile("(?s)```go\n.*?```|`[^`\n]+`")
-	pictures := regexp.MustCompile("(?s)```text\n.*?```")
+	diagrams := regexp.MustCompile("(?s)```text\n.*?```")
 	name := regexp.MustCompile(`\b[A-Z]\w*`)
 	own := regexp.MustCompile(`(?:var|func|type) ([A-Z]\w*)`)
 	used := 0
 	for _, c := range lessons.All() {
 		for _, l := range c.Lessons {
 			// Remove errors.Is, so that it is not mistaken for a DSL name.
-			text := strings.ReplaceAll(pictures.ReplaceAllString(l.Text, ""), "errors.Is", "")
+			text := strings.ReplaceAll(diagrams.ReplaceAllString(l.Text, ""), "errors.Is", "")
 			defines := map[string]bool{}
 			for _, m := range own.FindAllStringSubmatch(text, -1) {
 				defines[m[1]] = true
@@ -91,7 +91,7 @@ func TestNamesThatDiffer(t *testing.T) {
 	if marked < 10 || len(notes) < 10 {
 		t.Fatalf("%d rows are marked, and there are %d notes", marked, len(notes))
 	}
-	var says []string
+	var rowNotes []string
 	for _, table := range lessons.NameTables() {
 		for _, r := range table.Rows {
 			if len(r.Cells) != len(table.Columns) {
@@ -100,14 +100,14 @@ func TestNamesThatDiffer(t *testing.T) {
 			if len(r.Differs) > 0 {
 				marked--
 			}
-			says = append(says, r.Differs...)
+			rowNotes = append(rowNotes, r.Differs...)
 		}
 	}
 	if marked != 0 {
 		t.Errorf("%d rows are marked, and no note has their name", marked)
 	}
 	for _, n := range notes {
-		if !slices.ContainsFunc(says, func(s string) bool { return strings.HasPrefix(s, n[1]) }) {
+		if !slices.ContainsFunc(rowNotes, func(s string) bool { return strings.HasPrefix(s, n[1]) }) {
 			t.Errorf("no row is marked for the note %q", n[0])
 		}
 	}

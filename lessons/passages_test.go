@@ -64,12 +64,12 @@ func TestRoutesReferToNothingThatTheyOmit(t *testing.T) {
 		omitsChapter := func(i int) bool { return i >= 0 && i < len(All()) && !r.HasChapter(All()[i].ID) }
 		omitsLesson := func(i int) bool { return i >= 0 && i < len(all) && !r.HasLesson(all[i].Chapter, all[i].ID) }
 		omitsExercise := func(i int) bool { return i >= 0 && len(all[i].On(r).Exercises) < len(all[i].Exercises) }
-		// check fails the test if text mentions a part of the course that the route omits. It searches for the names of
-		// those parts, and for each pattern whose value in the map is true.
-		check := func(id, text string, patterns map[string]bool) {
+		// check fails the test if text names a part of the course that the route omits, or matches a pattern for which
+		// forbidden[pattern] is true.
+		check := func(id, text string, forbidden map[string]bool) {
 			text = strings.Join(strings.Fields(text), " ")
 			found := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.Contains(text, name) })
-			for pattern, omitted := range patterns {
+			for pattern, omitted := range forbidden {
 				if omitted {
 					found = append(found, regexp.MustCompile("(?i)"+pattern).FindAllString(text, -1)...)
 				}

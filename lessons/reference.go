@@ -46,8 +46,8 @@ type Entry struct {
 	Example, ExampleOf string
 }
 
-// Reference returns the entries of the DSL reference, section by section. The entries are the single source for
-// translating the DSL's names to Rama's.
+// Reference returns the entries of the DSL reference, section by section. All translations of DSL names to Rama's names
+// come from these entries.
 func Reference() []*Entry {
 	entries, _ := reference()
 	return entries
@@ -139,13 +139,13 @@ func (e *Entry) Summary() string {
 
 // Equivalents returns lines of Markdown that give the Clojure and Java equivalents and any difference from Rama.
 func (e *Entry) Equivalents() []string {
-	known := func(text string) string {
+	describe := func(text string) string {
 		if text == noEquivalent {
 			return "no known equivalent"
 		}
 		return text
 	}
-	lines := []string{"Clojure: " + known(e.Clojure), "Java: " + known(e.Java)}
+	lines := []string{"Clojure: " + describe(e.Clojure), "Java: " + describe(e.Java)}
 	if e.Differs != "" {
 		lines = append(lines, "Difference from Rama: "+e.Differs)
 	}

@@ -160,9 +160,9 @@ func (r *Route) HasChapter(chapter string) bool {
 	return r.has(chapter, func(Block) bool { return true })
 }
 
-func (r *Route) has(chapter string, lists func(b Block) bool) bool {
+func (r *Route) has(chapter string, match func(b Block) bool) bool {
 	return r == nil || slices.ContainsFunc(r.Blocks, func(b Block) bool {
-		return b.Chapter == chapter && (b.Lessons == nil || lists(b))
+		return b.Chapter == chapter && (b.Lessons == nil || match(b))
 	})
 }
 

@@ -74,7 +74,7 @@ func (g *BulkGrader) Grade(
 	g.graded++
 	start, reused := time.Now(), g.graded > 1
 	v := exercises.NewVerdict(e)
-	v.Result, err = g.result(ctx, req, cmp.Or(o.Timeout, exercises.DefaultTimeout))
+	v.Result, err = g.roundTrip(ctx, req, cmp.Or(o.Timeout, exercises.DefaultTimeout))
 	if err != nil {
 		g.stop()
 		return nil, err
@@ -89,9 +89,9 @@ func (g *BulkGrader) Grade(
 	return v, nil
 }
 
-// result sends a request to the child and waits for the result.
-func (g *BulkGrader) result(ctx context.Context, req []byte, timeout time.Duration) (grade.Result, error) {
-	unfinished := func(kind sandbox.Kind, message string) (grade.Result, error) {
+// roundTrip sends a request to the child and waits for the result.
+func (g *BulkGrader) roundTrip(ctx context.Context, req []byte, timeout time.Duration) (grade.Result, error) {
+	abort := func(kind sandbox.Kind, message string) (grade.Result, error) {
 		g.stop()
 		if kind == sandbox.Done || kind == sandbox.Broken {
 			return grade.Result{Status: grade.CouldNotJudge, Reason: message}, nil
@@ -108,11 +108,11 @@ func (g *BulkGrader) result(ctx context.Context, req []byte, timeout time.Durati
 		case <-ctx.Done():
 			return grade.Result{}, context.Cause(ctx)
 		case <-deadline.C:
-			return unfinished(sandbox.Deadline, fmt.Sprintf("the program did not finish within %v", timeout))
+			return abort(sandbox.Deadline, fmt.Sprintf("the program did not finish within %v", timeout))
 		case f, ok := <-g.child.Frames():
 			if !ok {
 				out := g.child.Wait()
-				return unfinished(out.Kind, out.Message)
+				return abort(out.Kind, out.Message)
 			}
 			if f.Kind == frameResult {
 				return decode[grade.Result](f.Data)

@@ -73,8 +73,8 @@ func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Re
 	return result
 }
 
-// launchError returns the launch error that caused grading to fail, or nil if the cause was something else. It tries to
-// launch each module in the file. An error counts as the cause if its text appears in the grading result.
+// launchError checks whether grading failed because a module could not be launched. It launches each module in file,
+// and returns the first error whose text appears in result, or nil.
 func launchError(ctx context.Context, p *interp.Program, file exercises.File, result grade.Result) error {
 	parsed, err := parser.ParseFile(token.NewFileSet(), file.Name, file.Text, parser.SkipObjectResolution)
 	if err != nil {

@@ -10,16 +10,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// A variant is a modified solution of an exercise. The fields named code and says hold the expected finding code and
-// message. If both are empty, the variant must pass.
+// variant is a modified solution of an exercise. wantCode and wantText describe the expected finding. If both are
+// empty, the variant must pass.
 type variant struct {
-	exercise, name string
-	imports        string   // import paths, separated by spaces
-	setup, decls   string   // source code: setup goes into the module function, decls into the file
-	replace        []string // pairs of old and new text
-	code, says     string
-	line           string // text on the line that the finding points to
-	quick, native  bool   // quick variants also run in the default suite
+	exercise, name     string
+	imports            string   // import paths, separated by spaces
+	setup, decls       string   // source code: setup goes into the module function, decls into the file
+	replace            []string // pairs of old and new text
+	wantCode, wantText string
+	wantLine           string // text on the line that the finding points to
+	quick, native      bool   // quick variants also run in the default suite
 }
 
 const (
@@ -42,39 +42,39 @@ func unlessRecent(key, id string) string {
 
 var variants = []variant{{
 	exercise: "invoices", name: "task global", quick: true,
-	setup:   `setup.DeclareTaskGlobal("*issued", func(int) any { return map[string]int{} })`,
-	decls:   "func issue(m map[string]int, shop string) int { m[shop]++; return m[shop] }",
-	replace: []string{`LocalSelect("$$numbers", Key("*shop"))`, `Call(issue, "*issued", "*shop")`},
-	code:    "state-in-memory", says: "the task global *issued", line: "DeclareTaskGlobal",
+	setup:    `setup.DeclareTaskGlobal("*issued", func(int) any { return map[string]int{} })`,
+	decls:    "func issue(m map[string]int, shop string) int { m[shop]++; return m[shop] }",
+	replace:  []string{`LocalSelect("$$numbers", Key("*shop"))`, `Call(issue, "*issued", "*shop")`},
+	wantCode: "state-in-memory", wantText: "the task global *issued", wantLine: "DeclareTaskGlobal",
 }, {
 	exercise: "chat", name: "package map beside a harmless counter", quick: true,
-	decls:   counted + isNew + "var ids = map[string]bool{}",
-	replace: []string{chatGuard, `Call(count), Filter(Call(func(id string) bool { return isNew(ids, id) }, "*id")),`},
-	code:    "state-in-memory", says: "in the Go variable ids.", line: "var ids",
+	decls:    counted + isNew + "var ids = map[string]bool{}",
+	replace:  []string{chatGuard, `Call(count), Filter(Call(func(id string) bool { return isNew(ids, id) }, "*id")),`},
+	wantCode: "state-in-memory", wantText: "in the Go variable ids.", wantLine: "var ids",
 }, {
 	exercise: "chat", name: "captured struct", native: true,
 	setup: "log := &history{}", imports: "slices",
 	decls: `type history struct{ ids []string }
 		func (h *history) add(id string) bool { old := slices.Contains(h.ids, id); h.ids = append(h.ids, id); return !old }`,
-	replace: []string{chatGuard, `Filter(Call(log.add, "*id")),`},
-	code:    "state-in-memory", says: "the Go variable log", line: "log :=",
+	replace:  []string{chatGuard, `Filter(Call(log.add, "*id")),`},
+	wantCode: "state-in-memory", wantText: "the Go variable log", wantLine: "log :=",
 }, {
 	exercise: "polls", name: "sync.Map", imports: "sync",
 	decls: `var chosen sync.Map
 		func swap(poll, by, choice string) any { old, _ := chosen.Swap([2]string{poll, by}, choice); return old }`,
-	replace: []string{`LocalSelect("$$choices", Key("*poll", "*by"))`, `Call(swap, "*poll", "*by", "*choice")`},
-	code:    "state-in-memory", says: "the Go variable chosen",
+	replace:  []string{`LocalSelect("$$choices", Key("*poll", "*by"))`, `Call(swap, "*poll", "*by", "*choice")`},
+	wantCode: "state-in-memory", wantText: "the Go variable chosen",
 }, {
 	exercise: "inventory", name: "package map",
-	decls:   isNew + "var ids = map[string]bool{}\nfunc fresh(id string) bool { return isNew(ids, id) }",
-	replace: []string{`ops.IsNil("*before")`, `Call(fresh, "*id")`},
-	code:    "state-in-memory", says: "resent", line: "var ids",
+	decls:    isNew + "var ids = map[string]bool{}\nfunc fresh(id string) bool { return isNew(ids, id) }",
+	replace:  []string{`ops.IsNil("*before")`, `Call(fresh, "*id")`},
+	wantCode: "state-in-memory", wantText: "resent", wantLine: "var ids",
 }, {
 	exercise: "bank", name: "task global in a microbatch",
-	setup:   `setup.DeclareTaskGlobal("*sum", func(int) any { return &total{} })`,
-	decls:   "type total struct{ n int }\nfunc plus(t *total, n int) int { t.n += n; return t.n }",
-	replace: []string{`aggs.Sum("*cents")`, `aggs.Last(Call(plus, "*sum", "*cents"))`},
-	code:    "state-in-memory", says: "the task global *sum",
+	setup:    `setup.DeclareTaskGlobal("*sum", func(int) any { return &total{} })`,
+	decls:    "type total struct{ n int }\nfunc plus(t *total, n int) int { t.n += n; return t.n }",
+	replace:  []string{`aggs.Sum("*cents")`, `aggs.Last(Call(plus, "*sum", "*cents"))`},
+	wantCode: "state-in-memory", wantText: "the task global *sum",
 }, {
 	exercise: "chat", name: "cache in a task global", setup: idsGlobal,
 	decls: `func unknown(m map[string]bool, id string) bool { return !m[id] }
@@ -93,11 +93,11 @@ var variants = []variant{{
 	replace: []string{`Key("*shop"), NilToVal(0), Term(ops.Inc)`, `Key("*shop"), NilToVal(0), Term(step)`},
 }, {
 	exercise: "chat", name: "another mistake beside a counter", decls: counted, setup: idsGlobal, quick: true,
-	replace: []string{chatGuard, "Call(count),"}, code: "said-twice",
+	replace: []string{chatGuard, "Call(count),"}, wantCode: "said-twice",
 }, {
 	exercise: "chat", name: "bounded set", imports: "rama/helpers rama/ops",
-	replace: []string{core, boundedSets("String", 5_000_000), chatGuard, unlessRecent("*room", "*id")},
-	code:    "old-duplicate", says: "last 5000000 elements", line: "DeclareBoundedSets",
+	replace:  []string{core, boundedSets("String", 5_000_000), chatGuard, unlessRecent("*room", "*id")},
+	wantCode: "old-duplicate", wantText: "last 5000000 elements", wantLine: "DeclareBoundedSets",
 }, {
 	exercise: "chat", name: "bounded set in front of all IDs", imports: "rama/helpers rama/ops",
 	replace: []string{core, boundedSets("String", 500), chatGuard, unlessRecent("*room", "*id") + chatGuard},
@@ -111,38 +111,38 @@ var variants = []variant{{
 		Filter(Or(ops.Gt("*size", 0), ops.Eq(ops.Count("*same"), 0))),` + unlessRecent("*listID", "*todoID") +
 			"Call(newTodo,",
 	},
-	code: "old-duplicate",
+	wantCode: "old-duplicate",
 }, {
 	exercise: "inventory", name: "cleared when full", decls: "const most = 1 << 8",
 	replace: []string{decision, `LocalSelect("$$decisions", Key("*product"), View(ops.Count)).Out("*n"),
 		If(ops.Gt("*n", most), LocalTransform("$$decisions", Key("*product"), None)),` + decision},
-	code: "old-duplicate", says: "more than 256 other records", line: `"*n", most`,
+	wantCode: "old-duplicate", wantText: "more than 256 other records", wantLine: `"*n", most`,
 }, {
 	exercise: "chat", name: "joined set element", imports: "rama/ops",
 	replace: []string{
 		`Key("*room", "ids")`, `Key("all", "ids")`, `SetElem("*id")`, `SetElem(ops.Str("*id", "/", "*room"))`,
 		`TermVal("*id")`, `TermVal(ops.Str("*id", "/", "*room"))`,
 	},
-	code: "key-collision", says: `{"id": `,
+	wantCode: "key-collision", wantText: `{"id": `,
 }, {
 	exercise: "inventory", name: "joined key",
-	replace: []string{`Key("*product", "*id")`, `Key(ops.Str("*product", "*id"), "decision")`},
-	code:    "key-collision", says: "$$decisions", line: "ops.Str",
+	replace:  []string{`Key("*product", "*id")`, `Key(ops.Str("*product", "*id"), "decision")`},
+	wantCode: "key-collision", wantText: "$$decisions", wantLine: "ops.Str",
 }, {
 	exercise: "unread", name: "joined key",
-	replace: []string{`Key("*room", "*who")`, `Key("all", ops.Str("*room", "|", "*who"))`},
-	code:    "key-collision", says: `"who": "z4"} both get the key "x4|y|z4"`,
+	replace:  []string{`Key("*room", "*who")`, `Key("all", ops.Str("*room", "|", "*who"))`},
+	wantCode: "key-collision", wantText: `"who": "z4"} both get the key "x4|y|z4"`,
 }, {
 	exercise: "polls", name: "joined key that cannot collide",
 	replace: []string{`Key("*poll", "*by")`, `Key("*poll", ops.Str("*poll", ":", "*by"))`},
 }, {
 	exercise: "polls", name: "lower-case key", imports: "strings",
-	replace: []string{`Key("*poll", "*by")`, `Key(Call(strings.ToLower, "*poll"), "*by")`},
-	says:    "may share a key",
+	replace:  []string{`Key("*poll", "*by")`, `Key(Call(strings.ToLower, "*poll"), "*by")`},
+	wantText: "may share a key",
 }, {
 	exercise: "share-list", name: "stops unless the sharer is an owner",
-	replace: []string{`SetElem("*toUsername")`, `SetElem("*username")`},
-	code:    "late-repeat", says: "check whether *toUsername is an owner",
+	replace:  []string{`SetElem("*toUsername")`, `SetElem("*username")`},
+	wantCode: "late-repeat", wantText: "check whether *toUsername is an owner",
 }}
 
 func (v variant) text(t *testing.T) string {
@@ -185,19 +185,19 @@ func (v variant) check(t *testing.T, native bool) {
 		t.Fatal(err)
 	}
 	failed := slices.DeleteFunc(verdict.Checks, func(c grade.Check) bool { return c.Status == grade.Passed })
-	correct := v.code == "" && v.says == ""
+	correct := v.wantCode == "" && v.wantText == ""
 	if correct && verdict.Status == grade.Passed {
 		return
 	}
 	if correct || len(failed) != 1 {
-		t.Fatalf("got %s %s %+v, want the code %q", verdict.Status, verdict.Reason, failed, v.code)
+		t.Fatalf("got %s %s %+v, want the code %q", verdict.Status, verdict.Reason, failed, v.wantCode)
 	}
 	c, line := failed[0], 1
-	if c.Code != v.code || !strings.Contains(c.Finding, v.says) || strings.Contains(c.Finding, "NilToVal") {
-		t.Errorf("got %+v, want the code %s and the text %q", c, v.code, v.says)
+	if c.Code != v.wantCode || !strings.Contains(c.Finding, v.wantText) || strings.Contains(c.Finding, "NilToVal") {
+		t.Errorf("got %+v, want the code %s and the text %q", c, v.wantCode, v.wantText)
 	}
 	_, _ = fmt.Sscanf(c.At, "main.go:%d", &line)
-	if !strings.Contains(strings.Split(text, "\n")[line-1], v.line) {
-		t.Errorf("the finding points to %q, want the line with %q", c.At, v.line)
+	if !strings.Contains(strings.Split(text, "\n")[line-1], v.wantLine) {
+		t.Errorf("the finding points to %q, want the line with %q", c.At, v.wantLine)
 	}
 }

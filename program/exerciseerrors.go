@@ -18,8 +18,8 @@ func CodeMistakes(e *exercises.Exercise) (solution, grader []dataflow.Mistake) {
 		Own: []exercises.File{{Name: ownFile, Text: e.Solution}}, Grader: e.GraderFor(e.Solution),
 	}
 	files, o := r.files()
-	// Clear o.Required, so that an undeclared name in the grader is reported as the grader's error. Normally it is
-	// reported as a declaration that the solution lacks.
+	// Clear o.Required, so that a name that the grader uses but nobody declares is reported as an error in the grader
+	// instead of the solution.
 	o.Required = nil
 	_, problems := interp.Check(files, o)
 	own, syntax := ownFiles(r.Own), isSyntax(problems)
@@ -31,13 +31,13 @@ func CodeMistakes(e *exercises.Exercise) (solution, grader []dataflow.Mistake) {
 		}
 	}
 	switch at := r.Grader[0].Name; {
-	case !syntax && !declares(r.Own, func(ast.Decl) bool { return true }):
+	case !syntax && !hasDecl(r.Own, func(ast.Decl) bool { return true }):
 		return []dataflow.Mistake{{At: ownFile + ":1:1", Text: "the solution declares nothing for the grader to check; " +
 			"make sure the file was saved completely"}}, nil
 	// Report only the solution's errors, because they cause follow-on errors in the grader.
 	case len(solution) > 0 && !syntax:
 		return solution, nil
-	case !syntax && !declares(r.Grader, isGrade):
+	case !syntax && !hasDecl(r.Grader, isGrade):
 		return nil, []dataflow.Mistake{{At: at + ":1:1", Text: "missing func Grade(t *grade.T), which checks an answer; " +
 			"make sure the file was saved completely"}}
 	}
@@ -51,13 +51,13 @@ func isGrade(d ast.Decl) bool {
 	return ok && fun.Recv == nil && fun.Name.Name == "Grade"
 }
 
-// declares reports whether any of the files has a declaration, other than an import, that satisfies the predicate.
-func declares(files []exercises.File, is func(d ast.Decl) bool) bool {
+// hasDecl reports whether any of the files has a non-import declaration that satisfies match.
+func hasDecl(files []exercises.File, match func(d ast.Decl) bool) bool {
 	return slices.ContainsFunc(files, func(f exercises.File) bool {
 		parsed, _ := parser.ParseFile(token.NewFileSet(), f.Name, f.Text, parser.SkipObjectResolution)
 		return parsed != nil && slices.ContainsFunc(parsed.Decls, func(d ast.Decl) bool {
 			g, ok := d.(*ast.GenDecl)
-			return (!ok || g.Tok != token.IMPORT) && is(d)
+			return (!ok || g.Tok != token.IMPORT) && match(d)
 		})
 	})
 }

@@ -18,8 +18,7 @@ import (
 type Search struct {
 	Verdict sched.Verdict
 	Covered sched.Coverage
-	// Faults lists the faults to inject in order to reproduce the search's last run. It is valid only if HasRun is
-	// true.
+	// Faults lists the faults that reproduce the search's last run. It is valid only if HasRun is true.
 	Faults string
 	HasRun bool
 }
@@ -31,7 +30,7 @@ func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *S
 		ctx, cancel = context.WithDeadline(ctx, end.Add(-min(time.Until(end)/10, time.Second)))
 		defer cancel()
 	}
-	seed, failsAnyway := max(s.Seed, 1), false
+	seed, baselineFails := max(s.Seed, 1), false
 	search := sched.Search{Seed: seed, Faults: faults, Depth: s.Explore, MaxRuns: s.MaxRuns}
 	r := search.Run(ctx, func(t *sched.Trial) error {
 		// The simulated run may crash this process. Send the planned faults to the parent first, so that the parent can
@@ -42,9 +41,9 @@ func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *S
 		}
 		failing := len(s.fails.All(runenv.HinderedWait)) > 0
 		if t.Covered.Runs() == 0 {
-			failsAnyway = failing
+			baselineFails = failing
 		}
-		if failing && !failsAnyway {
+		if failing && !baselineFails {
 			return errors.New("the program returned no error, but a topology never recovered from the faults")
 		}
 		return nil
@@ -53,7 +52,7 @@ func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *S
 	switch {
 	case r.Verdict == sched.Counterexample:
 		found.HasRun = s.started
-		return found, found.failed(), r.Err
+		return found, found.failureNote(), r.Err
 	case r.Verdict == sched.NotDeterministic:
 		note = fmt.Sprintf("The search was abandoned because the program is not deterministic: %v.\nA search requires "+
 			"that one goroutine uses the cluster, and that no decision depends on math/rand, the system clock or the "+
@@ -61,9 +60,9 @@ func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *S
 	case errors.Is(r.Err, context.DeadlineExceeded):
 		note = found.timedOut()
 	case errors.Is(r.Err, sched.ErrRunLimit):
-		note = found.incomplete("it reached the limit on the number of runs (--max-runs)")
+		note = found.incompleteNote("it reached the limit on the number of runs (--max-runs)")
 	case r.Verdict == sched.Incomplete:
-		note = found.incomplete(r.Err.Error())
+		note = found.incompleteNote(r.Err.Error())
 	case !r.Tested():
 		found.Verdict = sched.Incomplete
 		note = fmt.Sprintf("Nothing was tested: the program has no hop or write at which %q can be injected.", s.Faults)
@@ -71,7 +70,7 @@ func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *S
 		note = fmt.Sprintf("All %d runs passed: %s.\nThis covers every placement of up to %s.", r.Runs(), r.Coverage,
 			plural.Count(s.Explore, "fault"))
 	}
-	if failsAnyway && r.Verdict == sched.Covered {
+	if baselineFails && r.Verdict == sched.Covered {
 		note += "\nHowever, a topology fails even without faults, so failing topologies were ignored."
 	}
 	return found, note, nil
@@ -80,7 +79,7 @@ func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *S
 // searching describes the progress of a search.
 func searching(c sched.Coverage) string { return "Searching for failures: " + c.Current() }
 
-func (s *Search) failed() string {
+func (s *Search) failureNote() string {
 	depth := len(s.Covered.Placements) - 1
 	if depth == 0 {
 		return "The program fails before the search has placed any fault."
@@ -89,8 +88,8 @@ func (s *Search) failed() string {
 		s.Faults, s.Covered)
 }
 
-func (s *Search) incomplete(why string) string {
-	return fmt.Sprintf("The search is incomplete: %s.\nPassed so far: %s.", why, s.Covered)
+func (s *Search) incompleteNote(reason string) string {
+	return fmt.Sprintf("The search is incomplete: %s.\nPassed so far: %s.", reason, s.Covered)
 }
 
 func (s *Search) timedOut() string {
@@ -99,21 +98,21 @@ func (s *Search) timedOut() string {
 	if s.Faults != "" {
 		run = fmt.Sprintf("with %q", s.Faults)
 	}
-	return s.incomplete("it reached the time limit (--timeout) during the run " + run)
+	return s.incompleteNote("it reached the time limit (--timeout) during the run " + run)
 }
 
-// endedBy records a fault search in *out after the child process has exited in the middle of that search. If the child
-// timed out, the search is incomplete. Otherwise, the faults of the last run count as a counterexample.
-func (s *Search) endedBy(end sandbox.Outcome, out *Outcome) {
-	if out.Search = s; end.Kind == sandbox.Deadline {
+// endedBy fills in out for a search during which the child process exited. If the child timed out, the search is
+// incomplete. Otherwise, the faults of the last run count as a counterexample.
+func (s *Search) endedBy(exit sandbox.Outcome, out *Outcome) {
+	if out.Search = s; exit.Kind == sandbox.Deadline {
 		out.Note = s.timedOut()
 	} else {
-		s.Verdict, out.Note = sched.Counterexample, s.failed()
+		s.Verdict, out.Note = sched.Counterexample, s.failureNote()
 	}
 }
 
-// overtime returns a note if the simulation continued after the program had finished, and "" otherwise.
-func overtime(o sched.Overtime) string {
+// overtimeNote returns a note if the simulation continued after the program had finished, and "" otherwise.
+func overtimeNote(o sched.Overtime) string {
 	took := time.Duration(o.Millis) * time.Millisecond
 	switch {
 	case o.Pending:

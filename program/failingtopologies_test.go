@@ -15,9 +15,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// pages is a test program that counts page visits in a PState. Tests replace KEY with the PState's key type. The
-// program always appends string keys, so using Long makes its topologies fail.
-const pages = `package main
+// pageCountProgram is a test program that counts page visits in a PState. Tests replace KEY with the PState's key type.
+// The program always appends string keys, so using Long makes its topologies fail.
+const pageCountProgram = `package main
 
 import (
 	"context"
@@ -81,8 +81,8 @@ var runModes = []struct {
 func TestHindered(t *testing.T) {
 	for _, c := range []struct {
 		name, key, depot, end string
-		at, want              string // the expected position and message; "" if nothing fails
-		late                  bool
+		wantPos, want         string // the expected position and message; "" if nothing fails
+		timesOut              bool
 	}{
 		{"microbatch", "Long", "*batched", "info.Failed > 0", "main.go:20:3",
 			"topology mb is failing (2 records pending): ", false},
@@ -93,51 +93,52 @@ func TestHindered(t *testing.T) {
 		{"well", "String", "*batched", "info.Records == 2", "", "", false},
 		{"waits", "String", "*batched", "info.Records > 2", "", "", true},
 	} {
-		for _, way := range runModes {
-			if way.name == "compiled" && c.name != "late" || c.name == "waits" && way.name != "seed" {
+		for _, mode := range runModes {
+			if mode.name == "compiled" && c.name != "late" || c.name == "waits" && mode.name != "seed" {
 				continue // skip the slow combinations
 			}
-			t.Run(c.name+"/"+way.name, func(t *testing.T) {
-				if c.late {
+			t.Run(c.name+"/"+mode.name, func(t *testing.T) {
+				if c.timesOut {
 					t.Parallel()
 				}
 				file := filepath.Join(t.TempDir(), "its.go")
-				text := strings.NewReplacer("KEY", c.key, "DEPOT", c.depot, "END", c.end).Replace(pages)
+				text := strings.NewReplacer("KEY", c.key, "DEPOT", c.depot, "END", c.end).Replace(pageCountProgram)
 				if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 					t.Fatal(err)
 				}
-				at := strings.Replace(c.at, "main.go", "its.go", 1)
-				if way.name == "compiled" {
+				at := strings.Replace(c.wantPos, "main.go", "its.go", 1)
+				if mode.name == "compiled" {
 					at = strings.TrimSuffix(at, ":3")
 				}
 				try := func(limit time.Duration) error {
-					o := withOutput(way.options)
+					o := discardOutput(mode.options)
 					o.Timeout = limit
-					out, err := way.run(t.Context(), file, o)
+					out, err := mode.run(t.Context(), file, o)
 					if errors.Is(err, exercises.ErrNoToolchain) {
 						t.Skip(err)
 					}
 					if err != nil {
 						t.Fatal(err)
 					}
-					again := strings.HasSuffix(out.Note, "was still failing at the end of at least one run. Reproduce the failure with --seed 1")
+					hasReplayHint := strings.HasSuffix(out.Note,
+						"was still failing at the end of at least one run. Reproduce the failure with --seed 1")
 					switch {
 					case c.want == "" && len(out.Hindered) > 0:
 						return fmt.Errorf("nothing fails: %v", out.Hindered)
 					case c.want != "" && (len(out.Hindered) != 1 || out.Hindered[0].At != at ||
 						!strings.HasPrefix(out.Hindered[0].Text, c.want)):
 						return fmt.Errorf("got %v, want at %s: %s…", out.Hindered, at, c.want)
-					case again != (way.name == "seeds" && c.want != "" && !c.late):
+					case hasReplayHint != (mode.name == "seeds" && c.want != "" && !c.timesOut):
 						return fmt.Errorf("it notes %q", out.Note)
-					case !c.late && len(out.Mistakes) > 0:
+					case !c.timesOut && len(out.Mistakes) > 0:
 						return fmt.Errorf("it ends well: %v", out.Mistakes)
-					case c.late && (len(out.Mistakes) != 1 || strings.Contains(out.Mistakes[0].Text, "too large") ||
+					case c.timesOut && (len(out.Mistakes) != 1 || strings.Contains(out.Mistakes[0].Text, "too large") ||
 						strings.HasSuffix(out.Mistakes[0].Text, topologyFails) != (c.want != "")):
 						return fmt.Errorf("at the limit: %v", out.Mistakes)
 					}
 					return nil
 				}
-				if c.late {
+				if c.timesOut {
 					suite.WithLimit(t, time.Second, try)
 				} else if err := try(suite.Patience); err != nil {
 					t.Error(err)
@@ -152,7 +153,7 @@ func TestNotHinderedByFaults(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
 	// Make the program retry MicrobatchInfo after an error, because an injected crash can make that call fail too.
 	text := strings.NewReplacer("KEY", "String", "DEPOT", "*streamed", "err != nil || END",
-		"err == nil && info.Failed == 0").Replace(pages)
+		"err == nil && info.Failed == 0").Replace(pageCountProgram)
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -174,21 +175,21 @@ func TestHinderedAndReturned(t *testing.T) {
 	text := strings.NewReplacer("KEY", "Long", "DEPOT", "*streamed", "END", "info.Records == 0",
 		"_, _ = c.Depot(\"Hits\", \"*streamed\").Append(ctx, \"a\")",
 		"if _, err := c.Depot(\"Hits\", \"*streamed\").Append(ctx, \"a\"); err != nil {\nreturn err\n}").Replace(
-		strings.ReplaceAll(pages, "DEPOT", "*streamed"))
+		strings.ReplaceAll(pageCountProgram, "DEPOT", "*streamed"))
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	for _, way := range runModes {
-		if way.name == "compiled" && !suite.Long() {
+	for _, mode := range runModes {
+		if mode.name == "compiled" && !suite.Long() {
 			continue // compiling is slow, and TestHindered already covers it
 		}
-		out, err := way.run(t.Context(), file, withOutput(way.options))
+		out, err := mode.run(t.Context(), file, discardOutput(mode.options))
 		if errors.Is(err, exercises.ErrNoToolchain) {
 			continue
 		}
 		if err != nil || len(out.Mistakes) != 1 || len(out.Hindered) > 0 ||
 			!strings.Contains(out.Mistakes[0].Text, "topology s failed") && out.Mistakes[0].Text != "the program failed: exit status 1" {
-			t.Errorf("%s: %v %+v", way.name, err, out)
+			t.Errorf("%s: %v %+v", mode.name, err, out)
 		}
 	}
 }
@@ -198,28 +199,28 @@ func TestHinderedAndReturned(t *testing.T) {
 func TestHinderedAndExits(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
 	text := strings.NewReplacer("KEY", "Long", "DEPOT", "*streamed", "END", "info.Failed == 0", "func Main(", "func run(",
-		"\t\"context\"\n", "\t\"context\"\n\t\"log\"\n").Replace(pages) + `
+		"\t\"context\"\n", "\t\"context\"\n\t\"log\"\n").Replace(pageCountProgram) + `
 func main() { log.Fatal(run(context.Background())) }
 `
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	for _, way := range runModes {
-		if way.name == "compiled" && !suite.Long() {
+	for _, mode := range runModes {
+		if mode.name == "compiled" && !suite.Long() {
 			continue // compiling is slow, and TestHindered already covers it
 		}
-		out, err := way.run(t.Context(), file, withOutput(way.options))
+		out, err := mode.run(t.Context(), file, discardOutput(mode.options))
 		if errors.Is(err, exercises.ErrNoToolchain) {
 			continue
 		}
 		if err != nil || len(out.Mistakes) != 1 || len(out.Hindered) != 1 ||
 			!strings.HasPrefix(out.Hindered[0].Text, "topology s is failing (2 records pending): ") {
-			t.Errorf("%s: %v %+v", way.name, err, out)
+			t.Errorf("%s: %v %+v", mode.name, err, out)
 		}
 	}
 }
 
-func withOutput(o RunOptions) RunOptions {
+func discardOutput(o RunOptions) RunOptions {
 	o.Stdout, o.Stderr = io.Discard, io.Discard
 	return o
 }

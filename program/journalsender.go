@@ -11,12 +11,12 @@ import (
 )
 
 const (
-	// fullFrame is the buffer size, in bytes, that triggers sending journal entries to the parent process. Entries are
+	// flushSize is the buffer size, in bytes, that triggers sending journal entries to the parent process. Entries are
 	// buffered because even a small frame takes a few microseconds to send.
-	fullFrame = 64 << 10
-	// sendEvery is the longest time that an entry stays buffered. It limits how much of the journal
+	flushSize = 64 << 10
+	// flushInterval is the longest time that an entry stays buffered. It limits how much of the journal
 	// is lost when the program is killed.
-	sendEvery = 20 * time.Millisecond
+	flushInterval = 20 * time.Millisecond
 )
 
 // sender streams a program's journal entries from the child process to the parent process. The journal therefore takes
@@ -24,18 +24,18 @@ const (
 type sender struct {
 	l *sandbox.Link
 
-	mu      sync.Mutex
-	enc     journal.Encoder
-	buf     []byte
-	chances []sched.Chance
-	err     error
+	mu         sync.Mutex
+	enc        journal.Encoder
+	buf        []byte
+	faultSites []sched.Chance
+	err        error
 }
 
 // chance records a point at which a fault can be injected.
 func (s *sender) chance(c sched.Chance) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.chances = append(s.chances, c)
+	s.faultSites = append(s.faultSites, c)
 }
 
 // add buffers an entry, and flushes the buffer if it is full.
@@ -43,7 +43,7 @@ func (s *sender) add(e *journal.Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.buf = s.enc.Encode(s.buf, e)
-	if len(s.buf) >= fullFrame {
+	if len(s.buf) >= flushSize {
 		s.flushLocked()
 	}
 }
@@ -61,15 +61,15 @@ func (s *sender) flushLocked() {
 		s.err = s.l.Send(frameEntries, s.buf)
 	}
 	s.buf = s.buf[:0]
-	if len(s.chances) > 0 && s.err == nil {
-		s.err = sendAs(s.l, frameChances, s.chances)
+	if len(s.faultSites) > 0 && s.err == nil {
+		s.err = sendAs(s.l, frameChances, s.faultSites)
 	}
-	s.chances = s.chances[:0]
+	s.faultSites = s.faultSites[:0]
 }
 
 // run flushes periodically, and once more when ctx is done.
 func (s *sender) run(ctx context.Context) {
-	t := time.NewTicker(sendEvery)
+	t := time.NewTicker(flushInterval)
 	defer t.Stop()
 	for {
 		select {
@@ -97,7 +97,7 @@ func sendEntries(l *sandbox.Link, es []*journal.Entry) error {
 	return s.flush()
 }
 
-// The received type collects the journal entries that a child process has sent.
+// received collects the journal entries that a child process has sent.
 type received struct {
 	dec     journal.Decoder
 	entries []*journal.Entry

@@ -15,9 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// runMain generates and runs a test program. The "statement" argument is the source code for its topology, and "body"
-// is the source code for its Main function.
-func runMain(t *testing.T, statement, body string, timeout time.Duration) (*program.Outcome, string) {
+// runMain generates a program from the source code topologyStmt and mainBody, and runs it.
+func runMain(t *testing.T, topologyStmt, mainBody string, timeout time.Duration) (*program.Outcome, string) {
 	t.Helper()
 	text := fmt.Sprintf(`package main
 
@@ -55,7 +54,7 @@ func Main(ctx context.Context) error {
 }
 
 var _ = strings.Repeat
-`, statement, body)
+`, topologyStmt, mainBody)
 	file := filepath.Join(t.TempDir(), "main.go")
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)

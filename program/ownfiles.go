@@ -11,8 +11,8 @@ import (
 type ownFiles []exercises.File
 
 // has reports whether a file name, or a position such as main.go:12:3, refers to one of the files.
-func (o ownFiles) has(place string) bool {
-	file, _, _ := strings.Cut(place, ":")
+func (o ownFiles) has(pos string) bool {
+	file, _, _ := strings.Cut(pos, ":")
 	return slices.ContainsFunc(o, func(f exercises.File) bool { return f.Name == file })
 }
 

@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// unmentioned is a program that declares the package-level type Tile but never uses it. The same can happen in a
-// program that only reads stored records. To get a Tile record, Main uses a local type with the same name.
-const unmentioned = `package main
+// unusedTypeProgram declares the package-level type Tile but never uses it, like a program that only reads stored
+// records. Main creates a Tile record from a local type with the same name.
+const unusedTypeProgram = `package main
 
 import (
 	"context"
@@ -35,16 +35,16 @@ func Main(ctx context.Context) error {
 func TestDeclaredTypesAreKnown(t *testing.T) {
 	for name, run := range map[string]func(*testing.T, string) (*Outcome, error){
 		"interpreted": func(t *testing.T, file string) (*Outcome, error) {
-			return Run(t.Context(), file, withOutput(RunOptions{}))
+			return Run(t.Context(), file, discardOutput(RunOptions{}))
 		},
 		"compiled": func(t *testing.T, file string) (*Outcome, error) {
 			suite.OnlyLong(t)
-			return RunNative(t.Context(), file, withOutput(RunOptions{}))
+			return RunNative(t.Context(), file, discardOutput(RunOptions{}))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "main.go")
-			if err := os.WriteFile(file, []byte(unmentioned), 0o644); err != nil {
+			if err := os.WriteFile(file, []byte(unusedTypeProgram), 0o644); err != nil {
 				t.Fatal(err)
 			}
 			out, err := run(t, file)

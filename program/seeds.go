@@ -54,41 +54,38 @@ func (s *simulator) histories(ctx context.Context, faults []sched.Fault) (note s
 // reproduce repeats a run that failed with err, and this time shows its output. It injects only the faults that are
 // needed to cause the failure.
 func (s *simulator) reproduce(
-	ctx context.Context, seed uint64, happened, requested []sched.Fault, err error,
+	ctx context.Context, seed uint64, injected, requested []sched.Fault, err error,
 ) (note string, _ error) {
-	needed := sched.ReproducingFaults(s.minimizeFaults(ctx, seed, happened), requested)
-	if len(needed) == len(happened) && s.simulate(ctx, seed, sched.NewPlan(seed, needed), false) == nil {
-		// The run passed when it was repeated with only the faults that had occurred, so fall back to the faults that
-		// the user requested. The two lists can behave differently, because the length of an injected delay depends on
-		// earlier random choices.
+	needed := sched.ReproducingFaults(s.minimizeFaults(ctx, seed, injected), requested)
+	if len(needed) == len(injected) && s.simulate(ctx, seed, sched.NewPlan(seed, needed), false) == nil {
+		// Replaying the injected faults did not reproduce the failure, so fall back to the requested faults. This can
+		// happen because the length of an injected delay depends on earlier random choices.
 		needed = requested
 	}
 	nth := fmt.Sprintf("Simulated run %d of %d", s.Past.Done+1, s.Histories)
-	if same := s.simulate(ctx, seed, sched.NewPlan(seed, needed), true); same != nil {
-		return nth + " failed. Reproduce it with " + again(seed, sched.FaultWords(needed), len(needed) > 0), same
+	if replayErr := s.simulate(ctx, seed, sched.NewPlan(seed, needed), true); replayErr != nil {
+		return nth + " failed. Reproduce it with " + again(seed, sched.FaultWords(needed), len(needed) > 0), replayErr
 	}
 	return nth + " failed, but passed when it was repeated, so the program is not deterministic. A seed reproduces a " +
 		"run only if a single goroutine uses the cluster.", err
 }
 
-// again returns the command-line flags that run a simulation again. They include --faults only if the last argument is
-// true.
-func again(seed uint64, faults string, some bool) string {
-	if !some {
+// again returns the command-line flags that reproduce a simulated run.
+func again(seed uint64, faults string, withFaults bool) string {
+	if !withFaults {
 		return fmt.Sprintf("--seed %d", seed)
 	}
 	return fmt.Sprintf("--seed %d --faults '%s'", seed, faults)
 }
 
-// add updates the totals in p after a simulated run has passed. The first two arguments are the faults that were
-// requested and the faults that occurred.
-func (p *past) add(faults, happened []sched.Fault, plan *sched.Plan) {
+// add updates the totals in p after a simulated run has passed.
+func (p *past) add(requested, injected []sched.Fault, plan *sched.Plan) {
 	p.Done++
-	p.Faults, p.Forced = p.Faults+len(happened), ""
-	if len(happened) == 0 {
+	p.Faults, p.Forced = p.Faults+len(injected), ""
+	if len(injected) == 0 {
 		p.Faultless++
 	}
-	for _, f := range faults {
+	for _, f := range requested {
 		if f.N > 0 && !slices.Contains(p.Happened, f) && plan.Missed([]sched.Fault{f}) == nil {
 			p.Happened = append(p.Happened, f)
 		}
@@ -104,9 +101,11 @@ func (p *past) summary(faults []sched.Fault, plan *sched.Plan) string {
 			"still failing at the end of at least one run. Reproduce the failure with "+
 			"%s", p.Done, plural.Count(p.Faults, "fault"), p.Again)
 	}
-	never := slices.DeleteFunc(slices.Clone(faults), func(f sched.Fault) bool { return slices.Contains(p.Happened, f) })
+	notInjected := slices.DeleteFunc(slices.Clone(faults), func(f sched.Fault) bool {
+		return slices.Contains(p.Happened, f)
+	})
 	if plan != nil {
-		if missed := plan.Missed(never); missed != nil {
+		if missed := plan.Missed(notInjected); missed != nil {
 			return s + "\nSome of the requested faults did not occur in any run. In the last run, " + missed.Error() + "."
 		}
 	}
@@ -131,21 +130,21 @@ func (r runRequest) faults() ([]sched.Fault, error) {
 
 // describeInjected describes which faults were injected, and which had no effect.
 func describeInjected(plan *sched.Plan, faults []sched.Fault) string {
-	happened := plan.Happened()
-	s := "Faults injected: " + faultSummary(happened) + "."
-	if once := plan.TakenOnce(); len(once) > 1 {
+	injected := plan.Happened()
+	s := "Faults injected: " + faultSummary(injected) + "."
+	if dups := plan.TakenOnce(); len(dups) > 1 {
 		s += fmt.Sprintf("\n%d duplicate messages were discarded: microbatch and query topologies deduplicate messages.",
-			len(once))
-	} else if len(once) == 1 {
+			len(dups))
+	} else if len(dups) == 1 {
 		s += fmt.Sprintf("\nThe duplicate message from %q was discarded: microbatch and query topologies deduplicate "+
-			"messages.", faultSummary(once))
+			"messages.", faultSummary(dups))
 	}
 	switch missed := plan.Missed(faults); {
 	case len(faults) == 0:
 		return ""
 	case missed != nil:
 		return s + "\n" + missed.Error() + "."
-	case len(happened) == 0:
+	case len(injected) == 0:
 		return "No fault occurred in this run. Use --explore 1 to try each placement of a fault, or --seeds 100 to " +
 			"try other seeds."
 	}
@@ -159,11 +158,11 @@ func (s *simulator) minimizeFaults(ctx context.Context, seed uint64, faults []sc
 	if limit, ok := ctx.Deadline(); ok { // leave time for the final run
 		end = time.Now().Add(min(minimizeTimeout, time.Until(limit)/2))
 	}
-	return sched.Shorten(faults, func(with []sched.Fault) bool {
+	return sched.Shorten(faults, func(subset []sched.Fault) bool {
 		if time.Now().After(end) {
 			return false
 		}
-		err := s.simulate(ctx, seed, sched.NewPlan(seed, with), false)
+		err := s.simulate(ctx, seed, sched.NewPlan(seed, subset), false)
 		return err != nil && ctx.Err() == nil
 	})
 }

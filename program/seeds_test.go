@@ -38,8 +38,8 @@ func TestLimitOfHistories(t *testing.T) {
 	}
 }
 
-// TestPausesOfHistories checks that a simulated run finishes quickly even if the program polls the cluster and sleeps
-// in between. Each response from the cluster must advance simulated time.
+// TestPausesOfHistories checks that a simulated run skips calls of time.Sleep, except while another goroutine of the
+// program is running.
 func TestPausesOfHistories(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
 	const text = `package main

@@ -43,7 +43,7 @@ type Session struct {
 	run           *sandbox.Run
 	definitions   map[int]interp.Definition // the definitions that the child has reported
 	pendingOutput []sandbox.Frame           // output received during a completion request
-	n             int
+	numInputs     int
 	inputName     string // the name of the running input
 	// inputs maps the name of each REPL input, such as "typed-3", to its text. Source positions use that name as the
 	// file name.
@@ -62,9 +62,9 @@ type Answer struct {
 	Changed, Removed []string
 }
 
-// sessionLimit is the time limit of a session. It is effectively infinite, and exists only because the sandbox requires
-// a limit.
-const sessionLimit = 10 * 365 * 24 * time.Hour
+// sessionTimeout is the time limit of a session. It is effectively infinite, and exists only because the sandbox
+// requires a limit.
+const sessionTimeout = 10 * 365 * 24 * time.Hour
 
 // NewSession starts a session that lasts until ctx is done. If the files have errors, it returns a
 // nil session and an Answer that describes them.
@@ -94,11 +94,11 @@ func (s *Session) start() (*Answer, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.run, err = s.box.Start(s.ctx, sandbox.Work{Job: "session", Data: req, Deadline: sessionLimit})
+	s.run, err = s.box.Start(s.ctx, sandbox.Work{Job: "session", Data: req, Deadline: sessionTimeout})
 	if err != nil {
 		return nil, err
 	}
-	return s.answer(s.ctx)
+	return s.awaitAnswer(s.ctx)
 }
 
 // Run evaluates one REPL input. Canceling ctx interrupts the evaluation, but does not close the session.
@@ -107,8 +107,8 @@ func (s *Session) Run(ctx context.Context, text string) (*Answer, error) {
 		return &Answer{Mistakes: []dataflow.Mistake{{Text: "the input is not valid UTF-8; Go source code must be " +
 			"UTF-8"}}}, nil
 	}
-	s.n++
-	name := fmt.Sprintf("typed-%d", s.n)
+	s.numInputs++
+	name := fmt.Sprintf("typed-%d", s.numInputs)
 	s.inputs[name] = text
 	return s.request(ctx, name, frameTyped, sessionInput{name, text})
 }
@@ -122,20 +122,20 @@ func (s *Session) Typed(name string) (text string, ok bool) {
 
 // Reopen reloads the session's files. If they have errors, the session is unchanged.
 func (s *Session) Reopen(ctx context.Context, files []exercises.File) (*Answer, error) {
-	a, err := s.request(ctx, filesRun, frameReopen, files)
+	a, err := s.request(ctx, reloadRequestName, frameReopen, files)
 	if err == nil && len(a.Mistakes) == 0 {
 		s.o.Files = files
 	}
 	return a, err
 }
 
-// filesRun is the name of the request that reloads the session's source files.
-const filesRun = "files"
+// reloadRequestName is the name of the request that reloads the session's source files.
+const reloadRequestName = "files"
 
 // request sends a request to the child process and waits for the answer. The name identifies the request in case it has
 // to be interrupted.
-func (s *Session) request(ctx context.Context, name string, kind byte, what any) (*Answer, error) {
-	b, err := json.Marshal(what)
+func (s *Session) request(ctx context.Context, name string, kind byte, payload any) (*Answer, error) {
+	b, err := json.Marshal(payload)
 	if err != nil {
 		return nil, err
 	}
@@ -145,27 +145,27 @@ func (s *Session) request(ctx context.Context, name string, kind byte, what any)
 	if err := s.run.Send(kind, b); err != nil {
 		return s.restart(s.run.Wait())
 	}
-	return s.answer(ctx)
+	return s.awaitAnswer(ctx)
 }
 
-// Complete lists the completions of the name that ends at the given offset in text. It also returns the offset at which
-// the name starts. It must not be called while an input is running.
-func (s *Session) Complete(text string, at int) (from int, list []interp.Candidate) {
-	b, err := json.Marshal(completionRequest{text, at})
+// Complete lists the completions of the name that ends at offset in text. It also returns the offset at which the name
+// starts. It must not be called while an input is running.
+func (s *Session) Complete(text string, offset int) (start int, list []interp.Candidate) {
+	b, err := json.Marshal(completionRequest{text, offset})
 	if err != nil || s.run.Send(frameComplete, b) != nil {
-		return at, nil // the child has exited; the next call of Run reports that
+		return offset, nil // the child has exited; the next call of Run reports that
 	}
 	for f := range s.run.Frames() {
 		if f.Kind == frameCompleted {
-			c, err := decode[completed](f.Data)
+			c, err := decode[completionResult](f.Data)
 			if err != nil {
-				return at, nil
+				return offset, nil
 			}
 			return c.From, c.List
 		}
 		s.pendingOutput = append(s.pendingOutput, f)
 	}
-	return at, nil
+	return offset, nil
 }
 
 // print forwards the program's output.
@@ -178,22 +178,22 @@ func (s *Session) print(f sandbox.Frame) {
 	}
 }
 
-// answer waits for the child's Answer. Meanwhile, it forwards the output and the values that the child sends.
-func (s *Session) answer(ctx context.Context) (*Answer, error) {
+// awaitAnswer waits for the child's Answer. Meanwhile, it forwards the output and the values that the child sends.
+func (s *Session) awaitAnswer(ctx context.Context) (*Answer, error) {
 	for _, f := range s.pendingOutput {
 		s.print(f)
 	}
 	s.pendingOutput = nil
 	stop := ctx.Done()
-	var late <-chan time.Time
+	var graceExpired <-chan time.Time
 	for {
 		select {
 		case <-stop:
-			stop, late = nil, time.After(s.o.Grace)
+			stop, graceExpired = nil, time.After(s.o.Grace)
 			// Ignore the error, because the child is killed anyway if it does not stop in time.
 			_ = s.run.Send(frameStop, []byte(s.inputName))
-		case <-late:
-			late = nil
+		case <-graceExpired:
+			graceExpired = nil
 			s.run.Kill()
 		case f, ok := <-s.run.Frames():
 			if !ok {
@@ -235,21 +235,21 @@ func (s *Session) applyChanges(c *sessionChanges) {
 	}
 }
 
-// restorable reports what would survive a restart of the child process. The first result lists the definitions that can
-// be restored, in order. The second names the variables declared at the prompt, which would be lost. The third is true
-// if the session's files have variables that would be reset.
-func (s *Session) restorable() (ds []interp.Definition, variables []string, changeable bool) {
+// restorable reports what would survive a restart of the child process. defs are the definitions that can be restored,
+// in order. lostVars names the variables declared at the prompt. resetsFileVars is true if the session's files have
+// variables that would be reset.
+func (s *Session) restorable() (defs []interp.Definition, lostVars []string, resetsFileVars bool) {
 	for _, n := range slices.Sorted(maps.Keys(s.definitions)) {
 		switch d := s.definitions[n]; {
 		case d.Opened:
-			changeable = changeable || d.Value
+			resetsFileVars = resetsFileVars || d.Value
 		case !d.Value:
-			ds = append(ds, d)
+			defs = append(defs, d)
 		default:
-			variables = append(variables, d.Names...)
+			lostVars = append(lostVars, d.Names...)
 		}
 	}
-	return ds, slices.DeleteFunc(variables, func(v string) bool { return v == "ctx" || v == "c" }), changeable
+	return defs, slices.DeleteFunc(lostVars, func(v string) bool { return v == "ctx" || v == "c" }), resetsFileVars
 }
 
 // restart starts a new child process after the old one has exited. The Answer tells the user which session state was
@@ -267,7 +267,7 @@ func (s *Session) restart(end sandbox.Outcome) (*Answer, error) {
 	} else {
 		out.Mistakes = []dataflow.Mistake{{At: end.Pos, Text: short(end.Message)}}
 	}
-	ds, variables, changeable := s.restorable()
+	defs, lostVars, resetsFileVars := s.restorable()
 	a, err := s.start()
 	if err != nil {
 		return nil, err
@@ -276,13 +276,13 @@ func (s *Session) restart(end sandbox.Outcome) (*Answer, error) {
 		return nil, errors.New("cannot restart the prompt: " + a.Mistakes[0].String())
 	}
 	note := "Your declarations were restored."
-	if len(ds) == 0 {
+	if len(defs) == 0 {
 		note = ""
 	}
-	if len(variables) > 0 {
-		note += " Variables lost: " + strings.Join(variables, ", ") + "."
+	if len(lostVars) > 0 {
+		note += " Variables lost: " + strings.Join(lostVars, ", ") + "."
 	}
-	if changeable {
+	if resetsFileVars {
 		note += " The variables in " + filepath.Base(s.o.Files[0].Name) + " were reset to their initial values."
 	}
 	if s.o.Cluster == "" {

@@ -20,13 +20,13 @@ type prompt struct {
 	t *testing.T
 	s *program.Session
 	bytes.Buffer
-	stop func() // if set, called on the next output
+	onOutput func() // if set, called on the next output
 }
 
 func (p *prompt) Write(b []byte) (int, error) {
-	if p.stop != nil {
-		p.stop()
-		p.stop = nil
+	if p.onOutput != nil {
+		p.onOutput()
+		p.onOutput = nil
 	}
 	return p.Buffer.Write(b)
 }
@@ -53,14 +53,14 @@ func newPrompt(t *testing.T, grace time.Duration, files ...exercises.File) *prom
 }
 
 // run runs text as REPL input, with the given timeout.
-func (p *prompt) run(text string, within time.Duration) string {
+func (p *prompt) run(text string, timeout time.Duration) string {
 	p.t.Helper()
-	ctx, cancel := context.WithTimeout(p.t.Context(), within)
+	ctx, cancel := context.WithTimeout(p.t.Context(), timeout)
 	defer cancel()
-	return p.runIn(ctx, text)
+	return p.runContext(ctx, text)
 }
 
-func (p *prompt) runIn(ctx context.Context, text string) string {
+func (p *prompt) runContext(ctx context.Context, text string) string {
 	p.t.Helper()
 	p.Reset()
 	a, err := p.s.Run(ctx, text)
@@ -76,17 +76,17 @@ func (p *prompt) runIn(ctx context.Context, text string) string {
 	return p.String()
 }
 
-// runUntilItPrints runs an input, and interrupts it shortly after its first output. The delay lets the code reach the
+// runAndInterrupt runs an input, and interrupts it shortly after its first output. The delay lets the code reach the
 // statement that follows the print.
-func (p *prompt) runUntilItPrints(text string) string {
+func (p *prompt) runAndInterrupt(text string) string {
 	p.t.Helper()
 	ctx, stop := context.WithCancel(p.t.Context())
 	defer stop()
-	p.stop = func() { time.AfterFunc(300*time.Millisecond, stop) }
-	return p.runIn(ctx, text)
+	p.onOutput = func() { time.AfterFunc(300*time.Millisecond, stop) }
+	return p.runContext(ctx, text)
 }
 
-func (p *prompt) wants(text, want string) {
+func (p *prompt) expect(text, want string) {
 	p.t.Helper()
 	if got := p.run(text, time.Minute); strings.TrimSpace(got) != want {
 		p.t.Errorf("%s gives %q, want %q", text, got, want)
@@ -97,7 +97,7 @@ func (p *prompt) wants(text, want string) {
 // including ctx.
 func TestSessionGoesOnAfterAnEndlessLoop(t *testing.T) {
 	p := newPrompt(t, time.Minute)
-	p.wants("x := 1", "")
+	p.expect("x := 1", "")
 	for _, endless := range []string{
 		"for {\n\tx++\n}",
 		"func forever() { for { func() { defer func() { recover() }(); x++ }() } }\nforever()",
@@ -109,7 +109,7 @@ func TestSessionGoesOnAfterAnEndlessLoop(t *testing.T) {
 			strings.Contains(got, "restored") {
 			t.Errorf("%s: %s", endless, got)
 		}
-		p.wants("x > 0 && ctx.Err() == nil", "true")
+		p.expect("x > 0 && ctx.Err() == nil", "true")
 	}
 }
 
@@ -118,28 +118,28 @@ func TestSessionGoesOnAfterAnEndlessLoop(t *testing.T) {
 func TestSessionBeginsAgain(t *testing.T) {
 	p := newPrompt(t, 50*time.Millisecond, exercises.File{Name: "own.go", Text: []byte(
 		"package main\n\nvar start = 5\n\nfunc Twice(n int) int { return 2 * n }\n")})
-	p.wants("start++\nTwice(start)", "12")
-	p.wants("type T struct{ N int }\nfunc (t T) Next() T { return T{t.N + 1} }\nx := T{3}", "")
-	p.wants(`fn := RamaFn("fn", In("*x"), Emit(ops.Inc("*x")))`, "")
-	p.wants("func usesX() T { return x.Next() }\nx.Next()", "T{n: 4}")
-	got := p.runUntilItPrints("fmt.Println(\"begun\"); time.Sleep(time.Hour)")
+	p.expect("start++\nTwice(start)", "12")
+	p.expect("type T struct{ N int }\nfunc (t T) Next() T { return T{t.N + 1} }\nx := T{3}", "")
+	p.expect(`fn := RamaFn("fn", In("*x"), Emit(ops.Inc("*x")))`, "")
+	p.expect("func usesX() T { return x.Next() }\nx.Next()", "T{n: 4}")
+	got := p.runAndInterrupt("fmt.Println(\"begun\"); time.Sleep(time.Hour)")
 	for _, want := range []string{"was killed", "Variables lost: x", "variables in own.go", "usesX: "} {
 		if !strings.Contains(got, want) {
 			t.Errorf("after the end it says %q, without %q", got, want)
 		}
 	}
-	p.wants("T{1}.Next()", "T{n: 2}")
-	p.wants("Twice(start)", "10")
-	p.wants("fn.Invoke(1)", "2")
+	p.expect("T{1}.Next()", "T{n: 2}")
+	p.expect("Twice(start)", "10")
+	p.expect("fn.Invoke(1)", "2")
 	if got := p.run("go func() { panic(\"in the background\") }()\ntime.Sleep(time.Minute)", time.Minute); !strings.Contains(got,
 		"in the background") {
 		t.Errorf("a panic in a goroutine gives %q", got)
 	}
-	p.wants("T{1}.Next()", "T{n: 2}")
+	p.expect("T{1}.Next()", "T{n: 2}")
 	if got := p.run("func down(n int) int { return down(n+1) + 1 }\ndown(0)", time.Minute); !strings.Contains(got, "stack overflow") {
 		t.Errorf("an endless recursion gives %q", got)
 	}
-	p.wants("T{1}.Next()", "T{n: 2}")
+	p.expect("T{1}.Next()", "T{n: 2}")
 }
 
 // TestSessionSteps checks the journal that a REPL session provides to the stepper. The journal must cover the last REPL
@@ -179,14 +179,14 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 		return s
 	}
 	steps("", "")
-	p.wants("c.Launch(ctx, Words, Launch{Tasks: 4})", "")
+	p.expect("c.Launch(ctx, Words, Launch{Tasks: 4})", "")
 	steps("c.Launch(ctx, Words, Launch{Tasks: 4})", "", journal.Launch)
-	p.wants(`c.Depot("Words", "*words").Append(ctx, "a")`, "{}")
-	again := `words := c.Depot("Words", "*words"); words.Append(ctx, "a")`
-	p.wants(again, "{}")
-	p.wants(`c.PState("Words", "$$counts").SelectOne(ctx, Key("a"))`, "2")
-	s := steps(again, "own.go", journal.Append, journal.Write, journal.Select)
-	held := func(es []*journal.Entry) (out string) {
+	p.expect(`c.Depot("Words", "*words").Append(ctx, "a")`, "{}")
+	secondAppend := `words := c.Depot("Words", "*words"); words.Append(ctx, "a")`
+	p.expect(secondAppend, "{}")
+	p.expect(`c.PState("Words", "$$counts").SelectOne(ctx, Key("a"))`, "2")
+	s := steps(secondAppend, "own.go", journal.Append, journal.Write, journal.Select)
+	stateAfter := func(es []*journal.Entry) (out string) {
 		m := journal.At(es, len(es)).Modules["Words"]
 		for _, v := range m.PStates["$$counts"].Tasks {
 			out += value.String(v)
@@ -196,31 +196,32 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 		}
 		return out
 	}
-	if got := held(s.Before); !strings.HasPrefix(got, `{"a": 1}`) {
+	if got := stateAfter(s.Before); !strings.HasPrefix(got, `{"a": 1}`) {
 		t.Errorf("it began with %s", got)
 	}
-	if got := held(append(s.Before, s.Entries...)); !strings.HasPrefix(got, `{"a": 2}`) {
+	if got := stateAfter(append(s.Before, s.Entries...)); !strings.HasPrefix(got, `{"a": 2}`) {
 		t.Errorf("it ended with %s", got)
 	}
-	p.wants(`Run(ops.Plus(1, 2).Out("*v"))`, "")
+	p.expect(`Run(ops.Plus(1, 2).Out("*v"))`, "")
 	steps(`Run(ops.Plus(1, 2).Out("*v"))`, "typed-5", journal.Run, journal.Bind)
 }
 
-// TestSessionReopens checks that reloading a file updates its declarations and keeps the cluster running.
+// TestSessionReopens checks that reloading a file updates its declarations and keeps the session's variables. A file
+// with errors must leave the session unchanged.
 func TestSessionReopens(t *testing.T) {
 	file := func(by string) exercises.File {
 		return exercises.File{Name: "own.go", Text: []byte("package main\n\nfunc By() int { return " + by + " }\n")}
 	}
 	p := newPrompt(t, 50*time.Millisecond, file("2"))
-	p.wants("x := By()\nx", "2")
+	p.expect("x := By()\nx", "2")
 	a, err := p.s.Reopen(t.Context(), []exercises.File{file("3")})
 	if err != nil || fmt.Sprint(*a) != "{[] [] [] [By] []}" {
 		t.Fatal(a, err)
 	}
-	p.wants("x + By()", "5")
+	p.expect("x + By()", "5")
 	if a, err = p.s.Reopen(t.Context(), []exercises.File{file("no")}); err != nil || len(a.Mistakes) != 1 {
 		t.Fatal(a, err)
 	}
 	p.run("time.Sleep(time.Hour)", 50*time.Millisecond)
-	p.wants("By()", "3")
+	p.expect("By()", "3")
 }

@@ -33,7 +33,7 @@ type completionRequest struct {
 	At   int
 }
 
-type completed struct {
+type completionResult struct {
 	From int
 	List []interp.Candidate
 }
@@ -48,8 +48,8 @@ type Shown struct {
 	Errors []dataflow.Mistake
 }
 
-// sessionChanges is the child process's report of new and removed REPL definitions. The parent tracks the definitions,
-// so that it can restore them if the child restarts. If the All field is true, New replaces all earlier definitions.
+// sessionChanges reports new and removed REPL definitions to the parent process, which restores the definitions if the
+// child restarts. If All is true, New replaces all earlier definitions.
 type sessionChanges struct {
 	New  []interp.Definition
 	Gone []int
@@ -70,9 +70,9 @@ type sessionResult struct {
 // sessionChild is the part of a REPL Session that runs in the child process.
 type sessionChild struct {
 	*interp.Session
-	l   *sandbox.Link
-	out atomic.Pointer[sandbox.Output] // replaced for each input, to reset the output limit
-	did *sessionJournal
+	l       *sandbox.Link
+	out     atomic.Pointer[sandbox.Output] // replaced for each input, to reset the output limit
+	journal *sessionJournal
 
 	mu        sync.Mutex
 	inputName string          // the name of the running input, or ""
@@ -90,7 +90,7 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	if err != nil {
 		return err
 	}
-	s := &sessionChild{l: l, did: newSessionJournal()}
+	s := &sessionChild{l: l, journal: newSessionJournal()}
 	s.out.Store(sandbox.NewOutput(l.Stdout(), 0))
 	s.Session = interp.NewSession(interp.LoadOptions{
 		Stdout: s, Stderr: l.Stderr(), Mark: l.Mark(),
@@ -102,8 +102,8 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 			}
 		},
 	})
-	runenv.Set(runenv.Settings{Stdout: s, Where: s.Where, Journal: s.did.rec, Tests: true})
-	if err := s.begin(ctx, r); err != nil {
+	runenv.Set(runenv.Settings{Stdout: s, Where: s.Where, Journal: s.journal.rec, Tests: true})
+	if err := s.start(ctx, r); err != nil {
 		return err
 	}
 	work := make(chan func() error) // unbuffered, because the parent sends one request at a time
@@ -119,14 +119,14 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 				if t, err := decode[completionRequest](f.Data); err == nil {
 					work <- func() error {
 						from, list := s.Complete(t.Text, t.At)
-						return sendAs(l, frameCompleted, completed{from, list})
+						return sendAs(l, frameCompleted, completionResult{from, list})
 					}
 				}
 			case frameTell:
-				work <- func() error { return s.did.send(l) }
+				work <- func() error { return s.journal.send(l) }
 			case frameReopen:
 				if files, err := decode[[]exercises.File](f.Data); err == nil {
-					s.setRunning(filesRun)
+					s.setRunning(reloadRequestName)
 					work <- func() error { return s.reopen(ctx, files) }
 				}
 			case frameStop:
@@ -142,9 +142,9 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	return nil
 }
 
-// begin starts a REPL session. It loads the requested files, declares the predefined variables ctx and c, and sends the
+// start starts a REPL session. It loads the requested files, declares the predefined variables ctx and c, and sends the
 // result to the parent process.
-func (s *sessionChild) begin(ctx context.Context, r sessionRequest) error {
+func (s *sessionChild) start(ctx context.Context, r sessionRequest) error {
 	var out sessionResult
 	files := checkable(r.Files)
 	problems, err := s.Open(files)
@@ -154,16 +154,16 @@ func (s *sessionChild) begin(ctx context.Context, r sessionRequest) error {
 	if out.Mistakes = append(out.Mistakes, mistakes(problems)...); len(out.Mistakes) > 0 {
 		return sendResult(s.l, out)
 	}
-	own := "import \"context\"\n"
+	prelude := "import \"context\"\n"
 	for _, v := range [][2]string{{"ctx", "context.Context"}, {"c", "*" + s.DSL("Cluster")}} {
 		if _, taken := s.Variable(v[0]); !taken {
-			own += fmt.Sprintf("var %s %s\n", v[0], v[1])
+			prelude += fmt.Sprintf("var %s %s\n", v[0], v[1])
 		}
 	}
-	if p, err := s.Run("", own, func(interp.Typed) {}); len(p) > 0 || err != nil {
+	if p, err := s.Run("", prelude, func(interp.Typed) {}); len(p) > 0 || err != nil {
 		return fmt.Errorf("start the prompt: %v %w", p, err)
 	}
-	s.renew(ctx)
+	s.renewContext(ctx)
 	var c *rama.Cluster
 	if r.Cluster != "" {
 		// Set the environment variable from which OpenCluster reads the cluster's address.
@@ -177,9 +177,9 @@ func (s *sessionChild) begin(ctx context.Context, r sessionRequest) error {
 	if c == nil {
 		c = rama.NewCluster()
 	}
-	s.set("c", c)
-	gone, err := s.Restore(r.Definitions)
-	for _, g := range gone {
+	s.setVariable("c", c)
+	removed, err := s.Restore(r.Definitions)
+	for _, g := range removed {
 		out.Notes = append(out.Notes, "Removed "+g)
 	}
 	if err != nil {
@@ -189,23 +189,23 @@ func (s *sessionChild) begin(ctx context.Context, r sessionRequest) error {
 	return sendResult(s.l, out)
 }
 
-// set assigns a value to a predefined REPL variable, unless the user has redeclared the variable with an incompatible
-// type.
-func (s *sessionChild) set(name string, v any) {
-	if at, ok := s.Variable(name); ok && v != nil && reflect.TypeOf(v).AssignableTo(at.Type()) {
-		at.Set(reflect.ValueOf(v))
+// setVariable assigns a value to a predefined REPL variable, unless the user has redeclared the variable with an
+// incompatible type.
+func (s *sessionChild) setVariable(name string, v any) {
+	if variable, ok := s.Variable(name); ok && v != nil && reflect.TypeOf(v).AssignableTo(variable.Type()) {
+		variable.Set(reflect.ValueOf(v))
 	}
 }
 
-// renew gives the REPL's predefined ctx variable a new context if the previous one has been canceled.
-func (s *sessionChild) renew(ctx context.Context) {
+// renewContext gives the REPL's predefined ctx variable a new context if the previous one has been canceled.
+func (s *sessionChild) renewContext(ctx context.Context) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.ctx == nil || s.ctx.Err() != nil {
 		old := s.ctx
 		s.ctx, s.cancel = context.WithCancel(ctx)
-		if at, ok := s.Variable("ctx"); ok && (old == nil || at.Interface() == any(old)) {
-			s.set("ctx", s.ctx)
+		if variable, ok := s.Variable("ctx"); ok && (old == nil || variable.Interface() == any(old)) {
+			s.setVariable("ctx", s.ctx)
 		}
 	}
 }
@@ -228,34 +228,34 @@ func (s *sessionChild) stop(name string) {
 }
 
 func (s *sessionChild) changes() *sessionChanges {
-	news, gone, all := s.Changes()
-	if len(news) == 0 && len(gone) == 0 && !all {
+	added, removed, all := s.Changes()
+	if len(added) == 0 && len(removed) == 0 && !all {
 		return nil
 	}
-	return &sessionChanges{news, gone, all}
+	return &sessionChanges{added, removed, all}
 }
 
 func (s *sessionChild) run(ctx context.Context, t sessionInput) error {
 	s.out.Store(sandbox.NewOutput(s.l.Stdout(), 0))
-	s.did.begin(t.Name)
+	s.journal.beginInput(t.Name)
 	runenv.ForgetWarnings()
 	var out sessionResult
-	var lost error
+	var sendErr error
 	problems, err := s.Run(t.Name, t.Text, func(r interp.Typed) {
 		for _, g := range r.Gone {
 			out.Notes = append(out.Notes, "Removed "+g)
 		}
 		for _, v := range r.Defined {
 			if at, ok := s.Variable(v); ok && at.Type() == reflect.TypeFor[error]() && !at.IsNil() {
-				lost = s.show(shownError(at.Interface().(error)))
+				sendErr = s.show(shownError(at.Interface().(error)))
 			}
 		}
-		for _, v := range worthShowing(r.Values) {
-			lost = s.show(s.toShown(v))
+		for _, v := range resultsToShow(r.Values) {
+			sendErr = s.show(s.toShown(v))
 		}
 	})
-	if lost != nil {
-		return lost
+	if sendErr != nil {
+		return sendErr
 	}
 	return s.sendResult(ctx, out, problems, err)
 }
@@ -310,14 +310,14 @@ func (s *sessionChild) sendResult(ctx context.Context, out sessionResult, proble
 	out.Warnings = shortMistakes(runenv.Warnings())
 	s.setRunning("")
 	s.Continue()
-	s.renew(ctx)
+	s.renewContext(ctx)
 	out.Changes = s.changes()
 	return sendResult(s.l, out)
 }
 
-// worthShowing selects which results of a call the REPL prints. If the last result is a non-nil error, only that error
+// resultsToShow selects which results of a call the REPL prints. If the last result is a non-nil error, only that error
 // is printed. A nil error is omitted.
-func worthShowing(vs []reflect.Value) []reflect.Value {
+func resultsToShow(vs []reflect.Value) []reflect.Value {
 	last := len(vs) - 1
 	switch {
 	case last < 0 || vs[last].Type() != reflect.TypeFor[error]():

@@ -15,13 +15,13 @@ import (
 type sessionJournal struct {
 	rec *journal.Recorder
 
-	mu          sync.Mutex
-	name        string        // the name of the REPL input that the journal records
-	latestInput string        // the name of the current or most recent REPL input
-	before      *journal.Fold // the state before the recorded REPL input
-	last        int64         // the ID of the last journal entry before the REPL input
-	entries     []*journal.Entry
-	room        journal.Room
+	mu            sync.Mutex
+	recordedInput string        // the name of the REPL input that the journal records
+	latestInput   string        // the name of the current or most recent REPL input
+	before        *journal.Fold // the state before the recorded REPL input
+	baseID        int64         // the ID of the last entry before the recorded input
+	entries       []*journal.Entry
+	budget        journal.Room
 	// These fields are set once the journal exceeds its size limit. Further entries are not stored. They are only
 	// applied to finalState, and counted in omitted.
 	finalState *journal.Fold
@@ -37,8 +37,8 @@ func newSessionJournal() *sessionJournal {
 	return s
 }
 
-// begin records that an input has started.
-func (s *sessionJournal) begin(name string) {
+// beginInput records that an input has started.
+func (s *sessionJournal) beginInput(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.latestInput = name
@@ -48,16 +48,16 @@ func (s *sessionJournal) begin(name string) {
 func (s *sessionJournal) add(e *journal.Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.name != s.latestInput && e.Kind != journal.Select {
-		s.settle()
-		s.name, s.last, s.room = s.latestInput, e.ID-1, journal.Room{}
+	if s.recordedInput != s.latestInput && e.Kind != journal.Select {
+		s.compact()
+		s.recordedInput, s.baseID, s.budget = s.latestInput, e.ID-1, journal.Room{}
 	}
 	if s.finalState == nil {
-		if len(s.entries) < journal.DefaultLimit && s.room.Fit(e) == e {
+		if len(s.entries) < journal.DefaultLimit && s.budget.Fit(e) == e {
 			s.entries = append(s.entries, e)
 			return
 		}
-		s.finalState = s.state()
+		s.finalState = s.currentState()
 	}
 	s.finalState.Apply(e)
 	s.omitted++
@@ -66,8 +66,8 @@ func (s *sessionJournal) add(e *journal.Entry) {
 	}
 }
 
-// state() returns a new Fold with all journal entries so far applied.
-func (s *sessionJournal) state() *journal.Fold {
+// currentState returns a new Fold with all journal entries so far applied.
+func (s *sessionJournal) currentState() *journal.Fold {
 	f := journal.NewFold()
 	for _, e := range append(s.before.Entries(keptRecords), s.entries...) {
 		f.Apply(e)
@@ -75,8 +75,8 @@ func (s *sessionJournal) state() *journal.Fold {
 	return f
 }
 
-// settle prepares for a new recording. It applies the recorded entries to s.before, and then discards them.
-func (s *sessionJournal) settle() {
+// compact prepares for a new recording. It applies the recorded entries to s.before, and then discards them.
+func (s *sessionJournal) compact() {
 	for _, e := range s.entries {
 		s.before.Apply(e)
 	}
@@ -111,9 +111,9 @@ type journalHeader struct {
 // 1. Entries from earlier inputs get negative IDs.
 func (s *sessionJournal) send(l *sandbox.Link) error {
 	s.mu.Lock()
-	head := journalHeader{Name: s.name, Entries: len(s.entries), More: s.omitted}
+	head := journalHeader{Name: s.recordedInput, Entries: len(s.entries), More: s.omitted}
 	es := s.entries[:len(s.entries):len(s.entries)]
-	last := s.last
+	baseID := s.baseID
 	var before []*journal.Entry
 	if len(es) > 0 {
 		before = s.before.Entries(keptRecords)
@@ -124,18 +124,18 @@ func (s *sessionJournal) send(l *sandbox.Link) error {
 		return err
 	}
 	shifted := make([]*journal.Entry, 0, len(es)+len(before))
-	// Send the recorded entries first, and then the entries that describe the earlier state. If the journal reaches its
-	// size limit, the recorded entries thus have priority.
+	// Send the recorded entries before those of the earlier state, so that they have priority if the journal reaches
+	// its size limit.
 	for _, e := range append(es, before...) {
-		other := *e
-		for _, id := range []*int64{&other.ID, &other.Event, &other.Cause} {
-			if *id > last {
-				*id -= last
+		clone := *e
+		for _, id := range []*int64{&clone.ID, &clone.Event, &clone.Cause} {
+			if *id > baseID {
+				*id -= baseID
 			} else if *id != 0 {
-				*id -= last + 1
+				*id -= baseID + 1
 			}
 		}
-		shifted = append(shifted, &other)
+		shifted = append(shifted, &clone)
 	}
 	return sendEntries(l, shifted)
 }

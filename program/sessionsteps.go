@@ -14,8 +14,8 @@ import (
 type Steps struct {
 	// Text is the source text of the input.
 	Text string
-	// Entries is the journal of the REPL input. The Before field holds entries that are replayed first, to rebuild the
-	// state in which that input started.
+	// Entries is the journal of the REPL input. Before is replayed first, to rebuild the state in which that input
+	// started.
 	Before, Entries []*journal.Entry
 	// Source is the source file or REPL input that the most journal entries refer to.
 	Source exercises.File
@@ -31,14 +31,14 @@ func (s *Session) Steps() (*Steps, error) {
 		return out, nil // the child has exited; the next call of Run reports that
 	}
 	var got received
-	all := -1
+	total := -1
 	head := journalHeader{}
 	for f := range s.run.Frames() {
 		var err error
 		switch f.Kind {
 		case frameStory:
 			head, err = decode[journalHeader](f.Data)
-			all = head.Before + head.Entries
+			total = head.Before + head.Entries
 		case frameEntries:
 			err = got.take(f.Data)
 		default:
@@ -47,11 +47,11 @@ func (s *Session) Steps() (*Steps, error) {
 		if err != nil {
 			return nil, err
 		}
-		if len(got.entries) == all {
+		if len(got.entries) == total {
 			break
 		}
 	}
-	if len(got.entries) != all {
+	if len(got.entries) != total {
 		return out, nil
 	}
 	out.Text = s.inputs[head.Name]
@@ -65,17 +65,17 @@ func (s *Session) Steps() (*Steps, error) {
 
 // sourceOf returns the source file or REPL input that the most journal entries refer to.
 func (s *Session) sourceOf(es []*journal.Entry) (out exercises.File) {
-	most, times := 0, map[string]int{}
+	maxCount, counts := 0, map[string]int{}
 	for _, e := range es {
 		name, _, _ := strings.Cut(e.At, ":")
-		if times[name]++; name == "" || times[name] <= most {
+		if counts[name]++; name == "" || counts[name] <= maxCount {
 			continue
 		}
 		if text, ok := s.inputs[name]; ok {
-			most, out = times[name], exercises.File{Name: name, Text: []byte(text)}
+			maxCount, out = counts[name], exercises.File{Name: name, Text: []byte(text)}
 		}
 		if i := slices.IndexFunc(s.o.Files, func(f exercises.File) bool { return f.Name == name }); i >= 0 {
-			most, out = times[name], s.o.Files[i]
+			maxCount, out = counts[name], s.o.Files[i]
 		}
 	}
 	return out

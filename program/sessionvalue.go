@@ -28,7 +28,7 @@ func (s *sessionChild) toShown(v reflect.Value) Shown {
 			return s.toShown(reflect.ValueOf(&held).Elem())
 		}
 	case *rama.Cluster:
-		return Shown{Text: s.modules(x)}
+		return Shown{Text: s.describeCluster(x)}
 	}
 	if r, err := value.From(x); err == nil {
 		if value.CheckSent(r) == nil {
@@ -39,8 +39,8 @@ func (s *sessionChild) toShown(v reflect.Value) Shown {
 	return Shown{Text: short(formatGoValue(v))}
 }
 
-// modules describes a cluster by listing its modules.
-func (s *sessionChild) modules(c *rama.Cluster) string {
+// describeCluster describes a cluster by listing its modules.
+func (s *sessionChild) describeCluster(c *rama.Cluster) string {
 	if c == nil {
 		return "a nil cluster"
 	}
@@ -58,22 +58,22 @@ func (s *sessionChild) modules(c *rama.Cluster) string {
 // otherwise shows its fields or its type.
 func formatGoValue(v reflect.Value) string {
 	x := v.Interface()
-	named := strings.NewReplacer("rama.", "", "main.", "", "interface {}", "any")
-	prints := func(v reflect.Value) bool {
+	shorten := strings.NewReplacer("rama.", "", "main.", "", "interface {}", "any")
+	isStringer := func(v reflect.Value) bool {
 		_, ok := v.Interface().(fmt.Stringer)
 		return ok && v.Kind() != reflect.Pointer
 	}
-	all := v.Kind() == reflect.Slice && v.Len() > 0
-	for i := 0; all && i < v.Len(); i++ {
-		all = prints(v.Index(i))
+	allStringers := v.Kind() == reflect.Slice && v.Len() > 0
+	for i := 0; allStringers && i < v.Len(); i++ {
+		allStringers = isStringer(v.Index(i))
 	}
 	switch {
-	case all || prints(v):
+	case allStringers || isStringer(v):
 		return fmt.Sprint(x)
 	case v.Kind() == reflect.Struct:
-		return named.Replace(fmt.Sprintf("%T%+v", x, x))
+		return shorten.Replace(fmt.Sprintf("%T%+v", x, x))
 	}
-	return named.Replace(v.Type().String())
+	return shorten.Replace(v.Type().String())
 }
 
 // shownError converts an error to a Shown value for display. It keeps any source positions.

@@ -18,12 +18,12 @@ type simulator struct {
 	env     runenv.Settings
 	stdout  io.Writer
 	fails   *runenv.Hindered // the failing topologies of the last run
-	// The "told" callback is notified of each point where a fault could be injected. Only the run whose output is shown
-	// uses the callback. It is nil if no journal is recorded.
+	// This callback receives each point at which a fault could be injected, in the run whose output is shown. It is nil
+	// if no journal is recorded.
 	told func(sched.Chance)
-	// silent caches the loaded program for the runs whose output is discarded. Restarting a program is faster than
-	// loading it again.
-	silent *interp.Program
+	// cached is the loaded program for the runs whose output is discarded. Restarting a program is faster than loading
+	// it again.
+	cached *interp.Program
 	// started is set once the program is known to have a Main function.
 	started bool
 }
@@ -46,8 +46,8 @@ func (s *simulator) simulate(ctx context.Context, seed uint64, plan *sched.Plan,
 	runenv.Set(env)
 	s.fails.Forget()
 	var err error
-	p := s.silent
-	if s.silent = nil; p != nil && !visible && p.CanRestart() {
+	p := s.cached
+	if s.cached = nil; p != nil && !visible && p.CanRestart() {
 		err = p.Restart()
 	} else {
 		p, err = load(s.link, s.checked, s.Own, stdout)
@@ -59,7 +59,7 @@ func (s *simulator) simulate(ctx context.Context, seed uint64, plan *sched.Plan,
 		s.started = true
 	}
 	if !visible {
-		s.silent = p
+		s.cached = p
 	}
 	if err = callMain(ctx, p); ctx.Err() == nil {
 		runenv.FinishSims()
@@ -72,5 +72,5 @@ func (s *simulator) simulate(ctx context.Context, seed uint64, plan *sched.Plan,
 func (s *simulator) single(ctx context.Context, seed uint64, faults []sched.Fault) (note string, err error) {
 	plan := sched.NewPlan(seed, faults)
 	err = s.simulate(ctx, seed, plan, true)
-	return joinLines(describeInjected(plan, faults), overtime(plan.Overtime())), err
+	return joinLines(describeInjected(plan, faults), overtimeNote(plan.Overtime())), err
 }

@@ -45,7 +45,7 @@ func TestSkip(t *testing.T) {
 	if err := os.WriteFile(file, []byte(failingText), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	of := func(kind journal.Kind, o program.RunOptions) *journal.Entry {
+	firstEntry := func(kind journal.Kind, o program.RunOptions) *journal.Entry {
 		o.Journal, o.Seed = true, 7
 		out, err := program.Run(t.Context(), file, o)
 		if err != nil {
@@ -59,9 +59,10 @@ func TestSkip(t *testing.T) {
 		t.Fatalf("there is no %s in the run: %v", kind, out.Mistakes)
 		return nil
 	}
-	failed := of(journal.Fail, program.RunOptions{}).Work()
+	failed := firstEntry(journal.Fail, program.RunOptions{}).Work()
 	for range 5 {
-		if skipped := of(journal.Skip, program.RunOptions{Skip: []journal.Work{failed}}).Work(); skipped != failed {
+		skipped := firstEntry(journal.Skip, program.RunOptions{Skip: []journal.Work{failed}}).Work()
+		if skipped != failed {
 			t.Errorf("skipped %v, not %v", skipped, failed)
 		}
 	}

@@ -31,6 +31,6 @@ const topologyFails = "; a topology is failing, so the program may be waiting fo
 // timeout message advises looking for an infinite loop. This one blames the topology instead, because the program was
 // probably waiting for it.
 func whereTopologiesFail(end sandbox.Outcome) string {
-	said, _, _ := strings.Cut(end.Message, "; look for ")
-	return said + topologyFails
+	message, _, _ := strings.Cut(end.Message, "; look for ")
+	return message + topologyFails
 }

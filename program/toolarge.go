@@ -12,25 +12,24 @@ import (
 // memory limit, for example if it lists a million numbers.
 const largeFile = 1 << 20
 
-// whileLoading blames a timeout or out-of-memory outcome on the size of the file. It changes the message to say that
-// the file is too large to load. It leaves o unchanged if the program had started running (o.Pos is set) and the file
-// is smaller than largeFile.
+// whileLoading rewrites a timeout or out-of-memory outcome to say that the file is too large to load. It does so only
+// if the program had not started (o.Pos is empty) or the file has at least largeFile bytes.
 func whileLoading(o sandbox.Outcome, name string, size int, limit time.Duration) sandbox.Outcome {
 	if o.Pos != "" && size < largeFile {
 		return o
 	}
-	what := ""
+	cost := ""
 	switch o.Kind {
 	case sandbox.Memory:
-		what = fmt.Sprintf("more than %d MB of memory", memoryMB)
+		cost = fmt.Sprintf("more than %d MB of memory", memoryMB)
 	case sandbox.Deadline:
-		what = fmt.Sprintf("longer than %v", limit)
+		cost = fmt.Sprintf("longer than %v", limit)
 	default:
 		return o
 	}
 	o.Pos = ""
 	o.Message = fmt.Sprintf(`%s is too large to interpret: loading %s of source code takes %s; pass --native to "run" `+
 		`or "check" to compile the program instead. If the code contains a lot of data, you can also generate that data `+
-		"in a loop at run time", name, bytesize.Format(size), what)
+		"in a loop at run time", name, bytesize.Format(size), cost)
 	return o
 }

@@ -18,13 +18,13 @@ const (
 )
 
 // short truncates a message to maxText bytes.
-func short(s string) string { return upTo(s, maxText) }
+func short(s string) string { return truncate(s, maxText) }
 
-func upTo(s string, most int) string {
-	if len(s) <= most {
+func truncate(s string, limit int) string {
+	if len(s) <= limit {
 		return s
 	}
-	return fmt.Sprintf("%s… (%d bytes total)", strings.ToValidUTF8(s[:most], ""), len(s))
+	return fmt.Sprintf("%s… (%d bytes total)", strings.ToValidUTF8(s[:limit], ""), len(s))
 }
 
 func shortMistakes(ms []dataflow.Mistake) []dataflow.Mistake {
@@ -37,7 +37,7 @@ func shortMistakes(ms []dataflow.Mistake) []dataflow.Mistake {
 func shortResult(r grade.Result) grade.Result {
 	r.Reason = short(r.Reason)
 	for i, c := range r.Checks {
-		c.Finding, c.Want, c.Got = short(c.Finding), upTo(c.Want, maxCompared), upTo(c.Got, maxCompared)
+		c.Finding, c.Want, c.Got = short(c.Finding), truncate(c.Want, maxCompared), truncate(c.Got, maxCompared)
 		r.Checks[i] = c
 	}
 	return r

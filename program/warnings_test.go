@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
-// gradeHere grades a file in this process and also returns its warnings.
-func gradeHere(t *testing.T, e *exercises.Exercise, file []byte) (grade.Result, []string) {
+// gradeInProcess grades a file in this process and also returns its warnings.
+func gradeInProcess(t *testing.T, e *exercises.Exercise, file []byte) (grade.Result, []string) {
 	t.Helper()
 	own := ownFiles([]exercises.File{{Name: ownFile, Text: file}})
 	files, options := gradeRequest{Own: own, Grader: e.GraderFor(file)}.files()
@@ -48,34 +48,35 @@ func TestNoSlipsInSolutions(t *testing.T) {
 		}
 		files := append([]exercises.Answer{{Name: "solution", Text: e.Solution}}, e.Right()...)
 		for _, a := range files {
-			if r, ws := gradeHere(t, e, a.Text); len(ws) > 0 || r.Status != grade.Passed {
+			if r, ws := gradeInProcess(t, e, a.Text); len(ws) > 0 || r.Status != grade.Passed {
 				t.Errorf("%s, %s: %s\n%s", e.ID, a.Name, r.Status, strings.Join(ws, "\n"))
 			}
 		}
 	}
 }
 
-// TestSlipIsTheFinding checks the report of a likely typo ("slip"): a variable name without its *. The typo causes a
-// warning. The grader's finding must start with that warning and point to main.go.
+// TestSlipIsTheFinding grades an answer in which a variable name lacks its *. The grader's finding must start with the
+// warning about this typo, and point to main.go.
 func TestSlipIsTheFinding(t *testing.T) {
 	e := exercises.All().Find("mend-the-counts")
-	for _, with := range []string{`HashPartition("k1")`, `HashPartition("k2")`} {
-		wrong := strings.Replace(string(e.Solution), strings.Replace(with, `"k`, `"*k`, 1), with, 1)
-		if wrong == string(e.Solution) {
-			t.Fatalf("the solution has no %s", with)
+	for _, typo := range []string{`HashPartition("k1")`, `HashPartition("k2")`} {
+		mutated := strings.Replace(string(e.Solution), strings.Replace(typo, `"k`, `"*k`, 1), typo, 1)
+		if mutated == string(e.Solution) {
+			t.Fatalf("the solution has no %s", typo)
 		}
-		r, _ := gradeHere(t, e, []byte(wrong))
+		r, _ := gradeInProcess(t, e, []byte(mutated))
 		found := false
 		for _, c := range r.Checks {
 			if c.Status == grade.NotYet {
 				found = true
-				if !strings.HasPrefix(c.Finding, with[len("HashPartition("):len(with)-1]+` is a literal string here; did you mean "*k`) || !strings.HasPrefix(c.At, "main.go:") {
-					t.Errorf("%s, %s: at %s: %s", with, c.Name, c.At, c.Finding)
+				want := typo[len("HashPartition("):len(typo)-1] + ` is a literal string here; did you mean "*k`
+				if !strings.HasPrefix(c.Finding, want) || !strings.HasPrefix(c.At, "main.go:") {
+					t.Errorf("%s, %s: at %s: %s", typo, c.Name, c.At, c.Finding)
 				}
 			}
 		}
 		if !found {
-			t.Errorf("%s passes", with)
+			t.Errorf("%s passes", typo)
 		}
 	}
 }

@@ -80,11 +80,11 @@ func orderFreeCases() map[string][]orderFreeCase {
 	for i := range 36 {
 		entries = append(entries, L{i % 6, i, i / 12})
 	}
-	of := func(a func(any) *Expr, values L) orderFreeCase {
+	newCase := func(a func(any) *Expr, values L) orderFreeCase {
 		return orderFreeCase{values, allForms(func() *Expr { return a("*v") })}
 	}
 	top := func(o aggs.TopOptions) orderFreeCase {
-		return of(func(v any) *Expr { return aggs.TopMonotonic(3, v, o) }, entries)
+		return newCase(func(v any) *Expr { return aggs.TopMonotonic(3, v, o) }, entries)
 	}
 	limit := func(reverse bool) orderFreeCase {
 		return orderFreeCase{entries, map[string]func(string) Stmt{"sorted": func(string) Stmt {
@@ -101,14 +101,14 @@ func orderFreeCases() map[string][]orderFreeCase {
 	}
 	return map[string][]orderFreeCase{
 		"Count":    {{mixed, allForms(aggs.Count)}},
-		"Sum":      {of(aggs.Sum, numbers)},
+		"Sum":      {newCase(aggs.Sum, numbers)},
 		"Avg":      {{numbers, boundForms(func() *Expr { return aggs.Avg("*v") })}},
-		"Min":      {of(aggs.Min, numbers), of(aggs.Min, L{"b", "a", "c"})},
-		"Max":      {of(aggs.Max, numbers), of(aggs.Max, L{1, 2.5, math.NaN()})},
-		"And":      {of(aggs.And, bools)}, // order-independent only for Bools
-		"Or":       {of(aggs.Or, L{false, false, false, true})},
-		"SetAgg":   {of(aggs.SetAgg, mixed)},
-		"MultiSet": {of(aggs.MultiSet, mixed)},
+		"Min":      {newCase(aggs.Min, numbers), newCase(aggs.Min, L{"b", "a", "c"})},
+		"Max":      {newCase(aggs.Max, numbers), newCase(aggs.Max, L{1, 2.5, math.NaN()})},
+		"And":      {newCase(aggs.And, bools)}, // order-independent only for Bools
+		"Or":       {newCase(aggs.Or, L{false, false, false, true})},
+		"SetAgg":   {newCase(aggs.SetAgg, mixed)},
+		"MultiSet": {newCase(aggs.MultiSet, mixed)},
 		"TopMonotonic": {
 			top(aggs.TopOptions{}),
 			top(aggs.TopOptions{Sort: ops.Last}),
@@ -224,7 +224,7 @@ func feedOneMicrobatch(t *testing.T, c *Cluster, total int, records ...any) {
 func TestTopMonotonicIsExactAfterBatch(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		top := func() *Expr { return aggs.TopMonotonic(3, "*e", aggs.TopOptions{ID: ops.First, Sort: ops.Last}) }
-		launched(t, c, batches(func(mb *MicrobatchTopology) {
+		launched(t, c, microbatchModule(func(mb *MicrobatchTopology) {
 			mb.DeclarePState("$$top", List, Global)
 			mb.DeclarePState("$$nested", MapSchema(String, List), Global)
 		}, Batch(Invoke("%mb").Out("*e"), GlobalPartition(), top().Into("$$top"), Compound("$$nested", M{"k": top()}))), 4)

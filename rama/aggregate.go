@@ -45,29 +45,29 @@ func aggregator(name string, vs []any) *Expr {
 	return newAgg(a, vs)
 }
 
-// topMonotonic returns an aggregator that keeps the top n values of v. The third and fourth arguments are optional
-// functions that extract a value's ID and its sort key.
-func topMonotonic(n, v, id, by any, ascending bool) *Expr {
+// topMonotonic returns an aggregator that keeps the top n values of v. idFn and sortFn extract a value's ID and its
+// sort key. Either may be nil.
+func topMonotonic(n, v, idFn, sortFn any, ascending bool) *Expr {
 	r := agg.Ranking{N: keepCount(n), Ascending: ascending}
 	if r.N == 0 {
 		return newExpr(dataflow.InvalidOp{Reason: "the first argument of aggs.TopMonotonic must be a positive integer: the " +
 			"number of elements to keep"})
 	}
 	origin := dataflow.TopOrigin{N: r.N, Ascending: ascending}
-	for _, of := range []struct {
+	for _, opt := range []struct {
 		fn     any
 		part   *agg.Part
 		origin *dataflow.Callee
-	}{{id, &r.ID, &origin.ID}, {by, &r.Sort, &origin.Sort}} {
-		if of.fn == nil {
+	}{{idFn, &r.ID, &origin.ID}, {sortFn, &r.Sort, &origin.Sort}} {
+		if opt.fn == nil {
 			continue
 		}
-		f, err := pathFunc(of.fn)
+		f, err := pathFunc(opt.fn)
 		if err != nil {
 			return newExpr(dataflow.InvalidOp{Reason: "aggs.TopMonotonic: " + err.Error()})
 		}
-		*of.part = func(e *path.Env, elem any) (any, error) { return f.Call(e, []any{elem}) }
-		*of.origin = f.Origin.(dataflow.Callee)
+		*opt.part = func(e *path.Env, elem any) (any, error) { return f.Call(e, []any{elem}) }
+		*opt.origin = f.Origin.(dataflow.Callee)
 	}
 	a := agg.Top(r)
 	a.Origin = origin
@@ -85,17 +85,17 @@ func keepCount(n any) int {
 }
 
 // limit returns a statement that keeps the first n rows of a Batch.
-func limit(n any, vars []any, by any, reverse bool, index string) *Expr {
+func limit(n any, vars []any, sortKey any, reverse bool, index string) *Expr {
 	bad := func(reason string) *Expr { return newExpr(dataflow.InvalidOp{Reason: reason}) }
 	count := keepCount(n)
 	if count == 0 {
 		return bad("the first argument of aggs.Limit must be a positive integer: the number of rows to keep")
 	}
-	o := dataflow.LimitOp{Agg: agg.Limit(count, by != nil, reverse), Sorted: by != nil, Index: index}
+	o := dataflow.LimitOp{Agg: agg.Limit(count, sortKey != nil, reverse), Sorted: sortKey != nil, Index: index}
 	o.Agg.Origin = dataflow.LimitOrigin{N: count, Reverse: reverse}
 	var args []any
-	if by != nil {
-		args = append(args, by)
+	if sortKey != nil {
+		args = append(args, sortKey)
 	}
 	for _, v := range vars {
 		name, ok := v.(string)
@@ -131,7 +131,7 @@ func NewAggregator(start, fn any, combiner, grows bool) func(vs ...any) *Expr {
 	if err != nil {
 		return bad("custom aggregator: " + err.Error())
 	}
-	begin, err := initialState(start)
+	initial, err := initialState(start)
 	if err != nil {
 		return bad("initial value of a custom aggregator: " + err.Error())
 	}
@@ -152,7 +152,7 @@ func NewAggregator(start, fn any, combiner, grows bool) func(vs ...any) *Expr {
 			}
 			return e.call.At
 		}
-		start := dataflow.Used(&path.Func{Call: func(env *path.Env, _ []any) (any, error) { return begin(env) }}, at)
+		start := dataflow.Used(&path.Func{Call: func(env *path.Env, _ []any) (any, error) { return initial(env) }}, at)
 		a := agg.Own(kind, n, grows, func(env *path.Env) (any, error) { return start.Call(env, nil) }, dataflow.Used(f, at))
 		a.Origin = origin
 		e = newAgg(a, vs)
@@ -181,11 +181,11 @@ func (e *Expr) Into(pstate string) *Expr {
 		return newExpr(dataflow.InvalidOp{Reason: fmt.Sprintf(`Into applies only to aggregators, such as aggs.Sum("*v"): `+
 			"to write a value, use LocalTransform(%q, TermVal(...))", pstate)})
 	}
-	way, leaves, err := e.leaf(nil)
+	navs, leaves, err := e.compileLeaf(nil)
 	if err != nil {
 		return newExpr(dataflow.InvalidOp{Reason: err.Error()})
 	}
-	e.into = newExpr(dataflow.TransformOp{PState: pstate, Path: way, Leaves: leaves})
+	e.into = newExpr(dataflow.TransformOp{PState: pstate, Path: navs, Leaves: leaves})
 	return e.into
 }
 
@@ -211,9 +211,9 @@ func (e *Expr) NewVal(v string) *Expr {
 	return e
 }
 
-// leaf compiles one aggregator of a Compound template. The argument is the aggregator's location in the template. The
-// returned path aggregates one record at a time. The returned Leaf is used instead in a Batch.
-func (e *Expr) leaf(way []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
+// compileLeaf compiles one aggregator of a Compound template. prefix is the path to the aggregator in the template. It
+// returns two forms: a path that aggregates one record at a time, and a Leaf for use in a Batch.
+func (e *Expr) compileLeaf(prefix []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 	args := e.call.Args
 	if err := e.agg.CheckArity(len(args)); err != nil {
 		return nil, nil, err
@@ -222,7 +222,7 @@ func (e *Expr) leaf(way []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 		return nil, nil, fmt.Errorf("%s needs all rows to compute its result and cannot update a PState incrementally: use "+
 			`this aggregator in a Batch and bind the result with Out("*v")`, e.agg.Name)
 	}
-	return e.agg.Path(args), []dataflow.Leaf{{Way: way, Agg: e.agg, Args: args, NewVal: e.newVal}}, nil
+	return e.agg.Path(args), []dataflow.Leaf{{Way: prefix, Agg: e.agg, Args: args, NewVal: e.newVal}}, nil
 }
 
 // Compound aggregates into nested locations of a PState on the current task. The template mirrors
@@ -231,7 +231,7 @@ func (e *Expr) leaf(way []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 //
 //	Compound("$$sales", M{"*country": L{aggs.Count(), aggs.Sum("*cents")}})
 func Compound(pstate string, template any) *Expr {
-	way, leaves, err := compound(template, nil)
+	navs, leaves, err := compileTemplate(template, nil)
 	if err == nil && strings.HasPrefix(pstate, "*") {
 		err = fmt.Errorf("Compound writes to a PState, and a PState's name must start with $$; to compute a value in a "+
 			"Batch, use CompoundOf(M{...}).Out(%q)", pstate)
@@ -239,7 +239,7 @@ func Compound(pstate string, template any) *Expr {
 	if err != nil {
 		return newExpr(dataflow.InvalidOp{Reason: err.Error()})
 	}
-	return newExpr(dataflow.TransformOp{PState: pstate, Path: way, Leaves: leaves})
+	return newExpr(dataflow.TransformOp{PState: pstate, Path: navs, Leaves: leaves})
 }
 
 // CompoundOf is like Compound, but computes a value instead of updating a PState. It aggregates the rows of a Batch,
@@ -247,26 +247,26 @@ func Compound(pstate string, template any) *Expr {
 //
 //	CompoundOf(M{"*country": aggs.Sum("*cents")}).Out("*sales")
 func CompoundOf(template any) *Expr {
-	way, leaves, err := compound(template, nil)
+	navs, leaves, err := compileTemplate(template, nil)
 	if err != nil {
 		return newExpr(dataflow.InvalidOp{Reason: err.Error()})
 	}
-	return newExpr(dataflow.CompoundOp{Path: way, Leaves: leaves})
+	return newExpr(dataflow.CompoundOp{Path: navs, Leaves: leaves})
 }
 
-// compound compiles the Compound template t to a path. It also returns a Leaf for each aggregator in t. Templates nest,
-// so the second argument is the path from the outermost template to t.
-func compound(t any, at []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
-	if len(at) > value.MaxDepth {
+// compileTemplate compiles the Compound template t to a path, and returns a Leaf for each aggregator in t. If t is
+// nested in another template, prefix is the path that leads to t.
+func compileTemplate(t any, prefix []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
+	if len(prefix) > value.MaxDepth {
 		return nil, nil, fmt.Errorf("the Compound template is nested more than %d levels deep; check whether it contains "+
 			"itself",
 			value.MaxDepth)
 	}
-	var ways [][]path.Nav
+	var branches [][]path.Nav
 	var leaves []dataflow.Leaf
 	add := func(nav path.Nav, sub any) error {
-		rest, in, err := compound(sub, append(at[:len(at):len(at)], nav))
-		ways, leaves = append(ways, append([]path.Nav{nav}, rest...)), append(leaves, in...)
+		rest, in, err := compileTemplate(sub, append(prefix[:len(prefix):len(prefix)], nav))
+		branches, leaves = append(branches, append([]path.Nav{nav}, rest...)), append(leaves, in...)
 		return err
 	}
 	var first []path.Nav
@@ -275,14 +275,14 @@ func compound(t any, at []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 		switch {
 		case t == nil:
 		case t.agg != nil:
-			return t.leaf(at)
+			return t.compileLeaf(prefix)
 		case t.isInvalidExpr():
 			return nil, nil, errors.New(t.call.Op.(dataflow.InvalidOp).Reason)
 		}
 	case map[any]any:
-		return compound(M(t), at)
+		return compileTemplate(M(t), prefix)
 	case []any:
-		return compound(L(t), at)
+		return compileTemplate(L(t), prefix)
 	case M:
 		items := sortedItems(t)
 		for i := 0; i < len(items); i += 2 {
@@ -291,15 +291,15 @@ func compound(t any, at []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 			}
 		}
 	case L:
-		begin := make([]any, len(t))
+		initial := make([]any, len(t))
 		for i, sub := range t {
 			if leaf, ok := sub.(*Expr); ok && leaf != nil && leaf.agg != nil {
-				begin[i], _ = leaf.agg.Start(&path.Env{})
+				initial[i], _ = leaf.agg.Start(&path.Env{})
 			}
 		}
 		if len(t) > 0 {
-			first = []path.Nav{{Name: "NilToVal", Args: []any{dataflow.Const{V: value.NewList(begin...)}}}}
-			at = append(at[:len(at):len(at)], first...)
+			first = []path.Nav{{Name: "NilToVal", Args: []any{dataflow.Const{V: value.NewList(initial...)}}}}
+			prefix = append(prefix[:len(prefix):len(prefix)], first...)
 		}
 		for i, sub := range t {
 			if err := add(path.Nav{Name: "Nth", Args: args([]any{i})}, sub); err != nil {
@@ -307,14 +307,14 @@ func compound(t any, at []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 			}
 		}
 	}
-	switch len(ways) {
+	switch len(branches) {
 	case 0:
 		return nil, nil, fmt.Errorf("a Compound template must be an M or L whose leaves are aggregators, such as "+
 			"aggs.Count(), but found %s", describeTemplateElement(t))
 	case 1:
-		return append(first, ways[0]...), leaves, nil
+		return append(first, branches[0]...), leaves, nil
 	}
-	return append(first, path.Nav{Name: "MultiPath", Paths: ways}), leaves, nil
+	return append(first, path.Nav{Name: "MultiPath", Paths: branches}), leaves, nil
 }
 
 // describeTemplateElement describes an invalid element of a template for an error message.

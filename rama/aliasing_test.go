@@ -22,21 +22,21 @@ type attachment struct {
 // TestBytesAreNotShared checks that byte slices are copied between user code and the engine. Every function in the test
 // modifies the bytes that it receives, and the client modifies the bytes that it has sent or read.
 func TestBytesAreNotShared(t *testing.T) {
-	spoil := func(b []byte) bool { b[0]++; return true }
-	spoilRecord := func(r *Record) bool {
-		return spoil(r.Get("data").([]byte)) && spoil(r.Get("parts").(interface{ At(int) any }).At(0).([]byte))
+	mutate := func(b []byte) bool { b[0]++; return true }
+	mutateRecord := func(r *Record) bool {
+		return mutate(r.Get("data").([]byte)) && mutate(r.Get("parts").(interface{ At(int) any }).At(0).([]byte))
 	}
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
-		setup.DeclareDepot("*d", HashBy(func(r *Record) bool { return spoilRecord(r) }))
+		setup.DeclareDepot("*d", HashBy(func(r *Record) bool { return mutateRecord(r) }))
 		s := topologies.Stream("s")
 		s.DeclarePState("$$p", MapSchema(String, Object))
 		s.Source("*d", "*a",
 			LocalTransform("$$p", Key("k"), TermVal("*a")),
-			LocalSelect("$$p", Key("k"), Pred(spoilRecord), Key("data"), Pred(spoil), View(spoil)),
+			LocalSelect("$$p", Key("k"), Pred(mutateRecord), Key("data"), Pred(mutate), View(mutate)),
 			Let("*a").Out(Keys("*data")),
-			Call(spoil, "*data"),
-			Call(func(v any) bool { return spoilRecord(v.(*Record)) }, "*a"),
-			GoOp("op", func(emit Emitter, b []byte) { spoil(b); emit("") }).Call("*data"),
+			Call(mutate, "*data"),
+			Call(func(v any) bool { return mutateRecord(v.(*Record)) }, "*a"),
+			GoOp("op", func(emit Emitter, b []byte) { mutate(b); emit("") }).Call("*data"),
 			AckReturn("*a"))
 	})
 	c, ctx := NewCluster(), t.Context()
@@ -49,8 +49,8 @@ func TestBytesAreNotShared(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	spoilRecord(sent)
-	spoilRecord(acks["s"].(*Record))
+	mutateRecord(sent)
+	mutateRecord(acks["s"].(*Record))
 	p := c.PState("M", "$$p")
 	for range 2 {
 		var data []byte
@@ -61,8 +61,8 @@ func TestBytesAreNotShared(t *testing.T) {
 		if !Equal(got, attachment{[]byte{1}, [][]byte{{2}}}) {
 			t.Fatalf("got %v", got)
 		}
-		spoil(data)
-		spoilRecord(got.(*Record))
+		mutate(data)
+		mutateRecord(got.(*Record))
 	}
 }
 

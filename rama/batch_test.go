@@ -46,7 +46,7 @@ func feed(t testing.TB, c *Cluster, records ...any) {
 // NewVal must emit each changed count.
 func TestBatchCounts(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
-		m := batches(func(mb *MicrobatchTopology) {
+		m := microbatchModule(func(mb *MicrobatchTopology) {
 			wordCounts(mb)
 			mb.DeclarePState("$$seen", MapSchema(String, Long))
 			mb.DeclarePState("$$stats", MapSchema(String, ListSchema(Long)))
@@ -89,7 +89,7 @@ func TestBatchCounts(t *testing.T) {
 // other tasks.
 func TestBatchJoins(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
-		m := batches(func(mb *MicrobatchTopology) {
+		m := microbatchModule(func(mb *MicrobatchTopology) {
 			mb.DeclarePState("$$sums", MapSchema(String, Long))
 			mb.DeclarePState("$$none", MapSchema(String, Long))
 		},
@@ -144,7 +144,7 @@ func TestBatchJoins(t *testing.T) {
 func TestSimBatch(t *testing.T) {
 	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := context.Background()
-		m := batches(wordCounts, Batch(
+		m := microbatchModule(wordCounts, Batch(
 			Invoke("%mb").Out("*n"),
 			ops.Range(0, "*n").Out("*i"),
 			Gen(), ops.Range(0, 4).Out("*i"), ops.Str("w", "*i").Out("*word"),

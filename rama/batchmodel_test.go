@@ -19,16 +19,16 @@ var relations = flag.Int("relations", 300, "how many random Batches are held aga
 
 // relation is a table with named columns, used as a naive reference model for joins.
 type relation struct {
-	cols []string
-	rows []M
-	open bool
+	cols  []string
+	rows  []M
+	outer bool
 }
 
-func (r relation) common(o relation) []string {
+func (r relation) commonCols(o relation) []string {
 	return slices.DeleteFunc(slices.Clone(r.cols), func(c string) bool { return !slices.Contains(o.cols, c) })
 }
 
-// join returns the natural join of r and o. If o.open is set, the result is a left outer join.
+// join returns the natural join of r and o. If o.outer is set, the result is a left outer join.
 func (r relation) join(o relation) relation {
 	out := relation{cols: slices.Clone(r.cols)}
 	for _, c := range o.cols {
@@ -36,7 +36,7 @@ func (r relation) join(o relation) relation {
 			out.cols = append(out.cols, c)
 		}
 	}
-	keys := r.common(o)
+	keys := r.commonCols(o)
 	for _, a := range r.rows {
 		found := false
 		for _, b := range o.rows {
@@ -52,7 +52,7 @@ func (r relation) join(o relation) relation {
 			}
 			out.rows = append(out.rows, row)
 		}
-		if !found && o.open {
+		if !found && o.outer {
 			row := M{}
 			for _, c := range out.cols {
 				row[c] = a[c]
@@ -65,15 +65,15 @@ func (r relation) join(o relation) relation {
 
 // batchCase is a random Batch together with its expected rows.
 type batchCase struct {
-	rng  *rand.Rand
-	text []string
-	body []Stmt
-	all  relation
-	made []func(row M) bool // the model's filters and computed columns
-	cols []string
+	rng        *rand.Rand
+	text       []string
+	body       []Stmt
+	model      relation
+	modelSteps []func(row M) bool // the model's filters and computed columns
+	cols       []string
 }
 
-func (q *batchCase) say(text string, s Stmt) {
+func (q *batchCase) addStmt(text string, s Stmt) {
 	q.text, q.body = append(q.text, text), append(q.body, s)
 }
 
@@ -89,7 +89,7 @@ func newBatchCase(rng *rand.Rand) *batchCase {
 		}
 		own := fmt.Sprint("*v", i)
 		if i > 0 && i == n-1 && rng.IntN(2) == 0 && !slices.Contains(r.cols, "*b") {
-			own, r.open = "*"+own, true
+			own, r.outer = "*"+own, true
 		}
 		r.cols = append(r.cols, own)
 		rows := L{}
@@ -102,57 +102,57 @@ func newBatchCase(rng *rand.Rand) *batchCase {
 			r.rows, rows = append(r.rows, row), append(rows, vals)
 		}
 		if i > 0 {
-			q.say("Gen", Gen())
+			q.addStmt("Gen", Gen())
 		}
 		var outs []any
 		for _, c := range r.cols {
 			outs = append(outs, c)
 		}
-		q.say(fmt.Sprint(r.cols, " = ", Value(rows)), ops.Explode(rows).Out(Elems(outs...)))
+		q.addStmt(fmt.Sprint(r.cols, " = ", Value(rows)), ops.Explode(rows).Out(Elems(outs...)))
 		if i == 0 {
-			q.all = r
+			q.model = r
 		} else {
-			q.all = q.all.join(r)
+			q.model = q.model.join(r)
 		}
 		if rng.IntN(3) == 0 {
-			q.step()
+			q.addStep()
 		}
 	}
 	for range rng.IntN(3) {
-		q.step()
+		q.addStep()
 	}
-	for _, f := range q.made {
-		q.all.rows = slices.DeleteFunc(q.all.rows, func(row M) bool { return !f(row) })
+	for _, f := range q.modelSteps {
+		q.model.rows = slices.DeleteFunc(q.model.rows, func(row M) bool { return !f(row) })
 	}
 	return q
 }
 
-// step adds a filter or a computed column over the existing columns.
-func (q *batchCase) step() {
-	cols := append(slices.Clone(q.all.cols), q.cols...)
+// addStep adds a filter or a computed column over the existing columns.
+func (q *batchCase) addStep() {
+	cols := append(slices.Clone(q.model.cols), q.cols...)
 	x, y := cols[q.rng.IntN(len(cols))], cols[q.rng.IntN(len(cols))]
 	num := func(v any) int { n, _ := v.(int); return n }
 	or := func(c string) any { return Or(c, 0) }
 	if q.rng.IntN(2) == 0 {
-		most := q.rng.IntN(5)
-		q.say(fmt.Sprintf("Filter %s <= %d", x, most), Filter(ops.Le(or(x), most)))
-		q.made = append(q.made, func(row M) bool { return num(row[x]) <= most })
+		limit := q.rng.IntN(5)
+		q.addStmt(fmt.Sprintf("Filter %s <= %d", x, limit), Filter(ops.Le(or(x), limit)))
+		q.modelSteps = append(q.modelSteps, func(row M) bool { return num(row[x]) <= limit })
 		return
 	}
 	name := fmt.Sprint("*s", len(q.cols))
 	q.cols = append(q.cols, name)
-	q.say(fmt.Sprintf("%s = %s + %s", name, x, y), ops.Plus(or(x), or(y)).Out(name))
-	q.made = append(q.made, func(row M) bool {
+	q.addStmt(fmt.Sprintf("%s = %s + %s", name, x, y), ops.Plus(or(x), or(y)).Out(name))
+	q.modelSteps = append(q.modelSteps, func(row M) bool {
 		row[name] = num(row[x]) + num(row[y])
 		return true
 	})
 }
 
-// addAggregators adds aggregators to the Batch, and returns the expected result. Aggregators outside a GroupBy must
-// follow a partitioner, which the last argument supplies.
-func (q *batchCase) addAggregators(result func(v any) Stmt, hop Stmt) any {
+// addAggregators adds random aggregators to the Batch, and returns the expected result. It inserts partitioner before
+// the aggregators that need one: those outside a GroupBy.
+func (q *batchCase) addAggregators(result func(v any) Stmt, partitioner Stmt) any {
 	var cols []any
-	for _, c := range append(slices.Clone(q.all.cols), q.cols...) {
+	for _, c := range append(slices.Clone(q.model.cols), q.cols...) {
 		cols = append(cols, c)
 	}
 	vals := func(row M) L {
@@ -165,20 +165,20 @@ func (q *batchCase) addAggregators(result func(v any) Stmt, hop Stmt) any {
 	switch q.rng.IntN(3) {
 	case 0:
 		want := value.EmptyMap
-		for _, row := range q.all.rows {
+		for _, row := range q.model.rows {
 			k, _ := value.From(vals(row))
 			n, _ := want.Get(k)
 			times, _ := n.(int64)
 			want = want.Set(k, times+1)
 		}
-		q.say("all", hop)
-		q.say("MultiSet", aggs.MultiSet(L(cols)).Out("*all"))
-		q.say("", result(IfExpr(ops.IsNil("*all"), M{}, "*all")))
+		q.addStmt("all", partitioner)
+		q.addStmt("MultiSet", aggs.MultiSet(L(cols)).Out("*all"))
+		q.addStmt("", result(IfExpr(ops.IsNil("*all"), M{}, "*all")))
 		return want
 	case 1:
 		sums, counts := map[int]int{}, map[int]int{}
 		last := cols[len(cols)-1].(string)
-		for _, row := range q.all.rows {
+		for _, row := range q.model.rows {
 			n, _ := row[last].(int)
 			sums[row["*a"].(int)] += n
 			counts[row["*a"].(int)]++
@@ -187,26 +187,26 @@ func (q *batchCase) addAggregators(result func(v any) Stmt, hop Stmt) any {
 		for k := range sums {
 			want[k] = L{sums[k], counts[k]}
 		}
-		q.say("GroupBy *a of "+last, SubBatch(Vars("*a", "*sum", "*n"), append(q.body,
+		q.addStmt("GroupBy *a of "+last, SubBatch(Vars("*a", "*sum", "*n"), append(q.body,
 			GroupBy("*a", aggs.Sum(Or(last, 0)).Out("*sum"), aggs.Count().Out("*n")))...).Out("*k", "*x", "*y"))
 		q.body = q.body[len(q.body)-1:]
-		q.say("all", hop)
-		q.say("MapAgg", aggs.MapAgg("*k", L{"*x", "*y"}).Out("*all"))
-		q.say("", result(IfExpr(ops.IsNil("*all"), M{}, "*all")))
+		q.addStmt("all", partitioner)
+		q.addStmt("MapAgg", aggs.MapAgg("*k", L{"*x", "*y"}).Out("*all"))
+		q.addStmt("", result(IfExpr(ops.IsNil("*all"), M{}, "*all")))
 		return Value(want)
 	}
 	n := 1 + q.rng.IntN(3)
 	var all []int
-	for _, row := range q.all.rows {
+	for _, row := range q.model.rows {
 		all = append(all, row["*a"].(int))
 	}
 	slices.Sort(all)
-	q.say("Limit", SubBatch(Vars("*a", "*at"), append(q.body, hop,
+	q.addStmt("Limit", SubBatch(Vars("*a", "*at"), append(q.body, partitioner,
 		aggs.Limit(n, Vars("*a"), aggs.LimitOptions{Sort: "*a", Index: "*at"}))...).Out("*k", "*i"))
 	q.body = q.body[len(q.body)-1:]
-	q.say("all", hop)
-	q.say("MapAgg", aggs.MapAgg("*i", "*k").Out("*all"))
-	q.say("", result(IfExpr(ops.IsNil("*all"), M{}, "*all")))
+	q.addStmt("all", partitioner)
+	q.addStmt("MapAgg", aggs.MapAgg("*i", "*k").Out("*all"))
+	q.addStmt("", result(IfExpr(ops.IsNil("*all"), M{}, "*all")))
 	want := M{}
 	for i, a := range all[:min(n, len(all))] {
 		want[i] = a
@@ -231,13 +231,14 @@ func TestRelations(t *testing.T) {
 		want = q.addAggregators(func(v any) Stmt { return LocalTransform("$$all", TermVal(v)) }, GlobalPartition())
 		old := runenv.Get()
 		if seed%20 == 0 { // make most rows spill to disk
-			some := old
-			some.Room = 200
-			runenv.Set(some)
+			env := old
+			env.Room = 200
+			runenv.Set(env)
 		}
 		c := NewCluster(Seed(int64(seed)))
 		runenv.Set(old)
-		m := batches(func(mb *MicrobatchTopology) { mb.DeclarePState("$$all", Object, Global) }, Batch(q.body...))
+		m := microbatchModule(func(mb *MicrobatchTopology) { mb.DeclarePState("$$all", Object, Global) },
+			Batch(q.body...))
 		if err := c.Launch(t.Context(), m, Launch{Tasks: 4, Threads: 2}); err != nil {
 			t.Fatalf("seed %d: %v\n%s", seed, err, strings.Join(q.text, "\n"))
 		}

@@ -10,25 +10,25 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestBatchLargerThanMemory checks that a Batch that exceeds its memory budget spills to disk, and deletes the spilled
-// rows afterwards.
+// TestBatchLargerThanMemory checks that a Batch that exceeds its memory budget spills to disk, and still computes the
+// correct result.
 func TestBatchLargerThanMemory(t *testing.T) {
 	old := runenv.Get()
 	defer runenv.Set(old)
-	some, written := old, 0
-	some.Room = 100_000
-	some.Tap = func(b *storage.Batch) {
+	env, written := old, 0
+	env.Room = 100_000
+	env.Tap = func(b *storage.Batch) {
 		b.Each(func(key, val []byte, ranged bool) {
 			if key[7] == byte(storage.SpaceScratch) && !ranged {
 				written += len(val)
 			}
 		})
 	}
-	runenv.Set(some)
+	runenv.Set(env)
 	const n = 30_000
 	c := NewCluster(Seed(1))
 	defer c.Close()
-	m := batches(func(mb *MicrobatchTopology) { mb.DeclarePState("$$sums", MapSchema(Long, Long)) }, Batch(
+	m := microbatchModule(func(mb *MicrobatchTopology) { mb.DeclarePState("$$sums", MapSchema(Long, Long)) }, Batch(
 		Invoke("%mb").Out("*n"), ops.Range(0, "*n").Out("*i"),
 		Gen(), Invoke("%mb").Out("*m"), ops.Range(0, "*m").Out("*i"), ops.Mod("*i", 1000).Out("*k"),
 		HashPartition("*k"), Compound("$$sums", M{"*k": aggs.Sum("*i")})))

@@ -18,16 +18,16 @@ import (
 // monotonic clock. Stored and displayed times must follow the wall clock.
 func TestWallClockJumps(t *testing.T) {
 	const hour = 3600_000
-	var day, nanos atomic.Int64
-	day.Store(1000 * hour)
+	var wallMillis, monoNanos atomic.Int64
+	wallMillis.Store(1000 * hour)
 	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler {
-		return &sched.Real{Now: day.Load, Nanos: nanos.Load}
+		return &sched.Real{Now: wallMillis.Load, Nanos: monoNanos.Load}
 	}})
 	c := NewCluster()
 	runenv.Set(old)
 	defer c.Close()
 	r := failing(map[int64]int{7: 1})
-	held := make(chan int)
+	release := make(chan int)
 	launched(t, c, Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareTickDepot("*tick", time.Minute)
 		setup.DeclareDepot("*in", HashBy("k"))
@@ -37,60 +37,60 @@ func TestWallClockJumps(t *testing.T) {
 		s.Source("*tick", "*t", inc("ticks"))
 		s.Source("*in", Keys("*n"),
 			Call(r.run, "*n"),
-			If(ops.Eq("*n", 1), Async(func(context.Context) int { return <-held }).Out("*got")),
+			If(ops.Eq("*n", 1), Async(func(context.Context) int { return <-release }).Out("*got")),
 			inc("*n"),
 			AckReturn(ops.NowMillis()))
 	}), 1)
-	// pass advances the monotonic clock by d, and returns the number of ticks processed. It reads the count twice,
-	// because the first read only wakes the thread so that it processes the due ticks.
-	pass := func(d time.Duration) int64 {
-		nanos.Add(int64(d))
+	// advance moves the monotonic clock forward by d, and returns the number of ticks processed. It reads the count
+	// twice, because the first read only wakes the thread to process the due ticks.
+	advance := func(d time.Duration) int64 {
+		monoNanos.Add(int64(d))
 		total(t, c, 1, "ticks")
 		return total(t, c, 1, "ticks")
 	}
 	in := c.Depot("M", "*in")
-	want := pass(0)
-	for _, set := range []int64{0, -hour, 24 * hour, 0} {
-		day.Add(set)
+	want := advance(0)
+	for _, jump := range []int64{0, -hour, 24 * hour, 0} {
+		wallMillis.Add(jump)
 		for range 5 {
 			want++
-			if n := pass(time.Minute); n != want {
-				t.Fatalf("the clock was set by %d ms: %d ticks, not %d", set, n, want)
+			if n := advance(time.Minute); n != want {
+				t.Fatalf("the clock was set by %d ms: %d ticks, not %d", jump, n, want)
 			}
 		}
-		if acks, err := in.Append(t.Context(), M{"n": 0}); err != nil || !Equal(acks["t"], day.Load()) {
-			t.Errorf("at %d, the time of an event is %v, %v", day.Load(), acks, err)
+		if acks, err := in.Append(t.Context(), M{"n": 0}); err != nil || !Equal(acks["t"], wallMillis.Load()) {
+			t.Errorf("at %d, the time of an event is %v, %v", wallMillis.Load(), acks, err)
 		}
 	}
 
 	slow := in.AppendAsync(t.Context(), M{"n": 1})
-	pass(0)
-	day.Add(hour)
-	pass(time.Second)
-	held <- 1
+	advance(0)
+	wallMillis.Add(hour)
+	advance(time.Second)
+	release <- 1
 	if _, err := slow.Wait(t.Context()); err != nil {
 		t.Errorf("the clock was set forward while a record was processed: %v", err)
 	}
 	slow = in.AppendAsync(t.Context(), M{"n": 1})
-	pass(0)
-	day.Add(-hour)
-	pass(2 * time.Minute)
+	advance(0)
+	wallMillis.Add(-hour)
+	advance(2 * time.Minute)
 	if fs, err := Engine(c).Failing(t.Context(), "M", "t"); err != nil || len(fs) != 1 ||
-		!errors.Is(fs[0].Why, task.ErrTimeout) || fs[0].NextMillis != day.Load()+100 {
+		!errors.Is(fs[0].Why, task.ErrTimeout) || fs[0].NextMillis != wallMillis.Load()+100 {
 		t.Errorf("failing: %+v, %v", fs, err)
 	}
-	pass(time.Second)
-	held <- 1
-	held <- 1
+	advance(time.Second)
+	release <- 1
+	release <- 1
 	if _, err := slow.Wait(t.Context()); err != nil {
 		t.Error(err)
 	}
 
-	again := in.AppendAsync(t.Context(), M{"n": 7})
-	pass(0)
-	day.Add(-24 * hour)
-	pass(time.Second)
-	if _, err := again.Wait(t.Context()); err != nil || r.count(7) != 2 {
+	retried := in.AppendAsync(t.Context(), M{"n": 7})
+	advance(0)
+	wallMillis.Add(-24 * hour)
+	advance(time.Second)
+	if _, err := retried.Wait(t.Context()); err != nil || r.count(7) != 2 {
 		t.Errorf("a record that failed once ran %d times: %v", r.count(7), err)
 	}
 }

@@ -38,8 +38,8 @@ func appendAttempt(ctx context.Context, c *Cluster) error {
 	return nil
 }
 
-// atMost is a scenario that fails if the record is attempted more than n times.
-func atMost(n int64) func(ctx context.Context, r *FaultRun) error {
+// maxAttempts returns a scenario that fails if the record is attempted more than n times.
+func maxAttempts(n int64) func(ctx context.Context, r *FaultRun) error {
 	return func(ctx context.Context, r *FaultRun) error {
 		c := r.NewCluster()
 		if err := errors.Join(appendAttempt(ctx, c), r.Settle()); err != nil {
@@ -54,15 +54,15 @@ func atMost(n int64) func(ctx context.Context, r *FaultRun) error {
 }
 
 func TestExploreFindsABugThatNeedsTwoFaults(t *testing.T) {
-	if runs, err := ExploreFaults(t.Context(), "stop; lose", 1, atMost(2)); err != nil || len(runs) != 2 {
+	if runs, err := ExploreFaults(t.Context(), "stop; lose", 1, maxAttempts(2)); err != nil || len(runs) != 2 {
 		t.Fatalf("one fault: %v, %v", runs, err)
 	}
-	_, err := ExploreFaults(t.Context(), "stop; lose", 3, atMost(2))
-	var found, again *FaultError
+	_, err := ExploreFaults(t.Context(), "stop; lose", 3, maxAttempts(2))
+	var found, replayed *FaultError
 	if !errors.As(err, &found) || strings.Count(found.Faults, ";") != 1 || found.Err.Error() != "3 attempts" {
 		t.Fatalf("expected a counterexample with two faults, got %v", err)
 	}
-	if _, err := ExploreFaults(t.Context(), found.Faults, 0, atMost(2)); !errors.As(err, &again) {
+	if _, err := ExploreFaults(t.Context(), found.Faults, 0, maxAttempts(2)); !errors.As(err, &replayed) {
 		t.Errorf("%q does not reproduce the failure: %v", found.Faults, err)
 	}
 }
@@ -90,7 +90,7 @@ func TestExploreAgreesWithBruteForce(t *testing.T) {
 	}
 	counts := make([]int, 3)
 	try := func(faults ...sched.Fault) {
-		if _, _, happened := inOrder(appendAttempt, faults...); len(happened) == len(faults) {
+		if _, _, injected := recordOrdered(appendAttempt, faults...); len(injected) == len(faults) {
 			want = append(want, canonical(sched.FaultWords(faults)))
 			counts[len(faults)]++
 		}
@@ -123,18 +123,18 @@ func TestExploreNeverReportsWhatItDidNotCover(t *testing.T) {
 			if r.Faults() == "lose hop 2" {
 				cancel()
 			}
-			return atMost(9)(ctx, r)
+			return maxAttempts(9)(ctx, r)
 		}, ErrSearchIncomplete},
 		"no site": {t.Context(), "lose", func(ctx context.Context, r *FaultRun) (err error) {
-			r.WithoutFaults(func() { err = atMost(9)(ctx, r) })
+			r.WithoutFaults(func() { err = maxAttempts(9)(ctx, r) })
 			return err
 		}, ErrSearchIncomplete},
-		"missed fault": {t.Context(), "lose; lose hop 99", atMost(9), ErrSearchIncomplete},
+		"missed fault": {t.Context(), "lose; lose hop 99", maxAttempts(9), ErrSearchIncomplete},
 		"different runs": {t.Context(), "lose", func(ctx context.Context, r *FaultRun) error {
 			if r.Faults() != "" {
 				return nil
 			}
-			return atMost(9)(ctx, r)
+			return maxAttempts(9)(ctx, r)
 		}, ErrNotDeterministic},
 		"fails once": {t.Context(), "lose", func(context.Context, *FaultRun) error {
 			if n++; n == 1 {
@@ -192,7 +192,7 @@ func TestSettleWaitsForMicrobatches(t *testing.T) {
 
 func BenchmarkExplore(b *testing.B) {
 	for name, scenario := range map[string]func(context.Context, *FaultRun) error{
-		"stream": atMost(9), "microbatch": countInBatches,
+		"stream": maxAttempts(9), "microbatch": countInBatches,
 	} {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()

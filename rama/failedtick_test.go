@@ -28,11 +28,11 @@ func TestFailedTickWarns(t *testing.T) {
 		t.Fatal(err)
 	}
 	sim.Advance(2500)
-	told := func(m dataflow.Mistake) bool {
+	isTickWarning := func(m dataflow.Mistake) bool {
 		return strings.HasPrefix(m.At, "failedtick_test.go:") && strings.Contains(m.Text, "*tick") &&
 			strings.Contains(m.Text, "NilToVal(0)")
 	}
-	if ws := runenv.Warnings(); !slices.ContainsFunc(ws, told) {
+	if ws := runenv.Warnings(); !slices.ContainsFunc(ws, isTickWarning) {
 		t.Errorf("only %v was told", ws)
 	}
 }

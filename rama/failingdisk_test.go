@@ -103,12 +103,12 @@ func TestStoredBeforeStorageStops(t *testing.T) {
 	}
 }
 
-// plainDepot returns a module with one depot. If the argument is true, the module also has a topology that counts the
-// depot's records from the beginning.
-func plainDepot(counts bool) *ModuleDef {
+// plainDepot returns a module with one depot. withCounter adds a topology that counts the depot's records from the
+// beginning.
+func plainDepot(withCounter bool) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
-		if counts {
+		if withCounter {
 			countAll(topologies, "*in")
 		}
 	})
@@ -177,11 +177,11 @@ func TestUnreadableRecords(t *testing.T) {
 				t.Errorf("%s has processed %v, want %d", module, got, want)
 			}
 		}
-		hole := firstUnreadable(t, c, module, 0)
-		if hole.Offset < 1 || hole.Offset >= n || hole.Why.Cause != task.CauseUnread {
-			t.Fatalf("%s waits at %+v", module, hole)
+		corrupt := awaitUnreadable(t, c, module, 0)
+		if corrupt.Offset < 1 || corrupt.Offset >= n || corrupt.Why.Cause != task.CauseUnread {
+			t.Fatalf("%s waits at %+v", module, corrupt)
 		}
-		count(hole.Offset)
+		count(corrupt.Offset)
 		records, skipped := int64(n+1), int64(0)
 		if module == "M" {
 			records++
@@ -190,7 +190,7 @@ func TestUnreadableRecords(t *testing.T) {
 				t.Errorf("an append behind the hole: %v", err)
 			}
 		}
-		for at := hole; at != nil; at = firstUnreadable(t, c, module, at.Offset+1) {
+		for at := corrupt; at != nil; at = awaitUnreadable(t, c, module, at.Offset+1) {
 			if err := Engine(c).Skip(t.Context(), module, "late", at.Depot, at.Source, 0, at.Offset); err != nil {
 				t.Fatal(err)
 			}
@@ -200,23 +200,24 @@ func TestUnreadableRecords(t *testing.T) {
 	}
 }
 
-// firstUnreadable waits until the topology "late" is blocked by an unreadable record whose offset is >= from. It
-// returns that record. If from > 0 and $$count > from, the topology has made progress, and firstUnreadable returns nil.
-func firstUnreadable(t *testing.T, c *Cluster, module string, from int64) *task.FailingRecord {
+// awaitUnreadable waits until the topology "late" is blocked by an unreadable record at minOffset or later, and returns
+// that record. It returns nil if minOffset is positive and the topology processes more than minOffset records.
+func awaitUnreadable(t *testing.T, c *Cluster, module string, minOffset int64) *task.FailingRecord {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
 		fs, err := Engine(c).Failing(t.Context(), module, "late")
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(fs) == 1 && fs[0].Offset >= from {
+		if len(fs) == 1 && fs[0].Offset >= minOffset {
 			return &fs[0]
 		}
-		if got, err := c.PState(module, "$$count").SelectOne(t.Context(), Stay); err == nil && from > 0 && got.(int64) > from {
+		got, err := c.PState(module, "$$count").SelectOne(t.Context(), Stay)
+		if err == nil && minOffset > 0 && got.(int64) > minOffset {
 			return nil
 		}
 	}
-	t.Fatalf("%s neither waits nor goes on behind %d", module, from)
+	t.Fatalf("%s neither waits nor goes on behind %d", module, minOffset)
 	return nil
 }
 

@@ -8,20 +8,20 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 )
 
-// hindered() returns a diagnostic for each topology that is currently failing. The diagnostic points to the failing
+// hindered returns a diagnostic for each topology that is currently failing. The diagnostic points to the failing
 // statement.
-func hindered(c *engine.Cluster, within time.Duration) []dataflow.Mistake {
+func hindered(c *engine.Cluster, timeout time.Duration) []dataflow.Mistake {
 	var out []dataflow.Mistake
-	for _, h := range c.Hindered(within) {
-		waits := ""
+	for _, h := range c.Hindered(timeout) {
+		pending := ""
 		switch {
 		case h.Records == 1:
-			waits = " (1 record pending)"
+			pending = " (1 record pending)"
 		case h.Records > 1:
-			waits = fmt.Sprintf(" (%d records pending)", h.Records)
+			pending = fmt.Sprintf(" (%d records pending)", h.Records)
 		}
 		out = append(out, dataflow.Mistake{
-			At: h.Why.At, Text: fmt.Sprintf("topology %s is failing%s: %s", h.Topology, waits, h.Why.Text),
+			At: h.Why.At, Text: fmt.Sprintf("topology %s is failing%s: %s", h.Topology, pending, h.Why.Text),
 		})
 	}
 	return out

@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// failsForSome is a module with a stream topology and a microbatch topology. Both fail on the record "bad".
-var failsForSome = Module("Some", func(setup *Setup, topologies *Topologies) {
+// failOnBadModule has a stream topology and a microbatch topology, which both fail on the record "bad".
+var failOnBadModule = Module("Some", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*in", HashBy(ops.Identity))
 	s := topologies.Stream("s")
 	s.DeclarePState("$$s", MapSchema(String, Long))
@@ -33,32 +33,32 @@ var failsForSome = Module("Some", func(setup *Setup, topologies *Topologies) {
 // TestSimFailingTopologies checks that listing the failing topologies does not affect a simulated run. The listing must
 // work both while the simulation is running and while it is idle.
 func TestSimFailingTopologies(t *testing.T) {
-	run := func(seed uint64, looks bool) (history string, saw bool) {
+	run := func(seed uint64, poll bool) (journalDump string, sawFailure bool) {
 		j := journal.NewRecorder(0, nil)
 		env := runenv.Settings{Journal: j, Seed: seed, Scheduler: func(n uint64) sched.Scheduler {
 			s := sched.NewSim(n)
 			s.Plan = sched.NewPlan(n, []sched.Fault{{Kind: sched.Delay, Task: sched.AnyTask}, {Kind: sched.Stop, Task: sched.AnyTask}})
 			return s
 		}}
-		var fails func(within time.Duration) []dataflow.Mistake
+		var listFailing func(within time.Duration) []dataflow.Mistake
 		stop, stopped := make(chan struct{}), make(chan struct{})
 		env.Opened = func(f func(time.Duration) []dataflow.Mistake) func() {
-			fails = f
+			listFailing = f
 			return func() {}
 		}
 		defer runenv.Set(runenv.Set(env))
 		c := NewCluster()
-		if err := c.Launch(t.Context(), failsForSome, Launch{Tasks: 4, Threads: 2}); err != nil {
+		if err := c.Launch(t.Context(), failOnBadModule, Launch{Tasks: 4, Threads: 2}); err != nil {
 			t.Fatal(err)
 		}
 		go func() {
 			defer close(stopped)
-			for looks {
+			for poll {
 				select {
 				case <-stop:
 					return
 				default:
-					saw = len(fails(time.Second)) > 0 || saw
+					sawFailure = len(listFailing(time.Second)) > 0 || sawFailure
 				}
 			}
 		}()
@@ -72,16 +72,16 @@ func TestSimFailingTopologies(t *testing.T) {
 		}
 		close(stop)
 		<-stopped
-		if looks {
-			told := fails(time.Second)
-			if len(told) == 0 || !strings.HasSuffix(told[0].Text, " of that") {
-				t.Errorf("seed %d: at the end it tells %v", seed, told)
+		if poll {
+			failures := listFailing(time.Second)
+			if len(failures) == 0 || !strings.HasSuffix(failures[0].Text, " of that") {
+				t.Errorf("seed %d: at the end it tells %v", seed, failures)
 			}
 		}
 		if err := c.Close(); err != nil {
 			t.Error(err)
 		}
-		return journalText(j.Entries()), saw
+		return journalText(j.Entries()), sawFailure
 	}
 	seen := false
 	for seed := range uint64(20) {

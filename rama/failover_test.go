@@ -117,7 +117,7 @@ func TestFailoverAfterEachWrite(t *testing.T) {
 		for n := 1; n <= suite.Size(1, 4); n++ {
 			fault := sched.Fault{Kind: kind, Task: sched.AnyTask, N: n}.String()
 			runOrdered(t, fault, func(c *Cluster, sim *sched.Sim) {
-				must(t, c.Launch(t.Context(), ledger(false), twoGroups))
+				must(t, c.Launch(t.Context(), ledgerModule(false), twoGroups))
 				if err := errors.Join(appendRecords(t, c, 0, records), checkLedger(t, c, sim, records)); err != nil {
 					t.Errorf("%s: %v", fault, err)
 				}
@@ -164,8 +164,8 @@ func TestIdleReplicas(t *testing.T) {
 }
 
 func TestFailoverWhileTimeIsHeld(t *testing.T) {
-	_, c := underSimTime(t, []ClusterOption{Faults("crash leader after write 1; partition leader after write 3")})
-	must(t, c.Launch(t.Context(), ledger(false), oneGroup))
+	_, c := launchWithSimTime(t, []ClusterOption{Faults("crash leader after write 1; partition leader after write 3")})
+	must(t, c.Launch(t.Context(), ledgerModule(false), oneGroup))
 	must(t, errors.Join(appendRecords(t, c, 0, 10), c.WaitForMicrobatch(t.Context(), "M", "mb", 10)))
 	if n, err := c.PState("M", "$$n").SelectOne(t.Context(), Key(0)); !Equal(n, 2) || NowMillis() != 0 {
 		t.Errorf("counted %v records (%v), and the time is %d", n, err, NowMillis())

@@ -43,8 +43,8 @@ func runTransfers(t *testing.T, seed int64, faults string) (from, to int64, err 
 			}
 		}
 	}
-	balance := func(name string, least int64) (v int64) {
-		for tries := 0; v < least && tries < 1000; tries++ {
+	balance := func(name string, atLeast int64) (v int64) {
+		for tries := 0; v < atLeast && tries < 1000; tries++ {
 			got, err := c.PState("Transfers", "$$accounts").SelectOne(t.Context(), Key(name), NilToVal(0))
 			if err != nil && !errors.Is(err, ErrUnanswered) {
 				t.Fatal(err)
@@ -85,9 +85,9 @@ func TestFaultsOfSeeds(t *testing.T) {
 	seen := map[string]bool{}
 	for seed := range int64(30) {
 		from, to, err := runTransfers(t, seed+1, "stop; lose; double; delay")
-		again, more, _ := runTransfers(t, seed+1, "stop; lose; double; delay")
-		if from != again || to != more || err != nil || from < 10 || to < 10 {
-			t.Errorf("seed %d: %d %d, then %d %d, %v", seed+1, from, to, again, more, err)
+		from2, to2, _ := runTransfers(t, seed+1, "stop; lose; double; delay")
+		if from != from2 || to != to2 || err != nil || from < 10 || to < 10 {
+			t.Errorf("seed %d: %d %d, then %d %d, %v", seed+1, from, to, from2, to2, err)
 		}
 		seen[fmt.Sprint(from, to)] = true
 	}

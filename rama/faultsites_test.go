@@ -15,13 +15,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// inOrder simulates a program, running events in the order in which they were created. It returns the journal, the
-// points at which a fault could be injected (chances), and the injected faults.
-func inOrder(program func(ctx context.Context, c *Cluster) error, faults ...sched.Fault) (
-	es []*journal.Entry, chances []sched.Chance, happened []sched.Fault,
+// recordOrdered simulates a program, running events in the order in which they were created. It returns the journal,
+// the sites at which a fault could be injected, and the injected faults.
+func recordOrdered(program func(ctx context.Context, c *Cluster) error, faults ...sched.Fault) (
+	es []*journal.Entry, sites []sched.Chance, injected []sched.Fault,
 ) {
 	j, plan := journal.NewRecorder(0, nil), sched.NewPlan(1, faults)
-	plan.Told = func(c sched.Chance) { chances = append(chances, c) }
+	plan.Told = func(c sched.Chance) { sites = append(sites, c) }
 	old := runenv.Set(runenv.Settings{
 		Journal: j, Seed: 1, Stdout: io.Discard, Scheduler: func(uint64) sched.Scheduler {
 			s := sched.NewSim(1)
@@ -36,7 +36,7 @@ func inOrder(program func(ctx context.Context, c *Cluster) error, faults ...sche
 		panic(err)
 	}
 	_ = c.Close()
-	return j.Entries(), chances, plan.Happened()
+	return j.Entries(), sites, plan.Happened()
 }
 
 // allHopsModule uses every kind of statement that moves to another task.
@@ -61,7 +61,7 @@ var allHopsModule = Module("Ways", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-func chanceProgram(m *ModuleDef, use func(ctx context.Context, c *Cluster) error) func(context.Context, *Cluster) error {
+func launchAndRun(m *ModuleDef, use func(ctx context.Context, c *Cluster) error) func(context.Context, *Cluster) error {
 	return func(ctx context.Context, c *Cluster) error {
 		return errors.Join(c.Launch(ctx, m, Launch{Tasks: 4, Threads: 2}), use(ctx, c))
 	}
@@ -71,7 +71,7 @@ func chanceProgram(m *ModuleDef, use func(ctx context.Context, c *Cluster) error
 // stops a task after each write. Until the fault occurs, each run must match a run without faults.
 func TestFaultSites(t *testing.T) {
 	for name, program := range map[string]func(context.Context, *Cluster) error{
-		"transfers": chanceProgram(transfers, func(ctx context.Context, c *Cluster) error {
+		"transfers": launchAndRun(transfers, func(ctx context.Context, c *Cluster) error {
 			var all error
 			for range 4 {
 				_, err := c.Depot("Transfers", "*transfers").Append(ctx, M{"from": "ann", "to": "bob"})
@@ -79,12 +79,12 @@ func TestFaultSites(t *testing.T) {
 			}
 			return all
 		}),
-		"ways": chanceProgram(allHopsModule, func(ctx context.Context, c *Cluster) error {
+		"ways": launchAndRun(allHopsModule, func(ctx context.Context, c *Cluster) error {
 			_, err := c.Depot("Ways", "*in").Append(ctx, M{"from": "ann", "to": "bob"})
-			_, asked := c.Query("Ways", "all").Invoke(ctx, "ann")
-			return errors.Join(err, asked)
+			_, queryErr := c.Query("Ways", "all").Invoke(ctx, "ann")
+			return errors.Join(err, queryErr)
 		}),
-		"microbatch": chanceProgram(countWords(), func(ctx context.Context, c *Cluster) error {
+		"microbatch": launchAndRun(countWords(), func(ctx context.Context, c *Cluster) error {
 			var all error
 			for i := range 3 {
 				_, err := c.Depot("M", "*in").Append(ctx, fmt.Sprint("w", i))
@@ -94,9 +94,9 @@ func TestFaultSites(t *testing.T) {
 		}),
 	} {
 		t.Run(name, func(t *testing.T) {
-			base, chances, _ := inOrder(program)
+			base, sites, _ := recordOrdered(program)
 			hops, writes := 0, 0
-			for _, c := range chances {
+			for _, c := range sites {
 				faults := []sched.Fault{{Kind: sched.Stop, Task: c.Task, N: c.N}}
 				writes++
 				if c.Task == sched.AnyTask {
@@ -113,9 +113,9 @@ func TestFaultSites(t *testing.T) {
 					t.Fatalf("%+v has no turn", c)
 				}
 				for _, f := range faults {
-					es, _, happened := inOrder(program, f)
-					if len(happened) != 1 || happened[0] != f {
-						t.Fatalf("%s: %v has happened", f, happened)
+					es, _, injected := recordOrdered(program, f)
+					if len(injected) != 1 || injected[0] != f {
+						t.Fatalf("%s: %v has happened", f, injected)
 					}
 					for i, e := range base[:c.To] {
 						if i >= len(es) || string(journal.Encode(nil, es[i])) != string(journal.Encode(nil, e)) {

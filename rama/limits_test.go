@@ -9,34 +9,34 @@ import (
 )
 
 // wantShortError checks that err contains all of the given strings and is short enough to read.
-func wantShortError(t *testing.T, what string, err error, texts ...string) {
+func wantShortError(t *testing.T, name string, err error, texts ...string) {
 	t.Helper()
 	if err == nil {
-		t.Errorf("%s: want an error", what)
+		t.Errorf("%s: want an error", name)
 		return
 	}
 	for _, text := range texts {
 		if !strings.Contains(err.Error(), text) {
-			t.Errorf("%s: want ...%s..., got %.600v", what, text, err)
+			t.Errorf("%s: want ...%s..., got %.600v", name, text, err)
 		}
 	}
 	if n := len(err.Error()); n > 1000 {
-		t.Errorf("%s: the error has %d bytes", what, n)
+		t.Errorf("%s: the error has %d bytes", name, n)
 	}
 }
 
 func TestPathWithoutEnd(t *testing.T) {
-	again := func(before ...Nav) Nav {
+	recurse := func(before ...Nav) Nav {
 		return RecursivePath(func(self Nav) []Nav { return append(before, self) })
 	}
 	for name, p := range map[string][]Nav{
-		"keys":      {Key("a"), again(Key("next"))},
-		"itself":    {again()},
-		"a list":    {Subselect(again(Key("next")))},
-		"in itself": {again(Selected(again(Key("next"))))},
+		"keys":      {Key("a"), recurse(Key("next"))},
+		"itself":    {recurse()},
+		"a list":    {Subselect(recurse(Key("next")))},
+		"in itself": {recurse(Selected(recurse(Key("next"))))},
 		"after it":  {RecursivePath(func(self Nav) []Nav { return Path(Key("next"), self, Key("b")) })},
 		"both":      {RecursivePath(func(self Nav) []Nav { return Path(IfPath(Path(Stay), Path(Key("next"), self))) })},
-		"custom": {again(CustomNav{
+		"custom": {recurse(CustomNav{
 			Name:      "Same",
 			Select:    func(v any, _ []any, next func(any)) { next(v) },
 			Transform: func(v any, _ []any, next func(any) (any, bool)) any { nv, _ := next(v); return nv },

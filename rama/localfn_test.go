@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// someFns binds the list *l and several local functions. Some of the functions capture the variable *n.
-func someFns() Stmt {
+// bindLocalFns binds the list *l and several local functions. Some of the functions capture the variable *n.
+func bindLocalFns() Stmt {
 	return Do(Let(3).Out("*n"), Let(L{1, 4, 5, 2}).Out("*l"),
 		LocalFn("%scale", In("*v"), Emit(ops.Times("*v", "*n"))),
 		LocalFn("%big", In("*v"), Emit(And(ops.IsA(Long, "*v"), ops.Gt("*v", "*n")))),
@@ -45,31 +45,33 @@ func TestLocalFnInPaths(t *testing.T) {
 		{Path(SRangeDynamic(ops.First, "%to"), All), "4|5"},
 		{Path(Last, each.Nav("%scale")), "6"},
 	} {
-		wantLines(t, c.want, c.want, someFns(), LocalSelect("*l", c.path...).Out("*r"), ops.Println("*r"))
+		wantLines(t, c.want, c.want, bindLocalFns(), LocalSelect("*l", c.path...).Out("*r"), ops.Println("*r"))
 	}
 	wantLines(t, "any function in a variable, captured by another", "2", Let(ops.Inc).Out("%f"),
 		LocalFn("%g", In("*v"), Emit(LocalSelect("*v", View("%f")))), ops.Println(Invoke("%g", 1)))
-	wantFailure(t, "%none is not bound here", someFns(), LocalSelect("*l", View("%none")))
-	wantFailure(t, "%many is an operation", someFns(), LocalSelect("*l", View("%many")))
-	wantFailure(t, "path First, View(%add): %add takes 2 arguments", someFns(), LocalSelect("*l", First, View("%add")))
-	wantFailure(t, "no luck", someFns(), LocalSelect("*l", View("%fail")))
+	wantFailure(t, "%none is not bound here", bindLocalFns(), LocalSelect("*l", View("%none")))
+	wantFailure(t, "%many is an operation", bindLocalFns(), LocalSelect("*l", View("%many")))
+	wantFailure(t, "path First, View(%add): %add takes 2 arguments", bindLocalFns(),
+		LocalSelect("*l", First, View("%add")))
+	wantFailure(t, "no luck", bindLocalFns(), LocalSelect("*l", View("%fail")))
 }
 
 func TestLocalFnInExpressions(t *testing.T) {
-	wantLines(t, "Call", "6", someFns(), ops.Println(Call("%scale", 2)))
-	wantLines(t, "ShadowIf", "9", someFns(), Let(4).Out("*x"), ShadowIf("*x", "%big", Invoke("%scale", 3)),
+	wantLines(t, "Call", "6", bindLocalFns(), ops.Println(Call("%scale", 2)))
+	wantLines(t, "ShadowIf", "9", bindLocalFns(), Let(4).Out("*x"), ShadowIf("*x", "%big", Invoke("%scale", 3)),
 		ops.Println("*x"))
-	wantLines(t, "Or is lazy", "true", someFns(), ops.Println(Or(Invoke("%big", 4), Invoke("%fail", 1))))
-	wantLines(t, "Case", "big", someFns(), Cond(Case(Invoke("%big", 4), ops.Println("big"))))
-	wantFailure(t, "must emit exactly once", someFns(), ops.Println(And(Invoke("%many", 1))))
+	wantLines(t, "Or is lazy", "true", bindLocalFns(), ops.Println(Or(Invoke("%big", 4), Invoke("%fail", 1))))
+	wantLines(t, "Case", "big", bindLocalFns(), Cond(Case(Invoke("%big", 4), ops.Println("big"))))
+	wantFailure(t, "must emit exactly once", bindLocalFns(), ops.Println(And(Invoke("%many", 1))))
 }
 
 func TestLocalFnInBatch(t *testing.T) {
-	wantLines(t, "path and Go argument", "108", someFns(), Batch(
+	wantLines(t, "path and Go argument", "108", bindLocalFns(), Batch(
 		LocalSelect("*l", All, View("%scale")).Out("*x"),
 		Call(func(f func(int) int, v int) int { return f(v) }, "%scale", "*x").Out("*y"),
 		aggs.Sum("*y").Out("*sum"), ops.Println("*sum")))
-	wantFailure(t, "the fragment variable %add cannot be used here", someFns(), Batch(aggs.Combiner(0, "%add")(1).Out("*s")))
+	wantFailure(t, "the fragment variable %add cannot be used here", bindLocalFns(),
+		Batch(aggs.Combiner(0, "%add")(1).Out("*s")))
 }
 
 func TestLocalFnAsGoArgument(t *testing.T) {
@@ -82,23 +84,24 @@ func TestLocalFnAsGoArgument(t *testing.T) {
 		"error result": func(f func(int) (int, error)) (int, error) { return f(2) },
 		"variadic":     func(fs ...func(...int) int) int { return fs[0](2) },
 	} {
-		wantLines(t, name, "6", someFns(), Call(fn, "%scale").Out("*r"), ops.Println("*r"))
-		wantLines(t, name+" in a * variable", "6", someFns(), Let("%scale").Out("*f"), Call(fn, "*f").Out("*r"),
+		wantLines(t, name, "6", bindLocalFns(), Call(fn, "%scale").Out("*r"), ops.Println("*r"))
+		wantLines(t, name+" in a * variable", "6", bindLocalFns(), Let("%scale").Out("*f"), Call(fn, "*f").Out("*r"),
 			ops.Println("*r"))
-		wantLines(t, name+" through Invoke", "6", someFns(), Let(fn).Out("%go"), ops.Println(Invoke("%go", "%scale")))
+		wantLines(t, name+" through Invoke", "6", bindLocalFns(), Let(fn).Out("%go"),
+			ops.Println(Invoke("%go", "%scale")))
 		wantLines(t, name+" with a built-in", "3", ops.Println(Call(fn, ops.Inc)))
 		wantLines(t, name+" with a RamaFn", "2", ops.Println(Call(fn, RamaFn("same", In("*v"), Emit("*v")))))
-		wantFailure(t, "no luck", someFns(), Call(fn, "%fail"))
-		wantFailure(t, "%many is an operation", someFns(), Call(fn, "%many"))
+		wantFailure(t, "no luck", bindLocalFns(), Call(fn, "%fail"))
+		wantFailure(t, "%many is an operation", bindLocalFns(), Call(fn, "%many"))
 	}
-	wantLines(t, "a library function", "1", someFns(), ops.Println(Call(slices.IndexFunc[[]int], "*l", "%big")))
+	wantLines(t, "a library function", "1", bindLocalFns(), ops.Println(Call(slices.IndexFunc[[]int], "*l", "%big")))
 	wantLines(t, "several results", "2 1", LocalFn("%swap", In("*a", "*b"), Emit("*b", "*a")),
 		Call(func(f func(a, b int) (int, int)) (int, int) { return f(1, 2) }, "%swap").Out("*a", "*b"),
 		ops.Println("*a", "*b"))
 	both := GoOp("both", func(emit Emitter, f func(int) int) { emit("", f(1)); emit("", f(2)) })
-	wantLines(t, "GoOp", "3|6", someFns(), ops.Println(both.Call("%scale")))
-	wantFailure(t, "must have type *Fn, any, or a function type", someFns(), Call(func(int) {}, "%scale"))
-	wantFailure(t, "result 1 of the function <%scale>: cannot convert a Long to Go type string", someFns(),
+	wantLines(t, "GoOp", "3|6", bindLocalFns(), ops.Println(both.Call("%scale")))
+	wantFailure(t, "must have type *Fn, any, or a function type", bindLocalFns(), Call(func(int) {}, "%scale"))
+	wantFailure(t, "result 1 of the function <%scale>: cannot convert a Long to Go type string", bindLocalFns(),
 		Call(func(f func(int) string) { f(1) }, "%scale"))
 	if _, err := new(Fn).Invoke(); err == nil {
 		t.Error("a zero Fn was invoked")

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestIndexedValsMoves moves and removes list elements with IndexedVals. It compares the result with a model that
-// applies the changes one at a time.
+// TestIndexedValsMoves moves list elements with IndexedVals. It compares the result with a model that applies the moves
+// one at a time.
 func TestIndexedValsMoves(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	for range 300 {

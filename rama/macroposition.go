@@ -5,10 +5,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// The inherited type is the source position of a macro call. A macro is a Go function that returns statements.
+// inherited is the source position of a macro call. A macro is a Go function that returns statements.
 //
-// If an interpreted program calls a compiled macro, the returned statements have no positions. The methods of this type
-// give them the call's position. They handle only the kinds of statement that compiled macros use.
+// If an interpreted program calls a compiled macro, the returned statements have no positions, so they inherit the
+// call's position. The methods below handle only the kinds of statement that compiled macros use.
 type inherited dataflow.Pos
 
 // parts assigns the macro call's position to every part of s that has no position.
@@ -43,9 +43,8 @@ func (at inherited) body(body []dataflow.Stmt) {
 	}
 }
 
-// isInvalid reports whether c is a placeholder for an error, such as a nil statement. A placeholder must not inherit
-// the macro call's position. Without a position, the error is reported at the preceding statement, which is more
-// precise.
+// isInvalid reports whether c is a placeholder for an error, such as a nil statement. Placeholders get no position, so
+// that the error is reported at the preceding statement. That is more precise than the macro call's position.
 func isInvalid(c *dataflow.Call) bool {
 	_, ok := c.Op.(dataflow.InvalidOp)
 	return ok

@@ -17,8 +17,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// batches returns a module in which the depot *in feeds the microbatch topology "mb".
-func batches(declare func(mb *MicrobatchTopology), body ...Stmt) *ModuleDef {
+// microbatchModule returns a module in which the depot *in feeds the microbatch topology "mb".
+func microbatchModule(declare func(mb *MicrobatchTopology), body ...Stmt) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
 		mb := topologies.Microbatch("mb")
@@ -30,7 +30,7 @@ func batches(declare func(mb *MicrobatchTopology), body ...Stmt) *ModuleDef {
 func wordCounts(mb *MicrobatchTopology) { mb.DeclarePState("$$counts", MapSchema(String, Long)) }
 
 func countWords() *ModuleDef {
-	return batches(wordCounts, Invoke("%mb").Out("*word"), HashPartition("*word"),
+	return microbatchModule(wordCounts, Invoke("%mb").Out("*word"), HashPartition("*word"),
 		Compound("$$counts", M{"*word": aggs.Count()}))
 }
 
@@ -68,7 +68,7 @@ func TestMicrobatch(t *testing.T) {
 func TestMicrobatchPause(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
-		m := batches(func(mb *MicrobatchTopology) { mb.DeclarePState("$$ids", MapSchema(Long, Long), Global) },
+		m := microbatchModule(func(mb *MicrobatchTopology) { mb.DeclarePState("$$ids", MapSchema(Long, Long), Global) },
 			Invoke("%mb").Out("*n"), GlobalPartition(),
 			LocalTransform("$$ids", Key("*n"), TermVal(ops.CurrentMicrobatchID())))
 		if err := c.Launch(ctx, m, Launch{Tasks: 4, Threads: 2}); err != nil {
@@ -92,9 +92,9 @@ func TestMicrobatchPause(t *testing.T) {
 		if err != nil || !info.Paused || info.Waiting != 9 || info.ID != 1 || info.Records != 1 {
 			t.Errorf("%+v, %v", info, err)
 		}
-		over, end := context.WithCancel(ctx)
-		end()
-		err = c.WaitForMicrobatch(over, "M", "mb", 10)
+		canceled, cancel := context.WithCancel(ctx)
+		cancel()
+		err = c.WaitForMicrobatch(canceled, "M", "mb", 10)
 		if want := `wait for mb to process a total of 10 records: the topology is paused: resume it with ResumeMicrobatch(ctx, "M", ` +
 			`"mb")`; err == nil ||
 			err.Error() != want || !errors.Is(err, context.Canceled) {
@@ -103,7 +103,7 @@ func TestMicrobatchPause(t *testing.T) {
 		if err := errors.Join(c.ResumeMicrobatch(ctx, "M", "mb"), c.WaitForMicrobatch(ctx, "M", "mb", 10)); err != nil {
 			t.Fatal(err)
 		}
-		if err := c.WaitForMicrobatch(over, "M", "mb", 11); err == nil || strings.Contains(err.Error(), "paused") {
+		if err := c.WaitForMicrobatch(canceled, "M", "mb", 11); err == nil || strings.Contains(err.Error(), "paused") {
 			t.Errorf("waiting for one that runs ends with %v", err)
 		}
 		ids, err := c.PState("M", "$$ids").Select(ctx, MapVals)
@@ -119,7 +119,7 @@ func TestMicrobatchFails(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
 		failed := 0
-		m := batches(wordCounts,
+		m := microbatchModule(wordCounts,
 			Invoke("%mb").Out("*n"),
 			LocalTransform("$$counts", Key("seen"), NilToVal(0), Term(ops.Inc)),
 			GlobalPartition(),
@@ -164,7 +164,7 @@ func TestSimMicrobatch(t *testing.T) {
 	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := context.Background()
 		schema := MapSchema(Long, MapSchema(String, Long).Subindexed())
-		m := batches(func(mb *MicrobatchTopology) { mb.DeclarePState("$$n", schema) },
+		m := microbatchModule(func(mb *MicrobatchTopology) { mb.DeclarePState("$$n", schema) },
 			Batch(Invoke("%mb").Out("*n"), ShufflePartition(), Materialize("*n").Out("$$rows")),
 			Batch(Invoke("$$rows").Out("*n"), HashPartition("*n"), Compound("$$n", M{"*n": M{"before": aggs.Count()}})),
 			Invoke("%mb").Out("*n"),
@@ -178,7 +178,7 @@ func TestSimMicrobatch(t *testing.T) {
 		}
 		rng := rand.New(rand.NewPCG(uint64(seed), 7))
 		in := c.Depot("M", "*in")
-		look := func(n int) int64 {
+		readCount := func(n int) int64 {
 			vs, err := c.PState("M", "$$n").Select(ctx, Key(n), MultiPath(Path(Key("before")), Path(Key("after"))))
 			if simtest.Unsure(err) {
 				return -1
@@ -194,7 +194,7 @@ func TestSimMicrobatch(t *testing.T) {
 			if _, err := in.Append(ctx, rng.IntN(5)); err != nil && !simtest.Unsure(err) {
 				t.Fatal(err)
 			}
-			look(rng.IntN(5))
+			readCount(rng.IntN(5))
 			if rng.IntN(8) == 0 {
 				sim.Advance(rng.Int64N(500))
 			}
@@ -219,7 +219,7 @@ func TestSimMicrobatch(t *testing.T) {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 		for n, times := range want {
-			if got := look(int(n)); got != times {
+			if got := readCount(int(n)); got != times {
 				t.Errorf("seed %d: %d was counted %d times, and is there %d times", seed, n, got, times)
 			}
 		}
@@ -241,13 +241,13 @@ func TestMicrobatchDiesAnywhere(t *testing.T) {
 		c := NewCluster()
 		defer c.Close()
 		ctx := t.Context()
-		m := batches(wordCounts, Invoke("%mb").Out("*n"),
+		m := microbatchModule(wordCounts, Invoke("%mb").Out("*n"),
 			GlobalPartition(), LocalTransform("$$counts", Key("a"), NilToVal(0), Term(ops.Plus, "*n")),
 			DirectPartition(1), LocalTransform("$$counts", Key("b"), NilToVal(0), Term(ops.Plus, "*n")))
 		if err := c.Launch(ctx, m, Launch{Tasks: 2, Threads: 2}); err != nil {
 			t.Fatal(err)
 		}
-		sure := func(f func() error) {
+		retry := func(f func() error) {
 			t.Helper()
 			for err := f(); err != nil; err = f() {
 				if !simtest.Unsure(err) {
@@ -257,7 +257,7 @@ func TestMicrobatchDiesAnywhere(t *testing.T) {
 		}
 		sum := 0
 		for n := range 6 {
-			sure(func() error {
+			retry(func() error {
 				_, err := c.Depot("M", "*in").Append(ctx, n, AppendAck)
 				return err
 			})
@@ -266,7 +266,7 @@ func TestMicrobatchDiesAnywhere(t *testing.T) {
 		all := 0
 		for p := range 2 {
 			var records []any
-			sure(func() error {
+			retry(func() error {
 				info, err := c.Depot("M", "*in").PartitionInfo(ctx, p)
 				if err == nil {
 					records, err = c.Depot("M", "*in").Read(ctx, p, info.Start, info.End)
@@ -278,9 +278,9 @@ func TestMicrobatchDiesAnywhere(t *testing.T) {
 			}
 			all += len(records)
 		}
-		sure(func() error { return c.WaitForMicrobatch(ctx, "M", "mb", all) })
+		retry(func() error { return c.WaitForMicrobatch(ctx, "M", "mb", all) })
 		for task, key := range []string{"a", "b"} {
-			sure(func() error {
+			retry(func() error {
 				v, err := c.PState("M", "$$counts").PKey(HashingKeys("", 2)[task]).SelectOne(ctx, Key(key))
 				if err == nil && !Equal(v, sum) {
 					t.Errorf("turn %d, thread %d: %s is %v, and not %d", at, thread, key, v, sum)

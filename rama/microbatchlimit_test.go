@@ -19,7 +19,7 @@ func TestMicrobatchIsNotEndless(t *testing.T) {
 	var rows atomic.Int64
 	c := NewCluster()
 	defer c.Close()
-	m := batches(func(mb *MicrobatchTopology) { mb.DeclarePState("$$seen", MapSchema(Long, Long)) },
+	m := microbatchModule(func(mb *MicrobatchTopology) { mb.DeclarePState("$$seen", MapSchema(Long, Long)) },
 		Invoke("%mb").Out("*n"),
 		ops.Range(0, "*n").Out("*i"),
 		Call(func(int) { rows.Add(1) }, "*i"),

@@ -16,8 +16,8 @@ import (
 // run and fail. One of the updates includes a migration.
 func TestSimMicrobatchUpdates(t *testing.T) {
 	asText := func(v any) any { return fmt.Sprint(v) }
-	// next increments a count. The migration may have converted the count to a string.
-	next := Call(func(v any) any {
+	// increment increments a count. The migration may have converted the count to a string.
+	increment := Call(func(v any) any {
 		n := int64(0)
 		fmt.Sscan(fmt.Sprint(v), &n)
 		return n + 1
@@ -26,12 +26,12 @@ func TestSimMicrobatchUpdates(t *testing.T) {
 		ctx := context.Background()
 		version := func(n int) *ModuleDef {
 			schema := []Schema{Object, Migrated(Object, "text", asText), Migrated(Object, "text", asText)}[n]
-			return batches(func(mb *MicrobatchTopology) { mb.DeclarePState("$$n", MapSchema(Long, schema)) },
+			return microbatchModule(func(mb *MicrobatchTopology) { mb.DeclarePState("$$n", MapSchema(Long, schema)) },
 				Invoke("%mb").Out("*k"), ShufflePartition(), HashPartition("*k"),
-				LocalSelect("$$n", Key("*k"), NilToVal(0)).Out("*old"), next,
+				LocalSelect("$$n", Key("*k"), NilToVal(0)).Out("*old"), increment,
 				LocalTransform("$$n", Key("*k"), TermVal([]any{"*new", ops.Str("*new"), ops.Str("*new")}[n])))
 		}
-		sure := func(f func() error) {
+		retry := func(f func() error) {
 			t.Helper()
 			err := f()
 			for simtest.Unsure(err) {
@@ -41,7 +41,7 @@ func TestSimMicrobatchUpdates(t *testing.T) {
 				t.Fatalf("seed %d: %v", seed, err)
 			}
 		}
-		sure(func() error { return c.Launch(ctx, version(0), Launch{Tasks: 2, Threads: 2}) })
+		retry(func() error { return c.Launch(ctx, version(0), Launch{Tasks: 2, Threads: 2}) })
 		rng := rand.New(rand.NewPCG(uint64(seed), 3))
 		in := c.Depot("M", "*in")
 		for i := range 45 {
@@ -52,7 +52,7 @@ func TestSimMicrobatchUpdates(t *testing.T) {
 				sim.Advance(rng.Int64N(400))
 			}
 			if i%15 == 14 {
-				sure(func() error { return c.Update(ctx, version(i/15)) })
+				retry(func() error { return c.Update(ctx, version(i/15)) })
 			}
 		}
 		sim.Calm()

@@ -23,7 +23,7 @@ func censusModule() *ModuleDef {
 	})
 }
 
-func times(t *testing.T, c *Cluster, word string) int64 {
+func censusCount(t *testing.T, c *Cluster, word string) int64 {
 	t.Helper()
 	v, err := c.PState("Census", "$$counts").SelectOne(t.Context(), Key(word))
 	if err != nil {
@@ -69,7 +69,7 @@ func TestMirrorDepotInMicrobatches(t *testing.T) {
 						t.Fatal(err)
 					}
 					for i := range 3 {
-						if n := times(t, c, fmt.Sprint("w", i)); n != int64(sent/3) {
+						if n := censusCount(t, c, fmt.Sprint("w", i)); n != int64(sent/3) {
 							t.Errorf("of %d records: w%d was counted %d times", sent, i, n)
 						}
 					}
@@ -121,7 +121,7 @@ func TestSimMirrorDepotInMicrobatches(t *testing.T) {
 		if err := c.WaitForMicrobatch(ctx, "Census", "mb", all); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		if got := times(t, c, "w0") + times(t, c, "w1") + times(t, c, "w2"); got != int64(all) {
+		if got := censusCount(t, c, "w0") + censusCount(t, c, "w1") + censusCount(t, c, "w2"); got != int64(all) {
 			t.Errorf("seed %d: %d records were counted %d times", seed, all, got)
 		}
 	})

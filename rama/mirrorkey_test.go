@@ -39,8 +39,8 @@ func TestMirrorOfAKeyPartitioner(t *testing.T) {
 				InvokeQuery("name", "*k").Out("*c"),
 				AckReturn(L{"*a", "*b", "*c", "*here"}))
 			mb := topologies.Microbatch("mb")
-			there := func(n int, k any) int { return (7 - int(k.(int64))%8) % n }
-			mb.DeclarePState("$$counts", MapSchema(Long, Long), KeyPartitioner(there))
+			mirrorTask := func(n int, k any) int { return (7 - int(k.(int64))%8) % n }
+			mb.DeclarePState("$$counts", MapSchema(Long, Long), KeyPartitioner(mirrorTask))
 			mb.Source("*in", "%mb", Batch(
 				Invoke("%mb").Out("*k"), PathPartition("$$names", Key("*k")), Compound("$$counts", M{"*k": aggs.Count()})))
 			topologies.Query("names", In("*ks"), "*names",

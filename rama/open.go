@@ -25,14 +25,14 @@ import (
 //	cluster, err := OpenCluster(ctx, "localhost:1973")
 func OpenCluster(ctx context.Context, addr string) (*Cluster, error) {
 	addr = cmp.Or(addr, os.Getenv("RAMAWORKSHOP_CLUSTER"), "localhost:1973")
-	var security *tls.Config
+	var tlsConfig *tls.Config
 	if dir := os.Getenv("RAMAWORKSHOP_TLS_DIR"); dir != "" {
 		var err error
-		if security, err = certs.Client(dir); err != nil {
+		if tlsConfig, err = certs.Client(dir); err != nil {
 			return nil, fmt.Errorf("open the cluster at %s: %w", addr, err)
 		}
 	}
-	c, err := client.Open(ctx, addr, security)
+	c, err := client.Open(ctx, addr, tlsConfig)
 	if err != nil {
 		return nil, fmt.Errorf("open the cluster: %w", rewordForPrograms(err, addr))
 	}

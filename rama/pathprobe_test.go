@@ -17,25 +17,24 @@ func NewTestPStateIn(db *storage.DB, id uint32, s Schema) *TestPState {
 	return &TestPState{db: db, p: pstate.Open(db, id, 0, 0, d)}
 }
 
-// KnowingLists returns a version of the path ns that has the same effect on a plain value as ns has on the PState p.
-// The effects would otherwise differ when Key writes into a subindexed list that does not exist yet. The PState creates
-// a list, following its schema, but a plain value would get a Map.
+// KnowingLists adapts the transform ns, so that it changes a plain value in the same way as it changes the PState p.
+// The two differ if Key writes into a subindexed list that does not exist yet: p creates a list, but a plain value gets
+// a Map.
 //
-// KnowingLists runs the transform on p, and records the steps at which Key meets a missing list. At those steps, the
-// returned path replaces nil with an empty List. The returned path can be run only once.
+// KnowingLists runs ns on p to find such writes. The returned path replaces nil with an empty List before each of them.
+// It can be run only once.
 func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	var seen observations
 	var absentList []bool // for each visit of a Key, whether it found a missing list
-	watch := withFunc("View", func(v any) any { return spyOn(v, &seen) })
-	// Run two probes before each Key, to detect a missing list. The first clears the flag seen.absentList, and the
-	// second records whether spy.Present has set the flag again. Testing for nil would not work, because every kind of
-	// missing structure reads as nil.
-	reset := withFunc("Pred", func(any) any { seen.absentList = false; return true })
-	record := withFunc("Pred", func(any) any { absentList = append(absentList, seen.absentList); return true })
+	watch := probeNav("View", func(v any) any { return spyOn(v, &seen) })
+	// Two probes before each Key detect a missing list: reset clears seen.absentList, and record notes whether
+	// spy.Present has set it again. A nil check would not work, because missing maps and sets also read as nil.
+	reset := probeNav("Pred", func(any) any { seen.absentList = false; return true })
+	record := probeNav("Pred", func(any) any { absentList = append(absentList, seen.absentList); return true })
 	// Ignore the error, because the transform runs only to record the visits.
-	_ = p.Transform(asNavs(append([]path.Nav{watch}, beforeKeys(navs(ns), reset, record)...))...)
+	_ = p.Transform(asNavs(append([]path.Nav{watch}, insertBeforeKeys(navs(ns), reset, record)...))...)
 	visits := 0
-	return asNavs(beforeKeys(navs(ns), withFunc("View", func(v any) any {
+	return asNavs(insertBeforeKeys(navs(ns), probeNav("View", func(v any) any {
 		if visits++; v == nil && visits <= len(absentList) && absentList[visits-1] {
 			return value.EmptyList
 		}
@@ -48,13 +47,13 @@ func KnowingLists(p *TestPState, ns []Nav) []Nav {
 // keeps it.
 func ReadsKeysAfterNilField(p *TestPState, ns []Nav) bool {
 	var seen observations
-	watch := withFunc("View", func(v any) any { return spyOn(v, &seen) })
+	watch := probeNav("View", func(v any) any { return spyOn(v, &seen) })
 	// Ignore the error, because the transform runs only to be observed.
 	_ = p.Transform(append([]Nav{navigator{watch}}, ns...)...)
 	return seen.readAfterDrop
 }
 
-func withFunc(name string, f func(any) any) path.Nav {
+func probeNav(name string, f func(any) any) path.Nav {
 	call := func(_ *path.Env, v any) (any, error) { return f(v), nil }
 	return path.Nav{Name: name, Fn: &path.Func{Name: "probe", Stored: true, Call1: call}}
 }
@@ -66,9 +65,9 @@ func asNavs(p []path.Nav) (out []Nav) {
 	return out
 }
 
-// beforeKeys returns a copy of p with the probes inserted before each key lookup, including the lookups in nested
+// insertBeforeKeys returns a copy of p with the probes inserted before each key lookup, including the lookups in nested
 // paths.
-func beforeKeys(p []path.Nav, probes ...path.Nav) (out []path.Nav) {
+func insertBeforeKeys(p []path.Nav, probes ...path.Nav) (out []path.Nav) {
 	for _, n := range p {
 		if n.Name == "Key" {
 			for _, k := range n.Args {
@@ -79,7 +78,7 @@ func beforeKeys(p []path.Nav, probes ...path.Nav) (out []path.Nav) {
 		inner := n.Paths
 		n.Paths = nil
 		for _, q := range inner {
-			n.Paths = append(n.Paths, beforeKeys(q, probes...))
+			n.Paths = append(n.Paths, insertBeforeKeys(q, probes...))
 		}
 		out = append(out, n)
 	}
@@ -93,7 +92,7 @@ type observations struct {
 	readAfterDrop bool // keys were listed, counted or tested after droppedNil was set
 }
 
-// spy wraps a stored structure, and records in the seen field how a path uses it. Nested structures are wrapped too.
+// spy wraps a stored structure and records how a path uses it. Nested structures are wrapped too.
 type spy struct {
 	path.Struct
 	seen *observations
@@ -141,8 +140,8 @@ func (s spy) Len() (int, error) {
 	return s.Struct.Len()
 }
 
-// droppedNil reports whether s dropped a key instead of storing nil under that key. Call it after writing v to s at key
-// k. It checks k and all keys nested inside v.
+// droppedNil reports whether s.Put(k, v), which has just run, dropped a key instead of storing nil. It checks k and all
+// keys nested inside v.
 func droppedNil(s path.Struct, k, v any) bool {
 	if v == nil {
 		has, _ := s.Has(k)

@@ -91,7 +91,7 @@ func TestPlainParentForClients(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer proxy.Close()
-		sees := func(want M) {
+		expect := func(want M) {
 			t.Helper()
 			if got, err := p.SelectOne(t.Context(), Key("a", "m"), SortedMapRangeFrom(2)); err != nil || !Equal(got, want) {
 				t.Errorf("got %v, %v, want %v", got, err, want)
@@ -106,48 +106,48 @@ func TestPlainParentForClients(t *testing.T) {
 		for i := range 4 {
 			append1(t, c, M{"k": "a", "t": i})
 		}
-		sees(M{2: 1, 3: 1})
+		expect(M{2: 1, 3: 1})
 		append1(t, c, M{"k": "a"})
-		sees(M{})
+		expect(M{})
 	})
 }
 
 func TestPlainParentUpdates(t *testing.T) {
 	plain, sub := MapSchema(Long, Long), MapSchema(Long, Long).Subindexed()
-	around := func(s Schema) CollSchema { return MapSchema(String, s) }
+	mapOf := func(s Schema) CollSchema { return MapSchema(String, s) }
 	keep := func(m map[any]any) any { return m }
 	for _, c := range []struct {
-		was, now Schema
-		want     any // the value at ["a" "m" 1] afterwards, or the expected error text
+		before, after Schema
+		want          any // the value at ["a" "m" 1] afterwards, or the expected error text
 	}{
-		{around(sub), around(sub.WithoutSize()), 5},
-		{around(sub), around(sub).Subindexed(), 5},
-		{around(sub), Migrated(around(sub).Subindexed(), "id", ops.Identity, MigrateToSubindexed), 5},
-		{around(sub), around(MapSchema(Long, Migrated(Long, "id", func(int64) int64 { return 1 })).Subindexed()), 1},
-		{around(plain), Migrated(around(sub), "id", ops.Identity, MigrateToSubindexed), 5},
-		{around(plain), around(sub), `wrap the schema of each value in Migrated(schema, "id", fn, MigrateToSubindexed)`},
-		{around(sub), around(plain), "add Subindexed() back"},
-		{around(sub), Object, "stored values may not match"},
-		{around(sub), Migrated(Object, "id", ops.Identity), "cannot be converted to one value"},
-		{around(sub), Migrated(around(sub), "id", ops.Identity), "cannot be migrated as a whole"},
-		{around(sub), Migrated(around(sub), "id", keep, MigrateToSubindexed), "would never run"},
+		{mapOf(sub), mapOf(sub.WithoutSize()), 5},
+		{mapOf(sub), mapOf(sub).Subindexed(), 5},
+		{mapOf(sub), Migrated(mapOf(sub).Subindexed(), "id", ops.Identity, MigrateToSubindexed), 5},
+		{mapOf(sub), mapOf(MapSchema(Long, Migrated(Long, "id", func(int64) int64 { return 1 })).Subindexed()), 1},
+		{mapOf(plain), Migrated(mapOf(sub), "id", ops.Identity, MigrateToSubindexed), 5},
+		{mapOf(plain), mapOf(sub), `wrap the schema of each value in Migrated(schema, "id", fn, MigrateToSubindexed)`},
+		{mapOf(sub), mapOf(plain), "add Subindexed() back"},
+		{mapOf(sub), Object, "stored values may not match"},
+		{mapOf(sub), Migrated(Object, "id", ops.Identity), "cannot be converted to one value"},
+		{mapOf(sub), Migrated(mapOf(sub), "id", ops.Identity), "cannot be migrated as a whole"},
+		{mapOf(sub), Migrated(mapOf(sub), "id", keep, MigrateToSubindexed), "would never run"},
 		{FixedKeys{"m": sub}, Object, "stored values may not match"},
 		{FixedKeys{"m": sub}, Migrated(FixedKeys{"m": plain}, "id", ops.Identity), "between plain and subindexed"},
 	} {
-		t.Run(c.was.Name()+" to "+c.now.Name(), func(t *testing.T) {
-			with := func(s Schema) *ModuleDef {
+		t.Run(c.before.Name()+" to "+c.after.Name(), func(t *testing.T) {
+			moduleWith := func(s Schema) *ModuleDef {
 				return version(in, state("$$p", MapSchema(String, s)), func(_ *Setup, s *StreamTopology) {
 					s.Source("*in", Keys("*k", "*i"), LocalTransform("$$p", Key("*k", "m", "*i"), TermVal(5)))
 				})
 			}
 			cl := NewCluster()
 			defer cl.Close()
-			if err := cl.Launch(t.Context(), with(c.was), Launch{Tasks: 1}); err != nil {
+			if err := cl.Launch(t.Context(), moduleWith(c.before), Launch{Tasks: 1}); err != nil {
 				t.Fatal(err)
 			}
 			append1(t, cl, M{"k": "a", "i": 1})
 			append1(t, cl, M{"k": "b", "i": 1})
-			err := cl.Update(t.Context(), with(c.now))
+			err := cl.Update(t.Context(), moduleWith(c.after))
 			if text, refused := c.want.(string); refused {
 				if !strings.Contains(fmt.Sprint(err), text) {
 					t.Errorf("got %v, want %q", err, text)

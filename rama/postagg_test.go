@@ -14,9 +14,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// detour returns statements that copy *n to *m. On the way, they suspend the event in every possible manner that
+// suspendingCopy returns statements that copy *n to *m. They include every kind of statement that suspends an event and
 // resumes it on the same task.
-func detour() Stmt {
+func suspendingCopy() Stmt {
 	pause := RamaOp("pause", In("*v"), YieldIfOvertime(), Emit("*v"))
 	return Do(
 		ops.CurrentTaskID().Out("*before"),
@@ -36,8 +36,9 @@ func detour() Stmt {
 	)
 }
 
-// detourModule returns a module with the objects that detour needs, and a microbatch topology with the given body.
-func detourModule(body Stmt, more func(*Topologies)) *ModuleDef {
+// suspendingModule returns a module with the objects that suspendingCopy needs, and a microbatch topology with the
+// given body.
+func suspendingModule(body Stmt, declareMore func(*Topologies)) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
 		setup.DeclareDepot("*out", Disallow)
@@ -49,26 +50,25 @@ func detourModule(body Stmt, more func(*Topologies)) *ModuleDef {
 		wordCounts(mb)
 		mb.DeclarePState("$$again", MapSchema(String, Long))
 		mb.Source("*in", "%mb", body)
-		if more != nil {
-			more(topologies)
+		if declareMore != nil {
+			declareMore(topologies)
 		}
 	})
 }
 
 func TestSuspendAroundAggregators(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
-		launched(t, c, detourModule(Do(
-			Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), detour(),
+		launched(t, c, suspendingModule(Do(
+			Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), suspendingCopy(),
 				LocalTransform("$$counts", Key("*k"), NilToVal(0), Term(ops.Plus, "*m"))),
-			// The second Batch must see all writes of the first. It calls detour() before the aggregator, to test
-			// suspending the event there too.
-			Batch(AllPartition(), LocalSelect("$$counts", All).Out(Elems("*k", "*n")), HashPartition("*k"), detour(),
-				Compound("$$again", M{"*k": aggs.Last("*m")})),
+			// The second Batch must see all writes of the first. Unlike the first, it suspends before its aggregator.
+			Batch(AllPartition(), LocalSelect("$$counts", All).Out(Elems("*k", "*n")), HashPartition("*k"),
+				suspendingCopy(), Compound("$$again", M{"*k": aggs.Last("*m")})),
 		), func(topologies *Topologies) {
 			topologies.Query("squares", In("*words"), "*m",
-				SubBatch(Vars("*m"), ops.Explode("*words").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), detour()).
-					Out("*count"),
-				OriginPartition(), aggs.Sum(ops.Times("*count", "*count")).Out("*n"), detour())
+				SubBatch(Vars("*m"), ops.Explode("*words").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")),
+					suspendingCopy()).Out("*count"),
+				OriginPartition(), aggs.Sum(ops.Times("*count", "*count")).Out("*n"), suspendingCopy())
 		}), 4)
 		words := L{"a", "b", "a", "c", "a", "b"}
 		feedOneMicrobatch(t, c, len(words), words...)
@@ -88,8 +88,8 @@ func TestSuspendAroundAggregators(t *testing.T) {
 func TestSimSuspendAfterAggregator(t *testing.T) {
 	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := t.Context()
-		launched(t, c, detourModule(Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), detour(),
-			LocalTransform("$$counts", Key("*k"), NilToVal(0), Term(ops.Plus, "*m"))), nil), 2)
+		launched(t, c, suspendingModule(Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")),
+			suspendingCopy(), LocalTransform("$$counts", Key("*k"), NilToVal(0), Term(ops.Plus, "*m"))), nil), 2)
 		for range 8 {
 			if _, err := c.Depot("M", "*in").Append(ctx, "a", AppendAck); err != nil && !simtest.Unsure(err) {
 				t.Fatal(err)
@@ -125,7 +125,7 @@ func TestPartitionerAfterAggregatorIsRefused(t *testing.T) {
 		"in an unknown value": Do(Let(hop).Out("%f"), Invoke("%f")),
 	} {
 		c, _ := simulatedOn(t, 1)
-		m := detourModule(Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), s), nil)
+		m := suspendingModule(Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), s), nil)
 		err := c.Launch(t.Context(), m, Launch{Tasks: 2})
 		if err == nil || !strings.Contains(err.Error(), "cannot move to another task after") {
 			t.Errorf("%s: got %v", name, err)
@@ -136,7 +136,7 @@ func TestPartitionerAfterAggregatorIsRefused(t *testing.T) {
 // TestNewVal checks that NewVal emits once for each updated location, whatever kinds of aggregators the template has.
 func TestNewVal(t *testing.T) {
 	sum := aggs.Accumulator(100, ops.Plus)
-	later := func(_ context.Context, n int64) int64 { return n }
+	identity := func(_ context.Context, n int64) int64 { return n }
 	for name, tc := range map[string]struct {
 		aggregate Stmt
 		row       L
@@ -156,14 +156,14 @@ func TestNewVal(t *testing.T) {
 			L{"*v", "*x", "*y"}, []string{`[1 2 101]`, `[2 2 102]`, `[4 3 104]`, `[5 1 105]`}},
 		"computed key after another aggregator": {Do(Compound("$$p", M{"*k": aggs.Count()}),
 			Compound("$$p", M{ops.Str("*k", "!"): sum("*v").NewVal("*x")})), L{"*x"}, []string{`[103]`, `[105]`, `[107]`}},
-		"argument that suspends": {Compound("$$p", M{"*k": sum(Async(later, "*v")).NewVal("*x")}), L{"*x"},
+		"argument that suspends": {Compound("$$p", M{"*k": sum(Async(identity, "*v")).NewVal("*x")}), L{"*x"},
 			[]string{`[103]`, `[105]`, `[107]`}},
 		"constant key": {Do(GlobalPartition(), Compound("$$p", M{"all": sum("*v").NewVal("*x")})), L{"*x"},
 			[]string{`[108]`, `[112]`}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, _ := simulatedOn(t, 1)
-			launched(t, c, batches(func(mb *MicrobatchTopology) {
+			launched(t, c, microbatchModule(func(mb *MicrobatchTopology) {
 				mb.DeclarePState("$$p", Map)
 				mb.DeclarePState("$$log", List, InitialValue(L{}))
 			}, Batch(Invoke("%mb").Out(Elems("*k", "*v")), HashPartition("*k"), tc.aggregate,

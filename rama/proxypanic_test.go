@@ -12,12 +12,12 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-type lines struct {
+type lockedBuffer struct {
 	mu sync.Mutex
 	b  bytes.Buffer
 }
 
-func (l *lines) Write(b []byte) (int, error) {
+func (l *lockedBuffer) Write(b []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.b.Write(b)
@@ -26,7 +26,7 @@ func (l *lines) Write(b []byte) (int, error) {
 // TestPanicInProxy checks that a panic in a proxy's callback is printed, and that the proxy keeps working. The callback
 // panics on the proxy's initial value, which is nil.
 func TestPanicInProxy(t *testing.T) {
-	out := &lines{}
+	out := &lockedBuffer{}
 	old := runenv.Set(runenv.Settings{Stdout: out})
 	defer runenv.Set(old)
 	c := NewCluster()
@@ -61,26 +61,26 @@ func TestPanicInProxy(t *testing.T) {
 
 // TestCloseSaysThatItWaits checks that Close prints a notice while it waits for a blocked user function.
 func TestCloseSaysThatItWaits(t *testing.T) {
-	out := &lines{}
+	out := &lockedBuffer{}
 	old := runenv.Set(runenv.Settings{Stdout: out})
 	defer runenv.Set(old)
 	defer CloseTold(CloseTold(time.Millisecond))
 	c := NewCluster()
-	began, goOn := make(chan bool), make(chan bool)
+	started, unblock := make(chan bool), make(chan bool)
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random, Global)
-		topologies.Stream("t").Source("*in", "*v", Call(func(v any) any { began <- true; <-goOn; return v }, "*v"))
+		topologies.Stream("t").Source("*in", "*v", Call(func(v any) any { started <- true; <-unblock; return v }, "*v"))
 	})
 	if err := c.Launch(t.Context(), m, Launch{Tasks: 1}); err != nil {
 		t.Fatal(err)
 	}
 	c.Depot("M", "*in").AppendAsync(t.Context(), 7)
-	<-began
+	<-started
 	closed := make(chan error)
 	go func() { closed <- c.Close() }()
-	for said := false; !said; time.Sleep(time.Millisecond) {
+	for printed := false; !printed; time.Sleep(time.Millisecond) {
 		out.mu.Lock()
-		said = strings.Contains(out.b.String(), "Cluster.Close has not finished")
+		printed = strings.Contains(out.b.String(), "Cluster.Close has not finished")
 		out.mu.Unlock()
 	}
 	if suite.Long() { // the watchdog takes 10 seconds
@@ -90,7 +90,7 @@ func TestCloseSaysThatItWaits(t *testing.T) {
 			return strings.Contains(out.b.String(), "is blocking its task thread (task 0, topology t")
 		})
 	}
-	goOn <- true
+	unblock <- true
 	if err := <-closed; err != nil {
 		t.Error(err)
 	}

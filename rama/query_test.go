@@ -127,15 +127,15 @@ func TestQueries(t *testing.T) {
 func TestMirroredQuery(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
-		asks := Module("Asks", func(setup *Setup, topologies *Topologies) {
+		caller := Module("Asks", func(setup *Setup, topologies *Topologies) {
 			setup.MirrorQuery("sum", "M", "sum")
 			topologies.Query("twice", In("*words"), "*n",
 				InvokeQuery("sum", "*words").Out("*sum"), ops.Times("*sum", 2).Out("*n"), OriginPartition())
 		})
-		if err := c.Launch(ctx, asks, Launch{Tasks: 2}); !errors.Is(err, ErrModuleNotFound) {
+		if err := c.Launch(ctx, caller, Launch{Tasks: 2}); !errors.Is(err, ErrModuleNotFound) {
 			t.Error(err)
 		}
-		for _, m := range []*ModuleDef{queryModule(), asks} {
+		for _, m := range []*ModuleDef{queryModule(), caller} {
 			if err := c.Launch(ctx, m, Launch{Tasks: 4, Threads: 2}); err != nil {
 				t.Fatal(err)
 			}
@@ -197,19 +197,19 @@ func TestSimQueries(t *testing.T) {
 				}
 			}
 		}
-		// unsure reports whether an injected fault may have caused err. After such an error, the call's outcome is
-		// unknown.
-		unsure := func(err error) bool {
+		// isFaultError reports whether an injected fault may have caused err. After such an error, the call's outcome
+		// is unknown.
+		isFaultError := func(err error) bool {
 			return simtest.Unsure(err) || strings.Contains(err.Error(), "may or may not have taken effect") ||
 				strings.Contains(err.Error(), "crashed")
 		}
 		for range 15 {
 			v, err := c.Query("M", "fib").Invoke(ctx, 5)
-			if err == nil && !Equal(v, 5) || err != nil && !unsure(err) {
+			if err == nil && !Equal(v, 5) || err != nil && !isFaultError(err) {
 				t.Errorf("seed %d: %v, %v", seed, v, err)
 			}
 			v, err = c.Query("M", "letters").Invoke(ctx)
-			if m, _ := v.(map[any]any); err == nil && len(m) != 2 || err != nil && !unsure(err) {
+			if m, _ := v.(map[any]any); err == nil && len(m) != 2 || err != nil && !isFaultError(err) {
 				t.Errorf("seed %d: %v, %v", seed, v, err)
 			}
 		}
@@ -221,11 +221,12 @@ func TestSimQueries(t *testing.T) {
 func TestSlowQuery(t *testing.T) {
 	c := NewCluster()
 	defer c.Close()
-	// goOn maps a query's argument to the channel that unblocks that query.
-	goOn := map[int]chan bool{1: make(chan bool), 2: make(chan bool), 3: make(chan bool)}
+	// unblock maps a query's argument to the channel that unblocks that query.
+	unblock := map[int]chan bool{1: make(chan bool), 2: make(chan bool), 3: make(chan bool)}
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.SetOption("", "topology.query.timeout.millis", 20)
-		topologies.Query("slow", In("*n"), "*v", Call(func(n int) int { <-goOn[n]; return n }, "*n").Out("*v"), OriginPartition())
+		topologies.Query("slow", In("*n"), "*v",
+			Call(func(n int) int { <-unblock[n]; return n }, "*n").Out("*v"), OriginPartition())
 	})
 	if err := c.Launch(t.Context(), m, Launch{Tasks: 1}); err != nil {
 		t.Fatal(err)
@@ -235,11 +236,11 @@ func TestSlowQuery(t *testing.T) {
 	if !errors.Is(err, ErrTimeout) || !errors.As(err, &te) || te.Topology != "slow" || te.At == "" {
 		t.Errorf("a slow query ends with %v", err)
 	}
-	close(goOn[1])
+	close(unblock[1])
 	if err := Engine(c).SetOption(t.Context(), "M", "slow", "topology.query.timeout.millis", int64(60_000)); err != nil {
 		t.Fatal(err)
 	}
-	close(goOn[2])
+	close(unblock[2])
 	if v, err := c.Query("M", "slow").Invoke(t.Context(), 2); err != nil || !Equal(v, 2) {
 		t.Errorf("with more time it answers %v, %v", v, err)
 	}
@@ -249,5 +250,5 @@ func TestSlowQuery(t *testing.T) {
 	if _, err := c.Query("M", "slow").Invoke(t.Context(), 3); err == nil || !strings.Contains(err.Error(), "timed out after 10ms") {
 		t.Errorf("with less time it ends with %v", err)
 	}
-	close(goOn[3])
+	close(unblock[3])
 }

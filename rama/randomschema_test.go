@@ -74,23 +74,23 @@ func (d drawer) top() *shape {
 	return s
 }
 
-// shape generates a random schema shape. The shape may contain subindexed structures only if deep is true.
-func (d drawer) shape(depth int, deep bool) *shape {
+// shape generates a random schema shape, nested at most depth levels.
+func (d drawer) shape(depth int, allowSubindexed bool) *shape {
 	if depth == 0 {
 		return aLeaf
 	}
 	s := &shape{kind: []form{mapKind, mapKind, listKind, setKind, fixedKind, fixedKind, leaf}[d.n(6)]}
-	if s.kind != leaf && s.kind != fixedKind && deep {
+	if s.kind != leaf && s.kind != fixedKind && allowSubindexed {
 		s.indexed = d.n(3) > 0
 		s.noSize = s.indexed && d.n(3) == 0
 	}
 	switch s.kind {
 	case mapKind, listKind:
-		s.elem = d.shape(depth-1, deep)
+		s.elem = d.shape(depth-1, allowSubindexed)
 	case setKind:
 		s.elem = aLeaf
 	case fixedKind:
-		s.fields = map[string]*shape{"a": d.shape(depth-1, deep), "b": d.shape(depth-1, deep)}
+		s.fields = map[string]*shape{"a": d.shape(depth-1, allowSubindexed), "b": d.shape(depth-1, allowSubindexed)}
 	}
 	return s
 }
@@ -135,22 +135,22 @@ func (d drawer) fitting(s *shape) any {
 }
 
 // atTop predicts the result of writing v as a PState's top-level value and reading it back. A nil map is read as an
-// empty map. A top-level FixedKeys keeps its nil subindexed fields, whereas a nested one drops them (see shape.stored).
+// empty map. Unlike a nested FixedKeys (see roundTrip), a top-level one keeps its nil subindexed fields.
 func (s *shape) atTop(v any) any {
 	m, _ := v.(*value.Map)
 	if s.kind != fixedKind {
-		return s.stored(cmp.Or(m, value.EmptyMap))
+		return s.roundTrip(cmp.Or(m, value.EmptyMap))
 	}
 	out := value.EmptyMap
 	for k, e := range m.All() {
-		out = out.Set(k, s.fields[k.(string)].stored(e))
+		out = out.Set(k, s.fields[k.(string)].roundTrip(e))
 	}
 	return out
 }
 
-// stored predicts the result of writing v to a nested location of a PState and reading it back. The result can differ
-// from v: a FixedKeys drops a subindexed field whose value is nil.
-func (s *shape) stored(v any) any {
+// roundTrip predicts the result of writing v to a nested location of a PState and reading it back. The result can
+// differ from v: a FixedKeys drops a subindexed field whose value is nil.
+func (s *shape) roundTrip(v any) any {
 	switch c := v.(type) {
 	case *value.Map:
 		for k, e := range c.All() {
@@ -162,7 +162,7 @@ func (s *shape) stored(v any) any {
 			if in == nil {
 				continue
 			}
-			if c = c.Set(k, in.stored(e)); s.kind == fixedKind && in.indexed && e == nil {
+			if c = c.Set(k, in.roundTrip(e)); s.kind == fixedKind && in.indexed && e == nil {
 				c = c.Delete(k)
 			}
 		}
@@ -173,7 +173,7 @@ func (s *shape) stored(v any) any {
 		}
 		var out []any
 		for e := range c.All() {
-			out = append(out, s.elem.stored(e))
+			out = append(out, s.elem.roundTrip(e))
 		}
 		return value.NewList(out...)
 	}

@@ -31,11 +31,11 @@ func (c *Cluster) Replicas(ctx context.Context, module string) ([]ReplicaInfo, e
 	if !ok {
 		return nil, errors.New("list replicas: an in-process cluster has no nodes: use OpenCluster")
 	}
-	seen, err := opened.Node().StateNow(ctx, api.StateQuery{})
+	resp, err := opened.Node().StateNow(ctx, api.StateQuery{})
 	if err != nil {
 		return nil, fmt.Errorf("list replicas: %w", err)
 	}
-	m, err := seen.State.Module(module)
+	m, err := resp.State.Module(module)
 	if err != nil {
 		return nil, fmt.Errorf("list replicas: %w", err)
 	}

@@ -18,23 +18,23 @@ import (
 func TestAnswersFindTheirTask(t *testing.T) {
 	// Disable retries. The retry of a failed record could share a streaming batch with a later record, and make that
 	// record fail too.
-	once := func(depot string) SourceOptions { return SourceOptions{Depot: depot, Retry: NoRetry} }
+	noRetry := func(depot string) SourceOptions { return SourceOptions{Depot: depot, Retry: NoRetry} }
 	other := Module("Other", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", HashBy("to"))
 		s := topologies.Stream("s")
 		s.DeclarePState("$$n", MapSchema(String, Long))
-		s.SourceWith(once("*in"), Keys("*to", "*fails"),
+		s.SourceWith(noRetry("*in"), Keys("*to", "*fails"),
 			LocalTransform("$$n", Key("*to"), TermVal(1)),
 			If("*fails", Throw("refused there")))
 	})
-	there := func(_ context.Context, fails bool) (int, error) {
+	asyncFn := func(_ context.Context, fails bool) (int, error) {
 		if fails {
 			return 0, errors.New("refused there")
 		}
 		return 1, nil
 	}
-	ways := map[string][]Stmt{
-		"Async": {Async(there, "*fails").Out("*got")},
+	requests := map[string][]Stmt{
+		"Async": {Async(asyncFn, "*fails").Out("*got")},
 		"append": {
 			HashPartitionOf("*other", "*to"),
 			DepotAppend("*other", M{"to": "*to", "fails": "*fails"}, FullAck).Out("*acks"),
@@ -60,15 +60,15 @@ func TestAnswersFindTheirTask(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		for name, way := range ways {
+		for name, request := range requests {
 			m := Module(strings.ReplaceAll(name, " ", ""), func(setup *Setup, topologies *Topologies) {
 				setup.DeclareDepot("*in", HashBy("from"))
 				setup.DeclareDepot("*log", Random)
 				setup.MirrorDepot("*other", "Other", "*in")
 				setup.MirrorPState("$$n", "Other", "$$n")
-				topologies.Stream("log").SourceWith(once("*log"), "*fails", If("*fails", Throw("refused there")))
-				body := slices.Concat([]Stmt{HashPartition("*to")}, way, []Stmt{AckReturn("*got")})
-				topologies.Stream("s").SourceWith(once("*in"), Keys("*to", "*fails"), body...)
+				topologies.Stream("log").SourceWith(noRetry("*log"), "*fails", If("*fails", Throw("refused there")))
+				body := slices.Concat([]Stmt{HashPartition("*to")}, request, []Stmt{AckReturn("*got")})
+				topologies.Stream("s").SourceWith(noRetry("*in"), Keys("*to", "*fails"), body...)
 			})
 			if err := c.Launch(t.Context(), m, Launch{Tasks: 8, Threads: 4}); err != nil {
 				t.Fatal(err)

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// rerunLog returns a module that runs the given statements for each record, and then appends the record to a list.
-func rerunLog(retry Retry, before ...Stmt) *ModuleDef {
+// logModule returns a module that runs the given statements for each record, and then appends the record to a list.
+func logModule(retry Retry, before ...Stmt) *ModuleDef {
 	return Module("Log", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random, Global)
 		s := topologies.Stream("log")
@@ -54,12 +54,13 @@ func TestRerun(t *testing.T) {
 		launch       Launch
 		faults, want string
 	}{
-		{"last record", rerunLog(Individual), plain, "rerun task 0 after write 2", "abbc"},
-		{"in order", rerunLog(Individual), plain, "rerun 2 records of task 0 after write 3", "abcbc"},
-		{"fewer records than requested", rerunLog(AllAfter), plain, "rerun 9 records of task 0 after write 2", "ababc"},
-		{"waits for the hops", rerunLog(Individual, hops), plain, "rerun 2 records of task 0 after write 3", "ababc"},
-		{"replicated", rerunLog(Individual), replicated, "rerun 3 records of task 0 after write 3", "abcabc"},
-		{"twice", rerunLog(Individual), plain, "rerun task 0 after write 1; rerun task 0 after write 2", "aaabc"},
+		{"last record", logModule(Individual), plain, "rerun task 0 after write 2", "abbc"},
+		{"in order", logModule(Individual), plain, "rerun 2 records of task 0 after write 3", "abcbc"},
+		{"fewer records than requested", logModule(AllAfter), plain,
+			"rerun 9 records of task 0 after write 2", "ababc"},
+		{"waits for the hops", logModule(Individual, hops), plain, "rerun 2 records of task 0 after write 3", "ababc"},
+		{"replicated", logModule(Individual), replicated, "rerun 3 records of task 0 after write 3", "abcabc"},
+		{"twice", logModule(Individual), plain, "rerun task 0 after write 1; rerun task 0 after write 2", "aaabc"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			cluster := NewCluster(Faults(c.faults))
@@ -73,7 +74,8 @@ func TestRerun(t *testing.T) {
 
 func TestRerunSparesNoRetry(t *testing.T) {
 	c := NewCluster(Faults("rerun task 0 after write 2"))
-	got, err := rerunResult(t.Context(), c, rerunLog(NoRetry), Launch{Tasks: 2, Threads: 2}, func() error { return nil })
+	got, err := rerunResult(t.Context(), c, logModule(NoRetry), Launch{Tasks: 2, Threads: 2},
+		func() error { return nil })
 	if err != nil || got != "abc" {
 		t.Errorf("got %q, %v", got, err)
 	}
@@ -99,7 +101,7 @@ func searchLogs(t *testing.T, m *ModuleDef, faults string, k int) (logs []string
 
 func TestSearchTriesEveryLengthOfRerun(t *testing.T) {
 	want := []string{"abc", "aabc", "abbc", "ababc", "abcc", "abcbc", "abcabc"}
-	if got := searchLogs(t, rerunLog(Individual), "rerun", 1); !slices.Equal(got, want) {
+	if got := searchLogs(t, logModule(Individual), "rerun", 1); !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
@@ -107,7 +109,7 @@ func TestSearchTriesEveryLengthOfRerun(t *testing.T) {
 // TestOtherFaultsDoNotRerun checks that crashes and network faults never repeat a record that is processed in a single
 // event. Only the "rerun" fault repeats such a record.
 func TestOtherFaultsDoNotRerun(t *testing.T) {
-	for _, got := range searchLogs(t, rerunLog(Individual), "stop; lose; double; delay", 2) {
+	for _, got := range searchLogs(t, logModule(Individual), "stop; lose; double; delay", 2) {
 		if got != "abc" {
 			t.Fatalf("got %q", got)
 		}
@@ -116,7 +118,7 @@ func TestOtherFaultsDoNotRerun(t *testing.T) {
 
 // TestInterruptedRerunIsRetried checks that a rerun still reaches the last record if a second fault interrupts it.
 func TestInterruptedRerunIsRetried(t *testing.T) {
-	m := rerunLog(AllAfter, HashPartition(farKey), HashPartition(logKey))
+	m := logModule(AllAfter, HashPartition(farKey), HashPartition(logKey))
 	for _, got := range searchLogs(t, m, "rerun; stop; lose", 2) {
 		if !strings.HasSuffix(got, "c") || !strings.Contains(got, "a") || !strings.Contains(got, "b") {
 			t.Fatalf("got %q", got)

@@ -32,27 +32,27 @@ func (m *ModuleDef) with(settings, secrets map[string]string) *ModuleDef {
 	if m == nil {
 		return nil
 	}
-	merged := func(old, more map[string]string) map[string]string {
+	merge := func(old, more map[string]string) map[string]string {
 		all := map[string]string{}
 		maps.Copy(all, old)
 		maps.Copy(all, more)
 		return all
 	}
 	c := *m
-	c.settings, c.secrets = merged(m.settings, settings), merged(m.secrets, secrets)
+	c.settings, c.secrets = merge(m.settings, settings), merge(m.secrets, secrets)
 	return &c
 }
 
 // inputs holds the settings and secrets that are available while a module is being defined.
 type inputs struct {
 	settings, secrets map[string]string
-	// noSecrets and noSettings make missing secrets or settings acceptable. They are set when the module is built only
-	// to be checked or explained, and will not run.
+	// These flags allow secrets or settings to be missing. They are set when the module is built only to be checked or
+	// explained.
 	noSecrets, noSettings bool
 	node                  string // the worker's node, or "" outside a worker
 }
 
-// deployed() builds the module with the settings of deployment d.
+// deployed builds the module with the settings of deployment d.
 func (m *ModuleDef) deployed(d ramabridge.Deployment) (*engine.Module, error) {
 	in := inputs{noSecrets: d.Node == "", node: d.Node}
 	if m = m.WithSettings(d.Settings); m != nil {
@@ -144,8 +144,8 @@ func (s *Setup) Secret(name string) Secret {
 // depots, PStates or query results.
 type Secret struct {
 	name string
-	// value is a pointer, so that fmt never prints the secret itself. If a Secret is in an unexported struct field, fmt
-	// bypasses the Format method and prints the raw fields. A pointer then shows only as an address.
+	// value is a pointer, so that fmt can print only the secret's address. This matters if a Secret is in an unexported
+	// struct field, for which fmt does not call Format.
 	value *string
 }
 

@@ -42,17 +42,17 @@ func withEachSeed(t *testing.T, check replicaCheck) {
 	})
 }
 
-// ledger returns a module with three topologies. A microbatch topology hops to another task and counts each record of
-// *in exactly once. A stream topology stores the records in a set, and a query reads that set. If extra is true, the
-// module has an additional PState that an update can delete.
-func ledger(extra bool) *ModuleDef {
+// ledgerModule returns a module with three topologies. A microbatch topology hops to another task and counts each
+// record of *in exactly once. A stream topology stores the records in a set, and a query reads that set. withExtra adds
+// a PState that an update can delete.
+func ledgerModule(withExtra bool) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", HashBy("n"))
 		mb := topologies.Microbatch("mb")
 		mb.DeclarePState("$$n", MapSchema(Long, Long))
 		mb.Source("*in", "%mb", Invoke("%mb").Out(Keys("*k")), HashPartition("*k"), inc("*k"))
 		s := topologies.Stream("t")
-		if s.DeclarePState("$$seen", MapSchema(Long, SetSchema(Long))); extra {
+		if s.DeclarePState("$$seen", MapSchema(Long, SetSchema(Long))); withExtra {
 			s.DeclarePState("$$extra", MapSchema(Long, Long))
 		}
 		s.Source("*in", Keys("*n", "*k"), HashPartition("*k"), LocalTransform("$$seen", Key("*k"), NoneElem, TermVal("*n")))
@@ -67,18 +67,19 @@ func ledgerRecord(n int) M { return M{"n": n, "k": n % ledgerKeys} }
 
 // appendRecords appends the records numbered [from, to), a few at a time. No append may fail.
 func appendRecords(t *testing.T, c *Cluster, from, to int) error {
-	var open []*Future
+	var pending []*Future
 	for n := from; n < to; n++ {
-		if open = append(open, c.Depot("M", "*in").AppendAsync(t.Context(), ledgerRecord(n))); n%3 < 2 && n < to-1 {
+		pending = append(pending, c.Depot("M", "*in").AppendAsync(t.Context(), ledgerRecord(n)))
+		if n%3 < 2 && n < to-1 {
 			continue
 		}
-		for _, f := range open {
+		for _, f := range pending {
 			// Ignore timeouts. A lost hop makes the first attempt time out, but the record is already stored.
 			if _, err := f.Wait(t.Context()); err != nil && !errors.Is(err, task.ErrTimeout) {
 				return fmt.Errorf("append: %w", err)
 			}
 		}
-		open = nil
+		pending = nil
 	}
 	return nil
 }
@@ -123,7 +124,7 @@ func checkLedger(t *testing.T, c *Cluster, sim *sched.Sim, records int) error {
 
 func exactlyOnce(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) error {
 	const records = 12
-	must(t, c.Launch(t.Context(), ledger(false), twoGroups))
+	must(t, c.Launch(t.Context(), ledgerModule(false), twoGroups))
 	if err := appendRecords(t, c, 0, records); err != nil {
 		return err
 	}
@@ -214,7 +215,7 @@ func TestSimReplicasLifecycle(t *testing.T) {
 		const records = 6
 		ctx, faults := t.Context(), sim.Faults
 		sim.Calm()
-		must(t, c.Launch(ctx, ledger(true), oneGroup))
+		must(t, c.Launch(ctx, ledgerModule(true), oneGroup))
 		must(t, c.Launch(ctx, mirror, Launch{Tasks: 1, ReplicationFactor: 1 + 2*int(seed%2)}))
 		sim.Faults = faults
 		proxy, err := c.PState("M", "$$n").Proxy(ctx, []Nav{Key(0)}, nil)
@@ -222,7 +223,7 @@ func TestSimReplicasLifecycle(t *testing.T) {
 		defer proxy.Close()
 		must(t, appendRecords(t, c, 0, 3))
 		during := c.Depot("M", "*in").AppendAsync(ctx, ledgerRecord(3))
-		must(t, c.Update(ctx, ledger(false), UpdateOptions{Delete: []string{"$$extra"}}))
+		must(t, c.Update(ctx, ledgerModule(false), UpdateOptions{Delete: []string{"$$extra"}}))
 		if _, err = during.Wait(ctx); err != nil && !errors.Is(err, task.ErrTimeout) {
 			return fmt.Errorf("append during the update: %w", err)
 		}
@@ -253,7 +254,7 @@ func TestSimReplicasRepeat(t *testing.T) {
 				env.Journal, sim.Faults = journal.NewRecorder(0, nil), simtest.ReplicaFaults(seed)
 				runenv.Set(env)
 				c := NewCluster()
-				must(t, c.Launch(t.Context(), ledger(false), oneGroup))
+				must(t, c.Launch(t.Context(), ledgerModule(false), oneGroup))
 				must(t, errors.Join(appendRecords(t, c, 0, 12), c.Close()))
 				var err error
 				runs[i], err = json.Marshal(env.Journal.Entries())
@@ -266,19 +267,18 @@ func TestSimReplicasRepeat(t *testing.T) {
 	}
 }
 
-// findsViolation shows that the replication safeguards in the "off" argument are necessary. It disables them, searches
-// for a seed for which the check fails, and returns the check's error. With the safeguards enabled, the same seed must
-// pass.
-func findsViolation(t *testing.T, off sched.Safeguards, faults sched.Faults, check replicaCheck) (found error) {
-	run := func(seed int64, off sched.Safeguards) (err error) {
+// findViolation shows that the disabled replication safeguards are necessary. It searches for a seed for which check
+// fails without them, and returns that error. With the safeguards enabled, the same seed must pass.
+func findViolation(t *testing.T, disabled sched.Safeguards, faults sched.Faults, check replicaCheck) (found error) {
+	run := func(seed int64, disabled sched.Safeguards) (err error) {
 		simtest.One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {
-			sim.Faults, sim.Disabled = faults, off
+			sim.Faults, sim.Disabled = faults, disabled
 			err = check.run(t, seed, sim)
 		})
 		return err
 	}
 	for seed := int64(1); seed <= 500; seed++ {
-		if found = run(seed, off); found != nil {
+		if found = run(seed, disabled); found != nil {
 			t.Logf("seed %d: %.200v", seed, found)
 			must(t, run(seed, sched.Safeguards{}))
 			return found
@@ -289,7 +289,7 @@ func findsViolation(t *testing.T, off sched.Safeguards, faults sched.Faults, che
 }
 
 func TestReplicasNeedReadConfirmation(t *testing.T) {
-	err := findsViolation(t, sched.Safeguards{Confirmation: true}, sched.Faults{Partition: 0.05}, checkLinearizable)
+	err := findViolation(t, sched.Safeguards{Confirmation: true}, sched.Faults{Partition: 0.05}, checkLinearizable)
 	if !errors.Is(err, errNotLinearizable) {
 		t.Errorf("expected a stale read, but got: %v", err)
 	}
@@ -300,12 +300,13 @@ func TestReplicasNeedFence(t *testing.T) {
 	// runs.
 	suite.OnlyLong(t)
 	check := func(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) error {
-		must(t, c.Launch(t.Context(), ledger(false), Launch{Tasks: 2, Threads: 2, Workers: 2, ReplicationFactor: 3}))
+		must(t, c.Launch(t.Context(), ledgerModule(false),
+			Launch{Tasks: 2, Threads: 2, Workers: 2, ReplicationFactor: 3}))
 		must(t, appendRecords(t, c, 0, 10))
 		must(t, c.WaitForMicrobatch(t.Context(), "M", "mb", 10))
 		return checkLedger(t, c, sim, 10)
 	}
-	err := findsViolation(t, sched.Safeguards{Fence: true}, sched.Faults{Partition: 0.15, CrashLeader: 0.05}, check)
+	err := findViolation(t, sched.Safeguards{Fence: true}, sched.Faults{Partition: 0.15, CrashLeader: 0.05}, check)
 	if !strings.Contains(err.Error(), "the microbatches counted") {
 		t.Errorf("expected a lost microbatch, but got: %v", err)
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// underSimTime starts a simulated clock, creates a cluster and launches the modules.
-func underSimTime(t *testing.T, opts []ClusterOption, modules ...*ModuleDef) (*SimTime, *Cluster) {
+// launchWithSimTime starts a simulated clock, creates a cluster and launches the modules.
+func launchWithSimTime(t *testing.T, opts []ClusterOption, modules ...*ModuleDef) (*SimTime, *Cluster) {
 	t.Helper()
 	clock := StartSimTime()
 	t.Cleanup(func() { clock.Close() })
@@ -28,8 +28,8 @@ func underSimTime(t *testing.T, opts []ClusterOption, modules ...*ModuleDef) (*S
 	return clock, c
 }
 
-// countAfter returns a module that runs the given statements for each word, and then counts the word.
-func countAfter(options map[string]int, before ...Stmt) *ModuleDef {
+// wordCountModule returns a module that runs the given statements for each word, and then counts the word.
+func wordCountModule(options map[string]int, before ...Stmt) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
 		mb := topologies.Microbatch("mb")
@@ -46,17 +46,17 @@ func TestMicrobatchesRunWhileTimeIsHeld(t *testing.T) {
 	const records = 12
 	var cluster *Cluster
 	modules := map[string]func() *ModuleDef{
-		"defaults": func() *ModuleDef { return countAfter(nil) },
-		"backlog":  func() *ModuleDef { return countAfter(map[string]int{"depot.microbatch.max.records": 1}) },
+		"defaults": func() *ModuleDef { return wordCountModule(nil) },
+		"backlog":  func() *ModuleDef { return wordCountModule(map[string]int{"depot.microbatch.max.records": 1}) },
 		"forced delay": func() *ModuleDef {
-			return countAfter(map[string]int{"topology.microbatch.force.delay.millis": 5000})
+			return wordCountModule(map[string]int{"topology.microbatch.force.delay.millis": 5000})
 		},
 		"retry": func() *ModuleDef {
 			calls := 0
-			return countAfter(nil, Assert(Call(func() bool { calls++; return calls > 1 }), "the first call fails"))
+			return wordCountModule(nil, Assert(Call(func() bool { calls++; return calls > 1 }), "the first call fails"))
 		},
 		"Async that calls the cluster": func() *ModuleDef {
-			return countAfter(nil, Async(func(ctx context.Context) (any, error) {
+			return wordCountModule(nil, Async(func(ctx context.Context) (any, error) {
 				return cluster.PState("M", "$$counts").SelectOne(ctx, Key("w"))
 			}).Out("*before"))
 		},
@@ -66,7 +66,7 @@ func TestMicrobatchesRunWhileTimeIsHeld(t *testing.T) {
 			for _, client := range []string{"waits", "polls", "reads a proxy", "advances"} {
 				t.Run(fmt.Sprintf("%s/at %d/%s", name, start, client), func(t *testing.T) {
 					ctx := t.Context()
-					clock, c := underSimTime(t, nil, module())
+					clock, c := launchWithSimTime(t, nil, module())
 					cluster = c
 					if start > 0 {
 						clock.Advance(time.Duration(start) * time.Millisecond)
@@ -121,13 +121,14 @@ func TestMirroredMicrobatchWhileTimeIsHeld(t *testing.T) {
 		mb.Source("*theirs", "%mb", Invoke("%mb").Out("*word"), HashPartition("*word"),
 			Compound("$$counts", M{"*word": aggs.Count()}))
 	})
-	_, c := underSimTime(t, nil, source, mirror)
+	_, c := launchWithSimTime(t, nil, source, mirror)
 	const records = 2400 // more than the default limit of 1,000 records per partition and microbatch
 	for range records {
 		c.Depot("M", "*in").AppendAsync(t.Context(), "w", NoAck)
 	}
-	if err := c.WaitForMicrobatch(t.Context(), "Census", "mb", records); err != nil || times(t, c, "w") != records {
-		t.Errorf("the count is %d (error: %v), want %d", times(t, c, "w"), err, records)
+	err := c.WaitForMicrobatch(t.Context(), "Census", "mb", records)
+	if err != nil || censusCount(t, c, "w") != records {
+		t.Errorf("the count is %d (error: %v), want %d", censusCount(t, c, "w"), err, records)
 	}
 }
 
@@ -135,8 +136,8 @@ func TestMicrobatchRecoversWhileTimeIsHeld(t *testing.T) {
 	for seed := range int64(12) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			ctx := t.Context()
-			_, c := underSimTime(t, []ClusterOption{Seed(seed + 1), Faults("stop; lose hop 2; lose; double; delay")},
-				countWords())
+			_, c := launchWithSimTime(t,
+				[]ClusterOption{Seed(seed + 1), Faults("stop; lose hop 2; lose; double; delay")}, countWords())
 			// Ignore ErrUnanswered, because the record is stored before the thread crashes.
 			for range 10 {
 				if _, err := c.Depot("M", "*in").Append(ctx, "w"); err != nil && !errors.Is(err, ErrUnanswered) {
@@ -162,7 +163,7 @@ func TestMicrobatchRecoversWhileTimeIsHeld(t *testing.T) {
 // microbatch topology makes no progress. It covers three causes: too few records, a pause, and a permanent failure.
 func TestStalledMicrobatchWhileTimeIsHeld(t *testing.T) {
 	ctx := t.Context()
-	clock, c := underSimTime(t, nil, countAfter(nil, Assert(ops.NotEq("*word", "bad"), "a bad word")))
+	clock, c := launchWithSimTime(t, nil, wordCountModule(nil, Assert(ops.NotEq("*word", "bad"), "a bad word")))
 	if err := c.WaitForMicrobatch(ctx, "M", "mb", 1); !errors.Is(err, sched.ErrHeld) {
 		t.Errorf("without records: got %v, want ErrHeld", err)
 	}
@@ -186,7 +187,7 @@ func TestStalledMicrobatchWhileTimeIsHeld(t *testing.T) {
 // TestMicrobatchTicksFollowSimTime checks that a microbatch topology receives each tick at its scheduled time, and
 // receives no ticks while the clock is stopped.
 func TestMicrobatchTicksFollowSimTime(t *testing.T) {
-	clock, c := underSimTime(t, nil, Module("M", func(setup *Setup, topologies *Topologies) {
+	clock, c := launchWithSimTime(t, nil, Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareTickDepot("*tick", 50*time.Millisecond)
 		mb := topologies.Microbatch("mb")
 		mb.DeclarePState("$$times", List, Global)
@@ -208,8 +209,8 @@ func TestMicrobatchTicksFollowSimTime(t *testing.T) {
 func TestClockIsRealAfterSimTime(t *testing.T) {
 	// Subtract an hour, in case the system clock is adjusted during the test.
 	before := time.Now().Add(-time.Hour).UnixMilli()
-	clock, c := underSimTime(t, nil, batches(wordCounts, Invoke("%mb").Out("*word"), HashPartition("*word"),
-		LocalTransform("$$counts", Key("*word"), TermVal(ops.NowMillis()))))
+	clock, c := launchWithSimTime(t, nil, microbatchModule(wordCounts, Invoke("%mb").Out("*word"),
+		HashPartition("*word"), LocalTransform("$$counts", Key("*word"), TermVal(ops.NowMillis()))))
 	if err := clock.Close(); err != nil {
 		t.Fatal(err)
 	}

@@ -17,20 +17,20 @@ import (
 func TestStats(t *testing.T) {
 	c := NewCluster()
 	defer c.Close()
-	inside, goOn := make(chan bool), make(chan bool)
-	// The topology will block on the value 100, and fail on the value of the variable bad. Choose a bad value that
-	// hashes to a different task than 100, so that the two records never share a batch.
-	bad := int64(101)
-	for value.TaskOf(bad, 4) == value.TaskOf(int64(100), 4) {
-		bad++
+	blocked, unblock := make(chan bool), make(chan bool)
+	// The topology blocks on the record 100 and fails on failValue. Put the two on different tasks, so that they never
+	// share a batch.
+	failValue := int64(101)
+	for value.TaskOf(failValue, 4) == value.TaskOf(int64(100), 4) {
+		failValue++
 	}
 	err := c.Launch(t.Context(), Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", HashBy(ops.Identity))
 		s := topologies.Stream("stream")
 		s.DeclarePState("$$p", MapSchema(Long, Long))
 		s.Source("*in", "*n",
-			If(ops.Eq("*n", 100), Call(func() { inside <- true; <-goOn })),
-			If(ops.Eq("*n", bad), Throw("no")),
+			If(ops.Eq("*n", 100), Call(func() { blocked <- true; <-unblock })),
+			If(ops.Eq("*n", failValue), Throw("no")),
 			DirectPartition(0),
 			LocalTransform("$$p", Key("*n"), TermVal(1)),
 			LocalTransform("$$p", Key("*n"), TermVal(2)))
@@ -45,8 +45,8 @@ func TestStats(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sum := func(within time.Duration) (all [3]task.TopologyStats, events int64, appended, late int) {
-		for _, th := range part.Stats(within) {
+	sum := func(timeout time.Duration) (all [3]task.TopologyStats, events int64, appended, late int) {
+		for _, th := range part.Stats(timeout) {
 			for i := range th.Topologies {
 				all[i].Plus(&th.Topologies[i])
 			}
@@ -75,7 +75,7 @@ func TestStats(t *testing.T) {
 	if _, err := c.Query("M", "query").Invoke(t.Context(), 3); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := in.Append(t.Context(), bad); err == nil {
+	if _, err := in.Append(t.Context(), failValue); err == nil {
 		t.Fatal("what fails is appended")
 	}
 	all, events, appended, late := sum(time.Minute)
@@ -94,7 +94,7 @@ func TestStats(t *testing.T) {
 	// Block a thread, so that it cannot answer Stats in time. Stats must mark the thread as Late, and report its last
 	// known counters.
 	slow := in.AppendAsync(t.Context(), 100)
-	<-inside
+	<-blocked
 	if all, _, appended, late := sum(time.Millisecond); late == 0 || appended != 21 || all[0].Records != 20 {
 		t.Errorf("%d threads late, %d records, %+v", late, appended, all[0])
 	}
@@ -107,7 +107,7 @@ func TestStats(t *testing.T) {
 		}
 		return nil
 	})
-	goOn <- true
+	unblock <- true
 	if _, err := slow.Wait(t.Context()); err != nil {
 		t.Fatal(err)
 	}

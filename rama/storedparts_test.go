@@ -83,21 +83,21 @@ func TestNoIndexTakesNothing(t *testing.T) {
 func TestSubselectVisitsAPlaceTwice(t *testing.T) {
 	twice := Subselect(MultiPath(Path(Key("a")), Path(Key("a"))))
 	inner := MapSchema(String, Long).Subindexed()
-	was := M{"a": M{"m": M{"x": 1}}}
+	initial := M{"a": M{"m": M{"x": 1}}}
 	for _, c := range []struct {
 		name string
 		want M
 		path []Nav
 	}{
 		{"both change", M{"a": M{"m": M{"x": 2}}}, Path(twice, All, Key("m", "x"), Term(ops.Inc))},
-		{"the first changes", was, Path(twice, First, Key("m", "y"), TermVal(5))},
+		{"the first changes", initial, Path(twice, First, Key("m", "y"), TermVal(5))},
 		{"the last changes", M{"a": M{"m": M{"x": 1, "y": 5}}}, Path(twice, Last, Key("m", "y"), TermVal(5))},
-		{"the first is replaced", was, Path(twice, First, TermVal(M{}))},
-		{"the first loses a key", was, Path(twice, First, Key("m"), None)},
+		{"the first is replaced", initial, Path(twice, First, TermVal(M{}))},
+		{"the first loses a key", initial, Path(twice, First, Key("m"), None)},
 		{"the inner place comes last", M{"a": M{"m": M{"x": 1}, "n": M{"y": 5}}}, Path(
 			Subselect(Key("a"), StayThenContinue(Key("m"))), First, MultiPath(Path(Key("m")), Path(Key("n"))), Key("y"),
 			TermVal(5))},
-		{"the outer place comes last", was, Path(
+		{"the outer place comes last", initial, Path(
 			Subselect(Key("a"), ContinueThenStay(Key("m"))), First, Key("y"), TermVal(5))},
 		{"an unchanged list is dealt back", M{"a": M{"m": M{"x": 1}}, "b": nil}, Path(
 			Subselect(MultiPath(Path(Key("a")), Path(Key("b")))), Last, TermVal(nil))},
@@ -105,20 +105,19 @@ func TestSubselectVisitsAPlaceTwice(t *testing.T) {
 			twice, Subselect(MultiPath(Path(All), Path(All))), All, Key("m", "x"), Term(ops.Inc))},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if got, err := TransformIn(was, c.path...); err != nil || !Equal(got, c.want) {
+			if got, err := TransformIn(initial, c.path...); err != nil || !Equal(got, c.want) {
 				t.Errorf("on the value: got %v, %v, want %v", got, err, c.want)
 			}
 			s := newStates(t, MapSchema(String, MapSchema(String, inner).Subindexed()))
-			s.set(TermVal(was))
+			s.set(TermVal(initial))
 			s.set(c.path...)
 			s.get(L{c.want}, Whole(nil))
 		})
 	}
 }
 
-// TestSubselectDealsAStructureToAValue removes the first element from a Subselect. The next element, a subindexed
-// structure, is then written back to the first element's location. If that location held a plain value or a submap, it
-// must receive a copy of the structure.
+// TestSubselectDealsAStructureToAValue removes the first element of a Subselect, which shifts a subindexed structure
+// into the first location. That location held a plain value or a submap, so it must receive a copy of the structure.
 func TestSubselectDealsAStructureToAValue(t *testing.T) {
 	s := newStates(t, MapSchema(String, MapSchema(String, Long).Subindexed()))
 	s.set(TermVal(M{"a": M{"x": 1}}))

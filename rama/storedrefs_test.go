@@ -10,10 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// withReferences launches a module that can run each of the given statements, and returns a function that runs
-// statement i. Each statement runs on freshly written PStates, with three variables: *set is a subindexed set, *map is
-// a subindexed map, and *user is the value that contains both.
-func withReferences(t *testing.T, c *Cluster, bodies []Stmt) (run func(i int) (any, error)) {
+// launchWithRefs launches a module, and returns a function that runs bodies[i] in it on freshly written PStates. A body
+// can use three variables: *set is a subindexed set, *map is a subindexed map, and *user is the value that contains
+// both.
+func launchWithRefs(t *testing.T, c *Cluster, bodies []Stmt) (run func(i int) (any, error)) {
 	t.Helper()
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*out", Random)
@@ -95,7 +95,7 @@ func TestReferencesInVariables(t *testing.T) {
 		bodies = append(bodies, c.body)
 	}
 	clusters(t, func(t *testing.T, c *Cluster) {
-		run := withReferences(t, c, bodies)
+		run := launchWithRefs(t, c, bodies)
 		for i, c := range cases {
 			if got, err := run(i); err != nil || !Equal(got, c.want) {
 				t.Errorf("case %d: got %v, %v, want %v", i, got, err, c.want)
@@ -128,7 +128,7 @@ func TestReferencesCannotLeaveTheirTask(t *testing.T) {
 		bodies = append(bodies, c.body)
 	}
 	clusters(t, func(t *testing.T, c *Cluster) {
-		run := withReferences(t, c, bodies)
+		run := launchWithRefs(t, c, bodies)
 		for i, c := range cases {
 			if got, err := run(i); !strings.Contains(fmt.Sprint(err), c.want) {
 				t.Errorf("case %d: got %v, %v, want %q", i, got, err, c.want)
@@ -146,7 +146,7 @@ func TestReferencesInMicrobatch(t *testing.T) {
 		sets[i] = Set{1}
 	}
 	clusters(t, func(t *testing.T, c *Cluster) {
-		m := batches(func(mb *MicrobatchTopology) {
+		m := microbatchModule(func(mb *MicrobatchTopology) {
 			mb.DeclarePState("$$sets", MapSchema(Long, SetSchema(Long).Subindexed()))
 			mb.DeclarePState("$$total", MapSchema(String, Long), Global)
 		},

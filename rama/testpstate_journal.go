@@ -11,14 +11,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// The tested type records the operations of a TestPState in the journal. There, the TestPState appears as a module with
-// one task and one PState.
+// tested records the operations of a TestPState in the journal, where it appears as a module with one task and one
+// PState.
 type tested struct {
 	journal *journal.Recorder
 	module  string
-	// The writes field buffers the journal entries of the current transform until it has finished. They cannot be
-	// recorded earlier, because the first entry must list all the steps that the transform's path has taken.
-	writes *[]journal.Entry
+	// pendingWrites buffers the journal entries of the current transform. The first entry must list all the steps of
+	// the transform's path, which are known only when the transform ends.
+	pendingWrites *[]journal.Entry
 }
 
 // testObject is the PState's name in the journal.
@@ -31,7 +31,7 @@ func newTested() tested {
 	}
 	t := tested{journal: env.Journal}
 	if t.journal != nil {
-		t.writes = &[]journal.Entry{}
+		t.pendingWrites = &[]journal.Entry{}
 		t.module = fmt.Sprintf("TestPState %d", runenv.NextTest())
 		t.add(journal.Entry{Kind: journal.Launch, To: 1, Partition: 1, Vals: []any{testObject}})
 	}
@@ -50,7 +50,7 @@ func (t tested) add(e journal.Entry) {
 func (t tested) wrote(w pstate.Write) {
 	e := task.Wrote(w)
 	e.Object = testObject
-	*t.writes = append(*t.writes, e)
+	*t.pendingWrites = append(*t.pendingWrites, e)
 }
 
 // env returns an environment for running a path. If the journal records the steps of paths, the environment collects
@@ -63,13 +63,13 @@ func (t tested) env() *path.Env {
 	return e
 }
 
-// transformed() is called after a transform. It adds the buffered writes and the path's steps to the journal.
+// transformed adds the buffered writes of a finished transform to the journal, with the steps of its path.
 func (t tested) transformed(steps *path.Steps) {
 	if t.journal == nil {
 		return
 	}
-	writes := *t.writes
-	*t.writes = nil
+	writes := *t.pendingWrites
+	*t.pendingWrites = nil
 	if len(writes) == 0 && steps != nil {
 		writes = []journal.Entry{{Kind: journal.Unchanged, Object: testObject}}
 	}
@@ -91,7 +91,7 @@ func (t tested) read(c *path.Compiled, got []any, steps *path.Steps, err error) 
 	})
 }
 
-// ended() records the outcome of a transform: Discard if there is an error, and Commit otherwise.
+// ended records the outcome of a transform: Discard if there is an error, and Commit otherwise.
 func (t tested) ended(err error) {
 	if err != nil {
 		t.add(journal.Entry{Kind: journal.Discard, Names: []string{testObject}, Text: err.Error()})

@@ -18,7 +18,7 @@ type StreamTopology struct{ declared }
 // visible when it has finished on all tasks.
 type MicrobatchTopology struct{ declared }
 
-// The declared type holds the fields that are common to StreamTopology and MicrobatchTopology.
+// declared holds the fields that are common to StreamTopology and MicrobatchTopology.
 type declared struct {
 	m *engine.Module
 	s *engine.Topology
@@ -98,16 +98,16 @@ func (t declared) pstate(name string, s Schema, opts []Option) {
 //
 //	mb.Source("*words", "%mb", Invoke("%mb").Out("*word"), ops.Println("*word"))
 func (t *MicrobatchTopology) Source(depot string, frag string, body ...Stmt) {
-	t.batch(placeOf(depot), SourceOptions{Depot: depot}, frag, body)
+	t.addSource(placeOf(depot), SourceOptions{Depot: depot}, frag, body)
 }
 
 // SourceWith is like Source, but takes options. Retry and AckReturnAgg are not allowed, because they apply only to
 // stream topologies. A failed microbatch is always retried as a whole, until it succeeds.
 func (t *MicrobatchTopology) SourceWith(o SourceOptions, frag string, body ...Stmt) {
-	t.batch(placeOf(o.Depot), o, frag, body)
+	t.addSource(placeOf(o.Depot), o, frag, body)
 }
 
-func (t *MicrobatchTopology) batch(at dataflow.Pos, o SourceOptions, frag string, body []Stmt) {
+func (t *MicrobatchTopology) addSource(at dataflow.Pos, o SourceOptions, frag string, body []Stmt) {
 	fail := func(format string, args ...any) {
 		(&Setup{m: t.m}).failf(at, "source on %s: %s", o.Depot, fmt.Sprintf(format, args...))
 	}
@@ -162,8 +162,9 @@ func (c *Cluster) MicrobatchInfo(ctx context.Context, module, topology string) (
 	if err != nil {
 		return out, err
 	}
-	all := tasks[0]
-	out.ID, out.Records, out.Paused, out.Failed, out.Why = all.Decided, all.Records, all.Paused, all.Tries, all.Why
+	runner := tasks[0]
+	out.ID, out.Records, out.Paused = runner.Decided, runner.Records, runner.Paused
+	out.Failed, out.Why = runner.Tries, runner.Why
 	for _, t := range tasks {
 		for _, s := range t.Sources {
 			out.Partitions = append(out.Partitions, MicrobatchPartition{s.Depot, s.Source, s.Partition, s.Next, s.End})

@@ -8,12 +8,12 @@ import (
 )
 
 // Whole returns a navigator that reads a stored structure, such as a subindexed map, as one plain value. It exists only
-// in tests, because the value may be large. When the navigator visits a stored structure, it sets *stored to true. The
-// pointer may be nil.
-func Whole(stored *bool) Nav {
+// in tests, because the value may be large. If sawStored is not nil, it is set when the navigator visits such a
+// structure.
+func Whole(sawStored *bool) Nav {
 	see := func(_ *path.Env, v any) (any, error) {
-		if _, ok := v.(path.Struct); ok && stored != nil {
-			*stored = true
+		if _, ok := v.(path.Struct); ok && sawStored != nil {
+			*sawStored = true
 		}
 		return whole(v)
 	}
@@ -25,7 +25,7 @@ func whole(v any) (any, error) {
 	if !ok {
 		return v, nil
 	}
-	if there, err := s.Present(); err != nil || !there {
+	if present, err := s.Present(); err != nil || !present {
 		return nil, err
 	}
 	var keys, vals []any

@@ -12,7 +12,7 @@ import (
 // TestRecordsWhenAWorkerDies checks that a record is not retried when an unrelated worker crashes. In the test, a
 // thread receives the record and the crash notification in the same turn.
 func TestRecordsWhenAWorkerDies(t *testing.T) {
-	busy, goOn := make(chan bool), make(chan bool)
+	blocked, unblock := make(chan bool), make(chan bool)
 	c := NewCluster()
 	defer c.Close()
 	err := c.Launch(t.Context(), Module("M", func(setup *Setup, topologies *Topologies) {
@@ -22,8 +22,8 @@ func TestRecordsWhenAWorkerDies(t *testing.T) {
 		s.Source("*in", "*v",
 			Filter(Call(func(v string) bool {
 				if v == "first" {
-					busy <- true
-					<-goOn
+					blocked <- true
+					<-unblock
 				}
 				return true
 			}, "*v")),
@@ -35,7 +35,7 @@ func TestRecordsWhenAWorkerDies(t *testing.T) {
 	}
 	in := c.Depot("M", "*in")
 	fs := []*Future{in.AppendAsync(t.Context(), "first")}
-	<-busy
+	<-blocked
 	for range 3 {
 		fs = append(fs, in.AppendAsync(t.Context(), "later"))
 	}
@@ -44,7 +44,7 @@ func TestRecordsWhenAWorkerDies(t *testing.T) {
 		t.Fatal(err)
 	}
 	part.Deliver(&task.Broken{Task: 0})
-	goOn <- true
+	unblock <- true
 	for _, f := range fs {
 		if _, err := f.Wait(t.Context()); err != nil {
 			t.Error(err)

@@ -6,32 +6,32 @@ import (
 	"strings"
 )
 
-var firstWords = regexp.MustCompile(`(?m)^(?:fatal error|panic): (.*)$`)
+var fatalLine = regexp.MustCompile(`(?m)^(?:fatal error|panic): (.*)$`)
 
 // lastWords classifies a crash of the child process from the Go runtime's output on stderr. It also returns a message
 // for the user.
 func (r *Run) lastWords(o Outcome) (Kind, string) {
 	text := r.p.stderr.String()
-	said := ""
-	if m := firstWords.FindStringSubmatch(text); m != nil {
-		said = strings.TrimSpace(m[1])
+	fatal := ""
+	if m := fatalLine.FindStringSubmatch(text); m != nil {
+		fatal = strings.TrimSpace(m[1])
 	}
 	switch {
-	case strings.Contains(text, "goroutine stack exceeds") || said == "stack overflow":
+	case strings.Contains(text, "goroutine stack exceeds") || fatal == "stack overflow":
 		return StackOverflow, "stack overflow" + at(o.Pos) +
 			"; look for a recursive call that never reaches its base case"
-	case r.wantedMemory(said, text):
+	case r.ranOutOfMemory(fatal, text):
 		return Memory, fmt.Sprintf("the program exceeded the memory limit of %d MB%s; look for data that keeps growing in "+
 			"a loop", or(r.box.MemoryMB, 512), at(o.Pos))
-	case strings.HasPrefix(said, "concurrent map"):
+	case strings.HasPrefix(fatal, "concurrent map"):
 		return Crash, "concurrent map access" + at(o.Pos) +
 			": one goroutine wrote to a map while another was using it; protect the map with a sync.Mutex"
-	case strings.HasPrefix(said, "all goroutines are asleep"):
+	case strings.HasPrefix(fatal, "all goroutines are asleep"):
 		return Crash, "deadlock" + at(o.Pos) + ": all goroutines are blocked"
-	case strings.HasPrefix(said, "sync: "):
-		return Crash, said + at(o.Pos)
-	case said != "":
-		return Crash, "unrecovered panic" + at(o.Pos) + ": " + said
+	case strings.HasPrefix(fatal, "sync: "):
+		return Crash, fatal + at(o.Pos)
+	case fatal != "":
+		return Crash, "unrecovered panic" + at(o.Pos) + ": " + fatal
 	case r.killedByOthers():
 		return Memory, fmt.Sprintf("the operating system killed the program%s, probably because it used too much "+
 			"memory", at(o.Pos))

@@ -4,24 +4,24 @@ import (
 	"runtime/debug"
 )
 
-// kernelLimit is the ratio of the hard memory limit, which the kernel enforces, to the program's memory limit.
+// hardLimitFactor is the ratio of the hard memory limit, which the kernel enforces, to the program's memory limit.
 //
 // The kernel's limit must be higher, because the kernel also counts freed and reserved memory. The margin also lets the
 // sandbox's own memory check fire first, which gives a better error message.
-const kernelLimit = 2
+const hardLimitFactor = 2
 
-// garbage is the GOGC percentage of the child process. The high value favors speed over memory: a user is waiting for
+// gcPercent is the GOGC percentage of the child process. The high value favors speed over memory: a user is waiting for
 // the job, and most allocations are needed only until the job ends.
-const garbage = 400
+const gcPercent = 400
 
 // limitMemory limits the process to mb megabytes. The garbage collector runs more often near the limit, and the kernel
 // refuses allocations far beyond it. A goroutine's stack may use at most a quarter of the limit.
 func limitMemory(mb int) {
 	limit := int64(mb) << 20
-	debug.SetGCPercent(garbage)
+	debug.SetGCPercent(gcPercent)
 	debug.SetMemoryLimit(limit * 9 / 10)
 	debug.SetMaxStack(int(min(256<<20, limit/4)))
 	if !raceDetector {
-		limitData(limit * kernelLimit)
+		limitData(limit * hardLimitFactor)
 	}
 }

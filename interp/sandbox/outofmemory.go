@@ -15,15 +15,14 @@ var allocationFailure = regexp.MustCompile(`out of memory|cannot allocate memory
 var memoryFault = regexp.MustCompile(
 	`SIGSEGV|SIGBUS|unexpected signal during runtime execution|unexpected fault address`)
 
-// wantedMemory reports whether the child ran out of memory. The message argument is the fatal error, and text is the
-// whole crash output.
+// ranOutOfMemory reports whether the child ran out of memory, given its fatal error message and its whole stderr.
 //
 // A failed allocation can cause a segmentation fault. Such a fault therefore counts as out of memory if the child had
 // used more than half of its memory limit.
-func (r *Run) wantedMemory(message, text string) bool {
+func (r *Run) ranOutOfMemory(fatal, stderr string) bool {
 	limit := int64(or(r.box.MemoryMB, 512)) << 20
-	return r.status() == exitMemory || allocationFailure.MatchString(message) ||
-		strings.Contains(text, "signal: killed") ||
-		message == "" && allocationFailure.MatchString(text) ||
-		memoryFault.MatchString(text) && peakMemory(r.p.cmd.ProcessState) > limit/2
+	return r.status() == exitMemory || allocationFailure.MatchString(fatal) ||
+		strings.Contains(stderr, "signal: killed") ||
+		fatal == "" && allocationFailure.MatchString(stderr) ||
+		memoryFault.MatchString(stderr) && peakMemory(r.p.cmd.ProcessState) > limit/2
 }

@@ -128,8 +128,8 @@ func Combiner(zero, combine any, o ...rama.Option) func(args ...any) *rama.Expr 
 	return rama.NewAggregator(zero, combine, true, len(o) > 0)
 }
 
-// Accumulator returns a custom aggregator. The first argument is the initial state, or a function that returns it. The
-// step function takes the current state and a record's values, and returns the new state.
+// Accumulator returns a custom aggregator. init is the initial state, or a function that returns it. step takes the
+// current state and a record's values, and returns the new state.
 func Accumulator(init, step any) func(args ...any) *rama.Expr {
 	return rama.NewAggregator(init, step, false, false)
 }

@@ -49,6 +49,6 @@ func (d declaration) failf(format string, args ...any) {
 	panic(&DefinitionError{At: d.at, Reason: fmt.Sprintf(format, args...)})
 }
 
-// withPosition returns the name of a depot or PState unchanged. As a side effect, it gives the name the source position
-// at which the user called the helper, so that errors point to the user's code.
-func (d declaration) withPosition(object string) string { return AtName(d.at, object) }
+// withPosition associates the name of a depot or PState with the position of the user's Declare call, so that errors
+// point to the user's code. It returns name unchanged.
+func (d declaration) withPosition(name string) string { return AtName(d.at, name) }

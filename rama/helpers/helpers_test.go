@@ -108,10 +108,10 @@ func declareLog(t Topology) {
 
 func log(v any) Stmt { return LocalTransform("$$log", Key("entries"), AfterElem, TermVal(v)) }
 
-var logged = Path(Key("entries"), Subselect(All))
+var logEntries = Path(Key("entries"), Subselect(All))
 
-// underFaults runs a test for both kinds of topology, with and without replicas.
-func underFaults(t *testing.T, test func(t *testing.T, kind string, l Launch, seed int64, sim *sched.Sim)) {
+// runWithFaults runs a test with injected faults for both kinds of topology, with and without replicas.
+func runWithFaults(t *testing.T, test func(t *testing.T, kind string, l Launch, seed int64, sim *sched.Sim)) {
 	for _, kind := range []string{stream, microbatch} {
 		t.Run(kind, func(t *testing.T) {
 			for seed, last := simtest.Seeds(suite.Size[int64](6, 80)); seed <= last && !t.Failed(); seed++ {

@@ -10,7 +10,7 @@ import (
 )
 
 func TestSimIDs(t *testing.T) {
-	underFaults(t, func(t *testing.T, kind string, l Launch, _ int64, sim *sched.Sim) {
+	runWithFaults(t, func(t *testing.T, kind string, l Launch, _ int64, sim *sched.Sim) {
 		h := launch(t, module(kind, func(_ *Setup, t Topology) Stmt {
 			up, down := helpers.DeclareIDs("$$up", t), helpers.DeclareDescendingIDs("$$down", t)
 			declareLog(t)
@@ -31,7 +31,7 @@ func TestSimIDs(t *testing.T) {
 		keys := HashingKeys("k", tasks)
 		for task, key := range keys {
 			var entries [][]int64
-			h.read(&entries, "$$log", key, logged...)
+			h.read(&entries, "$$log", key, logEntries...)
 			last := []int64{0, 1 << 53}
 			for _, e := range entries {
 				if e[0] <= last[0] || e[1] >= last[1] || seen[e[0]] || seen[e[1]] ||

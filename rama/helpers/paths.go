@@ -27,26 +27,26 @@ func Newest(key, cursor, n any) []Nav {
 	} else if cursor == nil || Equal(cursor, 0) {
 		before = math.MaxInt64
 	}
-	return page(key, cursor, SortedMapRangeTo(before, RangeOptions{Max: atMost(n)}), ops.Reverse, ops.First)
+	return pagePath(key, cursor, SortedMapRangeTo(before, RangeOptions{Max: rangeMax(n)}), ops.Reverse, ops.First)
 }
 
 // Oldest is like Newest, but selects the oldest element first. To read elements that are added later, select again with
 // the cursor of the last page.
 func Oldest(key, cursor, n any) []Nav {
-	entries := SortedMapRangeFrom(orZero(cursor), RangeOptions{ExcludeStart: true, Max: atMost(n)})
-	return page(key, cursor, entries, ops.Identity, ops.Last)
+	entries := SortedMapRangeFrom(orZero(cursor), RangeOptions{ExcludeStart: true, Max: rangeMax(n)})
+	return pagePath(key, cursor, entries, ops.Identity, ops.Last)
 }
 
-// page returns a path that selects one page of the set at key. The "entries" argument selects the page's range, and
-// "order" is applied to the list of its elements. The "end" argument, ops.First or ops.Last, picks the position that
-// becomes the next cursor.
+// pagePath returns a path that selects one page of the set at key. rangeNav selects the page's entries, and reorder is
+// applied to the list of its elements. pickCursor (ops.First or ops.Last) picks the position that becomes the next
+// cursor.
 //
 // The path uses only functions of package ops, so that a remote cluster can evaluate all of it.
-func page(key, cursor any, entries Nav, order, end func(any) *Expr) []Nav {
-	return Path(Key(key, fieldElements), entries,
+func pagePath(key, cursor any, rangeNav Nav, reorder, pickCursor func(any) *Expr) []Nav {
+	return Path(Key(key, fieldElements), rangeNav,
 		Subselect(MultiPath(
-			Path(Subselect(MapVals), View(order)),
-			Path(Subselect(MapKeys), View(end), NilToVal(orZero(cursor))),
+			Path(Subselect(MapVals), View(reorder)),
+			Path(Subselect(MapKeys), View(pickCursor), NilToVal(orZero(cursor))),
 		)),
 		Transformed(PutVal(L{"elements", "cursor"}), Term(ops.ZipMap)),
 	)
@@ -71,9 +71,9 @@ func orZero(cursor any) any {
 	return cursor
 }
 
-// atMost converts a page size to a value for RangeOptions.Max. A size of 0 or nil should select nothing, but Max treats
-// those values as "no limit". They are therefore replaced with -1.
-func atMost(n any) any {
+// rangeMax converts a page size to a value for RangeOptions.Max. A size of 0 or nil should select nothing, but Max
+// treats those values as "no limit". They are therefore replaced with -1.
+func rangeMax(n any) any {
 	const none = -1
 	switch {
 	case isDynamic(n):

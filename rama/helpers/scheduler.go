@@ -37,10 +37,10 @@ type SchedulerOptions struct {
 // once: due items are appended to a depot, and retried on failure like any other record.
 type Scheduler struct {
 	declaration
-	topology   Topology
-	maxPerTick int
-	tick, due  string // the names of the tick depot and of the depot of due items
-	handled    bool
+	topology            Topology
+	maxPerTick          int
+	tickDepot, dueDepot string
+	hasHandler          bool
 }
 
 // DeclareScheduler declares a scheduler for a topology. For the name $$jobs, it declares the PState $$jobs, the tick
@@ -57,19 +57,19 @@ func DeclareScheduler(name string, setup *Setup, t Topology, options ...Schedule
 		d.failf("Every of %s must be at least 1ms, but got %v", name, o.Every)
 	}
 	depot := "*" + strings.TrimPrefix(name, "$$")
-	s := &Scheduler{declaration: d, topology: t, maxPerTick: cmp.Or(o.MaxPerTick, 1000), tick: depot + "Tick"}
+	s := &Scheduler{declaration: d, topology: t, maxPerTick: cmp.Or(o.MaxPerTick, 1000), tickDepot: depot + "Tick"}
 	switch t.(type) {
 	case *MicrobatchTopology:
 	case *StreamTopology:
-		s.due = depot + "Due"
-		setup.DeclareDepot(d.withPosition(s.due), Disallow)
-		setup.SetOption(d.withPosition(s.due), "depot.max.entries.per.partition", keptRecords)
-		setup.SetOption(d.withPosition(s.due), "depot.trim.coordinate.local.topologies", true)
+		s.dueDepot = depot + "Due"
+		setup.DeclareDepot(d.withPosition(s.dueDepot), Disallow)
+		setup.SetOption(d.withPosition(s.dueDepot), "depot.max.entries.per.partition", keptRecords)
+		setup.SetOption(d.withPosition(s.dueDepot), "depot.trim.coordinate.local.topologies", true)
 	default:
 		d.failf("the topology of %s must be the result of topologies.Stream or topologies.Microbatch, but got a %T",
 			name, t)
 	}
-	setup.DeclareTickDepot(d.withPosition(s.tick), cmp.Or(o.Every, time.Second))
+	setup.DeclareTickDepot(d.withPosition(s.tickDepot), cmp.Or(o.Every, time.Second))
 	t.DeclarePState(d.withPosition(name), FixedKeys{
 		fieldQueue: MapSchema(List, List).Subindexed().WithoutSize(),
 		fieldSlots: MapSchema(Object, List).Subindexed(),
@@ -103,7 +103,7 @@ func (s *Scheduler) Schedule(id, millis, item any) Stmt {
 // checkSchedulable returns an error for an item that would never be handled.
 func (s *Scheduler) checkSchedulable(nilID bool, timeType string) error {
 	switch {
-	case !s.handled:
+	case !s.hasHandler:
 		return fmt.Errorf("%s has no handler: call its Handle method in the module's definition", s.name)
 	case nilID:
 		return fmt.Errorf("cannot schedule an item in %s: its ID is nil", s.name)
@@ -136,10 +136,10 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 	// Record the source position of this call for error messages. Interpreted code provides none, so fall back to the
 	// position of the DeclareScheduler call.
 	call := declaration{s.name, cmp.Or(AtDeclaration(""), s.at)}
-	if s.handled {
+	if s.hasHandler {
 		call.failf("Handle is called twice for %s: a scheduler has one handler", s.name)
 	}
-	s.handled = true
+	s.hasHandler = true
 
 	slot, id, item, pending := GenVar("*slot"), GenVar("*id"), GenVar("*item"), GenVar("*pending")
 	source := func(body ...Stmt) Stmt { return AtStmt(call.at, Do(body...)) }
@@ -151,9 +151,9 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 			SortedMapRange(L{}, L{ops.Inc(ops.NowMillis())}, RangeOptions{Max: s.maxPerTick}), All,
 		).Out(Elems(slot, Elems(id, item))),
 	)
-	// take removes the item from the queue, if it is still there. Another event may have handled, canceled or replaced
-	// the item after the tick selected it.
-	take := func() Stmt {
+	// dequeue removes the item from the queue, if it is still there. Another event may have handled, canceled or
+	// replaced the item after the tick selected it.
+	dequeue := func() Stmt {
 		return Do(LocalSelect(s.name, Key(fieldQueue, slot), View(ops.NotNil)).Out(pending), If(pending, s.delete(id, slot)))
 	}
 	handle := Do(Let(item).Out(binding), Do(body...))
@@ -161,17 +161,18 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 	switch t := s.topology.(type) {
 	case *MicrobatchTopology:
 		tick := GenVar("%tick")
-		t.Source(call.withPosition(s.tick), tick, source(Invoke(tick), dueItems, take(), Filter(pending), handle))
+		t.Source(call.withPosition(s.tickDepot), tick,
+			source(Invoke(tick), dueItems, dequeue(), Filter(pending), handle))
 	case *StreamTopology:
-		// The first source runs on each tick. It appends each due item to the depot s.due, and removes the item from
-		// the queue as soon as the append is durable, even if the handler has a backlog.
+		// On each tick, the first source moves the due items to s.dueDepot. It dequeues an item as soon as the append
+		// is durable, even if the handler has a backlog.
 		//
-		// The second source reads s.due. It removes the item from the queue if the item is still there, and then runs
-		// the handler. Between these steps, it hops to the same task in order to commit the removal. Otherwise, a
-		// failing handler could roll back the removal, and every tick would append the item again.
-		t.Source(call.withPosition(s.tick), GenVar("*tick"),
-			source(dueItems, DepotAppend(s.due, L{slot, id, item}), take()))
-		t.Source(call.withPosition(s.due), Elems(slot, id, item),
-			source(take(), DirectPartition(ops.CurrentTaskID()), handle))
+		// The second source reads that depot, dequeues the item if necessary, and runs the handler. The hop to the same
+		// task commits the removal first. Otherwise, a failing handler could roll back the removal, and every tick
+		// would append the item again.
+		t.Source(call.withPosition(s.tickDepot), GenVar("*tick"),
+			source(dueItems, DepotAppend(s.dueDepot, L{slot, id, item}), dequeue()))
+		t.Source(call.withPosition(s.dueDepot), Elems(slot, id, item),
+			source(dequeue(), DirectPartition(ops.CurrentTaskID()), handle))
 	}
 }

@@ -13,8 +13,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// jobs is a module whose records are [ID time item]. A record with a nil time cancels the item with that ID.
-func jobs(kind string, o helpers.SchedulerOptions, handler func(*helpers.Scheduler) Stmt) *ModuleDef {
+// jobsModule returns a module that schedules records of the form [ID time item]. A record with a nil time cancels the
+// item with that ID.
+func jobsModule(kind string, o helpers.SchedulerOptions, handler func(*helpers.Scheduler) Stmt) *ModuleDef {
 	return module(kind, func(setup *Setup, t Topology) Stmt {
 		s := helpers.DeclareScheduler("$$jobs", setup, t, o)
 		declareLog(t)
@@ -27,7 +28,8 @@ func jobs(kind string, o helpers.SchedulerOptions, handler func(*helpers.Schedul
 func TestScheduler(t *testing.T) {
 	for _, kind := range []string{stream, microbatch} {
 		t.Run(kind, func(t *testing.T) {
-			h, clock := launchWithSimTime(t, jobs(kind, helpers.SchedulerOptions{Every: time.Minute, MaxPerTick: 2},
+			h, clock := launchWithSimTime(t, jobsModule(kind,
+				helpers.SchedulerOptions{Every: time.Minute, MaxPerTick: 2},
 				func(s *helpers.Scheduler) Stmt {
 					return Do(log("*job"), Filter(ops.Eq("*job", "repeat")), s.Schedule("r", 0, "again"))
 				}))
@@ -43,7 +45,7 @@ func TestScheduler(t *testing.T) {
 			for _, handled := range []L{{}, {"earliest", "first"}, {"second"}, {"repeat"}, {"again"}, {}} {
 				clock.Advance(time.Minute)
 				want = append(want, handled...)
-				h.expect(want, "$$log", 0, logged...)
+				h.expect(want, "$$log", 0, logEntries...)
 			}
 			h.expect(0, "$$jobs", 0, helpers.Pending()...)
 		})
@@ -56,7 +58,7 @@ func TestFailingHandler(t *testing.T) {
 	for hops := range 3 {
 		broken := true
 		options := helpers.SchedulerOptions{MaxPerTick: 2}
-		h, clock := launchWithSimTime(t, jobs(stream, options, func(*helpers.Scheduler) Stmt {
+		h, clock := launchWithSimTime(t, jobsModule(stream, options, func(*helpers.Scheduler) Stmt {
 			var body []Stmt
 			for range hops {
 				body = append(body, GlobalPartition())
@@ -66,13 +68,13 @@ func TestFailingHandler(t *testing.T) {
 		}))
 		h.append(L{1, 0, "bad"}, L{2, 0, "good"}, L{3, 0, "good"})
 		clock.Advance(time.Minute)
-		h.expect(L{"good", "good"}, "$$log", 0, logged...)
+		h.expect(L{"good", "good"}, "$$log", 0, logEntries...)
 		if p, err := h.c.Depot("M", "*jobsDue").Read(t.Context(), 0, 3, 4); err == nil {
 			t.Errorf("an item was appended twice: %v", p)
 		}
 		broken = false
 		clock.Advance(2 * time.Minute)
-		h.expect(L{"good", "good", "bad"}, "$$log", 0, logged...)
+		h.expect(L{"good", "good", "bad"}, "$$log", 0, logEntries...)
 		clock.Close()
 	}
 }
@@ -114,7 +116,7 @@ type entry struct {
 }
 
 func TestSimScheduler(t *testing.T) {
-	underFaults(t, func(t *testing.T, kind string, l Launch, seed int64, sim *sched.Sim) {
+	runWithFaults(t, func(t *testing.T, kind string, l Launch, seed int64, sim *sched.Sim) {
 		// Disable clock faults. They set the clock back by up to two days, so the items would not become due during the
 		// test.
 		sim.Faults.Clock = 0
@@ -144,7 +146,7 @@ func TestSimScheduler(t *testing.T) {
 		pending, started, finished := map[string]int64{}, map[int64]bool{}, map[[2]int64]int{}
 		for _, key := range HashingKeys("k", tasks) {
 			var entries []entry
-			h.read(&entries, "$$log", key, logged...)
+			h.read(&entries, "$$log", key, logEntries...)
 			for _, e := range entries {
 				switch e.Op {
 				case "schedule":

@@ -84,15 +84,15 @@ func optionalArg[T any](d declaration, options []T) (o T) {
 // element in place. Repeating an Add therefore does not change the order.
 func (s *Sets) Add(key, element any) Stmt {
 	k, e, id := GenVar("*key"), GenVar("*element"), GenVar("*id")
-	known, position := GenVar("*known"), GenVar("*position")
+	existing, position := GenVar("*known"), GenVar("*position")
 	return Do(
 		Let(key).Out(k),
 		Let(element).Out(e),
 		Call(s.id, e).Out(id),
 		If(ops.IsNil(id), Throw("cannot add to "+s.name+": the element or its ID is nil")),
-		LocalSelect(s.name, Key(k, fieldPositions, id)).Out(known),
-		If(known,
-			LocalTransform(s.name, Key(k, fieldElements, known), TermVal(e)),
+		LocalSelect(s.name, Key(k, fieldPositions, id)).Out(existing),
+		If(existing,
+			LocalTransform(s.name, Key(k, fieldElements, existing), TermVal(e)),
 		).Else(
 			LocalSelect(s.name, Key(k, fieldLast), NilToVal(0), View(ops.Inc)).Out(position),
 			LocalTransform(s.name, Key(k), MultiPath(

@@ -43,7 +43,7 @@ func (o setOp) applyTo(set []element, limit int) []element {
 
 func TestSimSets(t *testing.T) {
 	const limit, ids, records = 4, 9, 70
-	underFaults(t, func(t *testing.T, kind string, l Launch, seed int64, sim *sched.Sim) {
+	runWithFaults(t, func(t *testing.T, kind string, l Launch, seed int64, sim *sched.Sim) {
 		h := launch(t, module(kind, func(_ *Setup, t Topology) Stmt {
 			byID := helpers.SetOptions{ID: func(e element) int { return e.ID }, IDClass: Long}
 			a := helpers.DeclareOrderedSets("$$ordered", t, String, ClassOf(element{}), byID)
@@ -77,7 +77,7 @@ func TestSimSets(t *testing.T) {
 		versions := map[int]bool{}
 		for _, key := range keys {
 			var history []setOp
-			h.read(&history, "$$log", key, logged...)
+			h.read(&history, "$$log", key, logEntries...)
 			for pstate, limit := range []int{ids, limit} {
 				var want []element
 				for _, o := range history {
@@ -93,29 +93,29 @@ func TestSimSets(t *testing.T) {
 }
 
 // checkSet reads the set at key with Size, Has, Oldest and Newest, and compares the results with want. It calls Has for
-// the IDs from 0 to ids-1, and reads pages of n elements.
-func (h harness) checkSet(pstate, key string, want []element, ids, n int) {
+// each ID below numIDs.
+func (h harness) checkSet(pstate, key string, want []element, numIDs, pageSize int) {
 	h.Helper()
 	h.expect(len(want), pstate, key, helpers.Size(key)...)
-	for id := range ids {
+	for id := range numIDs {
 		h.expect(slices.ContainsFunc(want, func(e element) bool { return e.ID == id }), pstate, key, helpers.Has(key, id)...)
 	}
 	for _, path := range []func(key, cursor, n any) []Nav{helpers.Oldest, helpers.Newest} {
 		var got []element
 		for cursor, more := int64(0), true; more && len(got) <= len(want); {
 			var p page[element]
-			h.read(&p, pstate, key, path(key, cursor, n)...)
-			got, cursor, more = append(got, p.Elements...), p.Cursor, len(p.Elements) == n
+			h.read(&p, pstate, key, path(key, cursor, pageSize)...)
+			got, cursor, more = append(got, p.Elements...), p.Cursor, len(p.Elements) == pageSize
 		}
 		if !slices.Equal(got, want) {
-			h.Fatalf("%s[%s] in pages of %d is %v, want %v", pstate, key, n, got, want)
+			h.Fatalf("%s[%s] in pages of %d is %v, want %v", pstate, key, pageSize, got, want)
 		}
 		slices.Reverse(want)
 	}
 }
 
-// numbers is a module that adds each number in a record to the set "k".
-func numbers(limit int) *ModuleDef {
+// numbersModule returns a module that adds each number in a record to the set "k".
+func numbersModule(limit int) *ModuleDef {
 	return module(stream, func(_ *Setup, t Topology) Stmt {
 		return Do(ops.Explode("*record").Out("*n"), helpers.DeclareBoundedSets("$$s", t, String, Long, limit).Add("k", "*n"))
 	})
@@ -123,7 +123,7 @@ func numbers(limit int) *ModuleDef {
 
 // TestPages checks that a path selects the same pages whether its arguments are constants or variables.
 func TestPages(t *testing.T) {
-	m := numbers(5)
+	m := numbersModule(5)
 	h, _ := launchWithSimTime(t, Module("M", func(setup *Setup, topologies *Topologies) {
 		m.Define(setup, topologies)
 		topologies.Query("pages", In("*key", "*cursor", "*n"), "*pages",
@@ -132,19 +132,19 @@ func TestPages(t *testing.T) {
 			OriginPartition(), Let(L{"*oldest", "*newest"}).Out("*pages"))
 	}))
 	h.append(L{10, 20, 30, 40})
-	of := func(cursor int, elements ...any) M { return M{"elements": L(elements), "cursor": cursor} }
+	pageOf := func(cursor int, elements ...any) M { return M{"elements": L(elements), "cursor": cursor} }
 	for _, c := range []struct {
 		key, cursor, n any
 		oldest, newest M
 	}{
-		{"k", 0, 2, of(2, 10, 20), of(3, 40, 30)},
-		{"k", nil, 1, of(1, 10), of(4, 40)},
-		{"k", 3, 9, of(4, 40), of(1, 20, 10)},
-		{"k", 4, 1, of(4), of(3, 30)},
-		{"k", 1, 1, of(2, 20), of(1)},
-		{"k", 2, 0, of(2), of(2)},
-		{"k", 0, -1, of(0), of(0)},
-		{"missing", 0, 3, of(0), of(0)},
+		{"k", 0, 2, pageOf(2, 10, 20), pageOf(3, 40, 30)},
+		{"k", nil, 1, pageOf(1, 10), pageOf(4, 40)},
+		{"k", 3, 9, pageOf(4, 40), pageOf(1, 20, 10)},
+		{"k", 4, 1, pageOf(4), pageOf(3, 30)},
+		{"k", 1, 1, pageOf(2, 20), pageOf(1)},
+		{"k", 2, 0, pageOf(2), pageOf(2)},
+		{"k", 0, -1, pageOf(0), pageOf(0)},
+		{"missing", 0, 3, pageOf(0), pageOf(0)},
 	} {
 		h.expect(c.oldest, "$$s", c.key, helpers.Oldest(c.key, c.cursor, c.n)...)
 		h.expect(c.newest, "$$s", c.key, helpers.Newest(c.key, c.cursor, c.n)...)
@@ -158,14 +158,14 @@ func TestPages(t *testing.T) {
 }
 
 func TestLowerLimit(t *testing.T) {
-	h, _ := launchWithSimTime(t, numbers(200))
+	h, _ := launchWithSimTime(t, numbersModule(200))
 	var all L
 	for i := range 150 {
 		all = append(all, i)
 	}
 	h.append(all)
 	h.expect(150, "$$s", "k", helpers.Size("k")...)
-	if err := h.c.Update(t.Context(), numbers(2)); err != nil {
+	if err := h.c.Update(t.Context(), numbersModule(2)); err != nil {
 		t.Fatal(err)
 	}
 	for i, size := range []int{51, 2, 2} {

@@ -137,13 +137,13 @@ func (p Package) describe(ctx context.Context, response *inspect.Response) error
 			fmt.Fprintf(os.Stderr, "Warning: %v. Until then, a record that uses the second type fails.\n", value.NameClash(t))
 		}
 	}
-	var security *tls.Config
+	var tlsConfig *tls.Config
 	if in.TLSDir != "" {
-		if _, security, err = certs.Node(in.TLSDir); err != nil {
+		if _, tlsConfig, err = certs.Node(in.TLSDir); err != nil {
 			return err
 		}
 	}
-	cluster, err := client.Open(ctx, in.Node, security)
+	cluster, err := client.Open(ctx, in.Node, tlsConfig)
 	if err != nil {
 		return err
 	}

@@ -20,15 +20,15 @@ func (c *compiler) call(e *ast.CallExpr) (do step, results []expr) {
 		return nil, []expr{c.builtin(name, e)}
 	case "delete":
 		m := c.expr(e.Args[0])
-		ref, key := m.ref, c.reflectedAs(c.expr(e.Args[1]), m.typ.Key())
+		ref, key := m.ref, c.toReflectAs(c.expr(e.Args[1]), m.typ.Key())
 		return func(f *frame) { ref(f).SetMapIndex(key(f), reflect.Value{}) }, nil
 	}
 	fn, args := c.ident(name), c.exprs(e.Args)
-	if fn.known.IsValid() && !e.Ellipsis.IsValid() && !mayModifyEarlierArg(args, e.Args) {
-		if callee := c.done[name]; callee != nil && !callee.maker {
+	if fn.constVal.IsValid() && !e.Ellipsis.IsValid() && !mayModifyEarlierArg(args, e.Args) {
+		if callee := c.compiled[name]; callee != nil && !callee.isMaker {
 			return c.directCall(callee, args)
 		}
-		if result, ok := c.typedCall(fn.known.Interface(), args); ok {
+		if result, ok := c.typedCall(fn.constVal.Interface(), args); ok {
 			return nil, []expr{result}
 		}
 	}
@@ -47,12 +47,12 @@ func (c *compiler) exprs(list []ast.Expr) []expr {
 // g()), g could assign to the package variable x. Compiled Go would pass the new value of x to f. To get the same
 // behavior, f must be called through reflectCall.
 func mayModifyEarlierArg(args []expr, syntax []ast.Expr) bool {
-	shared := false
+	sawShared := false
 	for i, a := range args {
-		if _, calls := syntax[i].(*ast.CallExpr); calls && shared {
+		if _, isCall := syntax[i].(*ast.CallExpr); isCall && sawShared {
 			return true
 		}
-		shared = shared || a.shared
+		sawShared = sawShared || a.shared
 	}
 	return false
 }
@@ -62,22 +62,22 @@ func mayModifyEarlierArg(args []expr, syntax []ast.Expr) bool {
 func (c *compiler) directCall(callee *function, args []expr) (step, []expr) {
 	require(len(args) == len(callee.params))
 	peer := func(f *frame) *frame { return f.peer }
-	var pass, fetch []step
+	var copyArgs, copyResults []step
 	var results []expr
 	for i, p := range callee.params {
-		pass = append(pass, p.set(inFrame(peer, c.coerce(args[i], p.typ))))
+		copyArgs = append(copyArgs, p.set(inFrame(peer, c.coerce(args[i], p.typ))))
 	}
 	for _, r := range callee.results {
 		v := c.variable(r.typ)
-		results, fetch = append(results, v), append(fetch, v.set(inFrame(peer, r)))
+		results, copyResults = append(results, v), append(copyResults, v.set(inFrame(peer, r)))
 	}
 	return func(f *frame) {
 		g := callee.acquire()
 		g.peer = f
-		runAll(pass, g)
+		runAll(copyArgs, g)
 		callee.run(g)
 		f.peer = g
-		runAll(fetch, f)
+		runAll(copyResults, f)
 		callee.release(g)
 	}, results
 }
@@ -86,7 +86,7 @@ func (c *compiler) directCall(callee *function, args []expr) (step, []expr) {
 func (c *compiler) method(x expr, name string) expr {
 	m, ok := x.typ.MethodByName(name)
 	require(ok && m.IsExported())
-	t, i, ref := m.Type, m.Index, c.reflected(x)
+	t, i, ref := m.Type, m.Index, c.toReflect(x)
 	if x.typ.Kind() != reflect.Interface {
 		t = reflect.Zero(x.typ).Method(i).Type() // the method's signature without the receiver
 	}
@@ -104,9 +104,9 @@ func (c *compiler) reflectCall(fn expr, args []expr, spread bool) (step, []expr)
 	in := make([]func(*frame) reflect.Value, len(args))
 	for i, a := range args {
 		if i < fixed {
-			in[i] = c.reflectedAs(a, t.In(i))
+			in[i] = c.toReflectAs(a, t.In(i))
 		} else {
-			in[i] = c.reflectedAs(a, t.In(fixed).Elem())
+			in[i] = c.toReflectAs(a, t.In(fixed).Elem())
 		}
 	}
 	// Pass a nil slice explicitly if there are no variadic arguments, as Go does. reflect.Value.Call would pass an
@@ -116,7 +116,7 @@ func (c *compiler) reflectCall(fn expr, args []expr, spread bool) (step, []expr)
 	}
 	var results []expr
 	for i := range t.NumOut() {
-		results = append(results, passedValue(t.Out(i), i))
+		results = append(results, loadCallValue(t.Out(i), i))
 	}
 	return func(f *frame) {
 		var buf [4]reflect.Value
@@ -153,15 +153,15 @@ func (c *compiler) builtin(name string, e *ast.CallExpr) expr {
 	case name == "cap":
 		return expr{typ: intType, num: func(f *frame) int64 { return int64(first(f).Cap()) }}
 	case name == "copy":
-		from := c.reflected(args[1])
+		from := c.toReflect(args[1])
 		return expr{typ: intType, num: func(f *frame) int64 { return int64(reflect.Copy(first(f), from(f))) }}
 	case e.Ellipsis.IsValid():
-		rest := c.reflectedAs(args[1], t)
+		rest := c.toReflectAs(args[1], t)
 		return load(t, func(f *frame) reflect.Value { return reflect.AppendSlice(first(f), rest(f)) })
 	}
 	var elems []func(*frame) reflect.Value
 	for _, a := range args[1:] {
-		elems = append(elems, c.reflectedAs(a, t.Elem()))
+		elems = append(elems, c.toReflectAs(a, t.Elem()))
 	}
 	return load(t, func(f *frame) reflect.Value {
 		var buf [4]reflect.Value

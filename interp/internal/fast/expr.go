@@ -23,9 +23,9 @@ func (c *compiler) expr(e ast.Expr) expr {
 			return nilTest(c.expr(e.X), e.Op == token.EQL)
 		}
 		x, y := c.expr(e.X), c.expr(e.Y)
-		// In the generated interrupt check "Stop.N != 0", the 0 is untyped, so give it the type of the left operand.
-		// Generated code has no other untyped constants.
-		if isLiteral(e.Y, "0") && integer(x.typ) {
+		// The untyped 0 in the generated interrupt check "Stop.N != 0" takes the type of the left operand. Generated
+		// code has no other untyped constants.
+		if isLiteral(e.Y, "0") && isInteger(x.typ) {
 			y = constant(reflect.Zero(x.typ))
 		}
 		return binary(e.Op, x, y)
@@ -73,8 +73,7 @@ func (c *compiler) ident(name string) expr {
 	}
 	v, ok := c.Values[name]
 	require(ok)
-	// An addressable value is a variable, unless its name starts with C. The names C0, C1 and so on belong to the
-	// program's constants.
+	// Treat an addressable value as a variable. The program's constants (named C0, C1 and so on) are the exception.
 	if v.CanAddr() && !strings.HasPrefix(name, "C") {
 		return lvalue(v.Type(), true, func(*frame) reflect.Value { return v })
 	}
@@ -99,8 +98,8 @@ func (c *compiler) intExpr(e ast.Expr) func(*frame) int64 { return c.coerce(c.ex
 
 func (c *compiler) deref(p expr) expr {
 	require(p.typ.Kind() == reflect.Pointer)
-	if p.known.IsValid() && !p.known.IsNil() { // a constant pointer is the address of a package variable
-		v := p.known.Elem()
+	if p.constVal.IsValid() && !p.constVal.IsNil() { // a constant pointer is the address of a package variable
+		v := p.constVal.Elem()
 		return lvalue(v.Type(), true, func(*frame) reflect.Value { return v })
 	}
 	ref, h := p.ref, c.Host
@@ -126,8 +125,8 @@ func (c *compiler) field(x expr, name string) expr {
 
 // index compiles x[index].
 //
-// This method and compiler.slice leave it to package reflect to panic if an index is out of range. The other back end,
-// yaegi, does the same, so both report the same error. A bounds check in the generated code, if any, takes precedence.
+// If the index is out of range and the generated code has not checked it, package reflect panics. The same happens in
+// yaegi, so both back ends report the same error. This also applies to compiler.slice.
 func (c *compiler) index(x expr, index ast.Expr) expr {
 	if x.typ.Kind() == reflect.Map {
 		elem, _ := c.lookup(x, index)
@@ -189,7 +188,7 @@ func length(x expr) expr {
 // lookup compiles both results of "elem, found := m[index]".
 func (c *compiler) lookup(m expr, index ast.Expr) (elem, found expr) {
 	t, ref, key := m.typ, m.ref, c.expr(index)
-	k := c.reflectedAs(key, t.Key())
+	k := c.toReflectAs(key, t.Key())
 	if typed := lookups[t]; typed != nil {
 		elem, found = typed(ref, c.coerce(key, t.Key()))
 	} else {
@@ -203,7 +202,7 @@ func (c *compiler) lookup(m expr, index ast.Expr) (elem, found expr) {
 		found = expr{typ: boolType, num: func(f *frame) int64 { return boolToInt(ref(f).MapIndex(k(f)).IsValid()) }}
 	}
 	elem.set = func(x expr) step {
-		v := c.reflected(x)
+		v := c.toReflect(x)
 		return func(f *frame) { ref(f).SetMapIndex(k(f), v(f)) }
 	}
 	return elem, found
@@ -224,7 +223,7 @@ func (c *compiler) composite(e *ast.CompositeLit) expr {
 	for i, el := range e.Elts {
 		if kv, ok := el.(*ast.KeyValueExpr); ok {
 			require(t.Kind() == reflect.Map)
-			k, v := c.reflectedAs(c.expr(kv.Key), t.Key()), c.reflectedAs(c.expr(kv.Value), t.Elem())
+			k, v := c.toReflectAs(c.expr(kv.Key), t.Key()), c.toReflectAs(c.expr(kv.Value), t.Elem())
 			fill = append(fill, func(f *frame, m reflect.Value) { m.SetMapIndex(k(f), v(f)) })
 		} else {
 			store := storer(c.coerce(c.expr(el), t.Elem()))

@@ -33,7 +33,7 @@ type Program struct {
 
 // Extract compiles the supported functions, removes them from file, and returns them by name.
 func Extract(file *ast.File, p Program) map[string]reflect.Value {
-	u := &unit{Program: p, decls: map[string]*ast.FuncDecl{}, done: map[string]*function{}}
+	u := &unit{Program: p, decls: map[string]*ast.FuncDecl{}, compiled: map[string]*function{}}
 	for _, d := range file.Decls {
 		if d, ok := d.(*ast.FuncDecl); ok {
 			u.decls[d.Name.Name] = d
@@ -54,8 +54,8 @@ func Extract(file *ast.File, p Program) map[string]reflect.Value {
 // unit holds the state of the compilation of a program.
 type unit struct {
 	Program
-	decls map[string]*ast.FuncDecl
-	done  map[string]*function // nil for a function that is unsupported or still being compiled
+	decls    map[string]*ast.FuncDecl
+	compiled map[string]*function // nil for a function that is unsupported or still being compiled
 }
 
 // unsupported is the panic that abandons the compilation of a function.
@@ -78,10 +78,10 @@ func requireType[T any](x any) T {
 // function returns the compiled form of a declaration, or nil if it is unsupported.
 func (u *unit) function(d *ast.FuncDecl) *function {
 	name := d.Name.Name
-	if fn, seen := u.done[name]; seen {
+	if fn, seen := u.compiled[name]; seen {
 		return fn
 	}
-	u.done[name] = nil
+	u.compiled[name] = nil
 	defer func() {
 		if r := recover(); r != nil && r != (unsupported{}) {
 			panic(r)
@@ -90,7 +90,7 @@ func (u *unit) function(d *ast.FuncDecl) *function {
 	c := &compiler{unit: u, fn: &function{name: name, unwind: u.Unwind},
 		vars: map[string]expr{}, labels: map[string]*label{}, end: &label{}}
 	c.declaration(d)
-	u.done[name] = c.fn
+	u.compiled[name] = c.fn
 	return c.fn
 }
 
@@ -117,8 +117,8 @@ func (c *compiler) declaration(d *ast.FuncDecl) {
 		fn.value = closure{fn: fn}.funcValue()
 		return
 	}
-	fn.maker = true
-	_, fn.capture = c.parameters(typ, d.Type)
+	fn.isMaker = true
+	_, fn.setCaptured = c.declareParams(typ, d.Type)
 	c.stmts(prologue)
 	c.body(out[0], lit.Type, lit.Body.List)
 	fn.value = reflect.MakeFunc(typ, func(captured []reflect.Value) []reflect.Value {
@@ -145,25 +145,25 @@ func splitMaker(body []ast.Stmt) (prologue []ast.Stmt, lit *ast.FuncLit) {
 func (c *compiler) body(typ reflect.Type, header *ast.FuncType, body []ast.Stmt) {
 	fn := c.fn
 	fn.typ = typ
-	fn.params, fn.receive = c.parameters(typ, header)
+	fn.params, fn.setParams = c.declareParams(typ, header)
 	for t := range typ.Outs() {
 		result := c.variable(t)
 		fn.results = append(fn.results, result)
-		fn.send = append(fn.send, detached(result))
+		fn.getResults = append(fn.getResults, toReflectCopy(result))
 	}
 	c.stmts(body)
 	c.bindLabel(c.end)
 }
 
-// parameters() declares a function's parameters as variables. It also returns the steps that copy a call's arguments
-// from frame.values into those variables.
-func (c *compiler) parameters(typ reflect.Type, header *ast.FuncType) (params []expr, receive []step) {
+// declareParams declares a function's parameters as variables. The steps in setParams copy a call's arguments from
+// frame.values into those variables.
+func (c *compiler) declareParams(typ reflect.Type, header *ast.FuncType) (params []expr, setParams []step) {
 	for i, field := range header.Params.List {
 		require(len(field.Names) == 1)
 		p := c.declare(field.Names[0], typ.In(i))
-		params, receive = append(params, p), append(receive, p.set(passedValue(p.typ, i)))
+		params, setParams = append(params, p), append(setParams, p.set(loadCallValue(p.typ, i)))
 	}
-	return params, receive
+	return params, setParams
 }
 
 func (c *compiler) declare(id *ast.Ident, t reflect.Type) expr {

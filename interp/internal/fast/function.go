@@ -13,42 +13,39 @@ type frame struct {
 	refs  []reflect.Value // variables of all other types; addressable, and allocated with the frame
 
 	values []reflect.Value // the arguments or results of the latest call through reflection
-	// peer is used when one compiled function calls another directly. While the arguments are copied, it points to the
-	// caller's frame. While the results are copied, it points to the callee's frame.
+	// peer is the other frame in a direct call between compiled functions. It is the caller's frame while the arguments
+	// are copied, and the callee's frame while the results are copied.
 	peer *frame
 }
 
 // step is a compiled statement without control flow.
 type step = func(*frame)
 
-// instruction is a statement or a jump. A statement sets instruction.do. A jump sets instruction.to, and is skipped if
-// instruction.unless is set and evaluates to true.
+// instruction is either a statement (stmt is set) or a jump to target. The jump is taken if cond is nil or evaluates to
+// false.
 type instruction struct {
-	do     step
-	unless func(*frame) int64
-	to     *label
+	stmt   step
+	cond   func(*frame) int64
+	target *label
 }
 
 // label is the index of an instruction.
 type label struct{ pc int }
 
-// function is a compiled function.
-//
-// If maker is true, this struct describes a closure. The value field is then not the closure itself, but the generated
-// function that creates it (see splitMaker).
+// function is a compiled function or closure. For a closure, isMaker is true, and value is the generated function that
+// creates the closure (see splitMaker).
 type function struct {
-	name   string
-	value  reflect.Value // the function as a callable Go value
-	typ    reflect.Type
-	maker  bool
-	code   []instruction
-	unwind func(name string)
+	name    string
+	value   reflect.Value // the function as a callable Go value
+	typ     reflect.Type
+	isMaker bool
+	code    []instruction
+	unwind  func(name string)
 
 	params, results []expr
-	// Both lists of steps read from frame.values. The capture list sets the captured variables, and the receive list
-	// sets the parameters.
-	capture, receive []step
-	send             []func(*frame) reflect.Value // each function copies one result out of the frame
+	// These steps copy frame.values into the captured variables and the parameters, respectively.
+	setCaptured, setParams []step
+	getResults             []func(*frame) reflect.Value // each function copies one result out of the frame
 
 	nums, strs, boxes int // the number of slots of each kind in a frame
 	refs              []reflect.Type
@@ -89,10 +86,10 @@ func (fn *function) run(f *frame) {
 	for code, pc := fn.code, 0; pc < len(code); {
 		in := &code[pc]
 		pc++
-		if in.do != nil {
-			in.do(f)
-		} else if in.unless == nil || in.unless(f) == 0 {
-			pc = in.to.pc
+		if in.stmt != nil {
+			in.stmt(f)
+		} else if in.cond == nil || in.cond(f) == 0 {
+			pc = in.target.pc
 		}
 	}
 	returned = true
@@ -114,24 +111,24 @@ type closure struct {
 func (c closure) enter() *frame {
 	f := c.fn.acquire()
 	f.values = c.captured
-	runAll(c.fn.capture, f)
+	runAll(c.fn.setCaptured, f)
 	return f
 }
 
 // funcValue returns a Go function that calls c.
 func (c closure) funcValue() reflect.Value {
 	fn := c.fn
-	if entry := entries()[fn.typ]; entry != nil {
-		return reflect.ValueOf(entry(c))
+	if adapter := adapters()[fn.typ]; adapter != nil {
+		return reflect.ValueOf(adapter(c))
 	}
 	return reflect.MakeFunc(fn.typ, func(args []reflect.Value) []reflect.Value {
 		f := c.enter()
 		f.values = args
-		runAll(fn.receive, f)
+		runAll(fn.setParams, f)
 		fn.run(f)
-		out := make([]reflect.Value, len(fn.send))
-		for i, send := range fn.send {
-			out[i] = send(f)
+		out := make([]reflect.Value, len(fn.getResults))
+		for i, getResult := range fn.getResults {
+			out[i] = getResult(f)
 		}
 		fn.release(f)
 		return out

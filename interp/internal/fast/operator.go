@@ -9,8 +9,8 @@ import (
 func binary(op token.Token, x, y expr) expr {
 	t, a, b := x.typ, x.num, y.num
 	if op == token.SHL || op == token.SHR {
-		require(integer(t) && integer(y.typ))
-		return truncateInt(t, shift(op, signed(t), a, b))
+		require(isInteger(t) && isInteger(y.typ))
+		return truncateInt(t, shift(op, isSigned(t), a, b))
 	}
 	require(t == y.typ)
 	switch op {
@@ -25,14 +25,14 @@ func binary(op token.Token, x, y expr) expr {
 	case x.str != nil:
 		a, b := x.str, y.str
 		return expr{typ: t, str: func(f *frame) string { return a(f) + b(f) }}
-	case floating(t):
-		return roundFloat(t, arithmetic(op, floats(x), floats(y)))
-	case unsigned(t) && op == token.QUO:
+	case isFloat(t):
+		return roundFloat(t, arithmetic(op, floatGetter(x), floatGetter(y)))
+	case isUnsigned(t) && op == token.QUO:
 		return truncateInt(t, func(f *frame) int64 { return int64(uint64(a(f)) / uint64(b(f))) })
-	case unsigned(t) && op == token.REM:
+	case isUnsigned(t) && op == token.REM:
 		return truncateInt(t, func(f *frame) int64 { return int64(uint64(a(f)) % uint64(b(f))) })
 	}
-	require(integer(t))
+	require(isInteger(t))
 	return truncateInt(t, integerArithmetic(op, a, b))
 }
 
@@ -81,10 +81,10 @@ func comparison(op token.Token, x, y expr) func(*frame) int64 {
 	switch {
 	case x.str != nil:
 		return compare(op, x.str, y.str)
-	case floating(x.typ):
-		return compare(op, floats(x), floats(y))
-	case unsigned(x.typ):
-		return compare(op, naturals(x), naturals(y))
+	case isFloat(x.typ):
+		return compare(op, floatGetter(x), floatGetter(y))
+	case isUnsigned(x.typ):
+		return compare(op, uintGetter(x), uintGetter(y))
 	case x.num != nil:
 		return compare(op, x.num, y.num)
 	}
@@ -109,14 +109,14 @@ func compare[T cmp.Ordered](op token.Token, a, b func(*frame) T) func(*frame) in
 	return func(f *frame) int64 { return boolToInt(a(f) >= b(f)) }
 }
 
-// nilTest compiles x == nil if the equal argument is true, and otherwise x != nil.
-func nilTest(x expr, equal bool) expr {
+// nilTest compiles x == nil if wantNil is true, and x != nil otherwise.
+func nilTest(x expr, wantNil bool) expr {
 	box, ref := x.box, x.ref
 	switch x.typ.Kind() {
 	case reflect.Interface:
-		return expr{typ: boolType, num: func(f *frame) int64 { return boolToInt((box(f) == nil) == equal) }}
+		return expr{typ: boolType, num: func(f *frame) int64 { return boolToInt((box(f) == nil) == wantNil) }}
 	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Func, reflect.Chan:
-		return expr{typ: boolType, num: func(f *frame) int64 { return boolToInt(ref(f).IsNil() == equal) }}
+		return expr{typ: boolType, num: func(f *frame) int64 { return boolToInt(ref(f).IsNil() == wantNil) }}
 	}
 	panic(unsupported{})
 }
@@ -130,29 +130,29 @@ func unary(op token.Token, x expr) expr {
 		return expr{typ: t, num: func(f *frame) int64 { return a(f) ^ 1 }}
 	case op == token.XOR:
 		return truncateInt(t, func(f *frame) int64 { return ^a(f) })
-	case op == token.SUB && floating(t):
+	case op == token.SUB && isFloat(t):
 		return expr{typ: t, num: func(f *frame) int64 { return bits(-float(a(f))) }}
 	}
-	require(op == token.SUB && integer(t))
+	require(op == token.SUB && isInteger(t))
 	return truncateInt(t, func(f *frame) int64 { return -a(f) })
 }
 
 func (c *compiler) conversion(x expr, t reflect.Type) expr {
 	from, a := x.typ, x.num
 	switch {
-	case integer(from) && integer(t):
+	case isInteger(from) && isInteger(t):
 		return truncateInt(t, a)
-	case floating(from) && floating(t):
-		return roundFloat(t, floats(x))
-	case floating(from) && signed(t):
+	case isFloat(from) && isFloat(t):
+		return roundFloat(t, floatGetter(x))
+	case isFloat(from) && isSigned(t):
 		return truncateInt(t, func(f *frame) int64 { return int64(float(a(f))) })
-	case signed(from) && t.Kind() == reflect.Float64:
+	case isSigned(from) && t.Kind() == reflect.Float64:
 		return expr{typ: t, num: func(f *frame) int64 { return bits(float64(a(f))) }}
 	case x.str != nil && t.Kind() == reflect.String:
 		return expr{typ: t, str: x.str}
 	}
 	require(from.ConvertibleTo(t))
-	ref := c.reflected(x)
+	ref := c.toReflect(x)
 	return load(t, func(f *frame) reflect.Value { return ref(f).Convert(t) })
 }
 
@@ -161,7 +161,7 @@ func truncateInt(t reflect.Type, a func(*frame) int64) expr {
 	switch n := uint(64 - t.Bits()); {
 	case n == 0:
 		return expr{typ: t, num: a}
-	case signed(t):
+	case isSigned(t):
 		return expr{typ: t, num: func(f *frame) int64 { return a(f) << n >> n }}
 	default:
 		return expr{typ: t, num: func(f *frame) int64 { return int64(uint64(a(f)) << n >> n) }}
@@ -177,12 +177,12 @@ func roundFloat(t reflect.Type, a func(*frame) float64) expr {
 	return expr{typ: t, num: func(f *frame) int64 { return bits(a(f)) }}
 }
 
-func floats(x expr) func(*frame) float64 {
+func floatGetter(x expr) func(*frame) float64 {
 	a := x.num
 	return func(f *frame) float64 { return float(a(f)) }
 }
 
-func naturals(x expr) func(*frame) uint64 {
+func uintGetter(x expr) func(*frame) uint64 {
 	a := x.num
 	return func(f *frame) uint64 { return uint64(a(f)) }
 }

@@ -11,12 +11,12 @@ import (
 // loop holds the labels that a loop's continue and break statements jump to.
 type loop struct{ next, exit *label }
 
-func (c *compiler) emit(do step) { c.fn.code = append(c.fn.code, instruction{do: do}) }
+func (c *compiler) emit(do step) { c.fn.code = append(c.fn.code, instruction{stmt: do}) }
 
-// jump emits an instruction that jumps to a label if the condition is false. The condition is the "unless" argument. If
-// it is nil, the jump is unconditional.
-func (c *compiler) jump(to *label, unless func(*frame) int64) {
-	c.fn.code = append(c.fn.code, instruction{unless: unless, to: to})
+// emitJump emits a jump to target that is taken when cond evaluates to false. If cond is nil, the jump is
+// unconditional.
+func (c *compiler) emitJump(target *label, cond func(*frame) int64) {
+	c.fn.code = append(c.fn.code, instruction{cond: cond, target: target})
 }
 
 // bindLabel makes a label point to the next instruction that is emitted.
@@ -79,7 +79,7 @@ func (c *compiler) stmt(s ast.Stmt) {
 		for i, e := range s.Results {
 			c.store(c.fn.results[i], c.expr(e))
 		}
-		c.jump(c.end, nil)
+		c.emitJump(c.end, nil)
 	default:
 		panic(unsupported{})
 	}
@@ -98,7 +98,7 @@ func (c *compiler) varSpec(s *ast.ValueSpec) {
 func (c *compiler) assignStmt(s *ast.AssignStmt) {
 	require(len(s.Rhs) == 1 && (s.Tok == token.DEFINE || s.Tok == token.ASSIGN))
 	if isName(s.Lhs[0], "Pos") {
-		cell, mark := c.Host.Cell, requireType[host.Cell](c.expr(s.Rhs[0]).known.Interface())
+		cell, mark := c.Host.Cell, requireType[host.Cell](c.expr(s.Rhs[0]).constVal.Interface())
 		c.emit(func(*frame) { *cell = mark })
 		return
 	}
@@ -141,13 +141,13 @@ func (c *compiler) values(e ast.Expr, n int) []expr {
 	assertion := requireType[*ast.TypeAssertExpr](e)
 	x, t := c.expr(assertion.X), c.typ(assertion.Type)
 	v, box := c.variable(t), x.box
-	holds := expr{typ: boolType, num: func(f *frame) int64 { return boolToInt(reflect.TypeOf(box(f)) == t) }}
-	c.emitIf(holds, func() { c.store(v, unbox(x, t)) }, func() { c.store(v, constant(reflect.Zero(t))) })
-	return []expr{v, holds}
+	hasType := expr{typ: boolType, num: func(f *frame) int64 { return boolToInt(reflect.TypeOf(box(f)) == t) }}
+	c.emitIf(hasType, func() { c.store(v, unbox(x, t)) }, func() { c.store(v, constant(reflect.Zero(t))) })
+	return []expr{v, hasType}
 }
 
 func (c *compiler) increment(x expr, tok token.Token) {
-	require(integer(x.typ))
+	require(isInteger(x.typ))
 	num, delta := x.num, int64(1)
 	if tok == token.DEC {
 		delta = -1
@@ -155,42 +155,42 @@ func (c *compiler) increment(x expr, tok token.Token) {
 	c.store(x, truncateInt(x.typ, func(f *frame) int64 { return num(f) + delta }))
 }
 
-// emitIf compiles an if statement. The two function arguments compile its branches.
-func (c *compiler) emitIf(cond expr, then, otherwise func()) {
+// emitIf compiles an if statement. emitThen and emitElse compile its branches.
+func (c *compiler) emitIf(cond expr, emitThen, emitElse func()) {
 	require(cond.typ.Kind() == reflect.Bool)
-	second, end := &label{}, &label{}
-	c.jump(second, cond.num)
-	then()
-	c.jump(end, nil)
-	c.bindLabel(second)
-	otherwise()
+	elseLabel, end := &label{}, &label{}
+	c.emitJump(elseLabel, cond.num)
+	emitThen()
+	c.emitJump(end, nil)
+	c.bindLabel(elseLabel)
+	emitElse()
 	c.bindLabel(end)
 }
 
-// emitLoop compiles a loop. The two function arguments compile its body and its post statement.
-func (c *compiler) emitLoop(cond expr, body, post func()) {
+// emitLoop compiles a loop. emitBody and emitPost compile its body and its post statement.
+func (c *compiler) emitLoop(cond expr, emitBody, emitPost func()) {
 	require(cond.typ.Kind() == reflect.Bool)
 	top, l := &label{}, loop{&label{}, &label{}}
 	c.bindLabel(top)
-	c.jump(l.exit, cond.num)
+	c.emitJump(l.exit, cond.num)
 	c.loops = append(c.loops, l)
-	body()
+	emitBody()
 	c.loops = c.loops[:len(c.loops)-1]
 	c.bindLabel(l.next)
-	post()
-	c.jump(top, nil)
+	emitPost()
+	c.emitJump(top, nil)
 	c.bindLabel(l.exit)
 }
 
 func (c *compiler) branch(s *ast.BranchStmt) {
 	switch {
 	case s.Tok == token.GOTO:
-		c.jump(c.label(s.Label), nil)
+		c.emitJump(c.label(s.Label), nil)
 	case s.Tok == token.BREAK && s.Label == nil:
-		c.jump(c.loops[len(c.loops)-1].exit, nil)
+		c.emitJump(c.loops[len(c.loops)-1].exit, nil)
 	default:
 		require(s.Tok == token.CONTINUE && s.Label == nil)
-		c.jump(c.loops[len(c.loops)-1].next, nil)
+		c.emitJump(c.loops[len(c.loops)-1].next, nil)
 	}
 }
 

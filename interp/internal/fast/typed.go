@@ -21,7 +21,7 @@ func getter(x expr) any {
 	case int64Type:
 		return num
 	case float64Type:
-		return floats(x)
+		return floatGetter(x)
 	case stringType:
 		return x.str
 	case errorType:
@@ -69,35 +69,36 @@ func fromGetter(get any) expr {
 	return expr{typ: anyType, box: get.(func(*frame) any)}
 }
 
-// entryTable maps a function type to an adapter. The adapter wraps a closure in an ordinary Go function of that type.
-type entryTable map[reflect.Type]func(closure) any
+// adapterTable maps a function type to an adapter. The adapter wraps a closure in an ordinary Go function of that type.
+type adapterTable map[reflect.Type]func(closure) any
 
-// entries returns the adapters that let dataflow call a function without reflection. There are adapters for functions
+// adapters returns the adapters that let dataflow call a function without reflection. There are adapters for functions
 // with one or two parameters of common types.
-var entries = sync.OnceValue(func() entryTable {
-	t := entryTable{}
-	for _, add := range []func(entryTable){
-		ones[any], ones[string], ones[int], ones[int64], ones[float64], ones[bool],
-		twos[any, any], twos[string, string], twos[int, int], twos[int64, int64], twos[float64, float64],
-		twos[string, any], twos[string, int], twos[string, int64],
-		twos[any, string], twos[any, int], twos[any, int64],
+var adapters = sync.OnceValue(func() adapterTable {
+	t := adapterTable{}
+	for _, add := range []func(adapterTable){
+		addUnary[any], addUnary[string], addUnary[int], addUnary[int64], addUnary[float64], addUnary[bool],
+		addBinary[any, any], addBinary[string, string], addBinary[int, int], addBinary[int64, int64],
+		addBinary[float64, float64],
+		addBinary[string, any], addBinary[string, int], addBinary[string, int64],
+		addBinary[any, string], addBinary[any, int], addBinary[any, int64],
 	} {
 		add(t)
 	}
 	return t
 })
 
-func ones[A any](t entryTable) {
-	for _, add := range []func(entryTable){
-		one[A, any], one[A, string], one[A, int], one[A, int64], one[A, float64], one[A, bool],
+func addUnary[A any](t adapterTable) {
+	for _, add := range []func(adapterTable){
+		add1[A, any], add1[A, string], add1[A, int], add1[A, int64], add1[A, float64], add1[A, bool],
 	} {
 		add(t)
 	}
 }
 
-func twos[A, B any](t entryTable) {
-	for _, add := range []func(entryTable){
-		two[A, B, any], two[A, B, string], two[A, B, int], two[A, B, int64], two[A, B, float64], two[A, B, bool],
+func addBinary[A, B any](t adapterTable) {
+	for _, add := range []func(adapterTable){
+		add2[A, B, any], add2[A, B, string], add2[A, B, int], add2[A, B, int64], add2[A, B, float64], add2[A, B, bool],
 	} {
 		add(t)
 	}
@@ -106,19 +107,19 @@ func twos[A, B any](t entryTable) {
 // finisher returns a function that completes a call of fn, given a frame that already contains the arguments. The
 // returned function runs fn, reads the results and releases the frame. Its error is nil if fn has no error result.
 func finisher[R any](fn *function) func(*frame) (R, error) {
-	result, failure := get[R](fn.results[0]), func(*frame) error { return nil }
+	getResult, getErr := get[R](fn.results[0]), func(*frame) error { return nil }
 	if len(fn.results) > 1 {
-		failure = get[error](fn.results[1])
+		getErr = get[error](fn.results[1])
 	}
 	return func(f *frame) (R, error) {
 		fn.run(f)
-		r, err := result(f), failure(f)
+		r, err := getResult(f), getErr(f)
 		fn.release(f)
 		return r, err
 	}
 }
 
-func one[A, R any](t entryTable) {
+func add1[A, R any](t adapterTable) {
 	entry := func(c closure) any {
 		setA, finish := setter(c.fn.params[0]).(func(*frame, A)), finisher[R](c.fn)
 		if len(c.fn.results) > 1 {
@@ -129,7 +130,7 @@ func one[A, R any](t entryTable) {
 	t[reflect.TypeFor[func(A) R]()], t[reflect.TypeFor[func(A) (R, error)]()] = entry, entry
 }
 
-func two[A, B, R any](t entryTable) {
+func add2[A, B, R any](t adapterTable) {
 	entry := func(c closure) any {
 		setA, setB := setter(c.fn.params[0]).(func(*frame, A)), setter(c.fn.params[1]).(func(*frame, B))
 		finish := finisher[R](c.fn)

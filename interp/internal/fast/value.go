@@ -15,18 +15,18 @@ type expr struct {
 	box func(*frame) any // the content of an interface
 	ref func(*frame) reflect.Value
 
-	// set compiles an assignment that stores x in this expression, which must have the same type. The field is nil if
-	// this expression is not assignable.
-	set    func(x expr) step
-	slot   int           // the index of a variable in the frame
-	shared bool          // the value is stored outside the frame, where a call can change it
-	known  reflect.Value // the value of a constant
+	// set compiles an assignment of x to this expression. Both must have the same type. set is nil if this expression
+	// is not assignable.
+	set      func(x expr) step
+	slot     int           // the index of a variable in the frame
+	shared   bool          // the value is stored outside the frame, where a call can change it
+	constVal reflect.Value // the value of a constant
 }
 
-func signed(t reflect.Type) bool   { return t.Kind() >= reflect.Int && t.Kind() <= reflect.Int64 }
-func unsigned(t reflect.Type) bool { return t.Kind() >= reflect.Uint && t.Kind() <= reflect.Uintptr }
-func integer(t reflect.Type) bool  { return signed(t) || unsigned(t) }
-func floating(t reflect.Type) bool { return t.Kind() == reflect.Float32 || t.Kind() == reflect.Float64 }
+func isSigned(t reflect.Type) bool   { return t.Kind() >= reflect.Int && t.Kind() <= reflect.Int64 }
+func isUnsigned(t reflect.Type) bool { return t.Kind() >= reflect.Uint && t.Kind() <= reflect.Uintptr }
+func isInteger(t reflect.Type) bool  { return isSigned(t) || isUnsigned(t) }
+func isFloat(t reflect.Type) bool    { return t.Kind() == reflect.Float32 || t.Kind() == reflect.Float64 }
 
 func bits(x float64) int64  { return int64(math.Float64bits(x)) }
 func float(n int64) float64 { return math.Float64frombits(uint64(n)) }
@@ -44,11 +44,11 @@ func load(t reflect.Type, ref func(*frame) reflect.Value) expr {
 	switch {
 	case t.Kind() == reflect.Bool:
 		e.num = func(f *frame) int64 { return boolToInt(ref(f).Bool()) }
-	case signed(t):
+	case isSigned(t):
 		e.num = func(f *frame) int64 { return ref(f).Int() }
-	case unsigned(t):
+	case isUnsigned(t):
 		e.num = func(f *frame) int64 { return int64(ref(f).Uint()) }
-	case floating(t):
+	case isFloat(t):
 		e.num = func(f *frame) int64 { return bits(ref(f).Float()) }
 	case t.Kind() == reflect.String:
 		e.str = func(f *frame) string { return ref(f).String() }
@@ -64,11 +64,11 @@ func storer(x expr) func(*frame, reflect.Value) {
 	switch {
 	case x.typ.Kind() == reflect.Bool:
 		return func(f *frame, to reflect.Value) { to.SetBool(num(f) != 0) }
-	case signed(x.typ):
+	case isSigned(x.typ):
 		return func(f *frame, to reflect.Value) { to.SetInt(num(f)) }
-	case unsigned(x.typ):
+	case isUnsigned(x.typ):
 		return func(f *frame, to reflect.Value) { to.SetUint(uint64(num(f))) }
-	case floating(x.typ):
+	case isFloat(x.typ):
 		return func(f *frame, to reflect.Value) { to.SetFloat(float(num(f))) }
 	case str != nil:
 		return func(f *frame, to reflect.Value) { to.SetString(str(f)) }
@@ -97,7 +97,7 @@ func lvalue(t reflect.Type, shared bool, ref func(*frame) reflect.Value) expr {
 
 func constant(v reflect.Value) expr {
 	e := load(v.Type(), func(*frame) reflect.Value { return v })
-	e.known = v
+	e.constVal = v
 	switch {
 	case e.num != nil:
 		n := e.num(nil)
@@ -109,9 +109,9 @@ func constant(v reflect.Value) expr {
 	return e
 }
 
-// passedValue returns an expression that reads frame.values[i]. That slice holds the arguments or the results of a call
-// through reflection.
-func passedValue(t reflect.Type, i int) expr {
+// loadCallValue returns an expression that reads frame.values[i]. That slice holds the arguments or the results of a
+// call through reflection.
+func loadCallValue(t reflect.Type, i int) expr {
 	return load(t, func(f *frame) reflect.Value { return f.values[i] })
 }
 
@@ -119,7 +119,7 @@ func passedValue(t reflect.Type, i int) expr {
 func (c *compiler) variable(t reflect.Type) expr {
 	fn, e := c.fn, expr{typ: t}
 	switch {
-	case t.Kind() == reflect.Bool || integer(t) || floating(t):
+	case t.Kind() == reflect.Bool || isInteger(t) || isFloat(t):
 		i := fn.nums
 		fn.nums++
 		e.slot, e.num = i, func(f *frame) int64 { return f.nums[i] }
@@ -147,8 +147,8 @@ func (c *compiler) allocRef(t reflect.Type) int {
 	return len(c.fn.refs) - 1
 }
 
-// reflected returns a function that evaluates x to a reflect.Value. That value may point into the frame.
-func (c *compiler) reflected(x expr) func(*frame) reflect.Value {
+// toReflect returns a function that evaluates x to a reflect.Value. That value may point into the frame.
+func (c *compiler) toReflect(x expr) func(*frame) reflect.Value {
 	if x.ref != nil {
 		return x.ref
 	}
@@ -159,15 +159,15 @@ func (c *compiler) reflected(x expr) func(*frame) reflect.Value {
 	}
 }
 
-// reflectedAs returns a function that evaluates x to a reflect.Value, which may point into the frame. x must be
+// toReflectAs returns a function that evaluates x to a reflect.Value, which may point into the frame. x must be
 // assignable to type t.
-func (c *compiler) reflectedAs(x expr, t reflect.Type) func(*frame) reflect.Value {
+func (c *compiler) toReflectAs(x expr, t reflect.Type) func(*frame) reflect.Value {
 	require(x.typ.AssignableTo(t))
-	return c.reflected(x)
+	return c.toReflect(x)
 }
 
-// detached returns a function that evaluates x to a newly allocated reflect.Value, which can outlive the frame.
-func detached(x expr) func(*frame) reflect.Value {
+// toReflectCopy returns a function that evaluates x to a newly allocated reflect.Value, which can outlive the frame.
+func toReflectCopy(x expr) func(*frame) reflect.Value {
 	t, store := x.typ, storer(x)
 	return func(f *frame) reflect.Value {
 		v := reflect.New(t).Elem()
@@ -189,8 +189,8 @@ func (c *compiler) coerce(x expr, t reflect.Type) expr {
 	switch {
 	case x.box != nil:
 		e.box = x.box
-	case x.known.IsValid():
-		v := x.known.Interface()
+	case x.constVal.IsValid():
+		v := x.constVal.Interface()
 		e.box = func(*frame) any { return v }
 	case x.typ == boolType:
 		e.box = func(f *frame) any { return num(f) != 0 }
@@ -203,7 +203,7 @@ func (c *compiler) coerce(x expr, t reflect.Type) expr {
 	case x.typ == stringType:
 		e.box = func(f *frame) any { return str(f) }
 	default:
-		ref := c.reflected(x)
+		ref := c.toReflect(x)
 		e.box = func(f *frame) any { return ref(f).Interface() }
 	}
 	return e

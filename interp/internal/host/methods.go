@@ -15,8 +15,8 @@ type Table struct {
 	Methods []Method
 }
 
-// Method is an entry of a Table. The program registers the implementation (fn) at startup. The first parameter of fn is
-// the receiver, and has the type "any".
+// Method is an entry of a Table. The program registers the implementation, fn, at startup. fn takes the receiver as its
+// first parameter, of type any.
 type Method struct {
 	Name string
 	Type reflect.Type // the signature without the receiver
@@ -32,14 +32,14 @@ func (h *Host) Methods(table int) []made.Method {
 	var out []made.Method
 	for i := range t.Methods {
 		m := &t.Methods[i]
-		out = append(out, made.Method{Name: m.Name, Type: m.Type, Func: h.bridge(t.Type, m)})
+		out = append(out, made.Method{Name: m.Name, Type: m.Type, Func: h.wrapMethod(t.Type, m)})
 	}
 	return out
 }
 
-// bridge returns a wrapper through which compiled code can call the interpreted method m. The wrappers for common
+// wrapMethod returns a wrapper through which compiled code can call the interpreted method m. The wrappers for common
 // signatures avoid reflection.
-func (h *Host) bridge(t reflect.Type, m *Method) any {
+func (h *Host) wrapMethod(t reflect.Type, m *Method) any {
 	switch m.Type {
 	// Package fmt recovers a panic in a String or Format method, and prints the panic value. These two cases defer
 	// h.rethrow so that the value prints as it would in compiled Go.

@@ -15,8 +15,8 @@ import (
 func (l *linker) clock(s lower.Sym) any {
 	switch s.Path + "." + s.Name {
 	case "time.Sleep":
-		alone := l.aloneFunc()
-		return func(d time.Duration) { runenv.Sleep(d, alone()) }
+		canSkip := l.canSkipSleepFunc()
+		return func(d time.Duration) { runenv.Sleep(d, canSkip()) }
 	case "time.Now":
 		return runenv.Now
 	case "time.Since":
@@ -35,9 +35,9 @@ func (l *linker) clock(s lower.Sym) any {
 	return nil
 }
 
-// aloneFunc returns a function that reports whether the program has only one goroutine and no timers. Such a program
-// does nothing while it sleeps, so its sleeps can be skipped.
-func (l *linker) aloneFunc() func() bool {
+// canSkipSleepFunc returns a function that reports whether a sleep can be skipped. That is the case if the program has
+// one goroutine and no timers, because nothing else can happen during the sleep.
+func (l *linker) canSkipSleepFunc() func() bool {
 	if slices.ContainsFunc(l.unit.Syms, needsRealTime) {
 		return func() bool { return false }
 	}
@@ -51,13 +51,12 @@ func needsRealTime(s lower.Sym) bool {
 		s.Path == "time" && slices.Contains([]string{"NewTimer", "NewTicker", "Tick"}, s.Name)
 }
 
-// blocking returns two hooks that the interpreted program calls where it may block. The first hook runs a select
-// statement. The second is called before a channel receive. If the program is waiting for a timeout, the hooks can
-// advance simulated time instead.
+// blocking returns the hooks that the interpreted program calls where it may block. sel runs a select statement, and
+// await is called before a channel receive. Both can advance simulated time instead of waiting for a timeout.
 func (l *linker) blocking() (sel func(bool, string, ...any) (int, any, bool), await func(any)) {
-	alone := l.aloneFunc()
+	canSkip := l.canSkipSleepFunc()
 	sel = func(hasDefault bool, kinds string, args ...any) (i int, v any, ok bool) {
-		if i = -1; !hasDefault && alone() {
+		if i = -1; !hasDefault && canSkip() {
 			runenv.Await(args, func() bool {
 				i, v, ok = host.Select(true, kinds, args...)
 				return i >= 0
@@ -69,7 +68,7 @@ func (l *linker) blocking() (sel func(bool, string, ...any) (int, any, bool), aw
 		return host.Select(hasDefault, kinds, args...)
 	}
 	return sel, func(channel any) {
-		if alone() {
+		if canSkip() {
 			runenv.Await([]any{channel}, func() bool { return false })
 		}
 	}

@@ -20,8 +20,8 @@ type Kept struct {
 	// fingerprint means that the method is out of date. The linker then creates the receiver type again, because it
 	// cannot replace the methods of an existing type.
 	Needs func(*types.Func) string
-	// Part is true if the next program contains only some of the session's declarations. Normally, variables that a
-	// program does not declare are released. If Part is true, they are kept.
+	// Part marks the next program as partial: it contains only some of the session's declarations. The variables that
+	// it omits are kept instead of released.
 	Part bool
 
 	types map[string]*made.Type
@@ -30,17 +30,16 @@ type Kept struct {
 
 // variable is the storage of a package-level variable.
 type variable struct {
-	at     reflect.Value // a pointer to the variable
+	ptr    reflect.Value // a pointer to the variable
 	layout string
 }
 
-// earlier() looks up t among the run-time types that earlier programs of the REPL session created. It returns nil if t
-// is new.
+// earlier returns the run-time type that a previous REPL input created for t, or nil if t is new.
 func (b *builder) earlier(t types.Type) *made.Type {
 	if b.kept == nil {
 		return nil
 	}
-	id, ok := b.kept.identity(t, true)
+	id, ok := b.kept.typeKey(t, true)
 	m := b.kept.types[id]
 	if !ok || m == nil {
 		return nil
@@ -49,12 +48,13 @@ func (b *builder) earlier(t types.Type) *made.Type {
 	return m
 }
 
-// first() saves m, the newly created run-time type for t. Later inputs of the REPL session can then reuse m.
+// first is called when t is linked for the first time. It saves m, the run-time type for t, so that later REPL inputs
+// can reuse it.
 func (b *builder) first(t types.Type, m *made.Type) {
 	if b.kept == nil {
 		return
 	}
-	if id, ok := b.kept.identity(t, true); ok {
+	if id, ok := b.kept.typeKey(t, true); ok {
 		b.fresh[id] = m
 	}
 }
@@ -66,15 +66,15 @@ func (l *linker) variable(i int, t reflect.Type) reflect.Value {
 		return reflect.New(t)
 	}
 	v := l.unit.Variables[i]
-	layout, ok := l.kept.identity(v.Type(), false)
+	layout, ok := l.kept.typeKey(v.Type(), false)
 	old, known := l.kept.vars[l.kept.ID(v)]
 	switch {
 	case !ok || !known || old.layout != layout:
 		return reflect.New(t)
-	case old.at.Type().Elem() == t:
-		return old.at
+	case old.ptr.Type().Elem() == t:
+		return old.ptr
 	}
-	return reflect.NewAt(t, old.at.UnsafePointer())
+	return reflect.NewAt(t, old.ptr.UnsafePointer())
 }
 
 // keep saves the linked program's types and variables for the REPL session's next input. It releases any saved variable
@@ -93,10 +93,10 @@ func (l *linker) keep(globals []reflect.Value) {
 	if !l.kept.Part || vars == nil {
 		vars = map[string]variable{}
 	}
-	for i, at := range globals {
+	for i, ptr := range globals {
 		v := l.unit.Variables[i]
-		if layout, ok := l.kept.identity(v.Type(), false); ok && v.Name() != "_" {
-			vars[l.kept.ID(v)] = variable{at, layout}
+		if layout, ok := l.kept.typeKey(v.Type(), false); ok && v.Name() != "_" {
+			vars[l.kept.ID(v)] = variable{ptr, layout}
 		}
 	}
 	l.kept.vars = vars
@@ -109,22 +109,22 @@ func (k *Kept) Forget(id string) { delete(k.vars, id) }
 // no storage yet, or if the type of v is unchanged.
 func (k *Kept) Fits(v *types.Var) bool {
 	old, known := k.vars[k.ID(v)]
-	layout, ok := k.identity(v.Type(), false)
+	layout, ok := k.typeKey(v.Type(), false)
 	return !known || ok && layout == old.layout
 }
 
-// identity returns a string that identifies type t. Two types have the same id only if they are built from the same
-// declarations. If the methods argument is true, their methods must match too. ok is false if t involves a type that is
-// declared inside a function.
-func (k *Kept) identity(t types.Type, methods bool) (id string, ok bool) {
-	s := &keyWriter{kept: k, methods: methods, seen: map[*types.TypeName]bool{}, ok: true}
+// typeKey returns a key for type t. Two types have the same key only if they are built from the same declarations. If
+// withMethods is true, their methods must match too. ok is false if t involves a type that is declared inside a
+// function.
+func (k *Kept) typeKey(t types.Type, withMethods bool) (key string, ok bool) {
+	s := &keyWriter{kept: k, withMethods: withMethods, seen: map[*types.TypeName]bool{}, ok: true}
 	s.write(t)
-	for len(s.later) > 0 && s.ok {
-		n := s.later[0]
-		s.later = s.later[1:]
+	for len(s.pending) > 0 && s.ok {
+		n := s.pending[0]
+		s.pending = s.pending[1:]
 		fmt.Fprintf(&s.b, "|%s=", k.ID(n.Obj()))
 		s.write(n.Underlying())
-		if !methods {
+		if !withMethods {
 			continue
 		}
 		var ms []string
@@ -138,12 +138,12 @@ func (k *Kept) identity(t types.Type, methods bool) (id string, ok bool) {
 }
 
 type keyWriter struct {
-	kept    *Kept
-	methods bool
-	b       strings.Builder
-	seen    map[*types.TypeName]bool
-	later   []*types.Named // types whose declarations remain to be written
-	ok      bool
+	kept        *Kept
+	withMethods bool
+	b           strings.Builder
+	seen        map[*types.TypeName]bool
+	pending     []*types.Named // types whose declarations remain to be written
+	ok          bool
 }
 
 func (s *keyWriter) write(t types.Type) {
@@ -151,15 +151,15 @@ func (s *keyWriter) write(t types.Type) {
 	case *types.Named:
 		s.named(t)
 	case *types.Pointer:
-		s.all("*", t.Elem())
+		s.composite("*", t.Elem())
 	case *types.Slice:
-		s.all("[]", t.Elem())
+		s.composite("[]", t.Elem())
 	case *types.Array:
-		s.all(fmt.Sprintf("[%d]", t.Len()), t.Elem())
+		s.composite(fmt.Sprintf("[%d]", t.Len()), t.Elem())
 	case *types.Map:
-		s.all("map", t.Key(), t.Elem())
+		s.composite("map", t.Key(), t.Elem())
 	case *types.Chan:
-		s.all(fmt.Sprintf("chan%d", t.Dir()), t.Elem())
+		s.composite(fmt.Sprintf("chan%d", t.Dir()), t.Elem())
 	case *types.Signature:
 		fmt.Fprintf(&s.b, "func%t", t.Variadic())
 		s.tuple(t.Params())
@@ -186,8 +186,8 @@ func (s *keyWriter) write(t types.Type) {
 	}
 }
 
-func (s *keyWriter) all(what string, parts ...types.Type) {
-	s.b.WriteString(what + "(")
+func (s *keyWriter) composite(kind string, parts ...types.Type) {
+	s.b.WriteString(kind + "(")
 	for _, p := range parts {
 		s.write(p)
 		s.b.WriteByte(',')
@@ -212,11 +212,11 @@ func (s *keyWriter) named(t *types.Named) {
 	}
 	s.b.WriteString(s.kept.ID(o))
 	for a := range t.TypeArgs().Types() {
-		s.all("of", a)
+		s.composite("of", a)
 	}
 	if !s.seen[o] {
 		s.seen[o] = true
-		s.later = append(s.later, t.Origin())
+		s.pending = append(s.pending, t.Origin())
 	}
 }
 
@@ -226,5 +226,5 @@ func (k *Kept) Variable(id string) (reflect.Value, bool) {
 	if !ok {
 		return reflect.Value{}, false
 	}
-	return known.at.Elem(), true
+	return known.ptr.Elem(), true
 }

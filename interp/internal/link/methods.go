@@ -30,12 +30,12 @@ func (l *linker) methodsOfAll() error {
 	if l.declareTypes(); l.err != nil {
 		return l.err
 	}
-	no := map[reflect.Type]int{}
+	tableIndex := map[reflect.Type]int{}
 	for i, t := range l.unit.Tables {
-		no[l.rtype(t.Type)] = i
+		tableIndex[l.rtype(t.Type)] = i
 	}
 	methods := func(t reflect.Type) []made.Method {
-		if i, ok := no[t]; ok {
+		if i, ok := tableIndex[t]; ok {
 			return l.host.Methods(i)
 		}
 		return nil
@@ -63,9 +63,10 @@ func (l *linker) methodsOfAll() error {
 	return nil
 }
 
-// needsFormatter reports whether t is a struct that needs a generated Format method to print as it does in compiled Go.
-// That is the case if an unexported field may have methods, such as String. In compiled Go, fmt does not call the
-// methods of unexported fields. In an interpreted struct, all fields look exported, so fmt would call them.
+// needsFormatter reports whether t is a struct with an unexported field that may have methods, such as String.
+//
+// In compiled Go, fmt does not call such methods. All fields of an interpreted struct look exported, so the struct
+// needs a generated Format method to print the same way.
 func needsFormatter(t types.Type) bool {
 	s, ok := t.(*types.Struct)
 	if !ok {
@@ -79,8 +80,8 @@ func needsFormatter(t types.Type) bool {
 	return false
 }
 
-// partsOf returns the types of a struct's fields, of a map's key and element, or of a list's element.
-func partsOf(t types.Type) (parts []types.Type) {
+// componentTypes returns the types of a struct's fields, of a map's key and element, or of a list's element.
+func componentTypes(t types.Type) (parts []types.Type) {
 	switch t := t.(type) {
 	case *types.Struct:
 		for f := range t.Fields() {
@@ -96,11 +97,10 @@ func partsOf(t types.Type) (parts []types.Type) {
 	return parts
 }
 
-// interfacesIn returns one entry for each part of t: its fields, key or element (see partsOf). If a part's type is an
-// interface that the program declares, the entry describes that interface. Otherwise, the entry is zero. If all entries
-// would be zero, the result is nil.
+// interfacesIn describes the program's own interfaces among the field, key and element types of t. The result is
+// parallel to componentTypes(t), with zero entries for other types. It is nil if t has no such interface.
 func (l *linker) interfacesIn(t types.Type) []host.Interface {
-	parts := partsOf(t)
+	parts := componentTypes(t)
 	out := make([]host.Interface, len(parts))
 	found := false
 	for i, p := range parts {

@@ -22,18 +22,18 @@ func (l *linker) declareTypes() {
 			value.Register(l.rtype(n))
 		}
 	}
-	var described typeutil.Map // caches the *value.Interface of each interface type
+	var cache typeutil.Map // maps interface types to *value.Interface
 	for _, o := range l.own {
-		parts := convertedParts(l.shape.Core(o.core.Underlying()))
+		parts := engineComponents(l.shape.Core(o.core.Underlying()))
 		interfaces, found := make([]*value.Interface, len(parts)), false
 		for i, p := range parts {
 			if !l.shape.Disguised(p) || p.Underlying().(*types.Interface).Empty() {
 				continue
 			}
-			if described.At(p) == nil {
-				described.Set(p, l.describeInterface(p, concrete))
+			if cache.At(p) == nil {
+				cache.Set(p, l.describeInterface(p, concrete))
 			}
-			interfaces[i], found = described.At(p).(*value.Interface), true
+			interfaces[i], found = cache.At(p).(*value.Interface), true
 		}
 		if found {
 			value.DeclareInterfaces(o.made.Reflect, interfaces)
@@ -41,9 +41,9 @@ func (l *linker) declareTypes() {
 	}
 }
 
-// convertedParts returns the component types of t, such as its fields or parameters, in the order that
+// engineComponents returns the component types of t, such as its fields or parameters, in the order that
 // value.DeclareInterfaces expects.
-func convertedParts(t types.Type) []types.Type {
+func engineComponents(t types.Type) []types.Type {
 	switch t := t.(type) {
 	case *types.Pointer:
 		return []types.Type{t.Elem()}
@@ -56,7 +56,7 @@ func convertedParts(t types.Type) []types.Type {
 		}
 		return parts
 	}
-	return partsOf(t)
+	return componentTypes(t)
 }
 
 // describeInterface describes interface t for the engine. The description lists the concrete types that implement t.

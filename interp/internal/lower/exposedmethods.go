@@ -4,9 +4,9 @@ import (
 	"go/types"
 )
 
-// wellKnown lists the methods that libraries look for with type assertions. For example, fmt looks for String. These
-// methods must be callable even if the program does not import the library itself.
-var wellKnown = []string{
+// wellKnownMethods lists the methods that libraries look for with type assertions. For example, fmt looks for String.
+// These methods must be callable even if the program does not import the library itself.
+var wellKnownMethods = []string{
 	"Error", "Unwrap", "Is", "As", "Timeout", "Temporary",
 	"String", "GoString", "Format", "Scan",
 	"MarshalJSON", "UnmarshalJSON", "MarshalText", "UnmarshalText", "AppendText", "IsZero",
@@ -14,20 +14,20 @@ var wellKnown = []string{
 	"Write", "WriteString", "WriteTo", "ReadFrom", "ReadRune", "UnreadRune",
 }
 
-// wanted() returns a predicate on method names. It selects the interpreted methods that compiled code can call.
-// Compiled code calls methods through interfaces, so normally only the names in a known interface are selected.
+// wanted returns a function that reports whether compiled code may call an interpreted method with the given name. Such
+// calls go through interfaces, so normally only the method names of known interfaces qualify.
 func (l *lowerer) wanted() func(string) bool {
 	// Expose all methods in a REPL session (cfg.Ran is set), because a later input can call any method. Do the same if
 	// the program uses templates, because templates call methods by name.
-	byName := l.cfg.Ran != nil
+	exposeAll := l.cfg.Ran != nil
 	for _, p := range l.main.Types.Imports() {
-		byName = byName || p.Path() == "text/template" || p.Path() == "html/template"
+		exposeAll = exposeAll || p.Path() == "text/template" || p.Path() == "html/template"
 	}
-	if byName {
+	if exposeAll {
 		return func(string) bool { return true }
 	}
 	names := map[string]bool{}
-	for _, n := range wellKnown {
+	for _, n := range wellKnownMethods {
 		names[n] = true
 	}
 	add := func(t types.Type) {

@@ -63,9 +63,9 @@ type abiUncommon struct {
 	_                 uint32
 }
 
-type abiMethod struct{ name, typ, code, plain int32 }
+type abiMethod struct{ name, typ, ifn, tfn int32 }
 
-const word = unsafe.Sizeof(uintptr(0))
+const wordSize = unsafe.Sizeof(uintptr(0))
 
 type eface struct {
 	typ  *abiType
@@ -81,14 +81,16 @@ func (d *descriptor) reflect() reflect.Type {
 	return reflect.TypeOf(*(*any)(unsafe.Pointer(&eface{typ: d.abiType})))
 }
 
-// offset registers the object at p with the runtime, and returns the offset that type descriptors use to refer to it.
-// The runtime keeps the object alive.
-func offset(p unsafe.Pointer) int32 { return addReflectOff(p) }
+// registerOffset registers the object at p with the runtime, and returns the offset that type descriptors use to refer
+// to it. The runtime keeps the object alive.
+func registerOffset(p unsafe.Pointer) int32 { return addReflectOff(p) }
 
 //go:linkname addReflectOff reflect.addReflectOff
 func addReflectOff(unsafe.Pointer) int32
 
-func nameOffset(name string) int32 { return offset(unsafe.Pointer(encodeName(name, "", false))) }
+func nameOffset(name string) int32 {
+	return registerOffset(unsafe.Pointer(encodeName(name, "", false)))
+}
 
 // encodeName encodes an exported name in the runtime's format.
 func encodeName(name, tag string, embedded bool) *byte {
@@ -112,7 +114,7 @@ func appendLength(b []byte, n int) []byte {
 	return append(b, byte(n))
 }
 
-var kept struct {
+var gcRoots struct {
 	sync.Mutex
 	all []any
 }
@@ -120,7 +122,7 @@ var kept struct {
 // keepAlive prevents x from ever being garbage collected. The collector does not scan type descriptors, so a pointer
 // from a descriptor would not keep x alive.
 func keepAlive(x any) {
-	kept.Lock()
-	defer kept.Unlock()
-	kept.all = append(kept.all, x)
+	gcRoots.Lock()
+	defer gcRoots.Unlock()
+	gcRoots.all = append(gcRoots.all, x)
 }

@@ -49,10 +49,10 @@ type Method struct {
 // New creates a type that is distinct from all others, even those with the same name.
 func New(l Layout) *Type {
 	t := &Type{value: newDescriptor(l.Like, l.Methods), ptr: newDescriptor(reflect.PointerTo(l.Like), l.PtrMethods)}
-	hash := uint32(offset(unsafe.Pointer(t.value.abiType)))
+	hash := uint32(registerOffset(unsafe.Pointer(t.value.abiType)))
 	t.value.setName(l.Name, l.Named, hash)
 	t.ptr.setName("*"+l.Name, false, hash*16777619^'*')
-	t.value.ptrToThis = offset(unsafe.Pointer(t.ptr.abiType))
+	t.value.ptrToThis = registerOffset(unsafe.Pointer(t.ptr.abiType))
 	(*abiPointer)(unsafe.Pointer(t.ptr.abiType)).elem = t.value.abiType
 	if l.Fields != nil {
 		t.value.setFieldNames(l.Like, l.Fields)
@@ -104,25 +104,26 @@ func Receiver(t reflect.Type, word unsafe.Pointer) any {
 // descriptor is a runtime type descriptor, allocated with space for methods.
 type descriptor struct {
 	*abiType
-	size      uintptr // size of the kind-specific part
-	numParams int     // number of parameters and results of a function type
-	count     int     // the maximum number of methods
+	size       uintptr // size of the kind-specific part
+	numParams  int     // number of parameters and results of a function type
+	maxMethods int
 }
 
 func newDescriptor(like reflect.Type, methods int) *descriptor {
 	sizes, _ := kindSizes()
-	d := &descriptor{size: sizes[like.Kind()], count: methods}
+	d := &descriptor{size: sizes[like.Kind()], maxMethods: methods}
 	if d.size == 0 {
 		d.size = unsafe.Sizeof(abiType{})
 	}
 	if like.Kind() == reflect.Func {
 		d.numParams = like.NumIn() + like.NumOut()
 	}
-	n := d.size + unsafe.Sizeof(abiUncommon{}) + uintptr(d.numParams)*word + uintptr(methods)*unsafe.Sizeof(abiMethod{})
-	buf := make([]uintptr, (n+word-1)/word)
+	n := d.size + unsafe.Sizeof(abiUncommon{}) + uintptr(d.numParams)*wordSize +
+		uintptr(methods)*unsafe.Sizeof(abiMethod{})
+	buf := make([]uintptr, (n+wordSize-1)/wordSize)
 	d.abiType = (*abiType)(unsafe.Pointer(&buf[0]))
 	keepAlive(buf)
-	copy(buf, unsafe.Slice((*uintptr)(unsafe.Pointer(abiOf(like))), d.size/word))
+	copy(buf, unsafe.Slice((*uintptr)(unsafe.Pointer(abiOf(like))), d.size/wordSize))
 	if like.Kind() == reflect.Func {
 		i := 0
 		for p := range like.Ins() {
@@ -179,17 +180,17 @@ func (d *descriptor) setMethods(ms []Method) error {
 	ms = slices.Clone(ms)
 	slices.SortFunc(ms, func(a, b Method) int { return strings.Compare(a.Name, b.Name) })
 	u := d.uncommon()
-	u.moff = uint32(unsafe.Sizeof(*u) + uintptr(d.numParams)*word)
-	buf := unsafe.Slice((*abiMethod)(unsafe.Add(unsafe.Pointer(u), u.moff)), d.count)
+	u.moff = uint32(unsafe.Sizeof(*u) + uintptr(d.numParams)*wordSize)
+	buf := unsafe.Slice((*abiMethod)(unsafe.Add(unsafe.Pointer(u), u.moff)), d.maxMethods)
 	for i, m := range ms {
-		code, err := stub(m.Func)
+		code, err := allocStub(m.Func)
 		if err != nil {
 			return err
 		}
-		// Set only the entry point for calls through an interface (the code field). The other entry point (the plain
-		// field) is needed only for methods obtained from a reflect.Type, so leave it unset (-1).
-		buf[i] = abiMethod{name: nameOffset(m.Name), typ: offset(unsafe.Pointer(abiOf(m.Type))),
-			code: offset(code), plain: -1}
+		// ifn is the entry point for calls through an interface. Leave tfn unset (-1), because only methods obtained
+		// from a reflect.Type use it.
+		buf[i] = abiMethod{name: nameOffset(m.Name), typ: registerOffset(unsafe.Pointer(abiOf(m.Type))),
+			ifn: registerOffset(code), tfn: -1}
 	}
 	u.methods, u.exported = uint16(len(ms)), uint16(len(ms))
 	return nil

@@ -21,11 +21,11 @@ var underlyingTypes = []reflect.Type{
 	}](), reflect.TypeFor[struct{ A *int }](),
 }
 
-// newStringer creates a named type at run time, with the layout of the given type. The new type and its pointer type
-// each have the methods String and Odd. String describes the receiver. Odd is implemented with reflect.MakeFunc.
-func newStringer(t *testing.T, name string, like reflect.Type) reflect.Type {
+// newStringer creates a named type with the given underlying type. The new type and its pointer type each have two
+// methods: String, which describes the receiver, and Odd, which is implemented with reflect.MakeFunc.
+func newStringer(t *testing.T, name string, underlying reflect.Type) reflect.Type {
 	t.Helper()
-	m := New(Layout{Name: name, Named: true, Like: like, Methods: 2, PtrMethods: 2})
+	m := New(Layout{Name: name, Named: true, Like: underlying, Methods: 2, PtrMethods: 2})
 	methods := func(self reflect.Type) []Method {
 		of := reflect.TypeFor[func(unsafe.Pointer, int8, ...string) (string, error)]()
 		return []Method{
@@ -123,13 +123,13 @@ func TestPartsFollow(t *testing.T) {
 	}
 }
 
-// TestStubs sets a method repeatedly, which uses up one of a fixed number of code stubs each time. Each call of the
-// method must reach the latest function. When no stubs are left, SetMethods must return errFull.
+// TestStubs sets a method repeatedly until the assembly stubs run out, and expects errOutOfStubs. Until then, each call
+// of the method must reach the latest implementation.
 func TestStubs(t *testing.T) {
 	m := New(Layout{Name: "main.T", Named: true, Like: reflect.TypeFor[int](), Methods: 1})
 	for i := 0; ; i++ {
 		err := m.SetMethods([]Method{{"Size", reflect.TypeFor[func() int](), func(unsafe.Pointer) int { return i }}}, nil)
-		if errors.Is(err, errFull) {
+		if errors.Is(err, errOutOfStubs) {
 			if i < 1000 {
 				t.Errorf("only %d methods", i)
 			}

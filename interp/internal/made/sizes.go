@@ -45,7 +45,7 @@ func (aChan) Method() {}
 // Method gives the type a method table.
 func (aStruct) Method() {}
 
-var examples = []reflect.Type{
+var sampleTypes = []reflect.Type{
 	reflect.TypeFor[aFunc](), reflect.TypeFor[aMap](), reflect.TypeFor[aSlice](), reflect.TypeFor[anArray](),
 	reflect.TypeFor[aChan](), reflect.TypeFor[aStruct](), reflect.TypeFor[*aStruct](), reflect.TypeFor[anInterface](),
 }
@@ -59,13 +59,13 @@ var kindSizes = sync.OnceValues(func() (map[reflect.Kind]uintptr, error) {
 		return nil, unknownVersion()
 	}
 	sizes := map[reflect.Kind]uintptr{}
-	for _, t := range examples {
+	for _, t := range sampleTypes {
 		methods := uint16(1)
 		if t.Kind() == reflect.Interface {
 			methods = 0
 		}
-		for size := plain; ; size += word {
-			if size > plain+16*word {
+		for size := plain; ; size += wordSize {
+			if size > plain+16*wordSize {
 				return nil, unknownVersion()
 			}
 			if u := uncommonAt(abiOf(t), size); u.pkgPath == want.pkgPath && u.methods == methods && u.exported == methods {

@@ -20,34 +20,34 @@ const maxStubs = 16384
 //lint:ignore U1000 the stubs read it
 var funcs unsafe.Pointer
 
-var stubbed struct {
+var stubTargets struct {
 	sync.Mutex
 	list []unsafe.Pointer
 }
 
-// errFull is returned when all stubs are in use.
-var errFull = errors.New("the program's types have more methods than the interpreter supports")
+// errOutOfStubs is returned when all stubs are in use.
+var errOutOfStubs = errors.New("the program's types have more methods than the interpreter supports")
 
 // errProcessor is returned on processors that have no assembly stubs.
 var errProcessor = Unsupported("the interpreter supports methods only on amd64 and arm64, not on " + runtime.GOARCH +
 	"; use --native to run the program with the Go compiler")
 
-// stub allocates an assembly stub that jumps to the closure fn, and returns the stub's code address.
-func stub(fn any) (unsafe.Pointer, error) {
+// allocStub allocates an assembly stub that jumps to the closure fn, and returns the stub's code address.
+func allocStub(fn any) (unsafe.Pointer, error) {
 	if stubSize == 0 {
 		return nil, errProcessor
 	}
-	stubbed.Lock()
-	defer stubbed.Unlock()
-	l := stubbed.list
+	stubTargets.Lock()
+	defer stubTargets.Unlock()
+	l := stubTargets.list
 	if len(l) == 0 {
 		l = append(l, nil) // stubs are numbered from 1
 	}
 	if len(l) > maxStubs {
-		return nil, errFull
+		return nil, errOutOfStubs
 	}
 	n := len(l)
 	l = append(l, (*eface)(unsafe.Pointer(&fn)).data)
-	stubbed.list, funcs = l, unsafe.Pointer(&l[0])
+	stubTargets.list, funcs = l, unsafe.Pointer(&l[0])
 	return unsafe.Add(firstStub(), (n-1)*stubSize), nil
 }

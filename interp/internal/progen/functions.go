@@ -33,11 +33,11 @@ func Functions(name string, seed uint64) string {
 		}
 	}
 	for _, t := range g.ints {
-		g.operators(t, "int64", "a + b", "a - b", "a * b", "a / (b | 1)", "a % (b | 1)", "a &^ b", "-a", "^a",
+		g.emitOperatorCase(t, "int64", "a + b", "a - b", "a * b", "a / (b | 1)", "a % (b | 1)", "a &^ b", "-a", "^a",
 			"a << uint8(b)", "a >> uint64(b)", "int8(a)", "uint16(a)")
 	}
 	for _, t := range []string{"float32", "float64"} {
-		g.operators(t, "float64", "a + b", "a - b", "a * b", "a / b", "-a", "float32(a)")
+		g.emitOperatorCase(t, "float64", "a + b", "a - b", "a * b", "a / b", "-a", "float32(a)")
 	}
 	g.shut()
 	g.p("%s", functionsMain)
@@ -112,14 +112,13 @@ type funcGen struct {
 	current fn
 }
 
-// operators generates a test case for the operators of type t. The case applies all comparisons and the given
-// operations to each pair of extreme values. The "wide" argument names a larger type. Results are printed as that type,
-// to reveal any result that was not truncated to the size of t.
-func (g *funcGen) operators(t, wide string, operations ...string) {
+// emitOperatorCase generates a test case that applies all comparisons and the given operations to each pair of extreme
+// values of type t. The case prints the results as wideType, to reveal any that were not truncated to the size of t.
+func (g *funcGen) emitOperatorCase(t, wideType string, operations ...string) {
 	g.open("func() (s string) {")
 	g.p("for _, a := range %sValues { for _, b := range %[1]sValues {", t)
 	g.p("s += fmt.Sprintln(%s(%s), a == b, a != b, a < b, a <= b, a > b, a >= b)",
-		wide, strings.Join(operations, "), "+wide+"("))
+		wideType, strings.Join(operations, "), "+wideType+"("))
 	g.lines("} }", "return s")
 	g.pop()
 	g.indent--
@@ -156,12 +155,12 @@ func (g *funcGen) define(name string) {
 		`counts, fields := map[string]int64{"a": 1}, map[any]any{"a": vany, 3: "three"}`)
 	g.statements(4+g.IntN(5), 2, false)
 	g.p("state = fmt.Sprintln(%s, it, p, list, counts, len(fields))", strings.Join(all, ", "))
-	g.leave()
+	g.emitReturn()
 	g.shut()
 	g.funcs = append(g.funcs, f)
 }
 
-func (g *funcGen) leave() {
+func (g *funcGen) emitReturn() {
 	if t, fails := strings.CutSuffix(g.current.result, ", error"); fails {
 		g.template("return <" + t + ">, " + pick(g.gen, []string{"nil", "errors.New(<string>)", `fmt.Errorf("%v", <any>)`}))
 	} else {
@@ -236,7 +235,7 @@ func (g *funcGen) statements(n, depth int, inLoop bool) {
 			g.template("v" + strings.Replace(f.result, "error", "_", 1) + " = " +
 				g.callOf(f, func(t string) string { return "<" + t + ">" }))
 		case k < 8 && depth < 2:
-			g.leave()
+			g.emitReturn()
 		case k < 10:
 			g.template(pick(g.gen, riskyStatements))
 		default:

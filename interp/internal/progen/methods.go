@@ -24,7 +24,7 @@ func Methods(name string, seed uint64) string {
 		g.p("_ = v%d", i)
 	}
 	for range 14 + g.IntN(10) {
-		g.scene()
+		g.emitScenario()
 	}
 	g.indent--
 	g.p("}")
@@ -117,41 +117,41 @@ type methodGen struct {
 }
 
 type methodType struct {
-	name, under string
-	fields      []variable // empty unless the type is a struct
-	has         map[string]bool
-	ptr         map[string]bool // the methods with a pointer receiver
+	name, underlying string
+	fields           []variable // empty unless the type is a struct
+	valueMethods     map[string]bool
+	ptrMethods       map[string]bool
 }
 
-var unders = []string{"int", "string", "float64", "bool", "uint8", "[]string", "[]int", "[]byte", "map[string]int",
-	"[2]int", "func() string", "struct", "struct", "struct", "struct"}
+var underlyingTypes = []string{"int", "string", "float64", "bool", "uint8", "[]string", "[]int", "[]byte",
+	"map[string]int", "[2]int", "func() string", "struct", "struct", "struct", "struct"}
 
 // declareType writes the declarations of a type and some of its methods.
 func (g *methodGen) declareType(i int) {
-	t := methodType{name: fmt.Sprintf("T%d", i), under: pick(g.gen, unders),
-		has: map[string]bool{}, ptr: map[string]bool{}}
+	t := methodType{name: fmt.Sprintf("T%d", i), underlying: pick(g.gen, underlyingTypes),
+		valueMethods: map[string]bool{}, ptrMethods: map[string]bool{}}
 	if i > 0 && g.chance(20) {
-		t.under = pick(g.gen, g.types).under // reuse the underlying type of an earlier type
-		if t.under == "struct" {
-			t.under = "[]int"
+		t.underlying = pick(g.gen, g.types).underlying // reuse the underlying type of an earlier type
+		if t.underlying == "struct" {
+			t.underlying = "[]int"
 		}
 	}
-	if t.under == "struct" {
-		g.strct(&t)
+	if t.underlying == "struct" {
+		g.declareStruct(&t)
 	} else {
-		g.p("type %s %s\n", t.name, t.under)
+		g.p("type %s %s\n", t.name, t.underlying)
 	}
-	for _, m := range methodTexts {
-		if !g.chance(m.percent) || t.has[m.name] || t.ptr[m.name] {
+	for _, m := range methodTemplates {
+		if !g.chance(m.percent) || t.valueMethods[m.name] || t.ptrMethods[m.name] {
 			continue
 		}
-		if m.under != "" && !strings.HasPrefix(t.under, m.under) {
+		if m.under != "" && !strings.HasPrefix(t.underlying, m.under) {
 			continue
 		}
 		recv := t.name
-		into := t.has
+		into := t.valueMethods
 		if m.pointer || g.chance(30) {
-			recv, into = "*"+t.name, t.ptr
+			recv, into = "*"+t.name, t.ptrMethods
 		}
 		into[m.name] = true
 		elems := "x"
@@ -164,7 +164,7 @@ func (g *methodGen) declareType(i int) {
 	g.types = append(g.types, t)
 }
 
-func (g *methodGen) strct(t *methodType) {
+func (g *methodGen) declareStruct(t *methodType) {
 	g.p("type %s struct {", t.name)
 	for j := range 1 + g.IntN(4) {
 		ft := pick(g.gen, []string{"int", "string", "any", "fmt.Stringer", "error", "time.Duration", "Sized", "[]any",
@@ -194,8 +194,8 @@ func (g *methodGen) strct(t *methodType) {
 	g.p("}\n")
 }
 
-// methodTexts lists templates for methods. Each generated type gets a random subset of them.
-var methodTexts = []struct {
+// Each generated type gets a random subset of these methods.
+var methodTemplates = []struct {
 	name, under, text string
 	percent           int
 	pointer           bool
@@ -233,7 +233,7 @@ var methodTexts = []struct {
 
 // value returns an expression of type t.
 func (g *methodGen) value(t methodType, depth int) string {
-	switch t.under {
+	switch t.underlying {
 	case "int", "uint8":
 		return fmt.Sprintf("%s(%d)", t.name, g.IntN(9))
 	case "float64":
@@ -253,20 +253,20 @@ func (g *methodGen) value(t methodType, depth int) string {
 	}
 	var es []string
 	for _, f := range t.fields {
-		if v := g.part(f.typ, depth-1); v != "" && g.chance(85) {
+		if v := g.valueOf(f.typ, depth-1); v != "" && g.chance(85) {
 			es = append(es, f.name+": "+v)
 		}
 	}
 	return t.name + "{" + strings.Join(es, ", ") + "}"
 }
 
-func (g *methodGen) part(t string, depth int) string {
+func (g *methodGen) valueOf(t string, depth int) string {
 	for _, prefix := range []string{"[]", "[1]", "map[string]", "*"} {
 		rest, ok := strings.CutPrefix(t, prefix)
 		if !ok {
 			continue
 		}
-		switch v := g.part(rest, depth); {
+		switch v := g.valueOf(rest, depth); {
 		case v == "":
 			return ""
 		case prefix == "*" && strings.HasSuffix(v, "}") && strings.HasPrefix(v, rest+"{"):
@@ -287,7 +287,7 @@ func (g *methodGen) part(t string, depth int) string {
 	case "time.Duration":
 		return "time.Duration(1500)"
 	case "any":
-		return g.any(depth)
+		return g.anyValue(depth)
 	case "fmt.Stringer":
 		return g.valueWithMethod(depth, "String")
 	case "error":
@@ -297,10 +297,10 @@ func (g *methodGen) part(t string, depth int) string {
 	case "box[int]":
 		return "box[int]{1, 2}"
 	case "holder":
-		return "holder{Any: " + g.any(depth) + ", any: time.Second, hidden: time.Second}"
+		return "holder{Any: " + g.anyValue(depth) + ", any: time.Second, hidden: time.Second}"
 	}
 	if mt, ok := g.named(t); ok {
-		if depth <= 0 && mt.under == "struct" {
+		if depth <= 0 && mt.underlying == "struct" {
 			return t + "{}"
 		}
 		return g.value(mt, depth)
@@ -317,8 +317,8 @@ func (g *methodGen) named(name string) (methodType, bool) {
 	return methodType{}, false
 }
 
-// any() generates an expression of a random type.
-func (g *methodGen) any(depth int) string {
+// anyValue returns an expression of a random type.
+func (g *methodGen) anyValue(depth int) string {
 	if len(g.types) == 0 || g.chance(20) {
 		return pick(g.gen, []string{"1", `"x"`, "nil", "time.Second", "[]int{1}", "sentinel", "box[string]{}",
 			"Tree{{}, {{}}}", "[]Sized{Tree{}, nil}", "map[Sized]bool{nil: true}", "[]any{Tree{}}", "&Tree{{}}",
@@ -328,17 +328,17 @@ func (g *methodGen) any(depth int) string {
 		return fmt.Sprintf("struct { %[1]s; X int }{%[2]s, 1}", t.name, g.value(t, depth-1))
 	}
 	t := pick(g.gen, g.types)
-	return g.part(pick(g.gen, []string{"", "", "", "[]", "map[string]", "*", "[1]"})+t.name, depth)
+	return g.valueOf(pick(g.gen, []string{"", "", "", "[]", "map[string]", "*", "[1]"})+t.name, depth)
 }
 
 // valueWithMethod returns an expression whose type has the given method, or "" if no type has it.
 func (g *methodGen) valueWithMethod(depth int, method string) string {
 	for _, i := range g.Perm(len(g.types)) {
 		switch t := g.types[i]; {
-		case t.has[method]:
-			return g.part(t.name, depth)
-		case t.ptr[method]:
-			return g.part("*"+t.name, depth)
+		case t.valueMethods[method]:
+			return g.valueOf(t.name, depth)
+		case t.ptrMethods[method]:
+			return g.valueOf("*"+t.name, depth)
 		}
 	}
 	return ""
@@ -364,11 +364,11 @@ func (g *methodGen) declareAsk() {
 	g.p("}\n")
 }
 
-// scene generates one test scenario: a statement that uses a random value.
-func (g *methodGen) scene() {
+// emitScenario generates one test scenario: a statement that uses a random value.
+func (g *methodGen) emitScenario() {
 	x := fmt.Sprintf("v%d", g.IntN(len(g.types)))
 	if g.chance(40) {
-		x = "any(" + g.any(2) + ")"
+		x = "any(" + g.anyValue(2) + ")"
 	} else if g.chance(25) {
 		x = "&" + x
 	}
@@ -384,15 +384,15 @@ func (g *methodGen) scene() {
 		g.p("\tif s, ok := any(%s).(Sized); ok {\n\t\tline(s.Size(), Sized.Size(s), s)\n\t}", x)
 	case 16:
 		t := pick(g.gen, g.types)
-		if t.under != "struct" && !strings.HasPrefix(t.under, "[]") && !strings.HasPrefix(t.under, "map") &&
-			!strings.HasPrefix(t.under, "func") {
+		if t.underlying != "struct" && !strings.HasPrefix(t.underlying, "[]") &&
+			!strings.HasPrefix(t.underlying, "map") && !strings.HasPrefix(t.underlying, "func") {
 			g.p("\tm := map[%s]int{%s: 1}\n\ttext(m)\n\tline(m)", t.name, g.value(t, 1))
 		}
 		g.p("\tr := io.LimitReader(strings.NewReader(fmt.Sprint(%s)), 9)", x)
 		g.p("\tb, err := io.ReadAll(io.MultiReader(strings.NewReader(\"a\"), r))")
 		g.p("\tshow(\"%%d %%v\", len(b) > 0, err)")
 	case 0, 1:
-		g.p("\tline(%s, %s, []any{%s})", x, g.any(2), x)
+		g.p("\tline(%s, %s, []any{%s})", x, g.anyValue(2), x)
 	case 2, 3, 4:
 		g.p("\tshow(%q, %s)", pick(g.gen, []string{"%v", "%+v", "%#v", "%T", "%s", "%q", "%6v|", "%d",
 			"%x", "%t", "%+d", "% x"}), x)
@@ -412,14 +412,14 @@ func (g *methodGen) scene() {
 			g.p("\tline(err, errors.Is(err, sentinel), errors.Is(err, io.ErrUnexpectedEOF))")
 			g.p("\tline(errors.Is(errors.Join(err, nil), io.EOF))")
 			g.p("\tvar s Sized\n\tline(errors.As(err, &s), s)")
-			if t.has["Error"] {
+			if t.valueMethods["Error"] {
 				g.p("\tvar e %s\n\tline(errors.As(err, &e), e)", t.name)
-			} else if t.ptr["Error"] {
+			} else if t.ptrMethods["Error"] {
 				g.p("\tvar e *%s\n\tline(errors.As(err, &e), e != nil)", t.name)
 			}
 		}
 	case 10:
-		y := g.any(2)
+		y := g.anyValue(2)
 		g.p("\tvar a, b any = %s, %s\n\tline(a == b, a == a, map[any]int{a: 1}[b])", x, y)
 	case 11:
 		g.p("\tvar sb strings.Builder\n\tif r, ok := any(%s).(io.Reader); ok {\n\t\tn, err := io.Copy(&sb, r)\n"+

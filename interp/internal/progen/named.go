@@ -10,19 +10,19 @@ import (
 // which may be recursive. The program builds values of these types with many kinds of expressions, and prints the
 // dynamic type and the contents of each value.
 func Named(name string, seed uint64) string {
-	g := &named{gen: &gen{Rand: rand.New(rand.NewPCG(seed, 3))}, interned: map[string]*shape{}}
+	g := &namedGen{gen: &gen{Rand: rand.New(rand.NewPCG(seed, 3))}, interned: map[string]*shape{}}
 	g.p("package %s\n", name)
 	g.p("%s", namedPrelude)
 	g.declareTypes()
 	g.p("func Main() {")
 	for i := range 12 + g.IntN(6) {
 		g.p("safe(%d, func() {", i)
-		g.scene(pick(g.gen, g.declared))
+		g.emitScenario(pick(g.gen, g.declared))
 		g.p("})")
 	}
 	g.p("}\n")
 	for _, t := range g.all {
-		g.p("func text%d(x %s, depth int) string {\n%s\n}\n", t.id, t.text, t.describe())
+		g.p("func text%d(x %s, depth int) string {\n%s\n}\n", t.id, t.text, t.formatterBody())
 	}
 	return g.b.String()
 }
@@ -97,17 +97,17 @@ var (
 	allForms      = append([]string{arrayForm, structForm}, indirectForms...)
 )
 
-// direct reports whether t stores its element inline, as an array or a struct does.
-func (t *shape) direct() bool { return t.form == arrayForm || t.form == structForm }
+// isInline reports whether t stores its element inline, as an array or a struct does.
+func (t *shape) isInline() bool { return t.form == arrayForm || t.form == structForm }
 
-type named struct {
+type namedGen struct {
 	*gen
 	declared []*shape
 	all      []*shape
 	interned map[string]*shape
 }
 
-func (g *named) intern(text, form string, elem *shape) *shape {
+func (g *namedGen) intern(text, form string, elem *shape) *shape {
 	if g.interned[text] == nil {
 		g.interned[text] = &shape{id: len(g.all), text: text, form: form, elem: elem}
 		g.all = append(g.all, g.interned[text])
@@ -115,7 +115,7 @@ func (g *named) intern(text, form string, elem *shape) *shape {
 	return g.interned[text]
 }
 
-func (g *named) composite(form string, elem *shape) *shape {
+func (g *namedGen) composite(form string, elem *shape) *shape {
 	text := elem.text
 	if strings.HasPrefix(text, "<-") {
 		text = "(" + text + ")"
@@ -123,7 +123,7 @@ func (g *named) composite(form string, elem *shape) *shape {
 	return g.intern(strings.ReplaceAll(form, "E", text), form, elem)
 }
 
-func (g *named) declareTypes() {
+func (g *namedGen) declareTypes() {
 	for i := range 3 + g.IntN(3) {
 		g.declared = append(g.declared, g.intern(fmt.Sprint("T", i), pick(g.gen, allForms), nil))
 	}
@@ -139,7 +139,7 @@ func (g *named) declareTypes() {
 		if g.chance(30) {
 			t.elem = g.composite(pick(g.gen, allForms), t.elem)
 		}
-		if t.direct() && t.elem.direct() {
+		if t.isInline() && t.elem.isInline() {
 			t.elem = g.composite(pick(g.gen, indirectForms), t.elem)
 		}
 		t.under, t.twin = g.composite(t.form, t.elem), t.text+"Twin"
@@ -150,9 +150,9 @@ func (g *named) declareTypes() {
 	}
 }
 
-// describe generates the body of a function that formats a value x of type t. The function limits the nesting depth of
-// its output.
-func (t *shape) describe() string {
+// formatterBody generates the body of a function that formats a value x of type t. The function limits the nesting
+// depth of its output.
+func (t *shape) formatterBody() string {
 	if t.form == "" {
 		return "return fmt.Sprint(x)"
 	}
@@ -167,15 +167,15 @@ func (t *shape) describe() string {
 		arrayForm:  `return "array " + TEXT(x[0], depth)`,
 		structForm: `return "struct " + TEXT(x.F, depth)`,
 	}[t.form]
-	if !t.direct() {
+	if !t.isInline() {
 		body = "if x == nil {\nreturn \"nil\"\n}\nif depth == 0 {\nreturn \"...\"\n}\n" + body
 	}
 	return strings.ReplaceAll(body, "TEXT", fmt.Sprint("text", t.elem.id))
 }
 
-// scene generates one test scenario: statements that store a value of type t in an interface, and print the dynamic
-// type and value.
-func (g *named) scene(t *shape) {
+// emitScenario generates one test scenario: statements that store a value of type t in an interface, and print the
+// dynamic type and value.
+func (g *namedGen) emitScenario(t *shape) {
 	declared := t
 	if g.chance(25) {
 		t = t.under
@@ -207,7 +207,7 @@ func (g *named) scene(t *shape) {
 // type) and $E (the element type).
 //
 // The value placeholders are $V (a value of type t), $A (a value assignable to t) and $X (an element).
-func (g *named) expand(t *shape, depth int, template string) string {
+func (g *namedGen) expand(t *shape, depth int, template string) string {
 	parts := strings.Split(template, "$")
 	for i, part := range parts[1:] {
 		var s string
@@ -234,14 +234,14 @@ func (g *named) expand(t *shape, depth int, template string) string {
 	return strings.Join(parts, "")
 }
 
-func (g *named) assignable(t *shape, depth int) string {
+func (g *namedGen) assignable(t *shape, depth int) string {
 	if t.under != nil && g.chance(30) {
 		t = t.under
 	}
 	return g.value(t, depth)
 }
 
-// constructors maps each kind of composite type to templates for expressions of that type. See named.expand for the
+// constructors maps each kind of composite type to templates for expressions of that type. See namedGen.expand for the
 // placeholders.
 var constructors = map[string][]string{
 	sliceForm: {
@@ -267,13 +267,13 @@ var identityExprs = []string{
 }
 
 // value returns an expression whose static type is t.
-func (g *named) value(t *shape, depth int) string {
+func (g *namedGen) value(t *shape, depth int) string {
 	switch {
 	case t.text == "int":
 		return fmt.Sprint(g.IntN(9))
 	case t.form == "":
 		return fmt.Sprintf("%s(Word(\"w%d\"))", t.text, g.IntN(9))
-	case depth < 0 && !t.direct():
+	case depth < 0 && !t.isInline():
 		return g.expand(t, depth, pick(g.gen, []string{"$T(nil)", "(*new($T))"}))
 	case depth > 0 && t.under != nil && g.chance(15):
 		return g.expand(t, depth, pick(g.gen, []string{"$T($W($V))", "$T($U($V))"}))

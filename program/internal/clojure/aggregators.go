@@ -22,8 +22,8 @@ func (t *translator) aggregation(leaves []dataflow.Leaf, name string) *form {
 	return f
 }
 
-// template rebuilds the nested template of a Compound statement. Each leaf is an aggregator, and its Way field is its
-// path in the template. The paths of all the given leaves agree up to the given depth.
+// template rebuilds the nested template of a Compound statement from its leaves, the aggregators. Leaf.Way is a leaf's
+// path in the template. All leaves must have the same path up to depth.
 func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schema) *form {
 	first := leaves[0]
 	if depth == len(first.Way) {
@@ -44,7 +44,7 @@ func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schem
 		if n < 0 {
 			n = len(leaves)
 		}
-		kid := t.template(leaves[:n], depth+1, child(s, step.Args[0]))
+		kid := t.template(leaves[:n], depth+1, childSchema(s, step.Args[0]))
 		if step.Name == "Key" {
 			kid = group(t.key(step.Args[0], s), kid)
 		}

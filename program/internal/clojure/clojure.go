@@ -68,7 +68,7 @@ type translator struct {
 
 // scope is the state of the translation of one top-level form.
 type scope struct {
-	in *engine.Module // the module being translated, or nil outside a module
+	curModule *engine.Module // the module being translated, or nil outside a module
 	// hoisted collects the local functions of the current dataflow statement. Their definitions are printed before the
 	// statement. The field is nil outside dataflow code.
 	hoisted   *[]*form
@@ -93,14 +93,13 @@ func (t *translator) header() []Line {
 		lines = append(lines, comment("  "+name)...)
 	}
 	if len(t.differing) > 0 {
-		// The list of names will be printed as an indented comment. Pad it with leading spaces, so that line wrapping
-		// leaves room for the comment marker.
+		// Indent the names, so that line wrapping leaves space for the comment marker that is added below.
 		names := &form{open: "     "}
 		for _, name := range slices.Sorted(slices.Values(t.differing)) {
 			names.add(atom(name))
 		}
 		lines = append(lines, comment("\nThese names differ in Rama; \"ramaworkshop help NAME\" says how:")...)
-		for _, l := range printed(names) {
+		for _, l := range render(names) {
 			lines = append(lines, comment(l.Text[3:])...)
 		}
 	}
@@ -115,7 +114,7 @@ func (t *translator) header() []Line {
 		}
 	}
 	ns := block(forms(atom("ns"), atom("workshop")), block(requires[:1], requires[1:]...))
-	return append(lines, section(printed(ns))...)
+	return append(lines, section(render(ns))...)
 }
 
 // section prepends a blank line to lines, unless lines is empty.
@@ -126,14 +125,14 @@ func section(lines []Line) []Line {
 	return append([]Line{{}}, lines...)
 }
 
-func printed(f *form) []Line {
+func render(f *form) []Line {
 	var p printer
 	p.print(f, 0)
 	p.newLine(0)
 	return p.lines
 }
 
-func (t *translator) emit(f *form) { t.body = append(t.body, section(printed(f))...) }
+func (t *translator) emit(f *form) { t.body = append(t.body, section(render(f))...) }
 
 // define returns the Clojure symbol of the top-level definition identified by key. On the first call for a key, define
 // chooses a unique symbol based on name, and calls the emit callback to print the definition.
@@ -147,7 +146,7 @@ func (t *translator) define(key any, name string, emit func(sym *form)) *form {
 	}
 	t.defined[key], t.taken[sym] = sym, true
 	outer := t.scope
-	t.scope = scope{in: outer.in}
+	t.scope = scope{curModule: outer.curModule}
 	emit(atom(sym))
 	t.scope = outer
 	return atom(sym)
@@ -160,7 +159,7 @@ func (t *translator) def(d *dataflow.Def) *form {
 		if d.Fn {
 			kind = "RamaFn"
 		}
-		t.emit(located(d.At, block(forms(t.name(kind), sym, vector(t.bindings(d.In)...)), t.statements(d.Body)...)))
+		t.emit(withPos(d.At, block(forms(t.name(kind), sym, vector(t.bindings(d.In)...)), t.statements(d.Body)...)))
 	})
 }
 
@@ -185,12 +184,12 @@ func (t *translator) record(r *value.RecordType) *form {
 		for _, f := range r.Fields {
 			fields.add(atom(symbol(f)))
 		}
-		t.records = append(t.records, printed(list(atom("defrecord"), sym, fields))...)
+		t.records = append(t.records, render(list(atom("defrecord"), sym, fields))...)
 	})
 }
 
-// placeholder returns the symbol that stands for a Go function. The name argument is a fallback for a function that has
-// no name in the program's source.
+// placeholder returns the symbol that stands for the Go function fn. The given name is used only if fn has none in the
+// program's source.
 func (t *translator) placeholder(fn any, name string) *form {
 	src, ok := t.sourceOf(fn)
 	about := "Go function at " + src.At + ":\n\n" + src.Text
@@ -199,11 +198,11 @@ func (t *translator) placeholder(fn any, name string) *form {
 	}
 	name = cmp.Or(src.Name, name[strings.LastIndexByte(name, '.')+1:], "fn")
 	return t.define(src, "go-"+name, func(sym *form) {
-		t.placeholders = slices.Concat(t.placeholders, section(comment(about)), printed(list(atom("declare"), sym)))
+		t.placeholders = slices.Concat(t.placeholders, section(comment(about)), render(list(atom("declare"), sym)))
 	})
 }
 
-func located(at dataflow.Pos, f *form) *form {
+func withPos(at dataflow.Pos, f *form) *form {
 	f.at = string(at)
 	return f
 }

@@ -5,8 +5,9 @@ import (
 	"unicode/utf8"
 )
 
-// width is the maximum line length of the printed Clojure. It leaves room for the margins of a UI pane in 80 columns.
-const width = 71
+// maxWidth is the maximum line length of the printed Clojure. It leaves room for the margins of a UI pane in 80
+// columns.
+const maxWidth = 71
 
 // layout says how a form is broken into lines.
 type layout uint8
@@ -25,9 +26,9 @@ type form struct {
 	kids        []*form
 	layout      layout
 	head        int    // for the layouts stacked and broken: the number of children on the first line
-	gap         bool   // true to print a blank line before the form, unless it starts a body
+	blankBefore bool   // true to print a blank line before the form, unless it starts a body
 	at          string // the position of the form's Go source code, or ""
-	line        string // the cached result of form.flat
+	flatCache   string // the cached result of form.flat
 }
 
 func atom(text string) *form { return &form{text: text} }
@@ -74,22 +75,22 @@ func (f *form) add(kids ...*form) *form {
 
 func (f *form) isAtom() bool { return f.text != "" }
 
-// isWords reports whether a form contains no brackets. Such a form can share a line with its neighbours.
-func (f *form) isWords() bool { return f.open == "" && !strings.ContainsAny(f.flat(), "([{") }
+// isBracketFree reports whether a form contains no brackets. Such a form can share a line with its neighbours.
+func (f *form) isBracketFree() bool { return f.open == "" && !strings.ContainsAny(f.flat(), "([{") }
 
 // flat returns the form on one line.
 func (f *form) flat() string {
 	if f.isAtom() {
 		return f.text
 	}
-	if f.line == "" {
+	if f.flatCache == "" {
 		parts := make([]string, len(f.kids))
 		for i, k := range f.kids {
 			parts[i] = k.flat()
 		}
-		f.line = f.open + strings.Join(parts, " ") + f.close
+		f.flatCache = f.open + strings.Join(parts, " ") + f.close
 	}
-	return f.line
+	return f.flatCache
 }
 
 func (f *form) mustBreak() bool {
@@ -126,7 +127,7 @@ func (p *printer) newLine(indent int) {
 
 // fits reports whether f fits on one line, starting at column. closers is the number of closing brackets after f.
 func fits(f *form, column, closers int) bool {
-	return f.isAtom() || column+utf8.RuneCountInString(f.flat())+closers <= width && !f.mustBreak()
+	return f.isAtom() || column+utf8.RuneCountInString(f.flat())+closers <= maxWidth && !f.mustBreak()
 }
 
 // print prints f. closers is the number of closing brackets that will follow f on its last line.
@@ -138,7 +139,7 @@ func (p *printer) print(f *form, closers int) {
 		p.write(f.flat())
 		return
 	}
-	head, indent := p.shape(f)
+	head, indent := p.planLayout(f)
 	p.write(f.open)
 	for i, k := range f.kids {
 		after := 0
@@ -150,7 +151,7 @@ func (p *printer) print(f *form, closers int) {
 		case i < head || f.layout == flowing && p.sharesLine(f.kids[i-1], k, after):
 			p.write(" ")
 		default:
-			if k.gap && i > head {
+			if k.blankBefore && i > head {
 				p.newLine(0)
 			}
 			p.newLine(indent)
@@ -161,31 +162,30 @@ func (p *printer) print(f *form, closers int) {
 }
 
 func (p *printer) sharesLine(before, f *form, closers int) bool {
-	return before.isWords() && f.open == "" &&
-		p.column+1+utf8.RuneCountInString(f.flat())+closers <= width && !f.mustBreak()
+	return before.isBracketFree() && f.open == "" &&
+		p.column+1+utf8.RuneCountInString(f.flat())+closers <= maxWidth && !f.mustBreak()
 }
 
-// longestAlignedName affects the layout of multi-line calls. If the function's name has at most this many characters,
-// the arguments are aligned under the first argument.
-const longestAlignedName = 10
+// maxAlignedName is the longest function name for which a multi-line call aligns its arguments under the first one.
+const maxAlignedName = 10
 
-// shape lays out a form that spans several lines. It returns the number of children on the first line, and the column
-// at which the other children start.
-func (p *printer) shape(f *form) (head, indent int) {
+// planLayout lays out a form that spans several lines. It returns the number of children on the first line, and the
+// column at which the other children start.
+func (p *printer) planLayout(f *form) (head, indent int) {
 	switch {
-	case f.open == "" && p.column < width/3:
+	case f.open == "" && p.column < maxWidth/3:
 		return len(f.kids), p.column
 	case f.open != "(":
 		return max(f.head, 1), p.column + len(f.open)
 	case f.layout != flowing:
 		return f.head, p.column + 2
 	}
-	if len(f.kids) > 1 && len(f.kids[0].flat()) <= longestAlignedName {
+	if len(f.kids) > 1 && len(f.kids[0].flat()) <= maxAlignedName {
 		if aligned := p.column + len(f.kids[0].flat()) + 2; fits(f.kids[1], aligned, 0) {
 			return 2, aligned
 		}
 	}
-	if len(f.kids) > 2 && len(f.kids[1].flat()) <= longestAlignedName && !f.kids[1].mustBreak() {
+	if len(f.kids) > 2 && len(f.kids[1].flat()) <= maxAlignedName && !f.kids[1].mustBreak() {
 		return 2, p.column + 2
 	}
 	return 1, p.column + 2

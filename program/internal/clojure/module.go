@@ -13,7 +13,7 @@ import (
 )
 
 func (t *translator) module(m *engine.Module) *form {
-	t.scope = scope{in: m}
+	t.scope = scope{curModule: m}
 	defer func() { t.scope = scope{} }()
 	head := forms(t.name("Module"), t.define(m, m.Name, func(*form) {}))
 	if head[1].text != m.Name {
@@ -21,7 +21,7 @@ func (t *translator) module(m *engine.Module) *form {
 	}
 	body := forms(vector(t.name("Setup"), t.name("Topologies")))
 	for _, d := range m.Depots {
-		body = append(body, located(d.At, t.depot(d)))
+		body = append(body, withPos(d.At, t.depot(d)))
 	}
 	for _, g := range m.Globals {
 		// In Rama, a task global is one object with methods. Combine g.Make, g.Tick and g.Close into one form to match.
@@ -34,13 +34,13 @@ func (t *translator) module(m *engine.Module) *form {
 				object.add(t.call(hook.name, t.placeholder(hook.fn, "")))
 			}
 		}
-		body = append(body, located(g.At, t.setup("DeclareTaskGlobal", t.variable(g.Name), object)))
+		body = append(body, withPos(g.At, t.setup("DeclareTaskGlobal", t.variable(g.Name), object)))
 	}
 	for _, o := range m.Mirrors {
-		body = append(body, located(o.At, t.mirror(o)))
+		body = append(body, withPos(o.At, t.mirror(o)))
 	}
 	for _, o := range m.Options {
-		body = append(body, located(o.At, t.launchOption(o)))
+		body = append(body, withPos(o.At, t.launchOption(o)))
 	}
 	for _, s := range m.Streams {
 		body = append(body, t.topology(s, "s", "Topologies.Stream"))
@@ -51,13 +51,13 @@ func (t *translator) module(m *engine.Module) *form {
 	for _, q := range m.Queries {
 		signature := vector(t.bindings(q.In)...).add(group(t.name("Expr.Out"), t.variable(q.Out)))
 		f := block(forms(t.name("Topologies.Query"), t.name("Topologies"), str(q.Name)), signature)
-		body = append(body, spaced(located(q.At, f.add(t.statements(q.Body)...))))
+		body = append(body, withBlankLine(withPos(q.At, f.add(t.statements(q.Body)...))))
 	}
-	return located(m.At, block(head, body...))
+	return withPos(m.At, block(head, body...))
 }
 
-func spaced(f *form) *form {
-	f.gap = true
+func withBlankLine(f *form) *form {
+	f.blankBefore = true
 	return f
 }
 
@@ -70,20 +70,21 @@ func (t *translator) depot(d engine.Depot) *form {
 	if d.Every > 0 {
 		return t.setup("DeclareTickDepot", t.variable(d.Name), integer(d.Every.Milliseconds()))
 	}
-	by := t.name("Random")
+	partitioner := t.name("Random")
 	switch {
 	case d.Disallow:
-		by = t.name("Disallow")
+		partitioner = t.name("Disallow")
 	case d.Field != "":
-		by = t.call("HashBy", t.fieldFunction(d.Field))
+		partitioner = t.call("HashBy", t.fieldFunction(d.Field))
 	case d.PartitionOrigin == nil:
 	case d.By == "PartitionBy":
-		by = t.define(d.Name+" of "+t.in.Name, strings.TrimLeft(d.Name, "*")+"-partitioner", func(sym *form) {
+		name := strings.TrimLeft(d.Name, "*") + "-partitioner"
+		partitioner = t.define(d.Name+" of "+t.curModule.Name, name, func(sym *form) {
 			params := forms(atom("data"), atom("num-partitions"))
 			t.emit(block(forms(t.name("PartitionBy"), sym, vector(params...)), t.apply(d.PartitionOrigin, params)))
 		})
 	default:
-		by = t.call("HashBy", t.function(d.PartitionOrigin))
+		partitioner = t.call("HashBy", t.function(d.PartitionOrigin))
 	}
 	var options []*form
 	if d.Global {
@@ -93,7 +94,7 @@ func (t *translator) depot(d engine.Depot) *form {
 		migration := equivalent("DepotMigration", map[string]*form{`"id"`: str(m.ID), "f": t.function(m.Origin)})
 		options = append(options, group(migration.kids...))
 	}
-	return withOptions(t.setup("DeclareDepot", t.variable(d.Name), by), options)
+	return withOptions(t.setup("DeclareDepot", t.variable(d.Name), partitioner), options)
 }
 
 // fieldFunction returns a Clojure function that reads a field. If possible, it returns a keyword, because Clojure
@@ -141,17 +142,18 @@ func (t *translator) launchOption(o engine.Option) *form {
 func (t *translator) topology(s *engine.Topology, local, method string) *form {
 	f := block(forms(atom("let"), vector(group(atom(local), t.call(method, t.name("Topologies"), str(s.Name))))))
 	for _, p := range s.PStates {
-		f.add(located(p.At, t.pstate(p, local)))
+		f.add(withPos(p.At, t.pstate(p, local)))
 	}
 	if len(s.Sources) > 0 {
 		sources := block(forms(t.name("StreamTopology.Source"), atom(local)))
 		for _, src := range s.Sources {
 			head := withOptions(t.call("StreamTopology.SourceWith", t.variable(src.Depot)), t.sourceOptions(src))
-			sources.add(spaced(located(src.At, t.outputs(head, []dataflow.Bind{src.In})))).add(t.statements(src.Body)...)
+			sources.add(withBlankLine(withPos(src.At, t.addOutputs(head, []dataflow.Bind{src.In})))).
+				add(t.statements(src.Body)...)
 		}
-		f.add(spaced(sources))
+		f.add(withBlankLine(sources))
 	}
-	return spaced(located(s.At, f))
+	return withBlankLine(withPos(s.At, f))
 }
 
 func (t *translator) pstate(p *engine.PState, topology string) *form {
@@ -189,7 +191,7 @@ func (t *translator) sourceOptions(s engine.Source) (options []*form) {
 	if a, ok := s.AckOrigin.(dataflow.AggOp); ok {
 		name, configured := t.aggregatorName(a.Agg), t.aggregator(a.Agg, nil, nil)
 		if len(configured.kids) > 1 { // Rama's option cannot express an aggregator with parameters
-			name = list(t.missing("SourceOptions.AckReturnAgg"), configured)
+			name = list(t.noEquivalent("SourceOptions.AckReturnAgg"), configured)
 		}
 		options = append(options, t.option("SourceOptions.AckReturnAgg", name))
 	} else if s.AckOrigin != nil {
@@ -213,7 +215,7 @@ func (t *translator) startFrom(s task.Start) *form {
 	// The duration is not a whole number of days. Rama's names for shorter units are unknown, so print the unit as
 	// no-equivalent/millis.
 	default:
-		from = t.call("OffsetAgo", integer(s.N), t.missing("millis"))
+		from = t.call("OffsetAgo", integer(s.N), t.noEquivalent("millis"))
 	}
 	return t.option("SourceOptions.StartFrom", from)
 }
@@ -222,7 +224,7 @@ func (t *translator) schema(s *pstate.Schema) *form {
 	if s == nil {
 		return atom("nil")
 	}
-	f := t.shape(s)
+	f := t.baseSchema(s)
 	m := s.Migration
 	if m == nil {
 		return f
@@ -246,9 +248,9 @@ func (t *translator) schema(s *pstate.Schema) *form {
 	return f
 }
 
-// shape translates a schema to Clojure, without the schema's migration. A subindexed collection becomes a constructor
-// call. Any other collection becomes a map, set or vector literal.
-func (t *translator) shape(s *pstate.Schema) *form {
+// baseSchema translates a schema to Clojure, without the schema's migration. A subindexed collection becomes a
+// constructor call. Any other collection becomes a map, set or vector literal.
+func (t *translator) baseSchema(s *pstate.Schema) *form {
 	var literal *form
 	var constructor string
 	var parts []*form
@@ -293,15 +295,15 @@ func (t *translator) class(name string) *form {
 	if f := equivalent(name, nil); f != nil && f.isAtom() {
 		return f
 	}
-	return t.missing(symbol(name))
+	return t.noEquivalent(symbol(name))
 }
 
 // schemaOf returns the schema of a PState of the current module, or nil.
 func (t *translator) schemaOf(name string) *pstate.Schema {
-	if t.in == nil {
+	if t.curModule == nil {
 		return nil
 	}
-	for _, s := range slices.Concat(t.in.Streams, t.in.Microbatches) {
+	for _, s := range slices.Concat(t.curModule.Streams, t.curModule.Microbatches) {
 		for _, p := range s.PStates {
 			if p.Name == name {
 				return p.Schema

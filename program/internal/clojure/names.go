@@ -15,8 +15,8 @@ const missingNamespace = "no-equivalent/"
 
 var token = regexp.MustCompile(`[(\[{]|[)\]}]|[^\s()\[\]{}]+`)
 
-// equivalent looks up a Go name in the DSL reference, and returns the equivalent Clojure code, or nil. That code may
-// contain parameter names, such as n in (take n x). Each name is replaced with its value in params.
+// equivalent returns the Clojure code that the DSL reference lists for goName, or nil. It replaces parameter names in
+// that code, such as n in (take n x), with their values in params.
 func equivalent(goName string, params map[string]*form) *form {
 	e := lessons.EntryOf(goName)
 	if e == nil || e.ClojureCode() == "" {
@@ -40,8 +40,8 @@ func equivalent(goName string, params map[string]*form) *form {
 	return stack[0].kids[0]
 }
 
-// missing() records that goName has no equivalent in Rama, and returns the symbol no-equivalent/NAME.
-func (t *translator) missing(goName string) *form {
+// noEquivalent records that goName has no equivalent in Rama, and returns the symbol no-equivalent/NAME.
+func (t *translator) noEquivalent(goName string) *form {
 	if !slices.Contains(t.unknown, goName) {
 		t.unknown = append(t.unknown, goName)
 	}
@@ -56,12 +56,11 @@ func (t *translator) recordUse(goName string) {
 	}
 }
 
-// name returns Rama's name for a Go name. It takes the first symbol or keyword of the Clojure code in the DSL
-// reference.
+// name returns Rama's name for goName: the first symbol or keyword of its Clojure code in the DSL reference.
 func (t *translator) name(goName string) *form {
 	f := equivalent(goName, nil)
 	if f == nil {
-		return t.missing(goName)
+		return t.noEquivalent(goName)
 	}
 	t.recordUse(goName)
 	for !f.isAtom() {
@@ -98,7 +97,7 @@ func (t *translator) operation(name string, args []*form) *form {
 	}
 	names := lessons.EntryOf(name).Parameters()
 	if len(names) != len(args) {
-		return list(t.missing(name)).add(args...)
+		return list(t.noEquivalent(name)).add(args...)
 	}
 	t.recordUse(name)
 	params := map[string]*form{}
@@ -113,9 +112,9 @@ func isReordered(goName string) bool {
 	return f != nil && !f.isAtom()
 }
 
-// parameters returns an operation's parameter names from the DSL reference. They are needed if Clojure takes the
+// paramNames returns an operation's parameter names from the DSL reference. They are needed if Clojure takes the
 // arguments in a different order than Go.
-func parameters(op string) []string { return lessons.EntryOf("ops." + op).Parameters() }
+func paramNames(op string) []string { return lessons.EntryOf("ops." + op).Parameters() }
 
 // reservedNames returns the symbols that a definition of the program must not shadow.
 func reservedNames() map[string]bool {

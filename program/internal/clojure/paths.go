@@ -28,7 +28,7 @@ func (t *translator) navigators(navs []path.Nav, s *pstate.Schema) (out []*form)
 		case "Key", "Must":
 			var keys []*form
 			for _, a := range n.Args {
-				keys, s = append(keys, t.key(a, s)), child(s, a)
+				keys, s = append(keys, t.key(a, s)), childSchema(s, a)
 			}
 			out = append(out, t.keyPath(n.Name, keys)...)
 		default:
@@ -59,9 +59,9 @@ func schemaAfter(n path.Nav, s *pstate.Schema) *pstate.Schema {
 		if s != nil && s.Kind == pstate.MapSchema {
 			return nil // a map entry has no schema
 		}
-		return child(s, nil)
+		return childSchema(s, nil)
 	case "MapVals", "Nth", "AfterElem", "BeforeElem", "BeforeIndex":
-		return child(s, nil)
+		return childSchema(s, nil)
 	case "MapKeys", "MapKey", "View", "Subselect", "MultiPath", "IfPath", "CondPath", "IndexedVals", "Walker":
 		return nil
 	}
@@ -85,9 +85,9 @@ func (t *translator) navigator(n path.Nav, s *pstate.Schema) *form {
 			return t.call("IndexedValsFrom", t.arguments(n.Args)...)
 		}
 	case "Self": // the self-reference of a RecursivePath
-		return t.missing("RecursivePath.self")
+		return t.noEquivalent("RecursivePath.self")
 	case "CustomNav":
-		return list(t.missing(n.Name), str(n.Fn.Name)).add(t.arguments(n.Args)...)
+		return list(t.noEquivalent(n.Name), str(n.Fn.Name)).add(t.arguments(n.Args)...)
 	case "SRangeDynamic":
 		return t.call(n.Name, t.pathFunction(n.Fn, nil), t.pathFunction(n.Fn2, nil))
 	case "View":
@@ -123,7 +123,7 @@ func (t *translator) rangeOptions(n path.Nav) (options []*form) {
 	if r.Max != nil {
 		name := t.name("RangeOptions.Max")
 		if twoBounds {
-			name = t.missing(n.Name + ".Max")
+			name = t.noEquivalent(n.Name + ".Max")
 		}
 		options = append(options, group(name, t.argument(r.Max, nil)))
 	}

@@ -43,21 +43,21 @@ func (t *translator) statement(s dataflow.Stmt) *form {
 		}
 		return f
 	case *dataflow.Cond:
-		return t.cases(t.block("Cond", nil, nil), s, func(cond any) any { return cond })
+		return t.addCases(t.block("Cond", nil, nil), s, func(cond any) any { return cond })
 	case *dataflow.Do:
 		let := s.Body[0].(*dataflow.Call)
-		f := located(let.At, t.block("Switch", forms(t.argument(let.Args[0], nil)), nil))
-		return t.cases(f, asSwitch(s), func(equal any) any { return equal.(*dataflow.Call).Args[1] })
+		f := withPos(let.At, t.block("Switch", forms(t.argument(let.Args[0], nil)), nil))
+		return t.addCases(f, asSwitch(s), func(equal any) any { return equal.(*dataflow.Call).Args[1] })
 	case *dataflow.SubSource:
 		f := t.block("SubSource", forms(t.argument(s.Val, nil)), nil)
 		for _, c := range s.Cases {
-			head := t.outputs(t.call("On", t.record(c.Record)), []dataflow.Bind{c.Bind})
-			f.add(spaced(located(c.At, head))).add(t.statements(c.Body)...)
+			head := t.addOutputs(t.call("On", t.record(c.Record)), []dataflow.Bind{c.Bind})
+			f.add(withBlankLine(withPos(c.At, head))).add(t.statements(c.Body)...)
 		}
-		// The default branch of a SubSource has no known Clojure equivalent, so mark it as missing. Rama documents
-		// default branches only for <<cond and <<switch.
+		// The default branch of a SubSource has no known Clojure equivalent. Rama documents default branches only for
+		// <<cond and <<switch.
 		if s.HasDefault {
-			f.add(spaced(list(t.missing("SubSource.Default")))).add(t.statements(s.Default)...)
+			f.add(withBlankLine(list(t.noEquivalent("SubSource.Default")))).add(t.statements(s.Default)...)
 		}
 		return f
 	case *dataflow.Loop:
@@ -65,7 +65,7 @@ func (t *translator) statement(s dataflow.Stmt) *form {
 		for i, v := range s.Vars {
 			vars.add(group(t.variable(v), t.argument(s.Inits[i], nil)))
 		}
-		return t.block("Loop", forms(t.outputs(vars, s.Outs)), s.Body)
+		return t.block("Loop", forms(t.addOutputs(vars, s.Outs)), s.Body)
 	case *dataflow.ShadowIf:
 		return t.call("ShadowIf", t.variable(s.Var), t.function(s.Pred), t.argument(s.Val, nil))
 	case *dataflow.Local:
@@ -92,7 +92,7 @@ func (t *translator) statement(s dataflow.Stmt) *form {
 	case *dataflow.Batch:
 		return t.block("Batch", nil, s.Body)
 	case *dataflow.Gen:
-		return spaced(t.call("Gen"))
+		return withBlankLine(t.call("Gen"))
 	case *dataflow.GroupBy:
 		keys := vector(t.arguments(s.Keys)...)
 		if len(keys.kids) == 1 {
@@ -100,7 +100,7 @@ func (t *translator) statement(s dataflow.Stmt) *form {
 		}
 		return t.block("GroupBy", forms(keys), s.Body)
 	}
-	return list(t.missing(typeName(s)))
+	return list(t.noEquivalent(typeName(s)))
 }
 
 func typeName(v any) string {
@@ -130,14 +130,14 @@ func asSwitch(do *dataflow.Do) *dataflow.Cond {
 	return cond
 }
 
-// cases appends the branches of a Cond statement to f. The callback selects which part of each branch's condition is
-// printed.
-func (t *translator) cases(f *form, s *dataflow.Cond, shown func(cond any) any) *form {
+// addCases appends the branches of s to f. caseValue extracts the part of a branch's condition to print.
+func (t *translator) addCases(f *form, s *dataflow.Cond, caseValue func(cond any) any) *form {
 	for _, c := range s.Cases {
-		f.add(spaced(located(c.At, t.call("Case", t.argument(shown(c.Cond), nil))))).add(t.statements(c.Body)...)
+		f.add(withBlankLine(withPos(c.At, t.call("Case", t.argument(caseValue(c.Cond), nil))))).
+			add(t.statements(c.Body)...)
 	}
 	if s.HasDefault {
-		f.add(spaced(t.call("Default"))).add(t.statements(s.Default)...)
+		f.add(withBlankLine(t.call("Default"))).add(t.statements(s.Default)...)
 	}
 	return f
 }
@@ -148,7 +148,7 @@ func (t *translator) callStatement(c *dataflow.Call) *form {
 	if last := f.kids[len(f.kids)-1]; last.open == "" && len(last.kids) == 2 && last.kids[0].text == optionsKeyword {
 		f.kids, options = f.kids[:len(f.kids)-1], forms(last)
 	}
-	t.outputs(f, c.Outs)
+	t.addOutputs(f, c.Outs)
 	for _, s := range c.Streams {
 		stream := group(streamName(s.Label))
 		if s.Anchor != "" {
@@ -161,8 +161,8 @@ func (t *translator) callStatement(c *dataflow.Call) *form {
 
 func streamName(label string) *form { return atom(":" + symbol(label) + ">") }
 
-// outputs appends a statement's output variables to f, as in ":> *a *b". It appends nothing if no variable is bound.
-func (t *translator) outputs(f *form, outs []dataflow.Bind) *form {
+// addOutputs appends a statement's output variables to f, as in ":> *a *b". It appends nothing if no variable is bound.
+func (t *translator) addOutputs(f *form, outs []dataflow.Bind) *form {
 	if len(outs) == 0 || len(outs) == 1 && outs[0].Var == "" && len(outs[0].Keys)+len(outs[0].Elems) == 0 {
 		return f
 	}
@@ -178,13 +178,13 @@ func (t *translator) bindings(bs []dataflow.Bind) (out []*form) {
 
 func (t *translator) binding(b dataflow.Bind) *form {
 	t.generator.bind(b.Var)
-	var whole []*form
+	var asClause []*form
 	if b.Var != "" {
-		whole = forms(group(t.name("Binding.As"), t.variable(b.Var)))
+		asClause = forms(group(t.name("Binding.As"), t.variable(b.Var)))
 	}
 	switch {
 	case len(b.Elems) > 0:
-		return vector(t.bindings(b.Elems)...).add(whole...)
+		return vector(t.bindings(b.Elems)...).add(asClause...)
 	case len(b.Keys) == 0 && b.Var == "":
 		return atom("_")
 	case len(b.Keys) == 0:
@@ -203,7 +203,7 @@ func (t *translator) binding(b dataflow.Bind) *form {
 	if len(names.kids) > 0 {
 		entries = slices.Insert(entries, 0, group(t.name("Keys"), names))
 	}
-	return hashMap(append(entries, whole...)...)
+	return hashMap(append(entries, asClause...)...)
 }
 
 // expression translates a dataflow call to a Clojure list, without the call's output variables.
@@ -271,7 +271,7 @@ func (t *translator) apply(callee dataflow.Callee, args []*form) *form {
 	if name, ok := plainCalls[typeName(callee)]; ok {
 		return t.call(name, args...)
 	}
-	return list(t.missing(typeName(callee))).add(args...)
+	return list(t.noEquivalent(typeName(callee))).add(args...)
 }
 
 // plainCalls lists the built-in callees that need no special translation. It maps each callee's Go type name to its
@@ -284,8 +284,8 @@ var plainCalls = map[string]string{
 }
 
 func (t *translator) query(name string) *form {
-	if t.in != nil {
-		for _, m := range t.in.Mirrors {
+	if t.curModule != nil {
+		for _, m := range t.curModule.Mirrors {
 			if m.Query && m.Name == name {
 				return t.variable(queryVariable(name))
 			}
@@ -348,8 +348,8 @@ func (t *translator) subBatch(o dataflow.SubBatchOp) *form {
 		for _, name := range g.free {
 			params.add(generatorParameter(name))
 		}
-		words := equivalent("SubBatch", nil) // has the shape (defgenerator g [] (batch<- …))
-		t.emit(block(forms(words.kids[0], sym, params), block(forms(words.kids[3].kids[0], outs), body...)))
+		template := equivalent("SubBatch", nil) // has the shape (defgenerator g [] (batch<- …))
+		t.emit(block(forms(template.kids[0], sym, params), block(forms(template.kids[3].kids[0], outs), body...)))
 	}))
 	for _, name := range g.free {
 		f.add(t.variable(name))
@@ -378,13 +378,13 @@ func (t *translator) function(origin any) *form {
 		if name := "ops." + o.Name; !isReordered(name) {
 			return t.name(name)
 		}
-		return t.lambda(parameters(o.Name), func(params []*form) *form { return t.operation(o.Name, params) })
+		return t.lambda(paramNames(o.Name), func(params []*form) *form { return t.operation(o.Name, params) })
 	}
-	return t.missing(typeName(origin))
+	return t.noEquivalent(typeName(origin))
 }
 
-// lambda translates an anonymous function. Outside dataflow code, the result is a Clojure (fn ...) form. Rama forbids
-// that form inside dataflow code, so there lambda adds a named local function to t.hoisted and returns its name.
+// lambda translates an anonymous function, normally to a Clojure (fn ...) form. Rama forbids that form in dataflow
+// code. In that case, lambda adds a named local function to t.hoisted and returns its name.
 func (t *translator) lambda(names []string, body func(params []*form) *form) *form {
 	var params []*form
 	for _, n := range names {

@@ -23,14 +23,14 @@ func str(s string) *form {
 		case unicode.IsPrint(r):
 			b.WriteRune(r)
 		default:
-			b.WriteString(escaped(r))
+			b.WriteString(escapeRune(r))
 		}
 	}
 	b.WriteByte('"')
 	return atom(b.String())
 }
 
-func escaped(r rune) (out string) {
+func escapeRune(r rune) (out string) {
 	for _, unit := range utf16.Encode([]rune{r}) {
 		out += fmt.Sprintf(`\u%04x`, unit)
 	}
@@ -93,7 +93,7 @@ func comment(text string) (lines []Line) {
 			if unicode.IsPrint(r) {
 				b.WriteRune(r)
 			} else {
-				b.WriteString(escaped(r))
+				b.WriteString(escapeRune(r))
 			}
 		}
 		lines = append(lines, Line{Text: strings.TrimRight(";; "+b.String(), " ")})

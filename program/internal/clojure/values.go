@@ -33,7 +33,7 @@ func (t *translator) argument(a any, s *pstate.Schema) *form {
 	case *dataflow.Template:
 		return t.collection(a.Kind, a.Items, s)
 	}
-	return t.missing(typeName(a))
+	return t.noEquivalent(typeName(a))
 }
 
 // collection returns a collection literal. For a map, items holds alternating keys and values.
@@ -41,12 +41,12 @@ func (t *translator) collection(kind value.Kind, items []any, s *pstate.Schema) 
 	var kids []*form
 	if kind == value.KindMap {
 		for kv := range slices.Chunk(items, 2) {
-			kids = append(kids, group(t.key(kv[0], s), t.argument(kv[1], child(s, kv[0]))))
+			kids = append(kids, group(t.key(kv[0], s), t.argument(kv[1], childSchema(s, kv[0]))))
 		}
 		return hashMap(kids...)
 	}
 	for _, item := range items {
-		kids = append(kids, t.argument(item, child(s, nil)))
+		kids = append(kids, t.argument(item, childSchema(s, nil)))
 	}
 	if kind == value.KindSet {
 		return hashSet(kids...)
@@ -95,7 +95,7 @@ func (t *translator) constant(v any, s *pstate.Schema) *form {
 			items = append(items, k, x)
 		}
 	default:
-		return t.missing(typeName(v))
+		return t.noEquivalent(typeName(v))
 	}
 	args := make([]any, len(items))
 	for i, item := range items {
@@ -129,8 +129,8 @@ func (t *translator) makeRecord(o dataflow.MakeOp, args []any) *form {
 	return f
 }
 
-// key translates a key of a map or record. A constant string is assumed to be a field name, and becomes a Clojure
-// keyword. If s is a MapSchema, however, the string stays a string.
+// key translates a key of a map or record. A constant string is treated as a field name and becomes a Clojure keyword,
+// unless s is a MapSchema.
 func (t *translator) key(a any, s *pstate.Schema) *form {
 	c, _ := a.(dataflow.Const)
 	if name, ok := c.V.(string); ok && (s == nil || s.Kind != pstate.MapSchema) {
@@ -164,8 +164,8 @@ func (t *translator) keys(a any, s *pstate.Schema) *form {
 	return f
 }
 
-// child returns the schema of the value at a key of s, or nil if it is unknown.
-func child(s *pstate.Schema, key any) *pstate.Schema {
+// childSchema returns the schema of the value at a key of s, or nil if it is unknown.
+func childSchema(s *pstate.Schema, key any) *pstate.Schema {
 	if s == nil {
 		return nil
 	}
