@@ -9,7 +9,7 @@ import (
 
 // explainAggregatorInPath detects an aggregator that is misused as a path navigator, and returns an error message that
 // shows the correct syntax. It returns "" for any other argument.
-func (c *checker) explainAggregatorInPath(a argument, text, to string) string {
+func (c *checker) explainAggregatorInPath(a argument, text, callee string) string {
 	fn := a.expr
 	call, called := ast.Unparen(fn).(*ast.CallExpr)
 	if called {
@@ -20,10 +20,10 @@ func (c *checker) explainAggregatorInPath(a argument, text, to string) string {
 		return ""
 	}
 	if !called {
-		text = callOf(text, o.Type())
+		text = formatCall(text, o.Type())
 	}
 	message := fmt.Sprintf("%s is an aggregator and cannot be used in a path", text)
-	if to != "LocalTransform" || a.i != len(a.call.Args)-1 {
+	if callee != "LocalTransform" || a.i != len(a.call.Args)-1 {
 		return fmt.Sprintf(`%s; use %s.Into("$$p") to update a whole PState, or Compound("$$p", M{"*key": %[2]s}) to `+
 			"update a value inside it",
 			message, text)

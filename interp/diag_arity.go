@@ -11,9 +11,8 @@ import (
 // This file explains calls that confuse two related DSL functions with different parameters, such as Compound and
 // CompoundOf.
 
-// pair() explains an argument count error e that comes from confusing two DSL functions, such as Compound and
-// CompoundOf. If the call's arguments fit the other function, the result suggests that function. Otherwise the result
-// is "".
+// pair() explains an argument count error that comes from confusing two DSL functions, such as Compound and CompoundOf.
+// It suggests the other function if the call's arguments fit it, and otherwise returns "".
 func (c *checker) pair(e types.Error) string {
 	_, fn, ok := strings.Cut(e.Msg, " arguments in call to ")
 	fn, _, _ = strings.Cut(fn, "\n")
@@ -27,7 +26,7 @@ func (c *checker) pair(e types.Error) string {
 	}
 	call := nodes[i].(*ast.CallExpr)
 	f, ok := c.calledObject(call.Fun).(*types.Func)
-	if !ok || !c.ofDSL(call.Fun) || f.Signature().Recv() != nil {
+	if !ok || !c.isDSLFunc(call.Fun) || f.Signature().Recv() != nil {
 		return ""
 	}
 	name, short := strings.CutSuffix(f.Name(), "Of")
@@ -35,14 +34,14 @@ func (c *checker) pair(e types.Error) string {
 		name += "Of"
 	}
 	other, ok := f.Pkg().Scope().Lookup(name).(*types.Func)
-	if !ok || !c.takes(other.Signature(), call.Args) {
+	if !ok || !c.acceptsArgs(other.Signature(), call.Args) {
 		return ""
 	}
 	given := len(call.Args)
 	if !other.Signature().Variadic() && given < other.Signature().Params().Len() {
 		return ""
 	}
-	if 0 < given && given < f.Signature().Params().Len() && c.takes(f.Signature(), call.Args[:1]) {
+	if 0 < given && given < f.Signature().Params().Len() && c.acceptsArgs(f.Signature(), call.Args[:1]) {
 		return "" // the function is probably right, and only trailing arguments are missing
 	}
 	var params, args []string
@@ -64,9 +63,9 @@ func formatParams(params []string) string {
 	return "(" + strings.Join(params, ", ") + ")"
 }
 
-// takes reports whether each argument is assignable to the corresponding parameter of sig. There may be fewer arguments
-// than parameters.
-func (c *checker) takes(sig *types.Signature, args []ast.Expr) bool {
+// acceptsArgs reports whether each argument is assignable to the corresponding parameter of sig. There may be fewer
+// arguments than parameters.
+func (c *checker) acceptsArgs(sig *types.Signature, args []ast.Expr) bool {
 	last := sig.Params().Len() - 1
 	for i, a := range args {
 		if i > last && !sig.Variadic() {

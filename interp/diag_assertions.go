@@ -31,12 +31,12 @@ var (
 // engineTypes lists the Go types in which the engine passes values to a program.
 var engineTypes = []string{"int64", "float64", "bool", "[]any", "map[any]any", "string"}
 
-// advice is a suggested edit that may fix the program.
-type advice struct {
-	at         ast.Node // the node to replace
-	with       string
-	message    string
-	altMessage string // appended to another advice's message, to offer this edit as an alternative
+// A suggestion is an edit that may fix the program.
+type suggestion struct {
+	node        ast.Node // the node to replace
+	replacement string
+	message     string
+	altMessage  string // appended to another suggestion's message, to offer this edit as an alternative
 }
 
 // held() handles a type error e that comes from using an "any" value where Go needs a concrete type. It returns a
@@ -47,7 +47,7 @@ func (c *checker) held(e types.Error) string {
 	}
 	nodes := c.around(e.Pos)
 	slices.Reverse(nodes)
-	message, left, baseline := "", math.MaxInt, 0
+	message, fewestErrors, baseline := "", math.MaxInt, 0
 	for _, r := range c.raw {
 		if !strings.HasPrefix(r.Msg, "\t") {
 			baseline++
@@ -55,11 +55,11 @@ func (c *checker) held(e types.Error) string {
 	}
 	for _, n := range nodes {
 		for _, xs := range c.anyOperands(n) {
-			if left < baseline {
+			if fewestErrors < baseline {
 				break // a suggestion already reduces the number of errors
 			}
-			if s, l := c.bestAdvice(e, c.suggestAssertions(e, n, xs), baseline); l < left {
-				message, left = s, l
+			if s, l := c.bestSuggestion(e, c.suggestAssertions(e, n, xs), baseline); l < fewestErrors {
+				message, fewestErrors = s, l
 			}
 		}
 		switch n.(type) {
@@ -76,36 +76,36 @@ func (c *checker) held(e types.Error) string {
 // anyOperands finds the expressions of type "any" among n and its operands. It returns the combinations of them on
 // which to try type assertions. For example, the result for a+b can be {a}, {b} and {a, b}.
 func (c *checker) anyOperands(n ast.Node) (out [][]ast.Expr) {
-	var of []ast.Expr
+	var operands []ast.Expr
 	switch n := n.(type) {
 	case *ast.BinaryExpr:
-		of = []ast.Expr{n.X, n.Y}
+		operands = []ast.Expr{n.X, n.Y}
 	case *ast.UnaryExpr:
-		of = []ast.Expr{n.X}
+		operands = []ast.Expr{n.X}
 	case *ast.IncDecStmt:
-		of = []ast.Expr{n.X}
+		operands = []ast.Expr{n.X}
 	case *ast.AssignStmt:
-		of = slices.Concat(n.Lhs, n.Rhs)
+		operands = slices.Concat(n.Lhs, n.Rhs)
 	}
 	if x, ok := n.(ast.Expr); ok {
-		of = append(of, x)
+		operands = append(operands, x)
 	}
-	of = slices.DeleteFunc(of, func(x ast.Expr) bool {
+	operands = slices.DeleteFunc(operands, func(x ast.Expr) bool {
 		v := c.info.Types[x]
 		return !v.IsValue() || !types.Identical(v.Type, types.Universe.Lookup("any").Type())
 	})
-	for _, x := range of {
+	for _, x := range operands {
 		out = append(out, []ast.Expr{x})
 	}
-	if len(of) > 1 {
-		out = append(out, of)
+	if len(operands) > 1 {
+		out = append(out, operands)
 	}
 	return out
 }
 
 // suggestAssertions suggests ways to fix the error e by giving the operands xs of node n a concrete type. The most
 // likely fix comes first.
-func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (out []advice) {
+func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (out []suggestion) {
 	var names []string
 	for _, x := range xs {
 		names = append(names, c.text(x))
@@ -122,27 +122,27 @@ func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (o
 		if want := c.expectedType(e, n, xs[0]); want != "" {
 			if in := c.engineType(want, e.Pos); in != "" {
 				with := fmt.Sprintf("%s(%s.(%s))", want, x, in)
-				return []advice{{at: xs[0], with: with, message: intro + " and a conversion: " + with}}
+				return []suggestion{{node: xs[0], replacement: with, message: intro + " and a conversion: " + with}}
 			}
-			return []advice{{at: xs[0], with: x + ".(" + want + ")", message: fmt.Sprintf("%s: %s.(%s)%s%s", intro, x,
-				want, assertionPurpose(want), c.recordOf(want, e.Pos))}}
+			return []suggestion{{node: xs[0], replacement: x + ".(" + want + ")", message: fmt.Sprintf(
+				"%s: %s.(%s)%s%s", intro, x, want, assertionPurpose(want), c.recordOf(want, e.Pos))}}
 		}
 	}
-	held := slices.Clone(engineTypes)
+	candidates := slices.Clone(engineTypes)
 	switch {
 	// For a range loop, suggest only lists and maps. Ranging over an int64 would compile too, but the learner is
 	// unlikely to want that.
 	case strings.HasPrefix(e.Msg, "cannot range over "):
-		held = []string{"[]any", "map[any]any"}
+		candidates = []string{"[]any", "map[any]any"}
 	// Try float64 before int64. The learner's code converts the value to an integer, so the value is probably a float.
 	case c.inConversion(e.Pos):
-		held[0], held[1] = held[1], held[0]
+		candidates[0], candidates[1] = candidates[1], candidates[0]
 	}
-	for _, t := range held {
-		a := advice{at: n}
+	for _, t := range candidates {
+		a := suggestion{node: n}
 		switch s := n.(type) {
 		case *ast.IncDecStmt:
-			a.with = fmt.Sprintf("%s = %[1]s.(%s) %s 1", x, t, s.Tok.String()[1:])
+			a.replacement = fmt.Sprintf("%s = %[1]s.(%s) %s 1", x, t, s.Tok.String()[1:])
 		case *ast.AssignStmt:
 			if s.Tok == token.ASSIGN || s.Tok == token.DEFINE || s.Lhs[0] != xs[0] {
 				break
@@ -151,19 +151,19 @@ func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (o
 			if len(xs) > 1 {
 				right += ".(" + t + ")"
 			}
-			a.with = fmt.Sprintf("%s = %[1]s.(%s) %s %s", x, t, strings.TrimSuffix(s.Tok.String(), "="), right)
+			a.replacement = fmt.Sprintf("%s = %[1]s.(%s) %s %s", x, t, strings.TrimSuffix(s.Tok.String(), "="), right)
 		}
 		switch b, ok := n.(*ast.BinaryExpr); {
-		case a.with != "":
-			a.message = intro + ": " + a.with
+		case a.replacement != "":
+			a.message = intro + ": " + a.replacement
 		case len(xs) > 1 && ok:
-			a.with = fmt.Sprintf("%s.(%s) %s %s.(%[2]s)", x, t, b.Op, names[1])
-			a.message = intro + ": " + a.with
+			a.replacement = fmt.Sprintf("%s.(%s) %s %s.(%[2]s)", x, t, b.Op, names[1])
+			a.message = intro + ": " + a.replacement
 			a.altMessage = ", or the same with " + t
 		case len(xs) == 1:
-			a.at, a.with = xs[0], x+".("+t+")"
-			a.message = intro + ": " + a.with + assertionPurpose(t)
-			a.altMessage = ", or " + a.with + assertionPurpose(t)
+			a.node, a.replacement = xs[0], x+".("+t+")"
+			a.message = intro + ": " + a.replacement + assertionPurpose(t)
+			a.altMessage = ", or " + a.replacement + assertionPurpose(t)
 		default:
 			continue
 		}
@@ -185,34 +185,40 @@ func assertionPurpose(t string) string {
 }
 
 // suggestConversion suggests fixes for an invalid conversion such as int(x), where x has the type any.
-func (c *checker) suggestConversion(x ast.Expr, intro, name, to string) []advice {
+func (c *checker) suggestConversion(x ast.Expr, intro, name, to string) []suggestion {
 	var call ast.Node = x
 	for _, n := range c.around(x.Pos()) {
 		if f, ok := n.(*ast.CallExpr); ok && len(f.Args) == 1 && f.Args[0] == x {
 			call = f
 		}
 	}
-	as := func(t string) advice {
-		return advice{at: call, with: name + ".(" + t + ")", message: fmt.Sprintf("%s: %s.(%s)", intro, name, t)}
+	assert := func(t string) suggestion {
+		return suggestion{
+			node: call, replacement: name + ".(" + t + ")", message: fmt.Sprintf("%s: %s.(%s)", intro, name, t),
+		}
 	}
-	of := func(in, more string) advice {
+	convert := func(in, alt string) suggestion {
 		with := fmt.Sprintf("%s(%s.(%s))", to, name, in)
-		return advice{at: call, with: with, message: intro + " and a conversion: " + with, altMessage: more}
+		return suggestion{node: call, replacement: with, message: intro + " and a conversion: " + with, altMessage: alt}
 	}
 	switch to {
 	case "int64":
-		return []advice{as(to), of("float64", fmt.Sprintf(", or int64(%s.(float64)) if it holds a float64", name))}
+		return []suggestion{
+			assert(to), convert("float64", fmt.Sprintf(", or int64(%s.(float64)) if it holds a float64", name)),
+		}
 	case "float64":
-		return []advice{as(to), of("int64", fmt.Sprintf(", or float64(%s.(int64)) if it holds an int64", name))}
+		return []suggestion{
+			assert(to), convert("int64", fmt.Sprintf(", or float64(%s.(int64)) if it holds an int64", name)),
+		}
 	case "string":
-		a := as(to)
+		a := assert(to)
 		a.message += fmt.Sprintf(", or fmt.Sprint(%s) to format any value as a string", name)
-		return []advice{a}
+		return []suggestion{a}
 	}
 	if in := c.engineType(to, x.Pos()); in != "" {
-		return []advice{of(in, "")}
+		return []suggestion{convert(in, "")}
 	}
-	return []advice{as(to)}
+	return []suggestion{assert(to)}
 }
 
 // expectedType returns the name of the type that x should have instead of "any". It takes the type from the error
@@ -221,7 +227,7 @@ func (c *checker) expectedType(e types.Error, n ast.Node, x ast.Expr) string {
 	want := ""
 	if m := wantedValue.FindStringSubmatch(e.Msg); m != nil {
 		want = m[1]
-	} else if other := c.info.TypeOf(otherSide(n, x)); other != nil {
+	} else if other := c.info.TypeOf(otherOperand(n, x)); other != nil {
 		want = types.TypeString(other, func(p *types.Package) string {
 			if p == c.pkg {
 				return ""
@@ -238,9 +244,9 @@ func (c *checker) expectedType(e types.Error, n ast.Node, x ast.Expr) string {
 	return want
 }
 
-// otherSide returns the other operand of the binary expression or assignment n, given its operand x. It returns nil
+// otherOperand returns the other operand of the binary expression or assignment n, given its operand x. It returns nil
 // unless n has exactly two operands.
-func otherSide(n ast.Node, x ast.Expr) ast.Expr {
+func otherOperand(n ast.Node, x ast.Expr) ast.Expr {
 	var sides []ast.Expr
 	switch n := n.(type) {
 	case *ast.BinaryExpr:
@@ -313,39 +319,41 @@ func (c *checker) inConversion(pos token.Pos) bool {
 	})
 }
 
-// bestAdvice picks the best suggestion for the error e, by type-checking the program with each one applied. The best
-// suggestion fixes e and leaves the fewest errors. bestAdvice returns its message and the number of errors left. In a
-// tie, the first suggestion wins, and the message offers the second as an alternative.
+// bestSuggestion type-checks the program with each candidate applied, and picks the one that fixes e and leaves the
+// fewest errors. It returns that candidate's message and the number of remaining errors. In a tie, the first candidate
+// wins, and the message offers the second as an alternative.
 //
 // baseline is the number of errors in the unmodified program.
-func (c *checker) bestAdvice(e types.Error, as []advice, baseline int) (message string, left int) {
-	left = math.MaxInt
-	more := false
-	for _, a := range as {
-		switch n, fixed := c.tryAdvice(e, a); {
-		case !fixed || n > left:
-		case n < left:
-			message, left, more = a.message, n, true
-		case more:
-			message, more = message+a.altMessage, false
-			if left < baseline {
-				return message, left
+//
+// baseline is the number of errors in the unmodified program.
+func (c *checker) bestSuggestion(e types.Error, candidates []suggestion, baseline int) (message string, remaining int) {
+	remaining = math.MaxInt
+	needsAlt := false
+	for _, a := range candidates {
+		switch n, fixed := c.trySuggestion(e, a); {
+		case !fixed || n > remaining:
+		case n < remaining:
+			message, remaining, needsAlt = a.message, n, true
+		case needsAlt:
+			message, needsAlt = message+a.altMessage, false
+			if remaining < baseline {
+				return message, remaining
 			}
 		}
 	}
-	return message, left
+	return message, remaining
 }
 
-// tryAdvice type-checks the program with a suggestion applied. It returns the number of errors left
+// trySuggestion type-checks the program with a suggestion applied. It returns the number of errors left
 // and whether e is fixed.
-func (c *checker) tryAdvice(e types.Error, a advice) (left int, fixed bool) {
-	at, from, to := c.inFile(e.Pos), c.inFile(a.at.Pos()), c.inFile(a.at.End())
+func (c *checker) trySuggestion(e types.Error, a suggestion) (remaining int, fixed bool) {
+	at, from, to := c.inFile(e.Pos), c.inFile(a.node.Pos()), c.inFile(a.node.End())
 	fset := token.NewFileSet()
 	var files []*ast.File
 	for _, f := range c.files {
 		text := f.Text
 		if f.Name == from.Filename {
-			text = slices.Concat(text[:from.Offset], []byte(a.with), text[to.Offset:])
+			text = slices.Concat(text[:from.Offset], []byte(a.replacement), text[to.Offset:])
 		}
 		p, err := parser.ParseFile(fset, f.Name, text, parser.SkipObjectResolution)
 		if err != nil {
@@ -359,9 +367,9 @@ func (c *checker) tryAdvice(e types.Error, a advice) (left int, fixed bool) {
 		if errors.As(err, &other) && !strings.HasPrefix(other.Msg, "\t") {
 			p := fset.PositionFor(other.Pos, false)
 			fixed = fixed && (p.Filename != at.Filename || p.Offset != at.Offset)
-			left++
+			remaining++
 		}
 	}}
 	_, _ = conf.Check(files[0].Name.Name, fset, files, nil) // the errors go to the handler above
-	return left, fixed
+	return remaining, fixed
 }

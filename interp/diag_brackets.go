@@ -9,11 +9,11 @@ import (
 
 // layoutToken is a bracket, or the first token of a line.
 type layoutToken struct {
-	tok    token.Token
-	at     token.Position
-	indent string // the indentation of the token's line
-	first  bool   // whether the token is the first on its line
-	tail   bool   // whether the token's line starts with a closing bracket
+	tok           token.Token
+	at            token.Position
+	indent        string // the indentation of the token's line
+	startsLine    bool   // whether the token is the first on its line
+	onClosingLine bool   // whether the token's line starts with a closing bracket
 }
 
 var closers = map[token.Token]token.Token{
@@ -23,13 +23,15 @@ var closers = map[token.Token]token.Token{
 // maxLayoutTokens limits the search for an unmatched bracket, which takes quadratic time.
 const maxLayoutTokens = 4000
 
-// unbalanced() finds the unmatched bracket in source that does not parse. The parser often reports such an error many
-// lines too late. The function removes each bracket in turn, and scores how well the remaining brackets match the
-// indentation. It blames the bracket whose removal scores best.
+// unbalanced() locates the unmatched bracket in source that does not parse, because the parser often reports that error
+// many lines too late. It removes each bracket in turn, and blames the one whose removal best aligns the remaining
+// brackets with the indentation.
+//
+// The message is "" if the brackets are balanced or the cause is unclear.
 //
 // It returns the bracket's position and an error message. The message is "" if the brackets are balanced or the cause
 // is unclear.
-func unbalanced(name string, text []byte) (at token.Position, sentence string) {
+func unbalanced(name string, text []byte) (at token.Position, message string) {
 	tokens := layoutTokens(name, text)
 	least := layoutPenalty(tokens, -1)
 	if least < unmatchedPenalty || len(tokens) > maxLayoutTokens {
@@ -38,7 +40,7 @@ func unbalanced(name string, text []byte) (at token.Position, sentence string) {
 	var found *layoutToken
 	for i, s := range tokens {
 		opens := closers[s.tok] != 0
-		if !opens && !closes(s.tok) {
+		if !opens && !isCloser(s.tok) {
 			continue
 		}
 		// Blame the bracket whose removal gives the lowest penalty. In a tie between identical closing brackets on one
@@ -51,14 +53,14 @@ func unbalanced(name string, text []byte) (at token.Position, sentence string) {
 	switch {
 	case found == nil:
 		return at, ""
-	case closes(found.tok):
+	case isCloser(found.tok):
 		return found.at, fmt.Sprintf("unmatched %v; remove it", found.tok)
 	}
 	return found.at, fmt.Sprintf("this %v is never closed; add the matching %v",
 		found.tok, closers[found.tok])
 }
 
-func closes(t token.Token) bool { return t == token.RPAREN || t == token.RBRACK || t == token.RBRACE }
+func isCloser(t token.Token) bool { return t == token.RPAREN || t == token.RBRACK || t == token.RBRACE }
 
 // unmatchedPenalty is the score that layoutPenalty adds for each unmatched bracket. It is large enough to outweigh any
 // number of oddly indented lines.
@@ -81,17 +83,17 @@ func layoutPenalty(tokens []layoutToken, skip int) (n int) {
 			top = &open[len(open)-1]
 		}
 		switch {
-		case closes(s.tok) && top == nil:
+		case isCloser(s.tok) && top == nil:
 			n += unmatchedPenalty
-		case closes(s.tok):
+		case isCloser(s.tok):
 			if closers[top.tok] != s.tok {
 				n += unmatchedPenalty
 			}
-			if s.first && s.indent != top.indent || !s.tail && top.at.Line != s.at.Line {
+			if s.startsLine && s.indent != top.indent || !s.onClosingLine && top.at.Line != s.at.Line {
 				n++
 			}
 			open = open[:len(open)-1]
-		case s.first && top != nil:
+		case s.startsLine && top != nil:
 			if len(s.indent) <= len(top.indent) {
 				n++
 			}
@@ -125,9 +127,9 @@ func layoutTokens(name string, text []byte) (out []layoutToken) {
 		at := file.Position(pos)
 		first := at.Line > line
 		if first {
-			tail = closes(tok)
+			tail = isCloser(tok)
 		}
-		if first || closers[tok] != 0 || closes(tok) {
+		if first || closers[tok] != 0 || isCloser(tok) {
 			out = append(out, layoutToken{tok, at, indentAt(text, at), first, tail})
 		}
 		line = at.Line + strings.Count(lit, "\n")

@@ -27,7 +27,7 @@ func (c *checker) once(files []*ast.File) {
 					}
 				}
 			case *ast.CallExpr:
-				if !isDSL(c.info.TypeOf(n), "") && !c.ofDSL(n.Fun) {
+				if !isDSL(c.info.TypeOf(n), "") && !c.isDSLFunc(n.Fun) {
 					break
 				}
 				for _, a := range n.Args {
@@ -44,8 +44,8 @@ func (c *checker) once(files []*ast.File) {
 	}
 }
 
-// ofDSL reports whether a function belongs to one of the DSL's packages.
-func (c *checker) ofDSL(fun ast.Expr) bool {
+// isDSLFunc reports whether a function belongs to one of the DSL's packages.
+func (c *checker) isDSLFunc(fun ast.Expr) bool {
 	o := c.calledObject(fun)
 	return o != nil && o.Pkg() != nil && strings.HasPrefix(o.Pkg().Path(), DSL)
 }
@@ -86,8 +86,9 @@ func (c *checker) idle(files []*ast.File) (out []Problem) {
 			}
 			call, ok := ast.Unparen(stmt.X).(*ast.CallExpr)
 			t := c.info.TypeOf(stmt.X)
-			made := t != nil && slices.ContainsFunc(dataflowTypes, func(name string) bool { return isDSL(t, name) })
-			if ok && made && c.ofDSL(call.Fun) {
+			isDataflow := t != nil &&
+				slices.ContainsFunc(dataflowTypes, func(name string) bool { return isDSL(t, name) })
+			if ok && isDataflow && c.isDSLFunc(call.Fun) {
 				at := c.fset.Position(stmt.Pos())
 				out = append(out, Problem{File: at.Filename, Line: at.Line, Col: at.Column, Kind: Type, Message: fmt.Sprintf(
 					"%s has no effect here: it builds a dataflow statement that is never used; to run the statement in a topology, "+

@@ -160,8 +160,8 @@ func similarPackage(p string) string {
 var exitFunc = regexp.MustCompile(`^(os|syscall)\.Exit$`)
 
 // notImported explains an "undeclared name" error that is caused by a missing import. The name is either a package that
-// was not imported, or a DSL name that needs the dot import. The second result is true if another error already reports
-// the missing import.
+// was not imported, or a DSL name that needs the dot import. It sets reported if another error already covers that
+// import.
 func (c *checker) notImported(name string, pos token.Pos) (msg string, reported bool) {
 	line, why := "", ""
 	if member := c.memberOf(name, pos); member != "" {

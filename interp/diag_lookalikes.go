@@ -24,7 +24,7 @@ var asciiEquivalents = map[rune]string{
 
 // quotes lists typographic and non-English quotation marks. Each entry has a group of marks, and the words that start
 // the error message for that group.
-var quotes = []struct{ signs, called string }{
+var quotes = []struct{ marks, subject string }{
 	{"“”„‟″", "“ and ” are"}, {"«»", "« and » are"}, {"‹›", "‹ and › are"}, {"‘’‚‛", "‘ and ’ are"}, {"´′", "´ is"},
 	{"「」", "「 and 」 are"}, {"『』", "『 and 』 are"},
 }
@@ -33,8 +33,8 @@ var quotes = []struct{ signs, called string }{
 func explainLookalike(r rune) string {
 	const from = ", probably pasted from a web page or chat"
 	for _, q := range quotes {
-		if strings.ContainsRune(q.signs, r) {
-			return q.called + ` not valid in Go; enclose strings in straight double quotes (")`
+		if strings.ContainsRune(q.marks, r) {
+			return q.subject + ` not valid in Go; enclose strings in straight double quotes (")`
 		}
 	}
 	switch {
@@ -118,7 +118,7 @@ func merged(f File, list scanner.ErrorList) (at token.Position, ok bool) {
 
 // unsaved() detects a file that was not saved completely and therefore ends in NUL bytes. It returns the offset of the
 // first NUL and an error message. The message is "" for other files.
-func unsaved(text []byte) (at int, sentence string) {
+func unsaved(text []byte) (at int, message string) {
 	left := bytes.TrimRight(text, "\x00")
 	n := len(text) - len(left)
 	switch {

@@ -81,8 +81,8 @@ func isDSL(t types.Type, name string) bool {
 	return ok && n.Obj().Pkg() != nil && n.Obj().Pkg().Path() == DSL && (name == "" || n.Obj().Name() == name)
 }
 
-// variable matches the name of a dataflow variable.
-var variable = regexp.MustCompile(`^(\*|%|\$\$)[\pL_]\S*$`)
+// variableName matches the name of a dataflow variable.
+var variableName = regexp.MustCompile(`^(\*|%|\$\$)[\pL_]\S*$`)
 
 // isVariable reports whether e is a string constant that names a dataflow variable.
 func (c *checker) isVariable(e ast.Expr) bool {
@@ -90,23 +90,23 @@ func (c *checker) isVariable(e ast.Expr) bool {
 	if lit, ok := ast.Unparen(e).(*ast.BasicLit); ok && lit.Kind == token.STRING {
 		v = constant.MakeFromLiteral(lit.Value, lit.Kind, 0)
 	}
-	return v != nil && v.Kind() == constant.String && variable.MatchString(constant.StringVal(v))
+	return v != nil && v.Kind() == constant.String && variableName.MatchString(constant.StringVal(v))
 }
 
-// misplaced explains an argument of the wrong kind in a DSL call. It returns "" for other errors.
+// misplaced() explains an argument of the wrong kind in a DSL call. It returns "" for other errors.
 func (c *checker) misplaced(e types.Error) string {
 	a, ok := c.argumentAt(e.Pos)
 	if !ok || !isMisfit(e.Msg) {
 		return ""
 	}
-	text, to := c.text(a.expr), c.text(a.call.Fun)
+	text, callee := c.text(a.expr), c.text(a.call.Fun)
 	switch {
 	case a.i == 1 && c.isMicrobatchSource(a.call):
 		return c.explainMicrobatchBinding(a, text)
 	case isDSL(a.want, "Stmt"):
-		return c.explainNonStatement(a.expr, text, to)
+		return c.explainNonStatement(a.expr, text, callee)
 	case isDSL(a.want, "Nav"):
-		return c.explainNonNavigator(a, text, to)
+		return c.explainNonNavigator(a, text, callee)
 	case isDSL(a.want, "Schema"):
 		if s := c.schemaFor(a.expr); s != "" {
 			return fmt.Sprintf("%s is not a schema; write %s", text, s)
@@ -122,21 +122,22 @@ func (c *checker) misplaced(e types.Error) string {
 		}
 		return fmt.Sprintf("%s is a value, but %s expects a depot partitioner here; use HashBy(%s) to partition by that "+
 			"key", text,
-			to, text)
+			callee, text)
 	case isDSL(a.want, "Clause") && c.info.TypeOf(a.expr) != nil && isDSL(c.info.TypeOf(a.expr), "Expr"):
 		return fmt.Sprintf("%s is a statement, but %s expects branches; move the statement inside a branch, as that "+
-			"branch's last argument", text, to)
+			"branch's last argument", text, callee)
 	case isDSL(a.want, "Binding") && c.isVariable(a.expr):
 		return fmt.Sprintf("%s is a single variable, but %s expects a destructuring pattern here; write "+
-			"Keys(%s)", text, to, text)
+			"Keys(%s)", text, callee, text)
 	case isDSL(a.want, "Launch"):
 		if t := c.info.TypeOf(a.expr); t != nil && isNumber(types.Default(t).String()) {
-			return fmt.Sprintf("%s is a number, but %s expects a Launch here; write Launch{Tasks: %s}", text, to, text)
+			return fmt.Sprintf("%s is a number, but %s expects a Launch here; write Launch{Tasks: %s}",
+				text, callee, text)
 		}
-	case isList(a.want, "Nav") && c.info.TypeOf(a.expr) != nil && isDSL(c.info.TypeOf(a.expr), "Nav"):
-		return fmt.Sprintf("%s expects whole paths; write Path(%s)", to, text)
-	case isList(a.want, "") && c.isVariable(a.expr):
-		return fmt.Sprintf("%s expects a list of variables here; write In(%s)", to, text)
+	case isSliceOf(a.want, "Nav") && c.info.TypeOf(a.expr) != nil && isDSL(c.info.TypeOf(a.expr), "Nav"):
+		return fmt.Sprintf("%s expects whole paths; write Path(%s)", callee, text)
+	case isSliceOf(a.want, "") && c.isVariable(a.expr):
+		return fmt.Sprintf("%s expects a list of variables here; write In(%s)", callee, text)
 	}
 	return ""
 }
@@ -174,15 +175,15 @@ func (c *checker) explainMicrobatchBinding(a argument, text string) string {
 		"statement", message, name, record)
 }
 
-// turned detects a DSL call whose first two arguments are swapped. It returns an error message and the position of the
-// first argument. For any other error, the message is "".
+// turned() detects a DSL call whose first two arguments are swapped. It returns an error message and the position of
+// the first argument. For any other error, the message is "".
 func (c *checker) turned(e types.Error) (msg string, at token.Pos) {
 	a, ok := c.argumentAt(e.Pos)
 	if !ok {
 		return "", 0
 	}
 	sig, ok := c.info.TypeOf(a.call.Fun).Underlying().(*types.Signature)
-	if !ok || len(a.call.Args) < 2 || a.i > 1 || sig.Params().Len() < 2 || !c.ofDSL(a.call.Fun) {
+	if !ok || len(a.call.Args) < 2 || a.i > 1 || sig.Params().Len() < 2 || !c.isDSLFunc(a.call.Fun) {
 		return "", 0
 	}
 	fits := func(arg, param int) bool {
@@ -225,22 +226,22 @@ func isMisfit(msg string) bool {
 		strings.HasSuffix(msg, "(no value) used as value") || strings.HasSuffix(msg, "(type) is not an expression")
 }
 
-// isList reports whether t is a slice of the given DSL type, such as "Nav". An empty type name matches any interface
-// type outside the DSL, as in []any.
-func isList(t types.Type, of string) bool {
+// isSliceOf reports whether t is a slice of the DSL type elem, such as "Nav". An empty elem matches any interface type
+// outside the DSL, as in []any.
+func isSliceOf(t types.Type, elem string) bool {
 	s, ok := t.(*types.Slice)
 	if !ok {
 		return false
 	}
-	if of == "" {
+	if elem == "" {
 		return types.IsInterface(s.Elem()) && !isDSL(s.Elem(), "")
 	}
-	return isDSL(s.Elem(), of)
+	return isDSL(s.Elem(), elem)
 }
 
-// called suggests the dataflow syntax Call(f, x) for the direct Go call f(x). It returns false if e is not a direct
+// called() suggests the dataflow syntax Call(f, x) for the direct Go call f(x). It returns false if e is not a direct
 // call of a Go function.
-func (c *checker) called(e ast.Expr) (instead string, ok bool) {
+func (c *checker) called(e ast.Expr) (suggestion string, ok bool) {
 	call, ok := ast.Unparen(e).(*ast.CallExpr)
 	if !ok || c.info.Types[call.Fun].IsType() || c.info.Types[call.Fun].IsBuiltin() {
 		return "", false
@@ -268,7 +269,7 @@ func (c *checker) called(e ast.Expr) (instead string, ok bool) {
 }
 
 // explainNonStatement explains an expression that was passed where a dataflow statement is expected.
-func (c *checker) explainNonStatement(e ast.Expr, text, to string) string {
+func (c *checker) explainNonStatement(e ast.Expr, text, callee string) string {
 	t := c.info.TypeOf(e)
 	if t == nil {
 		return ""
@@ -283,29 +284,32 @@ func (c *checker) explainNonStatement(e ast.Expr, text, to string) string {
 	case isDSL(t, "Nav"):
 		return fmt.Sprintf("%s is a navigator, but %s expects a statement here; check for a parenthesis that closes too "+
 			"early", text,
-			to)
+			callee)
 	case isDSL(t, "Binding"):
 		return fmt.Sprintf("%s is a binding, but %s expects a statement here; put the binding inside In or Out, or make it "+
-			"the second argument of Source or On", text, to)
+			"the second argument of Source or On", text, callee)
 	case isDSL(t, "DepotPartitioner"):
 		return fmt.Sprintf("%s is a depot partitioner for DeclareDepot, but %s expects a statement here; to move to the "+
-			`task for a value, use HashPartition("*v")`, text, to)
+			`task for a value, use HashPartition("*v")`, text, callee)
 	case isDSL(t, "Clause"):
 		return fmt.Sprintf("%s is a branch, but %s expects a statement here; a branch belongs in Cond, Switch or SubSource",
-			text, to)
+			text, callee)
 	case isDSL(t, "Fn"), isDSL(t, "OpDef"):
-		return fmt.Sprintf("%s is a function, but %s expects a statement here; call it with %s.Call(...)", text, to, text)
-	case isFunc && c.ofDSL(e):
-		return fmt.Sprintf("%s is a function, but %s expects a statement here; call it: %s", text, to, callOf(text, t))
+		return fmt.Sprintf("%s is a function, but %s expects a statement here; call it with %s.Call(...)",
+			text, callee, text)
+	case isFunc && c.isDSLFunc(e):
+		return fmt.Sprintf("%s is a function, but %s expects a statement here; call it: %s",
+			text, callee, formatCall(text, t))
 	case isFunc:
-		return fmt.Sprintf("%s is a function, but %s expects a statement here; call it with Call(%s, ...)", text, to, text)
+		return fmt.Sprintf("%s is a function, but %s expects a statement here; call it with Call(%s, ...)",
+			text, callee, text)
 	}
-	return fmt.Sprintf("%s is a value, but %s expects a statement here", text, to)
+	return fmt.Sprintf("%s is a value, but %s expects a statement here", text, callee)
 }
 
-// callOf formats a call of fn for a message. It returns "fn()" if the function's type t has no parameters, and
+// formatCall formats a call of fn for a message. It returns "fn()" if the function's type t has no parameters, and
 // "fn(...)" otherwise.
-func callOf(fn string, t types.Type) string {
+func formatCall(fn string, t types.Type) string {
 	if s, ok := t.Underlying().(*types.Signature); ok && s.Params().Len() == 0 {
 		return fn + "()"
 	}
@@ -316,47 +320,48 @@ func callOf(fn string, t types.Type) string {
 var terminals = []string{"Term", "TermVal", "None"}
 
 // explainNonNavigator explains an argument that was passed where a navigator is expected.
-func (c *checker) explainNonNavigator(a argument, text, to string) string {
+func (c *checker) explainNonNavigator(a argument, text, callee string) string {
 	t := c.info.TypeOf(a.expr)
 	if t == nil {
 		return ""
 	}
-	if msg := c.explainAggregatorInPath(a, text, to); msg != "" {
+	if msg := c.explainAggregatorInPath(a, text, callee); msg != "" {
 		return msg
 	}
-	// Check whether the argument is the last navigator of a transform, which specifies the value to write.
-	writes := (strings.Contains(to, "Transform") || to == "Path") && a.i > 0 && a.i == len(a.call.Args)-1
-	ended := a.i > 0 && slices.ContainsFunc(terminals, func(n string) bool {
+	// The last navigator of a transform specifies the value to write.
+	endsTransform := (strings.Contains(callee, "Transform") || callee == "Path") && a.i > 0 && a.i == len(a.call.Args)-1
+	afterTerminal := a.i > 0 && slices.ContainsFunc(terminals, func(n string) bool {
 		name, _, _ := strings.Cut(c.text(a.call.Args[a.i-1]), "(")
 		return name == n
 	})
 	isFunc := isFunction(t)
 	switch {
-	case isDSL(t, "Expr") && writes && !ended:
+	case isDSL(t, "Expr") && endsTransform && !afterTerminal:
 		fn, _, _ := strings.Cut(text, "(")
 		return fmt.Sprintf("%s is not a navigator; use TermVal(%s) to store the result of the call, or Term(%s) to apply "+
 			"the function to the current value", text, text, fn)
 	case isDSL(t, "Expr"), isDSL(t, "Stmt"), isDSL(t, "IfStmt"), isDSL(t, "LoopStmt"):
 		return fmt.Sprintf("%s is a statement, but %s expects a navigator here; check for a missing closing parenthesis "+
-			"before the statement. To call a function in a path, pass the function to Term, View or Pred", text, to)
-	case isList(t, "Nav"):
+			"before the statement. To call a function in a path, pass the function to Term, View or Pred", text, callee)
+	case isSliceOf(t, "Nav"):
 		return fmt.Sprintf("%s is a whole path, but %s expects individual navigators; list the navigators one by one. If "+
-			"the path is the only navigator argument, you can instead expand it with three dots: %s...", text, to, text)
+			"the path is the only navigator argument, you can instead expand it with three dots: %s...",
+			text, callee, text)
 	case isFunc || isDSL(t, "Fn"):
 		nav := "View"
-		if writes {
+		if endsTransform {
 			nav = "Term"
 		} else if predicateName.MatchString(text) || isPredicate(t) {
 			nav = "Pred"
 		}
-		return fmt.Sprintf("%s is a function, but %s expects a navigator here; write %s(%s)", text, to, nav, text)
-	case writes && !ended:
+		return fmt.Sprintf("%s is a function, but %s expects a navigator here; write %s(%s)", text, callee, nav, text)
+	case endsTransform && !afterTerminal:
 		return fmt.Sprintf("%s is a value, but %s expects a navigator here; use TermVal(%s) to store the value, or Key(%s) "+
 			"to navigate to that key",
-			text, to, text, text)
+			text, callee, text, text)
 	}
 	return fmt.Sprintf("%s is a value, but %s expects a navigator here; use Key(%s) to navigate to that "+
-		"key", text, to, text)
+		"key", text, callee, text)
 }
 
 // isPredicate reports whether t is a function type that returns a single bool.
@@ -381,7 +386,7 @@ func (c *checker) schemaFor(e ast.Expr) string {
 			return like
 		}
 		if o := types.Universe.Lookup(name); o != nil {
-			return classFor(o.Type())
+			return schemaForType(o.Type())
 		}
 		return ""
 	}
@@ -398,13 +403,13 @@ func (c *checker) schemaFor(e ast.Expr) string {
 		}
 	}
 	if t := tv.Type; t != nil && !types.IsInterface(t) || tv.IsType() {
-		return classFor(t)
+		return schemaForType(t)
 	}
 	return ""
 }
 
-// classFor returns the schema for values of a Go type.
-func classFor(t types.Type) string {
+// schemaForType returns the schema for values of a Go type.
+func schemaForType(t types.Type) string {
 	if n, ok := t.(*types.Named); ok {
 		switch {
 		case n.Obj().Name() == "UUID":
@@ -429,19 +434,19 @@ func classFor(t types.Type) string {
 		if b, ok := u.Elem().(*types.Basic); ok && b.Kind() == types.Byte {
 			return "Bytes"
 		}
-		return within("ListSchema(", classFor(u.Elem()))
+		return wrapSchema("ListSchema(", schemaForType(u.Elem()))
 	case *types.Map:
 		if s, ok := u.Elem().Underlying().(*types.Struct); ok && s.NumFields() == 0 {
-			return within("SetSchema(", classFor(u.Key()))
+			return wrapSchema("SetSchema(", schemaForType(u.Key()))
 		}
-		return within("MapSchema("+classFor(u.Key())+", ", classFor(u.Elem()))
+		return wrapSchema("MapSchema("+schemaForType(u.Key())+", ", schemaForType(u.Elem()))
 	case *types.Interface:
 		return "Object"
 	}
 	return ""
 }
 
-func within(open, schema string) string {
+func wrapSchema(open, schema string) string {
 	if schema == "" || strings.Contains(open, "(, ") {
 		return ""
 	}
@@ -467,7 +472,7 @@ func (c *checker) calledTooEarly(e types.Error) string {
 		if o := c.calledObject(call.Fun); o != nil && isDSL(o.Type(), "Nav") {
 			return fmt.Sprintf("%s is not a function; remove the parentheses", fn)
 		}
-		if i+1 == len(nodes) || !c.ofDSL(call.Fun) {
+		if i+1 == len(nodes) || !c.isDSLFunc(call.Fun) {
 			return ""
 		}
 		if outer, ok := nodes[i+1].(*ast.CallExpr); ok && strings.HasPrefix(e.Msg, "not enough arguments") &&

@@ -21,14 +21,14 @@ var operations = map[token.Token]string{
 const evaluatedOnce = "Go evaluates this only once, when the dataflow is defined. At that point, dataflow variables " +
 	"have no values; write "
 
-// inDataflow reports whether x is a dataflow variable or a dataflow expression.
-func (c *checker) inDataflow(x ast.Expr) bool {
+// isDataflowValue reports whether x is a dataflow variable or a dataflow expression.
+func (c *checker) isDataflowValue(x ast.Expr) bool {
 	t := c.info.TypeOf(x)
 	return c.isVariable(x) || t != nil && isDSL(t, "Expr")
 }
 
-// isFraction reports whether x is a floating-point Go expression.
-func (c *checker) isFraction(x ast.Expr) bool {
+// isFloat reports whether x is a floating-point Go expression.
+func (c *checker) isFloat(x ast.Expr) bool {
 	if lit, ok := ast.Unparen(x).(*ast.BasicLit); ok {
 		return lit.Kind == token.FLOAT
 	}
@@ -44,12 +44,12 @@ func (c *checker) isFraction(x ast.Expr) bool {
 // expression. It returns "" for other operands.
 func (c *checker) explainOperator(n *ast.BinaryExpr) string {
 	op := operations[n.Op]
-	if op == "" || !c.inDataflow(n.X) && !c.inDataflow(n.Y) {
+	if op == "" || !c.isDataflowValue(n.X) && !c.isDataflowValue(n.Y) {
 		return ""
 	}
 	rest := ""
 	// Suggest integer division if neither operand is a float, because 7/2 is 3 in Go.
-	if n.Op == token.QUO && !c.isFraction(n.X) && !c.isFraction(n.Y) {
+	if n.Op == token.QUO && !c.isFloat(n.X) && !c.isFloat(n.Y) {
 		op, rest = "ops.Quot", " for integer division, or use ops.Div to keep the fraction"
 	}
 	return fmt.Sprintf("%s: %s%s(%s, %s)%s", c.text(n), evaluatedOnce, op, c.text(n.X), c.text(n.Y), rest)
@@ -67,11 +67,11 @@ func (c *checker) calculated(e types.Error) string {
 				return msg
 			}
 		case *ast.UnaryExpr:
-			if op := operations[n.Op]; op != "" && c.inDataflow(n.X) {
+			if op := operations[n.Op]; op != "" && c.isDataflowValue(n.X) {
 				return fmt.Sprintf("%s: %s%s(%s)", c.text(n), evaluatedOnce, op, c.text(n.X))
 			}
 		case *ast.IfStmt:
-			if n.Cond.Pos() == e.Pos && c.inDataflow(n.Cond) {
+			if n.Cond.Pos() == e.Pos && c.isDataflowValue(n.Cond) {
 				return fmt.Sprintf("if %s: %sIf(%s, ...) as a dataflow statement",
 					c.text(n.Cond), evaluatedOnce, c.text(n.Cond))
 			}

@@ -12,8 +12,8 @@ import (
 // This file explains the syntax errors caused by a Go statement inside an argument list. Beginners often make this
 // mistake, because dataflow is written as call arguments. The parser reports only that it expected a value.
 
-// statements maps Go keywords to their dataflow equivalents.
-var statements = map[string]string{
+// keywordEquivalents maps Go keywords to their dataflow equivalents.
+var keywordEquivalents = map[string]string{
 	"if": "If(condition, ...).Else(...)", "for": `Loop(In("*i", 0), ...), or ops.Explode to iterate over a collection`,
 	"switch": "Cond(Case(condition, ...), Default(...))", "return": "Emit(value)", "continue": "Continue(...)",
 	"break": "Emit(...) to leave a Loop", "go": "HashPartition(...) to continue on another task",
@@ -37,8 +37,9 @@ func inArguments(text []byte, e *scanner.Error) string {
 		switch {
 		case m[1] == "..." && strings.TrimSpace(line) != "":
 			return "... is a placeholder; replace it with your own code"
-		case statements[m[1]] != "":
-			return fmt.Sprintf("a Go %s statement cannot be used as an argument; in dataflow, use %s", m[1], statements[m[1]])
+		case keywordEquivalents[m[1]] != "":
+			return fmt.Sprintf("a Go %s statement cannot be used as an argument; in dataflow, use %s",
+				m[1], keywordEquivalents[m[1]])
 		}
 	}
 	if list := brackets.FindStringSubmatch(before + line); strings.HasSuffix(e.Msg, "expecting ]") && list != nil {

@@ -148,10 +148,9 @@ func TestFastLoopIsInterrupted(t *testing.T) {
 // fastCaller matches a stack trace in which the second frame (the caller) is in package fast.
 var fastCaller = regexp.MustCompile(`^.*\n.*\n.*/internal/fast\.`)
 
-// runCases calls each function in the program's Cases variable. The first result describes each call: its return value
-// or panic, and the last statement that ran (o.Mark). The second result lists the functions that run on yaegi instead
-// of the fast path.
-func runCases(t *testing.T, c *interp.Checked, o interp.LoadOptions) (out []string, onYaegi []string) {
+// runCases calls each function in the program's Cases variable. Each outcome describes a call's return value or panic,
+// and the last statement that ran (o.Mark). onYaegi lists the functions that do not take the fast path.
+func runCases(t *testing.T, c *interp.Checked, o interp.LoadOptions) (outcomes []string, onYaegi []string) {
 	t.Helper()
 	o.Mark = new(int64)
 	p, err := c.Load(o)
@@ -168,9 +167,9 @@ func runCases(t *testing.T, c *interp.Checked, o interp.LoadOptions) (out []stri
 			}()
 			return call()
 		}()
-		out = append(out, fmt.Sprintf("%s (mark %d)", outcome, *o.Mark))
+		outcomes = append(outcomes, fmt.Sprintf("%s (mark %d)", outcome, *o.Mark))
 	}
-	return out, p.OnYaegi()
+	return outcomes, p.OnYaegi()
 }
 
 // compareWithYaegi checks that all functions of a program take the fast path, and behave as they do on yaegi.

@@ -40,8 +40,8 @@ type Session struct {
 	qualifyDSL bool
 	marks      []markTable
 
-	// These fields describe the last type-checked program. The partial flag is set if that program contained only some
-	// of the session's declarations.
+	// The remaining fields describe the last type-checked program, which is partial if it contained only some of the
+	// session's declarations.
 	partial bool
 	files   map[string]*sessionFile
 	fset    *token.FileSet
@@ -53,8 +53,8 @@ type Session struct {
 // markTable maps the marks of one program to source positions. A mark is a number that identifies a statement. Marks
 // are numbered consecutively across all programs of a session.
 type markTable struct {
-	before int64
-	at     []token.Position
+	base      int64
+	positions []token.Position
 }
 
 // Typed is the result of running one declaration or statement that was typed at the prompt.
@@ -75,7 +75,7 @@ func NewSession(o LoadOptions) *Session {
 	if s.load.Mark == nil {
 		s.load.Mark = &newCell().N
 	}
-	s.kept.ID, s.kept.Needs = s.id, s.needs
+	s.kept.ID, s.kept.Needs = s.id, s.fingerprint
 	return s
 }
 
@@ -89,29 +89,32 @@ func (s *Session) Continue() { atomic.StoreInt64(&s.stop.N, 0) }
 // Stopped reports whether err was caused by Stop.
 func Stopped(err error) bool { return errors.Is(err, host.ErrStopped) }
 
-// Run splits REPL input into declarations and statements, and runs them in order. It passes each result to the callback
-// immediately. The "shown" argument is the file name to use in source positions.
+// Run splits REPL input into declarations and statements, and runs them in order. It calls onResult after each one.
+// Source positions use the given filename.
 //
 // Run stops at the first compile problem or run-time error, and does not undo the code that has already run. The
 // returned error is a *Panic or a Problem.
-func (s *Session) Run(shown, text string, each func(Typed)) ([]Problem, error) {
-	ps := pieces(text)
+//
+// Run stops at the first compile problem or run-time error, and does not undo the code that has already run. The
+// returned error is a *Panic or a Problem.
+func (s *Session) Run(filename, text string, onResult func(Typed)) ([]Problem, error) {
+	ps := splitPieces(text)
 	for _, p := range ps {
 		if p.isDataflow() {
 			continue
 		}
-		if problems := p.syntax(shown); len(problems) > 0 {
+		if problems := p.checkSyntax(filename); len(problems) > 0 {
 			return problems, nil
 		}
 	}
 	imports := map[string]string{}
 	// Collect consecutive declarations and compile them together, because a declaration may refer to a later one.
-	var waiting []*def
+	var pending []*def
 	for i, p := range ps {
 		if atomic.LoadInt64(&s.stop.N) != 0 {
 			return nil, host.ErrStopped
 		}
-		d := &def{shown: shown, piece: p, imports: imports}
+		d := &def{filename: filename, piece: p, imports: imports}
 		var t Typed
 		var problems []Problem
 		var err error
@@ -121,15 +124,15 @@ func (s *Session) Run(shown, text string, each func(Typed)) ([]Problem, error) {
 		case p.first == token.IMPORT:
 			problems = d.recordImports()
 		case p.isDataflow():
-			d.kind, d.results, d.dataflow = evaluating, 1, true
+			d.kind, d.results, d.dataflow = kindExpr, 1, true
 			t, problems, err = s.declare([]*def{d}, false)
 		case p.isDeclaration():
 			d.names = p.declarations()
-			if waiting = append(waiting, d); i < len(ps)-1 && ps[i+1].isDeclaration() {
+			if pending = append(pending, d); i < len(ps)-1 && ps[i+1].isDeclaration() {
 				continue
 			}
-			t, problems, err = s.declare(waiting, false)
-			waiting = nil
+			t, problems, err = s.declare(pending, false)
+			pending = nil
 		default:
 			t, problems, err = s.runStatement(d)
 		}
@@ -137,7 +140,7 @@ func (s *Session) Run(shown, text string, each func(Typed)) ([]Problem, error) {
 			return problems, err
 		}
 		if t.Text = p.text; p.first != token.IMPORT {
-			each(t)
+			onResult(t)
 		}
 	}
 	return nil, nil
@@ -149,15 +152,15 @@ func (s *Session) runStatement(d *def) (Typed, []Problem, error) {
 	if err != nil {
 		return Typed{}, nil, err // unexpected: the piece has passed the syntax check
 	}
-	d.kind = running
+	d.kind = kindStmt
 	if d.first == token.RETURN {
-		return Typed{}, []Problem{{File: d.shown, Line: d.line, Col: d.col, Kind: Type,
+		return Typed{}, []Problem{{File: d.filename, Line: d.line, Col: d.col, Kind: Type,
 			Message: "return outside a function; to display a value, enter the expression by itself"}}, nil
 	}
 	switch stmt := f.Decls[0].(*ast.FuncDecl).Body.List[0].(type) {
 	case *ast.ExprStmt:
 		if !isPrintCall(stmt.X) {
-			d.kind, d.results = evaluating, 1
+			d.kind, d.results = kindExpr, 1
 		}
 	case *ast.AssignStmt:
 		if stmt.Tok == token.DEFINE {
@@ -178,8 +181,9 @@ func isPrintCall(e ast.Expr) bool {
 	if !ok {
 		return false
 	}
-	of, ok := f.X.(*ast.Ident)
-	return ok && of.Name == "fmt" && (strings.HasPrefix(f.Sel.Name, "Print") || strings.HasPrefix(f.Sel.Name, "Fprint"))
+	pkg, ok := f.X.(*ast.Ident)
+	return ok && pkg.Name == "fmt" &&
+		(strings.HasPrefix(f.Sel.Name, "Print") || strings.HasPrefix(f.Sel.Name, "Fprint"))
 }
 
 const bodyHead = fileHead + "func _(){"
@@ -198,24 +202,24 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 			msg = m
 		}
 		if msg != "" {
-			return Typed{}, []Problem{{File: d.shown, Line: d.line, Col: d.col + at, Kind: Type, Message: msg}}, nil
+			return Typed{}, []Problem{{File: d.filename, Line: d.line, Col: d.col + at, Kind: Type, Message: msg}}, nil
 		}
 		d.names = append(d.names, declaredName{id.Name, at})
 	}
-	d.kind = defining
-	d.skip = int(stmt.Rhs[0].Pos()) - 1 - len(bodyHead)
+	d.kind = kindPendingVar
+	d.rhsOffset = int(stmt.Rhs[0].Pos()) - 1 - len(bodyHead)
 	t, problems, err := s.declare([]*def{d}, false)
 	if len(problems) > 0 || err != nil {
 		return t, problems, err
 	}
-	d.kind = defined
+	d.kind = kindVar
 	changed := false
 	for _, n := range d.names {
 		if n.name == "_" {
 			continue
 		}
 		t.Defined = append(t.Defined, n.name)
-		if old := s.defs.by[n.name]; old != nil && old.types[n.name] != d.types[n.name] {
+		if old := s.defs.byName[n.name]; old != nil && old.types[n.name] != d.types[n.name] {
 			changed = true
 		}
 	}
@@ -228,65 +232,65 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 	// those that no longer compile.
 	for olds := s.defs.dependencies(nil, s.defs.dependents(d.names)); len(olds) > 0; {
 		c, _ := s.check(olds, nil)
-		gone := s.findBroken(c, olds)
-		if len(gone) == 0 {
+		broken := s.findBroken(c, olds)
+		if len(broken) == 0 {
 			break
 		}
-		olds = s.dropBroken(gone, olds, &t)
-		s.remove(gone)
+		olds = s.dropBroken(broken, olds, &t)
+		s.remove(broken)
 	}
 	return t, nil, nil
 }
 
 // declare adds new declarations to the session and runs their initializers. It removes older declarations of the same
-// names.
+// names. Unless compileAll is set, it compiles only the declarations that are related to the new ones.
 //
 // If the "all" argument is true, declare compiles the whole session. Otherwise, it leaves out the declarations that are
 // unrelated to the new ones.
-func (s *Session) declare(news []*def, all bool) (t Typed, _ []Problem, _ error) {
+func (s *Session) declare(added []*def, compileAll bool) (t Typed, _ []Problem, _ error) {
 	var names []declaredName
-	for _, d := range news {
+	for _, d := range added {
 		s.assignID(d)
-		if d.kind == declaring {
+		if d.kind == kindDecl {
 			names = append(names, d.names...)
 		}
 	}
-	olds := s.defs.list
-	if !all {
-		olds = s.defs.dependencies(news, s.defs.dependents(names))
+	existing := s.defs.list
+	if !compileAll {
+		existing = s.defs.dependencies(added, s.defs.dependents(names))
 	}
-	olds = withoutNames(olds, names)
-	lost := map[*def]string{}
+	existing = withoutNames(existing, names)
+	removed := map[*def]string{}
 	var c *checker
 	var p *lower.Package
 	for {
-		if c, p = s.check(olds, news); len(c.problems) > 0 {
+		if c, p = s.check(existing, added); len(c.problems) > 0 {
 			return t, c.sorted(), nil
 		}
 		var newErrors []types.Error
 		for i, e := range c.raw {
 			follows := strings.HasPrefix(e.Msg, "\t") && i > 0 && len(newErrors) > 0
-			if follows || slices.Contains(news, s.defAt(e.Pos)) {
+			if follows || slices.Contains(added, s.defAt(e.Pos)) {
 				newErrors = append(newErrors, e)
 			}
 		}
 		if len(newErrors) > 0 {
-			if d := news[0]; d.kind == evaluating && d.fixResultCount(c) {
-				return s.declare(news, all)
+			if d := added[0]; d.kind == kindExpr && d.fixResultCount(c) {
+				return s.declare(added, compileAll)
 			}
-			if !all { // check again with all declarations, so that the diagnostics can suggest any name
-				return s.declare(news, true)
+			if !compileAll { // check again with all declarations, so that the diagnostics can suggest any name
+				return s.declare(added, true)
 			}
 			c.raw = c.reportBarePackages(newErrors)
 			c.report()
 			return t, s.visibleProblems(c), nil
 		}
-		gone := s.findBroken(c, olds)
-		if len(gone) == 0 {
+		broken := s.findBroken(c, existing)
+		if len(broken) == 0 {
 			break
 		}
-		olds = s.dropBroken(gone, olds, &t)
-		maps.Copy(lost, gone)
+		existing = s.dropBroken(broken, existing, &t)
+		maps.Copy(removed, broken)
 	}
 	if c.once(c.parsed); len(c.problems) > 0 {
 		return t, s.visibleProblems(c), nil
@@ -295,27 +299,27 @@ func (s *Session) declare(news []*def, all bool) (t Typed, _ []Problem, _ error)
 	if len(c.problems) > 0 {
 		return t, s.visibleProblems(c), nil
 	}
-	checked := &Checked{unit: unit, fset: c.fset, pkg: p.Types, own: news[0].shown}
+	checked := &Checked{unit: unit, fset: c.fset, pkg: p.Types, own: added[0].filename}
 	before := s.kept
-	s.kept.Part = !all
+	s.kept.Part = !compileAll
 	program, err := checked.load(s.load, s)
 	if err == nil {
-		err = program.runPiece(news[0], &t)
+		err = program.runPiece(added[0], &t)
 	}
 	if err != nil {
 		s.kept = before
-		for _, d := range news {
-			s.forget(d, d.names)
+		for _, d := range added {
+			s.releaseVars(d, d.names)
 		}
 		return t, nil, err
 	}
-	s.remove(lost)
+	s.remove(removed)
 	s.undeclare(names)
-	for _, d := range news {
-		if d.kind == declaring || d.kind == defining {
+	for _, d := range added {
+		if d.kind == kindDecl || d.kind == kindPendingVar {
 			d.recordTypes(s.pkg)
 		}
-		if d.kind == declaring {
+		if d.kind == kindDecl {
 			s.defs.put(d)
 		}
 	}
@@ -325,13 +329,13 @@ func (s *Session) declare(news []*def, all bool) (t Typed, _ []Problem, _ error)
 // assignID assigns d its sequence number and ID.
 func (s *Session) assignID(d *def) {
 	s.serial++
-	d.n, d.id, d.qualifyDSL = s.serial, fmt.Sprintf("typed%d", s.serial), s.qualifyDSL
+	d.seq, d.id, d.qualifyDSL = s.serial, fmt.Sprintf("typed%d", s.serial), s.qualifyDSL
 }
 
 // runPiece runs a statement, or evaluates an expression and stores its values in t.
 func (p *Program) runPiece(d *def, t *Typed) (err error) {
 	switch d.kind {
-	case running:
+	case kindStmt:
 		f, _ := p.Lookup(generatedPrefix)
 		defer func() {
 			if r := recover(); r != nil {
@@ -339,7 +343,7 @@ func (p *Program) runPiece(d *def, t *Typed) (err error) {
 			}
 		}()
 		f.Call(nil)
-	case evaluating:
+	case kindExpr:
 		for i := range d.results {
 			v, _ := p.Lookup(fmt.Sprint(generatedPrefix, i))
 			t.Values = append(t.Values, v)
@@ -357,18 +361,18 @@ func (s *Session) visibleProblems(c *checker) []Problem {
 	return c.sorted()
 }
 
-// check type-checks a program that consists of the given old and new declarations. It puts the new declarations in the
+// check type-checks a program that consists of the existing and the added declarations. It puts the added ones in the
 // program's last files.
-func (s *Session) check(olds, news []*def) (*checker, *lower.Package) {
+func (s *Session) check(existing, added []*def) (*checker, *lower.Package) {
 	c := &checker{fset: token.NewFileSet(), session: s}
-	taken := map[string]bool{}
-	for _, d := range slices.Concat(olds, news) {
+	declared := map[string]bool{}
+	for _, d := range slices.Concat(existing, added) {
 		for _, n := range d.names {
-			taken[n.name] = true
+			declared[n.name] = true
 		}
 	}
 	s.fset, s.files, s.partial = c.fset, map[string]*sessionFile{}, true
-	for i, f := range append(groupIntoFiles(olds, taken), groupIntoFiles(news, taken)...) {
+	for i, f := range append(groupIntoFiles(existing, declared), groupIntoFiles(added, declared)...) {
 		name := fmt.Sprintf("file%d", i)
 		s.files[name] = f
 		c.files = append(c.files, File{Name: name, Text: f.source(s.qualifyDSL)})
@@ -395,8 +399,8 @@ func (s *Session) check(olds, news []*def) (*checker, *lower.Package) {
 	return c, p
 }
 
-// findBroken returns the old declarations that no longer compile, each with the reason.
-func (s *Session) findBroken(c *checker, olds []*def) map[*def]string {
+// findBroken returns the existing declarations that no longer compile, each with the reason.
+func (s *Session) findBroken(c *checker, existing []*def) map[*def]string {
 	out := map[*def]string{}
 	for _, e := range c.raw {
 		if d := s.defAt(e.Pos); d != nil && out[d] == "" {
@@ -405,7 +409,7 @@ func (s *Session) findBroken(c *checker, olds []*def) map[*def]string {
 			}
 		}
 	}
-	for _, d := range olds {
+	for _, d := range existing {
 		for _, n := range d.names {
 			if v, ok := c.pkg.Scope().Lookup(n.name).(*types.Var); ok && out[d] == "" && s.id(v) == d.id+"."+n.name &&
 				!s.kept.Fits(v) {
@@ -416,13 +420,12 @@ func (s *Session) findBroken(c *checker, olds []*def) map[*def]string {
 	return out
 }
 
-// dropBroken removes from defs the declarations that no longer compile, which are the keys of the gone map. It adds a
-// message to t.Gone for each one, and returns the remaining declarations.
-func (s *Session) dropBroken(gone map[*def]string, defs []*def, t *Typed) (left []*def) {
+// dropBroken returns defs without the broken declarations. For each of those, it adds the reason to t.Gone.
+func (s *Session) dropBroken(broken map[*def]string, defs []*def, t *Typed) (remaining []*def) {
 	for _, d := range defs {
-		why, ok := gone[d]
+		why, ok := broken[d]
 		if !ok {
-			left = append(left, d)
+			remaining = append(remaining, d)
 			continue
 		}
 		var names []string
@@ -433,7 +436,7 @@ func (s *Session) dropBroken(gone map[*def]string, defs []*def, t *Typed) (left 
 		}
 		t.Gone = append(t.Gone, fmt.Sprintf("%s: %s", strings.Join(names, ", "), why))
 	}
-	return left
+	return remaining
 }
 
 // withoutNames returns defs without the declarations of the given names. It does not modify its arguments.

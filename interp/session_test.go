@@ -92,7 +92,7 @@ func TestCorpusInSession(t *testing.T) {
 		s := interp.NewSession(interp.LoadOptions{Stdout: &out})
 		base := filepath.Base(name)
 		problems, err := s.Open([]interp.File{{Name: base, Text: readFile(t, name)}})
-		if len(problems) > 0 && refusedAlone(t, name) {
+		if len(problems) > 0 && failsCheck(t, name) {
 			continue
 		}
 		if len(problems) == 0 && err == nil {
@@ -108,7 +108,7 @@ func TestCorpusInSession(t *testing.T) {
 	}
 }
 
-func refusedAlone(t *testing.T, name string) bool {
+func failsCheck(t *testing.T, name string) bool {
 	_, problems := interp.Check([]interp.File{{Name: filepath.Base(name), Text: readFile(t, name)}}, interp.CheckOptions{})
 	return len(problems) > 0
 }
@@ -130,10 +130,10 @@ func TestPieceIsCheckedWithWhatItNeeds(t *testing.T) {
 		run(fmt.Sprintf("func f%d() int { return v%d }", i, i))
 		run(fmt.Sprintf("n%d := Count(%d)", i, i))
 	}
-	for text, most := range map[string]int{
+	for text, limit := range map[string]int{
 		"v7 := 8": 6, "f8() + f9()": 9, "fmt.Sprint(n3.Next())": 6, "func f5() int { return 3 }": 6, "v6 = f6()": 7, "v3 := \"text\"": 6,
 	} {
-		if run(text); s.Checked() > most {
+		if run(text); s.Checked() > limit {
 			t.Errorf("%s is checked with %d declarations", text, s.Checked()-1)
 		}
 	}

@@ -16,8 +16,8 @@ type Candidate struct {
 	Name string
 	// Shape is the type of a value, the signature of a function, or the word "type" or "package".
 	Shape string
-	// Package is the import path of the declaring package, or "" for a name declared at the prompt. The "Of" field is
-	// set only for fields and methods, and names the type that they belong to.
+	// Package is the import path of the declaring package, or "" for a name declared at the prompt. For a field or
+	// method of an imported type, Of is the name of that type.
 	Package, Of string
 }
 
@@ -26,29 +26,30 @@ type Candidate struct {
 func (s *Session) Complete(text string, at int) (from int, out []Candidate) {
 	text = text[:at]
 	from = len(text) - len(trailingIdent(text))
-	begun := text[from:]
+	prefix := text[from:]
 	ws, open := tokenize(text)
-	if len(ws) > 0 && (ws[len(ws)-1].tok == token.STRING || open) && begun != "" {
+	if len(ws) > 0 && (ws[len(ws)-1].tok == token.STRING || open) && prefix != "" {
 		return from, nil // inside a string
 	}
-	if of, ok := strings.CutSuffix(text[:from], "."); ok {
-		out = s.members(trailingOperand(of))
+	if operand, ok := strings.CutSuffix(text[:from], "."); ok {
+		out = s.members(trailingOperand(operand))
 	} else {
 		out = s.unqualifiedNames()
 	}
-	fits := func(lower bool) []Candidate {
+	matches := func(ignoreCase bool) []Candidate {
 		var fit []Candidate
 		for _, c := range out {
-			if strings.HasPrefix(c.Name, begun) || lower && strings.HasPrefix(strings.ToLower(c.Name), strings.ToLower(begun)) {
+			if strings.HasPrefix(c.Name, prefix) ||
+				ignoreCase && strings.HasPrefix(strings.ToLower(c.Name), strings.ToLower(prefix)) {
 				fit = append(fit, c)
 			}
 		}
 		return fit
 	}
-	if fit := fits(false); len(fit) > 0 {
+	if fit := matches(false); len(fit) > 0 {
 		return from, fit
 	}
-	return from, fits(true)
+	return from, matches(true)
 }
 
 // trailingIdent returns the identifier at the end of text.
@@ -78,7 +79,7 @@ func trailingOperand(text string) string {
 			continue
 		}
 		follows := i > 0 && (ws[i-1].tok == token.PERIOD || w.tok != token.IDENT && w.tok != token.STRING &&
-			(ws[i-1].tok == token.IDENT || closes(ws[i-1].tok)))
+			(ws[i-1].tok == token.IDENT || isCloser(ws[i-1].tok)))
 		if !follows {
 			break
 		}
@@ -130,15 +131,15 @@ func (s *Session) exported(path string) (out []Candidate) {
 
 // members returns the completion candidates after a dot: the exported names of a package, or the fields and methods of
 // an expression.
-func (s *Session) members(of string) (out []Candidate) {
-	if token.IsIdentifier(of) && s.defs.by[of] == nil {
-		for _, p := range packagesNamed(of) {
+func (s *Session) members(operand string) (out []Candidate) {
+	if token.IsIdentifier(operand) && s.defs.byName[operand] == nil {
+		for _, p := range packagesNamed(operand) {
 			out = append(out, s.exported(p)...)
 		}
 		return out
 	}
-	d := &def{piece: piece{text: of, line: 1, col: 1}, kind: evaluating, results: 1}
-	if len(d.syntax("")) > 0 {
+	d := &def{piece: piece{text: operand, line: 1, col: 1}, kind: kindExpr, results: 1}
+	if len(d.checkSyntax("")) > 0 {
 		return nil
 	}
 	s.assignID(d)

@@ -17,16 +17,16 @@ import (
 // def is one declaration or statement of a REPL session, with the information needed to compile it.
 type def struct {
 	piece
-	shown      string // the file name used in positions
-	n          int    // sequence number
+	filename   string // the file name used in positions
+	seq        int    // sequence number
 	id         string // unique within the session
 	kind       defKind
 	names      []declaredName    // the declared names; a name is replaced by "_" when it is redeclared
-	skip       int               // the byte offset of the right side of :=
+	rhsOffset  int               // the byte offset of the right side of :=
 	results    int               // how many values an expression has
 	imports    map[string]string // the explicit imports: package name → path
 	qualifyDSL bool              // whether DSL names need the prefix "rama."
-	opened     bool              // whether the piece comes from a file rather than the prompt
+	fromFile   bool              // whether the piece comes from a file rather than the prompt
 	ran        bool
 	// dataflow is set if the input is a comma-separated list of dataflow statements. The generated code passes the list
 	// to rama.Run.
@@ -35,47 +35,47 @@ type def struct {
 	// types maps the name of each initialized variable to its type, as source text. When later inputs are compiled,
 	// "var x T" replaces the original declaration. The original might no longer compile, because names in its
 	// initializer may have been redeclared or removed.
-	types map[string]string
-	paths map[string]string // the packages that def.types refers to: name → path
+	types       map[string]string
+	typeImports map[string]string // the packages that def.types refers to: name → path
 }
 
 type defKind int
 
 const (
-	declaring  defKind = iota // a declaration, used verbatim
-	defining                  // x := 1, before it has run
-	defined                   // x := 1, after it has run
-	running                   // a statement
-	evaluating                // an expression
+	kindDecl       defKind = iota // a declaration, used verbatim
+	kindPendingVar                // x := 1, before it has run
+	kindVar                       // x := 1, after it has run
+	kindStmt                      // a statement
+	kindExpr                      // an expression
 )
 
 // generatedPrefix is the prefix of the identifiers that the session generates.
 const generatedPrefix = "whatWasTyped"
 
-// source returns the Go source for d, and the imports that the source needs (package name → path). The "taken" set
-// holds the names that the program declares. A package with such a name is not imported.
-func (d *def) source(taken map[string]bool) (text string, paths map[string]string) {
+// source returns the Go source for d, and the imports that it needs (package name → path). It does not import a package
+// whose name the program has declared.
+func (d *def) source(declared map[string]bool) (text string, imports map[string]string) {
 	if d.types != nil {
-		return d.typedSource(), d.paths
+		return d.typedSource(), d.typeImports
 	}
 	text, col := d.text, d.col
 	before, after := "", ""
 	switch d.kind {
-	case declaring:
+	case kindDecl:
 		text = d.blankRedeclared()
-	case defining, defined:
+	case kindPendingVar, kindVar:
 		var names []string
 		for _, n := range d.names {
-			if d.kind == defining && n.name != "_" {
+			if d.kind == kindPendingVar && n.name != "_" {
 				n.name = generatedPrefix + n.name
 			}
 			names = append(names, n.name)
 		}
 		before = "var " + strings.Join(names, ", ") + " = "
-		text, col = text[d.skip:], col+d.skip
-	case running:
+		text, col = text[d.rhsOffset:], col+d.rhsOffset
+	case kindStmt:
 		before, after = "func "+generatedPrefix+"() {", "\n}"
-	case evaluating:
+	case kindExpr:
 		var names []string
 		for i := range d.results {
 			names = append(names, fmt.Sprint(generatedPrefix, i))
@@ -87,10 +87,10 @@ func (d *def) source(taken map[string]bool) (text string, paths map[string]strin
 		if call, after = "Run(", ")"; d.qualifyDSL {
 			call = "rama.Run("
 		}
-		before += fmt.Sprintf("/*line %s:%d:%d*/%s", d.shown, d.line, col, call)
+		before += fmt.Sprintf("/*line %s:%d:%d*/%s", d.filename, d.line, col, call)
 	}
-	return fmt.Sprintf("%s/*line %s:%d:%d*/%s%s\n", before, d.shown, d.line, col, text, after),
-		d.usedImports(call+text, taken)
+	return fmt.Sprintf("%s/*line %s:%d:%d*/%s%s\n", before, d.filename, d.line, col, text, after),
+		d.usedImports(call+text, declared)
 }
 
 // blankRedeclared returns the text of the declaration, with each redeclared name replaced by "_".
@@ -118,12 +118,12 @@ func (d *def) typedSource() string {
 }
 
 // usedImports returns the packages that text refers to, as a map from package name to import path.
-func (d *def) usedImports(text string, taken map[string]bool) map[string]string {
+func (d *def) usedImports(text string, declared map[string]bool) map[string]string {
 	out := map[string]string{}
 	ws, _ := tokenize(text)
 	for i, w := range ws {
 		if w.tok != token.IDENT || i+2 >= len(ws) || ws[i+1].tok != token.PERIOD || ws[i+2].tok != token.IDENT ||
-			i > 0 && ws[i-1].tok == token.PERIOD || taken[w.lit] {
+			i > 0 && ws[i-1].tok == token.PERIOD || declared[w.lit] {
 			continue
 		}
 		path := d.imports[w.lit]
@@ -137,22 +137,21 @@ func (d *def) usedImports(text string, taken map[string]bool) map[string]string 
 	return out
 }
 
-// has reports whether d declares name.
-func (d *def) has(name string) bool {
+func (d *def) declares(name string) bool {
 	return slices.ContainsFunc(d.names, func(n declaredName) bool { return n.name == name })
 }
 
 // recordTypes records that d has run, and saves the types of the variables that it declares.
 func (d *def) recordTypes(pkg *types.Package) {
 	d.ran = true
-	if d.kind == declaring && d.first != token.VAR {
+	if d.kind == kindDecl && d.first != token.VAR {
 		return
 	}
 	s := &typeFormatter{pkg: pkg, qualifyDSL: d.qualifyDSL, paths: map[string]string{}, ok: true}
 	spelled := map[string]string{}
 	for _, n := range d.names {
 		name := n.name
-		if d.kind == defining && name != "_" {
+		if d.kind == kindPendingVar && name != "_" {
 			name = generatedPrefix + name
 		}
 		if v := pkg.Scope().Lookup(name); v != nil {
@@ -161,7 +160,7 @@ func (d *def) recordTypes(pkg *types.Package) {
 		}
 	}
 	if s.ok {
-		d.types, d.paths = spelled, s.paths
+		d.types, d.typeImports = spelled, s.paths
 	}
 }
 
@@ -191,7 +190,7 @@ func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 	seen[t] = true
 	named := func(o *types.TypeName, args *types.TypeList) {
 		if p := o.Pkg(); p != nil {
-			s.ok = s.ok && o.Parent() == p.Scope() && (p == s.pkg || o.Exported() && offered(p.Path()))
+			s.ok = s.ok && o.Parent() == p.Scope() && (p == s.pkg || o.Exported() && isImportable(p.Path()))
 		}
 		for a := range args.Types() {
 			s.checkNameable(a, seen)
@@ -230,7 +229,7 @@ func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 	}
 }
 
-func offered(path string) bool { return slices.Contains(Packages(), path) }
+func isImportable(path string) bool { return slices.Contains(Packages(), path) }
 
 // fixResultCount updates the expression d after type checking, and reports whether d changed. An expression is first
 // compiled as if it had one value. If it has several, fixResultCount sets d.results. If it has none, d becomes a
@@ -247,7 +246,7 @@ func (d *def) fixResultCount(c *checker) bool {
 		return true
 	}
 	if tv.IsVoid() {
-		d.kind = running
+		d.kind = kindStmt
 		return true
 	}
 	return false
@@ -259,14 +258,14 @@ func (c *checker) reportBarePackages(errs []types.Error) []types.Error {
 	return slices.DeleteFunc(errs, func(e types.Error) bool {
 		name, ok := strings.CutPrefix(e.Msg, "undefined: ")
 		if ok = ok && len(packagesNamed(name)) > 0; ok {
-			c.add(e.Pos, Type, name+" is a package; select one of its members, as in "+name+"."+exampleOf(name))
+			c.add(e.Pos, Type, name+" is a package; select one of its members, as in "+name+"."+exampleMember(name))
 		}
 		return ok
 	})
 }
 
-// exampleOf returns one of the identifiers that the named package exports, as an example for a message.
-func exampleOf(name string) string {
+// exampleMember returns one of the identifiers that the named package exports, as an example for a message.
+func exampleMember(name string) string {
 	p, err := symbols.Types.Import(packagesNamed(name)[0])
 	if err != nil {
 		return "Name"
@@ -288,9 +287,9 @@ func (d *def) recordImports() (out []Problem) {
 	for _, im := range f.Imports {
 		path := strings.Trim(im.Path.Value, "\"`")
 		switch {
-		case !offered(path):
+		case !isImportable(path):
 			out = append(out, Problem{
-				File: d.shown, Line: d.line, Col: d.col, Kind: Import, Message: importSentence(path, false),
+				File: d.filename, Line: d.line, Col: d.col, Kind: Import, Message: importSentence(path, false),
 			})
 		case im.Name == nil:
 			if p, err := symbols.Types.Import(path); err == nil {
@@ -303,8 +302,8 @@ func (d *def) recordImports() (out []Problem) {
 	return out
 }
 
-// syntax returns the syntax errors of one declaration or statement. The argument is the file name to show in positions.
-func (p piece) syntax(shown string) []Problem {
+// checkSyntax returns the syntax errors of one declaration or statement.
+func (p piece) checkSyntax(filename string) []Problem {
 	head, end := fileHead, "\n"
 	switch {
 	case p.first == token.PACKAGE:
@@ -312,9 +311,9 @@ func (p piece) syntax(shown string) []Problem {
 	case p.first != token.IMPORT && !p.isDeclaration():
 		head, end = bodyHead, "\n}"
 	}
-	f := File{Name: shown, Text: []byte(head + "\n" + strings.Repeat(" ", p.col-1) + p.text + end)}
+	f := File{Name: filename, Text: []byte(head + "\n" + strings.Repeat(" ", p.col-1) + p.text + end)}
 	c := &checker{fset: token.NewFileSet()}
-	_, err := parser.ParseFile(c.fset, shown, f.Text, parser.SkipObjectResolution)
+	_, err := parser.ParseFile(c.fset, filename, f.Text, parser.SkipObjectResolution)
 	var list scanner.ErrorList
 	if !errors.As(err, &list) {
 		return nil

@@ -34,9 +34,9 @@ func (f *sessionFile) acceptsImports(paths map[string]string) bool {
 }
 
 // groupIntoFiles puts declarations into generated files. It starts another file only if import names conflict.
-func groupIntoFiles(defs []*def, taken map[string]bool) (out []*sessionFile) {
+func groupIntoFiles(defs []*def, declared map[string]bool) (out []*sessionFile) {
 	for _, d := range defs {
-		text, paths := d.source(taken)
+		text, paths := d.source(declared)
 		i := slices.IndexFunc(out, func(f *sessionFile) bool { return f.acceptsImports(paths) })
 		if i < 0 {
 			i, out = len(out), append(out, &sessionFile{paths: map[string]string{}})
@@ -51,11 +51,11 @@ func groupIntoFiles(defs []*def, taken map[string]bool) (out []*sessionFile) {
 	return out
 }
 
-// source returns the file's text, including the package clause and imports. If the named argument is false, the text
-// also has a dot import of the DSL.
-func (f *sessionFile) source(named bool) []byte {
+// source returns the file's text, including the package clause and imports. It dot-imports the DSL unless qualifyDSL is
+// set.
+func (f *sessionFile) source(qualifyDSL bool) []byte {
 	head := "package main;"
-	if !named {
+	if !qualifyDSL {
 		head += fmt.Sprintf("import . %q;", DSL)
 	}
 	for name, path := range f.paths {

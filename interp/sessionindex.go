@@ -11,11 +11,11 @@ import (
 // defs indexes a REPL session's declarations by the names that they declare and use. The index lets each REPL input be
 // compiled with only the declarations that it needs. Compile time therefore does not grow with the session.
 type defs struct {
-	list  []*def // sorted by sequence number
-	by    map[string]*def
-	uses  map[int][]string // sequence number → the names that the declaration uses
-	users map[string][]int // name → sequence numbers of the declarations that use it; may be stale
-	types map[int]*def     // the type and method declarations
+	list   []*def // sorted by sequence number
+	byName map[string]*def
+	uses   map[int][]string // sequence number → the names that the declaration uses
+	users  map[string][]int // name → sequence numbers of the declarations that use it; may be stale
+	types  map[int]*def     // the type and method declarations
 	// varsByType maps a type's source text to the variable declarations of that type, as sequence numbers. Entries may
 	// be stale. A type is included only if it is built from a type T that the session declares, such as T or []T.
 	varsByType map[string][]int
@@ -28,7 +28,7 @@ type defs struct {
 
 func newDefs(list []*def) *defs {
 	ds := &defs{
-		by: map[string]*def{}, uses: map[int][]string{}, users: map[string][]int{}, types: map[int]*def{},
+		byName: map[string]*def{}, uses: map[int][]string{}, users: map[string][]int{}, types: map[int]*def{},
 		varsByType: map[string][]int{}, changed: map[int]*def{}, replacesAll: true,
 	}
 	for _, d := range list {
@@ -39,34 +39,34 @@ func newDefs(list []*def) *defs {
 
 // find searches ds.list for the declaration with sequence number n. If there is none, i is the insertion point.
 func (ds *defs) find(n int) (i int, found bool) {
-	return slices.BinarySearchFunc(ds.list, n, func(d *def, n int) int { return cmp.Compare(d.n, n) })
+	return slices.BinarySearchFunc(ds.list, n, func(d *def, n int) int { return cmp.Compare(d.seq, n) })
 }
 
 // put adds a declaration, replacing any with the same number.
 func (ds *defs) put(d *def) {
-	ds.drop(d.n)
-	i, _ := ds.find(d.n)
+	ds.drop(d.seq)
+	i, _ := ds.find(d.seq)
 	ds.list = slices.Insert(ds.list, i, d)
-	ds.changed[d.n] = d
+	ds.changed[d.seq] = d
 	isType := d.first == token.TYPE
 	for _, n := range d.names {
 		if n.name != "_" {
-			ds.by[n.name] = d
+			ds.byName[n.name] = d
 		}
 		isType = isType || strings.Contains(n.name, ".")
 	}
 	if isType {
-		ds.types[d.n] = d
+		ds.types[d.seq] = d
 	}
-	ds.uses[d.n] = d.usedNames()
-	own := false
-	for _, name := range ds.uses[d.n] {
-		ds.users[name] = append(ds.users[name], d.n)
-		own = own || ds.by[name] != nil && ds.by[name].first == token.TYPE
+	ds.uses[d.seq] = d.usedNames()
+	usesSessionType := false
+	for _, name := range ds.uses[d.seq] {
+		ds.users[name] = append(ds.users[name], d.seq)
+		usesSessionType = usesSessionType || ds.byName[name] != nil && ds.byName[name].first == token.TYPE
 	}
 	for _, t := range d.types {
-		if own && t != "" {
-			ds.varsByType[t] = append(ds.varsByType[t], d.n)
+		if usesSessionType && t != "" {
+			ds.varsByType[t] = append(ds.varsByType[t], d.seq)
 		}
 	}
 }
@@ -79,8 +79,8 @@ func (ds *defs) drop(n int) {
 	}
 	d := ds.list[i]
 	for _, declared := range d.names {
-		if ds.by[declared.name] == d {
-			delete(ds.by, declared.name)
+		if ds.byName[declared.name] == d {
+			delete(ds.byName, declared.name)
 		}
 	}
 	delete(ds.types, n)
@@ -94,7 +94,7 @@ func (d *def) usedNames() (out []string) {
 	text, _ := d.source(nil)
 	ws, _ := tokenize(text)
 	for _, w := range ws {
-		if w.tok == token.IDENT && !d.has(w.lit) {
+		if w.tok == token.IDENT && !d.declares(w.lit) {
 			out = append(out, w.lit)
 		}
 	}
@@ -104,22 +104,22 @@ func (d *def) usedNames() (out []string) {
 
 // dependents returns the declarations that depend on any of the names, directly or indirectly.
 func (ds *defs) dependents(names []declaredName) (out []*def) {
-	var look []string
-	also := func(names []declaredName) {
+	var queue []string
+	enqueue := func(names []declaredName) {
 		// Split a method name, "Type.Method", into its two parts. A declaration that mentions either part counts as a
 		// dependent.
 		for _, n := range names {
-			look = append(look, strings.Split(n.name, ".")...)
+			queue = append(queue, strings.Split(n.name, ".")...)
 		}
 	}
-	also(names)
-	looked, found := map[string]bool{"_": true}, map[int]bool{}
-	for len(look) > 0 {
-		name := look[0]
-		if look = look[1:]; looked[name] {
+	enqueue(names)
+	visited, found := map[string]bool{"_": true}, map[int]bool{}
+	for len(queue) > 0 {
+		name := queue[0]
+		if queue = queue[1:]; visited[name] {
 			continue
 		}
-		looked[name] = true
+		visited[name] = true
 		ds.users[name] = slices.DeleteFunc(ds.users[name], func(n int) bool {
 			_, still := slices.BinarySearch(ds.uses[n], name)
 			return !still
@@ -127,26 +127,28 @@ func (ds *defs) dependents(names []declaredName) (out []*def) {
 		for _, n := range ds.users[name] {
 			if i, _ := ds.find(n); !found[n] {
 				found[n], out = true, append(out, ds.list[i])
-				also(ds.list[i].names)
+				enqueue(ds.list[i].names)
 			}
 		}
 	}
 	return out
 }
 
-// dependencies returns the declarations in ds that are needed, directly or indirectly, to compile the two given lists.
-// The first list holds new declarations. The second holds declarations that are already in ds.
+// dependencies returns the declarations in ds that are needed, directly or indirectly, to compile the added and the
+// existing declarations. Only the existing ones are in ds, and the result includes them.
+//
+// The result also includes every type declaration, because an interface can hold a value of any type.
 //
 // The result includes every type declaration, because an interface can hold a value of any type.
-func (ds *defs) dependencies(news, olds []*def) []*def {
-	in := map[int]*def{}
-	var look []*def
+func (ds *defs) dependencies(added, existing []*def) []*def {
+	needed := map[int]*def{}
+	var queue []*def
 	add := func(d *def) {
-		if in[d.n] == nil {
-			in[d.n], look = d, append(look, d)
+		if needed[d.seq] == nil {
+			needed[d.seq], queue = d, append(queue, d)
 		}
 	}
-	for _, d := range olds {
+	for _, d := range existing {
 		add(d)
 	}
 	for _, d := range ds.types {
@@ -157,20 +159,20 @@ func (ds *defs) dependencies(news, olds []*def) []*def {
 			add(d)
 		}
 	}
-	mentions := func(names []string) {
+	addNamed := func(names []string) {
 		for _, name := range names {
-			if d := ds.by[name]; d != nil {
+			if d := ds.byName[name]; d != nil {
 				add(d)
 			}
 		}
 	}
-	for _, d := range news {
-		mentions(d.usedNames())
+	for _, d := range added {
+		addNamed(d.usedNames())
 	}
-	for ; len(look) > 0; look = look[1:] {
-		mentions(ds.uses[look[0].n])
+	for ; len(queue) > 0; queue = queue[1:] {
+		addNamed(ds.uses[queue[0].seq])
 	}
-	return slices.SortedFunc(maps.Values(in), func(a, b *def) int { return cmp.Compare(a.n, b.n) })
+	return slices.SortedFunc(maps.Values(needed), func(a, b *def) int { return cmp.Compare(a.seq, b.seq) })
 }
 
 // varOfType returns the declaration of some session variable of type t, or nil if the session has no such variable.
@@ -193,28 +195,28 @@ func (ds *defs) varOfType(t string) *def {
 // undeclare removes the names from their current declarations, so that they can be redeclared.
 func (s *Session) undeclare(names []declaredName) {
 	for _, n := range names {
-		d := s.defs.by[n.name]
+		d := s.defs.byName[n.name]
 		if d == nil || n.name == "_" {
 			continue
 		}
-		s.defs.drop(d.n)
+		s.defs.drop(d.seq)
 		for _, left := range withoutNames([]*def{d}, names) {
 			s.defs.put(left)
 		}
-		s.forget(d, names)
+		s.releaseVars(d, names)
 	}
 }
 
 // remove deletes declarations and releases their variables.
 func (s *Session) remove(ds map[*def]string) {
 	for d := range ds {
-		s.defs.drop(d.n)
-		s.forget(d, d.names)
+		s.defs.drop(d.seq)
+		s.releaseVars(d, d.names)
 	}
 }
 
-// forget releases the values of the named variables.
-func (s *Session) forget(d *def, names []declaredName) {
+// releaseVars releases the values of the named variables.
+func (s *Session) releaseVars(d *def, names []declaredName) {
 	for _, n := range names {
 		s.kept.Forget(d.id + "." + n.name)
 	}

@@ -25,18 +25,18 @@ type lexeme struct {
 	from, to int
 }
 
-// tokenize returns the tokens of text, including automatically inserted semicolons. The second result is true if a
-// comment or raw string is unterminated.
-func tokenize(text string) (out []lexeme, open bool) {
+// tokenize returns the tokens of text, including automatically inserted semicolons. It also reports whether a comment
+// or raw string is unterminated.
+func tokenize(text string) (out []lexeme, unterminated bool) {
 	file := token.NewFileSet().AddFile("", -1, len(text))
 	var s scanner.Scanner
 	s.Init(file, []byte(text), func(_ token.Position, msg string) {
-		open = open || msg == "raw string literal not terminated" || msg == "comment not terminated"
+		unterminated = unterminated || msg == "raw string literal not terminated" || msg == "comment not terminated"
 	}, 0)
 	for {
 		pos, tok, lit := s.Scan()
 		if tok == token.EOF {
-			return out, open
+			return out, unterminated
 		}
 		w := lexeme{tok, lit, file.Offset(pos), 0}
 		if lit == "" {
@@ -69,20 +69,20 @@ func depthChange(tok token.Token) int {
 	switch {
 	case closers[tok] != 0:
 		return 1
-	case closes(tok):
+	case isCloser(tok):
 		return -1
 	}
 	return 0
 }
 
-// pieces splits text into declarations and statements.
-func pieces(text string) (out []piece) {
+// splitPieces splits text into declarations and statements.
+func splitPieces(text string) (out []piece) {
 	ws, _ := tokenize(text)
 	depth, begin := 0, -1
-	// head is true inside the header of a for, if or switch statement. A semicolon there does not end the piece.
-	head := false
+	// inHeader is true inside the header of a for, if or switch statement. A semicolon there does not end the piece.
+	inHeader := false
 	for i, w := range ws {
-		ends := w.tok == token.SEMICOLON && depth <= 0 && (w.lit == "\n" || !head)
+		ends := w.tok == token.SEMICOLON && depth <= 0 && (w.lit == "\n" || !inHeader)
 		if begin < 0 && !ends {
 			begin = i
 		}
@@ -95,14 +95,14 @@ func pieces(text string) (out []piece) {
 			out = append(out, piece{text[from:to], strings.Count(text[:from], "\n") + 1, from - line + 1, ws[begin].tok})
 		}
 		if ends {
-			begin, head = -1, false
+			begin, inHeader = -1, false
 			continue
 		}
 		switch {
 		case depth == 0 && (w.tok == token.FOR || w.tok == token.IF || w.tok == token.SWITCH):
-			head = true
+			inHeader = true
 		case depth == 0 && w.tok == token.LBRACE:
-			head = false
+			inHeader = false
 		}
 		depth += depthChange(w.tok)
 	}

@@ -17,15 +17,15 @@ func (s *Session) marked() int64 {
 		return 0
 	}
 	last := s.marks[len(s.marks)-1]
-	return last.before + int64(len(last.at))
+	return last.base + int64(len(last.positions))
 }
 
 // mark records the source positions of the statements in program c, so that Session.position can look up a statement by
 // its number.
 func (s *Session) mark(c *Checked) {
-	p := markTable{before: s.marked()}
+	p := markTable{base: s.marked()}
 	for _, pos := range c.unit.Marks {
-		p.at = append(p.at, c.fset.Position(pos))
+		p.positions = append(p.positions, c.fset.Position(pos))
 	}
 	s.marks = append(s.marks, p)
 }
@@ -34,8 +34,8 @@ func (s *Session) mark(c *Checked) {
 // session's programs.
 func (s *Session) position(mark int64) token.Position {
 	for _, p := range slices.Backward(s.marks) {
-		if n := mark - p.before; n > 0 && n <= int64(len(p.at)) {
-			return p.at[n-1]
+		if n := mark - p.base; n > 0 && n <= int64(len(p.positions)) {
+			return p.positions[n-1]
 		}
 	}
 	return token.Position{}
@@ -51,7 +51,7 @@ func (s *Session) Where() string {
 
 // Variable returns a variable of the session as a settable value.
 func (s *Session) Variable(name string) (reflect.Value, bool) {
-	if d := s.defs.by[name]; d != nil {
+	if d := s.defs.byName[name]; d != nil {
 		return s.kept.Variable(d.id + "." + name)
 	}
 	return reflect.Value{}, false
@@ -76,9 +76,9 @@ func (s *Session) id(o types.Object) string {
 	return name
 }
 
-// needs returns a fingerprint of the declarations that method m uses, directly or indirectly. It implements
+// fingerprint returns a fingerprint of the declarations that method m uses, directly or indirectly. It implements
 // link.Kept.Needs.
-func (s *Session) needs(m *types.Func) string {
+func (s *Session) fingerprint(m *types.Func) string {
 	found := map[types.Object]bool{}
 	var visit func(f *types.Func)
 	visit = func(f *types.Func) {

@@ -30,11 +30,11 @@ func (s *Session) Reopen(files []File) (r Reopened, problems []Problem, err erro
 	news, changed := s.changedDefs(opened, &r)
 	before, was := s.defs, s.opened
 	s.defs = newDefs(slices.DeleteFunc(s.defsWithNewPositions(opened), func(d *def) bool {
-		return d.opened &&
+		return d.fromFile &&
 			slices.ContainsFunc(d.names, func(n declaredName) bool { return slices.Contains(r.Removed, n.name) })
 	}))
 	if len(news) == 0 {
-		news = []*def{{piece: piece{text: "const _ = 0", line: 1, col: 1, first: token.CONST}, opened: true}}
+		news = []*def{{piece: piece{text: "const _ = 0", line: 1, col: 1, first: token.CONST}, fromFile: true}}
 	}
 	t, problems, err := s.declare(news, true)
 	if len(problems) > 0 || err != nil {
@@ -50,41 +50,40 @@ func (s *Session) Reopen(files []File) (r Reopened, problems []Problem, err erro
 // depend on them. It records removed names in r.
 func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed map[string]bool) {
 	changed = map[string]bool{}
-	is := map[string]bool{}
+	exists := map[string]bool{}
 	old, fresh := map[string]*def{}, map[*def]bool{}
 	for _, d := range s.opened {
-		old[d.shown+"\n"+d.text] = d
+		old[d.filename+"\n"+d.text] = d
 	}
 	for _, d := range opened {
-		same := old[d.shown+"\n"+d.text]
+		same := old[d.filename+"\n"+d.text]
 		fresh[d] = same == nil || !maps.Equal(same.usedImports(same.text, nil), d.usedImports(d.text, nil))
 		for _, n := range d.names {
-			if is[n.name] = true; fresh[d] {
+			if exists[n.name] = true; fresh[d] {
 				changed[n.name] = true
 			}
 		}
 	}
 	for _, d := range s.opened {
 		for _, n := range d.names {
-			if !is[n.name] {
+			if !exists[n.name] {
 				r.Removed = append(r.Removed, n.name)
 			}
 		}
 	}
 	slices.Sort(r.Removed)
-	// Find the declarations that depend on a changed name, directly or indirectly. For example, "var v = f()" must run
-	// again if f uses a changed name. The "through" set collects the names of all these dependents. Only the variables
-	// among them are marked as changed.
-	through := maps.Clone(changed)
+	// Find the declarations that a changed name affects, directly or indirectly. For example, "var v = f()" must run
+	// again if f uses a changed name. Of the affected names, only variables are reported as changed.
+	affected := maps.Clone(changed)
 	for again := true; again; {
 		again = false
 		for _, d := range opened {
-			if fresh[d] || !d.mentions(through) {
+			if fresh[d] || !d.mentions(affected) {
 				continue
 			}
 			fresh[d], again = true, true
 			for _, n := range d.names {
-				if through[n.name] = true; d.first == token.VAR {
+				if affected[n.name] = true; d.first == token.VAR {
 					changed[n.name] = true
 				}
 			}
@@ -108,7 +107,7 @@ func (d *def) mentions(names map[string]bool) bool {
 // statements record their source positions, so a moved definition must be rebuilt.
 func (s *Session) hasMoved(d *def) bool {
 	for _, was := range s.defs.list {
-		if was.opened && was.types != nil && was.shown == d.shown && was.text == d.text && was.restorable() {
+		if was.fromFile && was.types != nil && was.filename == d.filename && was.text == d.text && was.isRestorable() {
 			return was.line != d.line
 		}
 	}
@@ -120,11 +119,11 @@ func (s *Session) hasMoved(d *def) bool {
 func (s *Session) defsWithNewPositions(opened []*def) []*def {
 	out := slices.Clone(s.defs.list)
 	for i, was := range out {
-		if !was.opened {
+		if !was.fromFile {
 			continue
 		}
 		for _, d := range opened {
-			if d.shown == was.shown && d.text == was.text && d.line != was.line {
+			if d.filename == was.filename && d.text == was.text && d.line != was.line {
 				other := *was
 				other.line, other.col = d.line, d.col
 				out[i] = &other

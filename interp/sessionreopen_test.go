@@ -19,7 +19,7 @@ func TestSessionReopens(t *testing.T) {
 	if ps, err := s.Open(file(first)); len(ps) > 0 || err != nil {
 		t.Fatal(ps, err)
 	}
-	wants := func(text, want string) {
+	expect := func(text, want string) {
 		t.Helper()
 		got := ""
 		ps, err := s.Run("in", text, func(r interp.Typed) {
@@ -37,7 +37,7 @@ func TestSessionReopens(t *testing.T) {
 			t.Errorf("%s gives %q, want %q", text, got, want)
 		}
 	}
-	wants("n = 5\nt := T{3}\nseven := func() int { return old() }\nfunc uses() int { return old() }\ntwice", "20")
+	expect("n = 5\nt := T{3}\nseven := func() int { return old() }\nfunc uses() int { return old() }\ntwice", "20")
 
 	r, ps, err := s.Reopen(file(strings.NewReplacer("return 2", "return 3", "func old() int { return 7 }\n", "").Replace(
 		"// A line more.\n\n" + first)))
@@ -47,23 +47,23 @@ func TestSessionReopens(t *testing.T) {
 	if got, want := fmt.Sprint(r), "{[by twice] [old] [uses: old is no longer declared]}"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	wants("twice + n", "35")
-	wants("t.A", "3")
-	wants("seven()", "7")
-	wants("old()", "in:1:1: old is not declared; declare it or check the spelling")
+	expect("twice + n", "35")
+	expect("t.A", "3")
+	expect("seven()", "7")
+	expect("old()", "in:1:1: old is not declared; declare it or check the spelling")
 
 	if _, ps, _ = s.Reopen(file("var n = missing\n")); len(ps) != 1 || !strings.Contains(ps[0].Message, "missing") {
 		t.Error(ps)
 	}
-	wants("twice + n", "35")
+	expect("twice + n", "35")
 	if _, _, err = s.Reopen(file("var n = []int{}[len(\"\")]\n")); err == nil {
 		t.Error("a panic is no error")
 	}
-	wants("twice + n + t.A", "38")
+	expect("twice + n + t.A", "38")
 
 	r, ps, err = s.Reopen(file("type T struct{ A, B int }\n"))
 	if got, want := fmt.Sprint(r.Changed, r.Removed, len(r.Gone), ps, err), "[T] [by n twice] 1 [] <nil>"; got != want {
 		t.Errorf("got %s, want %s: %s", got, want, r.Gone)
 	}
-	wants("T{1, 2}.B", "2")
+	expect("T{1, 2}.B", "2")
 }

@@ -44,8 +44,8 @@ func (s *Session) Open(files []File) ([]Problem, error) {
 func declarationsOf(files []File) (out []*def) {
 	for _, f := range files {
 		imports := map[string]string{}
-		for _, p := range pieces(string(textfile.FromUTF16(f.Text))) {
-			d := &def{shown: f.Name, piece: p, imports: imports, opened: true}
+		for _, p := range splitPieces(string(textfile.FromUTF16(f.Text))) {
+			d := &def{filename: f.Name, piece: p, imports: imports, fromFile: true}
 			if p.first == token.IMPORT {
 				d.recordImports()
 			}
@@ -66,37 +66,36 @@ func shadowsDSL(defs []*def) bool {
 	})
 }
 
-// Changes reports how the session's definitions have changed since the previous call. The "news" result lists the added
-// or changed definitions, and "gone" lists the sequence numbers of the removed ones. If "all" is true, "news" lists
-// every definition instead.
-func (s *Session) Changes() (news []Definition, gone []int, all bool) {
+// Changes returns the definitions that were added or changed since the previous call, and the sequence numbers of the
+// removed ones. If isSnapshot is true, updated lists every definition instead.
+func (s *Session) Changes() (updated []Definition, removed []int, isSnapshot bool) {
 	for _, n := range slices.Sorted(maps.Keys(s.defs.changed)) {
 		d := s.defs.changed[n]
 		if d == nil {
-			gone = append(gone, n)
+			removed = append(removed, n)
 			continue
 		}
-		def := Definition{N: n, Value: !d.restorable(), Opened: d.opened}
+		def := Definition{N: n, Value: !d.isRestorable(), Opened: d.fromFile}
 		for _, n := range d.names {
 			if !def.Value || n.name != "_" {
 				def.Names = append(def.Names, n.name)
 			}
 		}
 		if !def.Value && !def.Opened {
-			def.Shown, def.Text, def.Line, def.Col = d.shown, d.text, d.line, d.col
-			def.Imports, def.Made = d.imports, d.kind == defined
+			def.Shown, def.Text, def.Line, def.Col = d.filename, d.text, d.line, d.col
+			def.Imports, def.Made = d.imports, d.kind == kindVar
 		}
-		news = append(news, def)
+		updated = append(updated, def)
 	}
-	all, s.defs.replacesAll = s.defs.replacesAll, false
+	isSnapshot, s.defs.replacesAll = s.defs.replacesAll, false
 	clear(s.defs.changed)
-	return news, gone, all
+	return updated, removed, isSnapshot
 }
 
-// restorable reports whether running d in a new session gives the same result. Functions, types and constants are
+// isRestorable reports whether running d in a new session gives the same result. Functions, types and constants are
 // restorable. A variable is restorable only if it holds a module, a dataflow function or a dataflow operation.
-func (d *def) restorable() bool {
-	if d.kind == declaring && d.first != token.VAR {
+func (d *def) isRestorable() bool {
+	if d.kind == kindDecl && d.first != token.VAR {
 		return true
 	}
 	for _, n := range d.names {
@@ -107,27 +106,26 @@ func (d *def) restorable() bool {
 	return true
 }
 
-// Restore loads the definitions of an earlier session into this one. Most variables cannot be restored (see
-// def.restorable), so any definition that refers to such a variable is dropped. Restore returns a message for each
-// dropped definition.
-func (s *Session) Restore(ds []Definition) (gone []string, err error) {
+// Restore loads the definitions of an earlier session into this one. Ordinary variables cannot be restored, so any
+// definition that refers to one is dropped. Restore returns a message for each dropped definition.
+func (s *Session) Restore(ds []Definition) (dropped []string, err error) {
 	if len(ds) == 0 {
 		return nil, nil
 	}
 	var all []declaredName
 	var old []*def
 	for _, from := range ds {
-		d := &def{shown: from.Shown, imports: from.Imports}
+		d := &def{filename: from.Shown, imports: from.Imports}
 		d.text, d.line, d.col = from.Text, from.Line, from.Col
-		if ps := pieces(from.Text); len(ps) > 0 {
+		if ps := splitPieces(from.Text); len(ps) > 0 {
 			d.first = ps[0].first
 		}
 		for _, n := range from.Names {
 			d.names = append(d.names, declaredName{name: n})
 		}
 		if from.Made {
-			d.kind = defined
-			d.skip = rightSide(from.Text)
+			d.kind = kindVar
+			d.rhsOffset = rightSide(from.Text)
 		}
 		s.assignID(d)
 		all, old = append(all, d.names...), append(old, d)

@@ -27,8 +27,10 @@ func (t *T) Retried() bool {
 		case e.Kind == journal.Launch:
 			return false
 		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks && e.Partition > 0:
-			// This entry starts an attempt at a microbatch. In such an entry, e.Partition is a record count rather than
-			// a partition number. Clear r.partition, because the count does not identify the microbatch.
+			// This entry starts an attempt at a microbatch. Its Partition field holds a record count, which does not
+			// identify the microbatch, so leave it out of the key.
+			//
+			// Empty microbatches are ignored, because idle clusters from earlier launches keep running them.
 			//
 			// Empty microbatches (a count of 0) are ignored, because idle clusters from earlier launches keep running
 			// them.

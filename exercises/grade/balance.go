@@ -8,12 +8,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Shares checks that all tasks share the module's load. The tasks argument is the module's task count, and pstates
-// names the PStates to examine. Call Shares after the other checks have passed.
+// Shares checks that the load on the depots and the named PStates is shared by all of the module's tasks. Call it after
+// the other checks have passed.
 //
 // Shares detects two mistakes that still give correct results. If a depot is partitioned by a key that the records
 // lack, all records go to one task. If a write follows AllPartition, every task repeats the write.
-func (t *T) Shares(tasks int, pstates ...string) (held bool) {
+//
+// Shares detects two mistakes that still give correct results. If a depot is partitioned by a key that the records
+// lack, all records go to one task. If a write follows AllPartition, every task repeats the write.
+func (t *T) Shares(tasks int, pstates ...string) (passed bool) {
 	t.Check("the load is spread across the tasks", func(c *C) {
 		t.checkDepotKeys(c)
 		for _, name := range pstates {
@@ -23,9 +26,9 @@ func (t *T) Shares(tasks int, pstates ...string) (held bool) {
 					"task.", tasks)
 			}
 		}
-		held = c.check.Status == Passed
+		passed = c.check.Status == Passed
 	})
-	return held
+	return passed
 }
 
 // Spread checks that the given PStates are partitioned by their top-level keys across the module's tasks. It catches a
@@ -33,7 +36,7 @@ func (t *T) Shares(tasks int, pstates ...string) (held bool) {
 //
 // Call Spread after the other checks have passed. Use it only if the exercise asks for partitioning. In other
 // exercises, keeping a small amount of data on one task is a valid design.
-func (t *T) Spread(tasks int, pstates ...string) (held bool) {
+func (t *T) Spread(tasks int, pstates ...string) (passed bool) {
 	t.Check("the data is spread across the tasks", func(c *C) {
 		for _, name := range pstates {
 			if w, ok := t.onlyOnTask0(name, tasks); ok {
@@ -43,9 +46,9 @@ func (t *T) Spread(tasks int, pstates ...string) (held bool) {
 				return
 			}
 		}
-		held = true
+		passed = true
 	})
-	return held
+	return passed
 }
 
 // onlyOnTask0 reports whether a PState was written only on task 0, although its keys hash to
@@ -119,7 +122,7 @@ func (t *T) writtenEverywhere(pstate string, tasks int) (w Write, ok bool) {
 // Balanced checks that the load on the named depots and PStates has been spread over all tasks since the last launch.
 // It counts the records of a depot and the writes to a PState. The scenario must first use enough distinct keys to
 // reach every task, about 16 per task.
-func (t *T) Balanced(tasks int, objects ...string) (held bool) {
+func (t *T) Balanced(tasks int, objects ...string) (passed bool) {
 	t.Check("the load is spread across the tasks", func(c *C) {
 		for _, name := range objects {
 			counts := make([]int, tasks)
@@ -137,7 +140,7 @@ func (t *T) Balanced(tasks int, objects ...string) (held bool) {
 				return
 			}
 		}
-		held = true
+		passed = true
 	})
-	return held
+	return passed
 }

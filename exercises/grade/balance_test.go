@@ -12,9 +12,9 @@ import (
 // and writing on every task. Shares must accept a module that uses a single task on purpose.
 func TestShares(t *testing.T) {
 	for name, c := range map[string]struct {
-		depot      []any
-		hop        Stmt
-		code, says string
+		depot         []any
+		hop           Stmt
+		code, finding string
 	}{
 		"a key":               {[]any{HashBy("k")}, HashPartition("*k"), "", ""},
 		"any partition":       {[]any{Random}, HashPartition("*k"), "", ""},
@@ -45,7 +45,7 @@ func TestShares(t *testing.T) {
 				t.Errorf("%s: it holds: %v", name, held)
 			}
 		}, grade.Options{})
-		if got := r.Checks[len(r.Checks)-1]; got.Code != c.code || !strings.Contains(got.Finding, c.says) {
+		if got := r.Checks[len(r.Checks)-1]; got.Code != c.code || !strings.Contains(got.Finding, c.finding) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
@@ -54,10 +54,10 @@ func TestShares(t *testing.T) {
 // TestSpread checks that Spread reports a PState that is stored on one task although its keys hash to several tasks.
 func TestSpread(t *testing.T) {
 	for name, c := range map[string]struct {
-		global bool
-		hop    Stmt
-		keys   []string
-		says   string // the expected finding, or "" if the check passes
+		global  bool
+		hop     Stmt
+		keys    []string
+		finding string // the expected finding, or "" if the check passes
 	}{
 		"each on its task":      {false, HashPartition("*k"), HashingKeys("k", 4), ""},
 		"Global":                {true, GlobalPartition(), HashingKeys("k", 4), "all of $$last is stored on task 0"},
@@ -83,12 +83,12 @@ func TestSpread(t *testing.T) {
 				_, err := cluster.Depot("M", "*in").Append(g.Context(), M{"k": k})
 				g.NoError("append", err)
 			}
-			if held := g.Spread(4, "$$last"); held != (c.says == "") {
+			if held := g.Spread(4, "$$last"); held != (c.finding == "") {
 				t.Errorf("%s: it holds: %v", name, held)
 			}
 		}, grade.Options{})
 		got := r.Checks[len(r.Checks)-1]
-		if (got.Code == "on-one-task") != (c.says != "") || !strings.Contains(got.Finding, c.says) {
+		if (got.Code == "on-one-task") != (c.finding != "") || !strings.Contains(got.Finding, c.finding) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

@@ -13,7 +13,7 @@ func TestChoose(t *testing.T) {
 		{"Lost", "increments are lost", "nothing-is-lost", "Add them up."},
 		{"Elsewhere", "they are in other places", "", ""},
 	}
-	for _, c := range []struct{ answer, code, says string }{
+	for _, c := range []struct{ answer, code, finding string }{
 		{"they are in other places", "", ""},
 		{"Elsewhere", "", ""},
 		{" elsewhere ", "", ""},
@@ -26,7 +26,7 @@ func TestChoose(t *testing.T) {
 		r := Run(t.Context(), func(g *T) {
 			g.Check("why", func(k *C) { k.Choose("Why", c.answer, choices) })
 		}, Options{})
-		if got := r.Checks[0]; got.Code != c.code || !strings.Contains(got.Finding, c.says) ||
+		if got := r.Checks[0]; got.Code != c.code || !strings.Contains(got.Finding, c.finding) ||
 			(got.Status == Passed) != (c.code == "") {
 			t.Errorf("%q: %+v", c.answer, got)
 		}

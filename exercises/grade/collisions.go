@@ -21,7 +21,7 @@ func explainCollision(o outcome) outcome {
 	var records []keyedRecord
 	var sites []writeSite
 	paths := map[writeSite][][]string{}
-	before := map[writeSite]int{} // the number of records appended before each site's first write
+	priorRecords := map[writeSite]int{} // the number of records appended before each site's first write
 	for _, e := range o.entries {
 		switch e.Kind {
 		case journal.Launch:
@@ -36,7 +36,7 @@ func explainCollision(o outcome) outcome {
 				if _, ok := key.(string); ok {
 					site := writeSite{e.Object, e.At, len(path)}
 					if paths[site] == nil {
-						sites, before[site] = append(sites, site), len(records)
+						sites, priorRecords[site] = append(sites, site), len(records)
 					}
 					paths[site] = append(paths[site], path)
 				}
@@ -44,7 +44,7 @@ func explainCollision(o outcome) outcome {
 		}
 	}
 	for _, site := range sites {
-		format, sources := inferFormat(paths[site], records, before[site])
+		format, sources := inferFormat(paths[site], records, priorRecords[site])
 		first := map[string]keyedRecord{}
 		for _, r := range sources {
 			path, joined := format.path(r), format[len(format)-1]
@@ -74,8 +74,8 @@ func withoutDefaultAdvice(finding string) string {
 		"expects one: for example, two different records may share a key in another PState")
 }
 
-// A writeSite identifies a place where the module writes PState keys. It consists of the PState, the source position of
-// the statement, and the key's 1-based position in the path.
+// A writeSite identifies one key in the path of a statement that writes to a PState. The depth of the path's first key
+// is 1.
 type writeSite struct {
 	pstate, at string
 	depth      int
@@ -129,14 +129,17 @@ func (r keyedRecord) field(name string) string {
 const maxFormats = 20
 
 // inferFormat guesses how the learner's module builds PState paths from record fields, for example as room + ":" + id.
-// The format must produce all the given paths from the records of one depot, and its last key must join several fields.
-// inferFormat returns the format and that depot's records, or nil if it finds no such format.
+// It returns the format and the records of one depot, or nil if no format fits. A format fits if it produces all the
+// paths from those records, and its last key joins several fields.
+//
+// Candidates come from matching paths[0] against records[:prior], which were appended before that path was written. The
+// newest of these records is the most likely source, so it is tried first.
 //
 // Candidate formats come from matching paths[0] against records[:before], the records that existed when that path was
 // written. The newest of these records is the most likely source, so it is tried first.
-func inferFormat(paths [][]string, records []keyedRecord, before int) (pathFormat, []keyedRecord) {
+func inferFormat(paths [][]string, records []keyedRecord, prior int) (pathFormat, []keyedRecord) {
 	tried := 0
-	for _, r := range slices.Concat(records[max(0, before-1):before], records[:before]) {
+	for _, r := range slices.Concat(records[max(0, prior-1):prior], records[:prior]) {
 		// Try every rotation of the fields. The order matters if two fields have the same value, because splitKey picks
 		// the first.
 		for shift := range r.fields {

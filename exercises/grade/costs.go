@@ -49,7 +49,7 @@ func (t *T) recordRun(scenario func(w *Workload), run cost.Run) *Workload {
 
 func combine(base, moreData, moreTasks *Workload) *cost.Report {
 	s := scale
-	s.Items = base.items
+	s.Items = base.sizeUnit
 	return cost.Combine(s, &base.report, &moreData.report, &moreTasks.report)
 }
 
@@ -57,14 +57,14 @@ func combine(base, moreData, moreTasks *Workload) *cost.Report {
 // statement.
 func (w *Workload) tooExpensiveNote() cost.Note {
 	n := cost.Note{Code: cost.TooExpensive, Text: fmt.Sprintf("This design is too expensive to measure with %d %s on "+
-		"%d tasks. The run was stopped after %d rows, hops and kilobytes.", w.Size, w.items, w.Tasks, maxWork)}
-	var most float64
+		"%d tasks. The run was stopped after %d rows, hops and kilobytes.", w.Size, w.sizeUnit, w.Tasks, maxWork)}
+	var maxLineWork float64
 	var advice string
 	for _, op := range cost.Summarize(w.meters...).Operations {
 		for _, l := range op.Lines {
 			work := (l.Hops + l.RowsRead + l.RowsWritten + (l.BytesRead+l.BytesWritten)/1000) * float64(op.Count)
-			if work > most && l.At != "" {
-				most, n.At = work, l.At
+			if work > maxLineWork && l.At != "" {
+				maxLineWork, n.At = work, l.At
 				advice = fmt.Sprintf(" This line cost the most. On average, for each operation of %s: %s.", op.Name, l.Counts)
 			}
 		}
@@ -107,6 +107,11 @@ func BudgetCodes() []string {
 // Budget checks that a scenario's costs stay within the given limits. It measures two runs: one with 800 data items,
 // and one with 64 tasks. It does nothing if an earlier check has failed.
 //
+// busiestShare is the largest fraction of the work that one task may do during Workload.Spread, or 0 for no limit.
+//
+// A failed check reports only the first exceeded limit. The finding code names that limit, as in
+// "over-budget-rows-read" or "over-budget-balance". If the run had to be aborted, the finding code is "too-expensive".
+//
 // The busiestShare argument is the largest fraction of the work that one task may do during Workload.Spread. A value of
 // 0 means no limit.
 //
@@ -117,9 +122,9 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 		return
 	}
 	const check = "the design stays within the budget"
-	// exceeded() records a failed budget check and stops the grader. It appends to t.checks directly, because T.Check
-	// would add unrelated topology errors from earlier runs to the message.
-	exceeded := func(n cost.Note, event int64) {
+	// failBudget records a failed budget check and stops the grader. It bypasses T.Check, which would add unrelated
+	// topology errors from earlier runs to the message.
+	failBudget := func(n cost.Note, event int64) {
 		c := Check{Name: check, Status: NotYet, Code: n.Code, Event: event}
 		c.Finding, c.At = placed(n.Text, n.At)
 		t.checks = append(t.checks, c)
@@ -131,7 +136,7 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 		case t.ctx.Err() != nil:
 			t.stop("the budget could not be checked within the time limit")
 		case errors.Is(w.err, errTooExpensive):
-			exceeded(w.tooExpensiveNote(), 0)
+			failBudget(w.tooExpensiveNote(), 0)
 		case w.err != nil:
 			t.NoError(workloadRuns, w.err)
 		}
@@ -142,7 +147,7 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 		t.cost = combine(measure(cost.Base), moreData, moreTasks)
 		n := note(t.cost)
 		n.Code, n.Text = budgetCode(what), "The results are correct. "+n.Text
-		exceeded(n, n.Event(&t.recordRun(scenario, n.Run).report))
+		failBudget(n, n.Event(&t.recordRun(scenario, n.Run).report))
 	}
 	// Check the counters in this order, with causes before effects, because only the first exceeded limit is reported.
 	// For example, reading too many rows also reads too many bytes.

@@ -52,7 +52,7 @@ type DeployedModule struct {
 	Reason         string // why the last launch, update or scaling failed
 	Tasks, Threads int
 	Workers        []Worker
-	// The Returned field counts the worker restarts since the launch.
+	// Returned is the number of worker restarts since the launch.
 	Returned int
 }
 
@@ -91,7 +91,7 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 		return nil, "no-folder", "This exercise runs on your workshop folder's cluster, but you are not using a workshop " +
 			"folder."
 	}
-	named := os.Getenv("RAMAWORKSHOP_CLUSTER")
+	envAddress := os.Getenv("RAMAWORKSHOP_CLUSTER")
 	at, err := local.At(folder)
 	if err != nil {
 		return nil, "cluster-unread", err.Error()
@@ -108,27 +108,27 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 	if err != nil {
 		return nil, "no-node-runs", err.Error()
 	}
-	const nobodyLeads = "The cluster has no quorum, because too many of its conductors are unavailable. To restart the " +
+	const noQuorum = "The cluster has no quorum, because too many of its conductors are unavailable. To restart the " +
 		"stopped nodes, run:\n  ramaworkshop cluster up"
 	if lacksQuorum(nodes) {
-		return nil, "nobody-leads", nobodyLeads
+		return nil, "nobody-leads", noQuorum
 	}
-	asked, err := api.Dial(address, nil)
+	conn, err := api.Dial(address, nil)
 	if err != nil {
 		return nil, "cluster-silent", err.Error()
 	}
-	defer asked.Close()
+	defer conn.Close()
 	ctx, cancel := context.WithTimeout(t.ctx, requestTimeout)
 	defer cancel()
-	seen, err := asked.Nodes(ctx)
+	members, err := conn.Nodes(ctx)
 	if err != nil {
 		return nil, "cluster-silent", fmt.Sprintf("The node at %s is not responding: %v", address, err)
 	}
-	now, err := asked.State(ctx, api.StateQuery{Fresh: true, Log: true})
+	now, err := conn.State(ctx, api.StateQuery{Fresh: true, Log: true})
 	if err != nil {
-		return nil, "nobody-leads", nobodyLeads
+		return nil, "nobody-leads", noQuorum
 	}
-	d = newDeployed(nodes, seen, now.State)
+	d = newDeployed(nodes, members, now.State)
 	d.ctx, d.address, d.folder = t.ctx, address, at.Folder()
 	if d.faults, err = at.Faults(); err != nil {
 		return nil, "cluster-unread", err.Error()
@@ -137,9 +137,9 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 		return nil, "cluster-silent", err.Error()
 	}
 	t.clusters = append(t.clusters, d.Cluster)
-	isNode := func(n *local.Node) bool { return n.RPC == named }
-	if named != "" && !slices.ContainsFunc(nodes, isNode) {
-		d.Elsewhere = named
+	isNode := func(n *local.Node) bool { return n.RPC == envAddress }
+	if envAddress != "" && !slices.ContainsFunc(nodes, isNode) {
+		d.Elsewhere = envAddress
 	}
 	return d, "", ""
 }
@@ -157,20 +157,20 @@ func lacksQuorum(nodes []*local.Node) bool {
 }
 
 // newDeployed builds a snapshot from the local processes, the cluster's membership and its metadata.
-func newDeployed(nodes []*local.Node, seen []api.Node, now *meta.State) *Deployed {
-	d := &Deployed{state: now}
+func newDeployed(nodes []*local.Node, members []api.Node, state *meta.State) *Deployed {
+	d := &Deployed{state: state}
 	for _, n := range nodes {
 		node := Node{Name: n.Name, State: "failed", Runs: n.PID != 0, Paused: n.Paused, Cut: n.Cut}
-		if i := slices.IndexFunc(seen, func(s api.Node) bool { return s.Name == n.Name }); i >= 0 {
-			node.State, node.Leads = seen[i].State, seen[i].Leader
+		if i := slices.IndexFunc(members, func(s api.Node) bool { return s.Name == n.Name }); i >= 0 {
+			node.State, node.Leads = members[i].State, members[i].Leader
 		}
 		d.Nodes = append(d.Nodes, node)
 	}
-	for _, o := range now.Log {
+	for _, o := range state.Log {
 		what, _, _ := strings.Cut(o.What, " ") // keep the first word; the rest of o.What is a description
 		d.Log = append(d.Log, Operation{what, o.Module, o.Ended != nil, o.Failed})
 	}
-	for _, m := range now.Modules {
+	for _, m := range state.Modules {
 		d.Modules = append(d.Modules, d.module(m))
 	}
 	slices.SortFunc(d.Modules, func(a, b DeployedModule) int { return strings.Compare(a.Name, b.Name) })
@@ -187,12 +187,12 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 	for _, w := range i.Workers {
 		out.Workers = append(out.Workers, Worker{w.Node, string(w.State), w.Reason})
 	}
-	// Derive the number of worker restarts (out.Returned) from the highest epoch. Each restart adds 1 to the epoch.
-	// Each launch, restore, update and scaling adds 2 (one for the new instance, one for starting its workers), which
-	// must be subtracted.
-	epochs := 0
+	// Compute the number of worker restarts from the highest epoch, which each restart increments. Subtract 2 for each
+	// launch, restore, update or scaling, because those increment the epoch twice: to create the instance and to start
+	// its workers.
+	maxEpoch := 0
 	for _, g := range i.Assignments {
-		epochs = max(epochs, int(g.Epoch))
+		maxEpoch = max(maxEpoch, int(g.Epoch))
 	}
 	for _, o := range d.Log {
 		if o.Module != m.Name || o.Failed != "" || !o.Ended {
@@ -200,7 +200,7 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 		}
 		switch o.What {
 		case "launch", "restore":
-			out.Returned = epochs - 2
+			out.Returned = maxEpoch - 2
 		case "update", "scale":
 			out.Returned -= 2
 		}

@@ -23,8 +23,7 @@ func (d *Deployed) SourceChanged(module string) (changed bool) {
 type Fault struct {
 	Node string
 	At   time.Time
-	// Restarted is the time at which the node was started again and rejoined the cluster, or the zero time if it has
-	// not.
+	// Restarted is when the node rejoined the cluster after a restart. It is zero until then.
 	Restarted time.Time
 	// Served is set if the node was serving the module when the fault occurred: it ran either an unreplicated worker or
 	// a leader replica.

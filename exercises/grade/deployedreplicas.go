@@ -73,13 +73,13 @@ func (d *Deployed) Leaders(module string) ([]Leader, error) {
 		return nil, err
 	}
 	defer o.Close()
-	asked := time.Now()
+	now := time.Now()
 	var leaders []Leader
 	for _, w := range o.Telemetry(ctx, d.state, func(m *meta.Module, _ meta.Worker) bool { return m.Name == module }) {
 		if w.Group == nil || w.Incarnation != i.Workers[w.Worker].Incarnation {
 			return nil, fmt.Errorf("worker %d has no known leader that responds", w.Worker)
 		}
-		leaders = append(leaders, Leader{w.Worker, i.Workers[w.Worker].Node, int(w.Group.Term), asked.Add(-w.Up)})
+		leaders = append(leaders, Leader{w.Worker, i.Workers[w.Worker].Node, int(w.Group.Term), now.Add(-w.Up)})
 	}
 	return leaders, nil
 }

@@ -13,12 +13,12 @@ import (
 const (
 	// maxWindow is the largest deduplication window (number of remembered IDs) that LateDuplicates tests for.
 	maxWindow = 20_000
-	// cappedSet is the capacity to which LateDuplicates reduces bounded sets, so that they overflow quickly.
-	cappedSet    = 20
-	windowMargin = 5
-	// windowTime limits how long LateDuplicates appends records. Otherwise, a correct but slow module could exceed the
-	// grader's time limit.
-	windowTime = 3 * time.Second
+	// reducedSetLimit is the capacity that LateDuplicates gives bounded sets, so that they overflow quickly.
+	reducedSetLimit = 20
+	windowMargin    = 5
+	// appendTimeLimit limits how long LateDuplicates appends records. Otherwise, a correct but slow module could exceed
+	// the grader's time limit.
+	appendTimeLimit = 3 * time.Second
 )
 
 // Duplicates configures LateDuplicates. It describes a depot whose records must take effect only once, even if a
@@ -60,10 +60,10 @@ func (t *T) LateDuplicates(check string, d Duplicates) bool {
 		t.stop("")
 	}
 	if limit := answer.setLimit; limit.n > 0 {
-		if _, forgot := t.findDedupLimit(d, []number{{n: cappedSet}}, true); forgot {
+		if _, forgot := t.findDedupLimit(d, []number{{n: reducedSetLimit}}, true); forgot {
 			report(limit, fmt.Sprintf("A bounded set keeps only its last %d elements, so your module forgets older "+
 				"records. The grader ran it with a limit of %d and repeated an older record in %s, which took effect twice.",
-				limit.n, min(limit.n, cappedSet), d.Depot))
+				limit.n, min(limit.n, reducedSetLimit), d.Depot))
 		}
 	}
 	limits := slices.SortedStableFunc(slices.Values(answer.numbers), func(a, b number) int { return a.n - b.n })
@@ -92,7 +92,7 @@ func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit n
 	if err != nil || d.Prepare != nil && d.Prepare(c) != nil {
 		return limit, false
 	}
-	depot, end := c.Depot(d.Module.Name, d.Depot), time.Now().Add(windowTime)
+	depot, end := c.Depot(d.Module.Name, d.Depot), time.Now().Add(appendTimeLimit)
 	resultAfter := func(from, to int) (result any, ok bool) {
 		for i := from; i < to; i++ {
 			if _, err := depot.Append(t.ctx, d.Record(i)); err != nil || time.Now().After(end) {

@@ -124,8 +124,8 @@ type trial struct {
 	faults []sched.Fault
 	// wantedJournal is set when the scenario asks for the journal.
 	wantedJournal bool
-	// reason explains why the scenario could not judge the answer. It is "" if the scenario reached a verdict.
-	reason string
+	// abortReason explains why the scenario stopped without a verdict, if it did.
+	abortReason string
 }
 
 // recorded returns the journal's entries so far. During Explore, it also sets wantedJournal, so that a run without a
@@ -160,7 +160,7 @@ func (x *exploration) run(tr *sched.Trial) error {
 	if t.journal == nil && t.trial.wantedJournal {
 		t = x.runOnce(tr, true)
 	}
-	if t.trial.reason != "" || statusOf(t.checks) != Passed || t.trial.plan.Abandoned() {
+	if t.trial.abortReason != "" || statusOf(t.checks) != Passed || t.trial.plan.Abandoned() {
 		if x.ctx.Err() == nil {
 			x.failed = t
 		}
@@ -188,7 +188,7 @@ func (x *exploration) runOnce(tr *sched.Trial, record bool) *T {
 		env.Stdout = io.Discard
 	}
 	defer runenv.Set(runenv.Set(env))
-	t.trial.reason = t.run(x.scenario, t.options)
+	t.trial.abortReason = t.run(x.scenario, t.options)
 	t.WithoutFaults(func() {
 		for _, c := range t.clusters {
 			c.Close()
@@ -203,19 +203,19 @@ const rerunExplanation = "In a rerun, a stream topology processes records again 
 	"Rama can do this after a failover, even to a record with only one event, because it saves a stream's progress " +
 	"separately from its writes."
 
-// adoptFailedRun makes a failed run of a fault search the result of the grader t.
+// adoptFailedRun copies the checks and the journal of a run that failed during a fault search into t.
 func (t *T) adoptFailedRun(failed *T, r sched.SearchResult) {
 	checks, passedBefore := failed.checks, len(t.checks) > 0
 	switch {
-	// The run never finished, so the fault search shut down the run's cluster. Replace the run's checks with one that
-	// says so. They may have failed only because of the shutdown.
+	// The run never finished, so the fault search shut down its cluster. Report that instead of the run's own checks,
+	// which may have failed only because of the shutdown.
 	case errors.Is(r.Err, sched.ErrAbandoned):
 		checks = []Check{{
 			Name: "it runs to completion", Status: NotYet, Code: "endless",
 			Finding: "The module never became idle. It was stopped after many times its usual amount of work.",
 		}}
-	case failed.trial.reason != "":
-		t.stop(failed.trial.reason)
+	case failed.trial.abortReason != "":
+		t.stop(failed.trial.abortReason)
 	}
 	t.journal, t.fold = failed.journal, nil
 	entries := t.recorded()

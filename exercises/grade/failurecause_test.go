@@ -19,7 +19,7 @@ func TestReason(t *testing.T) {
 	const nothing = "Nothing is there."
 	for _, c := range []struct {
 		name     string
-		happened []journal.Entry
+		entries  []journal.Entry
 		want, at string
 	}{
 		{"a microbatch that fails again and again", []journal.Entry{launch, fails, fails},
@@ -34,7 +34,7 @@ func TestReason(t *testing.T) {
 				"uses NoRetry.\n" + nothing, ""},
 	} {
 		g := &T{journal: journal.NewRecorder(0, nil)}
-		for _, e := range c.happened {
+		for _, e := range c.entries {
 			g.journal.Add(e)
 		}
 		if got, at := g.withReason(nothing, ""); got != c.want || at != c.at {

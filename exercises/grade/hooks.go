@@ -86,7 +86,7 @@ func (Hooks) SetLimit(at string, limit int) int {
 		answer.setLimit = number{at, limit}
 	}
 	if answer.capSets {
-		return min(limit, cappedSet)
+		return min(limit, reducedSetLimit)
 	}
 	return limit
 }

@@ -14,14 +14,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// A memory lists the Go variables and task globals to reset during a grader run. Resetting them shows whether the
-// learner's module depends on in-memory state. The names of task globals start with *. The zero value resets nothing.
+// The memory type lists the Go variables and task globals to reset during a grader run. Resetting them shows whether
+// the learner's module depends on in-memory state. The names of task globals start with *. The zero value resets
+// nothing.
 type memory struct {
-	// isolate lists the variables that are reset to their initial state for each new cluster.
-	isolate []string
-	// The lose field lists the variables and task globals that a simulated worker restart resets. The grader simulates
-	// a restart before each request, provided that the cluster is idle.
-	lose []string
+	// perCluster lists the variables that are reset to their initial state for each new cluster.
+	perCluster []string
+	// perRestart lists the variables and task globals that a simulated worker restart resets. The grader simulates a
+	// restart before each request, provided that the cluster is idle.
+	perRestart []string
 	// If brief is set, the grader run skips its slow checks: fault searches, large scenarios and cost budgets.
 	brief bool
 
@@ -30,17 +31,17 @@ type memory struct {
 	failed   bool
 }
 
-// enoughRequests is the number of client requests after which a brief grader run skips large scenarios (see
-// memory.brief).
+// enoughRequests limits a grader run in which memory.brief is set. After this many client requests, the run skips large
+// scenarios.
 const enoughRequests = 20
 
 func (m *memory) isBrief() bool { return m != nil && m.brief }
 
-// attach prepares a new simulated cluster for a grader run. It resets the variables in m.isolate now. It also installs
-// a hook that resets the state in m.lose between client requests.
+// attach prepares a new simulated cluster for a grader run. It resets the variables in m.perCluster now, and installs a
+// hook that resets the state in m.perRestart between client requests.
 func (m *memory) attach(s *sched.Sim) {
 	for _, v := range answer.variables {
-		if slices.Contains(m.isolate, v.name) {
+		if slices.Contains(m.perCluster, v.name) {
 			v.initial.restore()
 		}
 	}
@@ -52,14 +53,14 @@ func (m *memory) attach(s *sched.Sim) {
 		if !slices.Contains(modules, module) {
 			modules = append(modules, module)
 			m.onLaunch(module)
-		} else if len(m.lose) > 0 {
+		} else if len(m.perRestart) > 0 {
 			m.restart(idle())
 		}
 	}
 }
 
-// onLaunch is called for each newly launched module. It records the names of the module's task globals. It also saves
-// the current values of the variables in m.lose, so that a simulated worker restart can restore them.
+// onLaunch records the names of a newly launched module's task globals. It also saves the current values of the
+// variables in m.perRestart, so that a simulated worker restart can restore them.
 func (m *memory) onLaunch(module *task.Program) {
 	for _, g := range module.Globals {
 		if !slices.Contains(m.globals, g.Name) {
@@ -79,16 +80,16 @@ func (m *memory) restart(threads []*task.Thread) {
 		cmp.Or(v.launched, v.initial).restore()
 	}
 	for _, th := range threads {
-		th.ResetGlobals(m.lose)
+		th.ResetGlobals(m.perRestart)
 	}
 }
 
 func (m *memory) lostVariables(yield func(*variable) bool) {
-	if len(m.lose) == 0 {
+	if len(m.perRestart) == 0 {
 		return
 	}
 	for _, v := range slices.Concat(answer.variables, answer.locals) {
-		if slices.Contains(m.lose, v.name) && !yield(v) {
+		if slices.Contains(m.perRestart, v.name) && !yield(v) {
 			return
 		}
 	}
@@ -111,8 +112,8 @@ func (o outcome) failure() Check {
 	return Check{}
 }
 
-// failsBefore reports whether the grader run o failed earlier than the other run. This is true if o failed and the
-// other run passed. It is also true if the other run made more requests than o before failing in a different way.
+// failsBefore reports whether o failed at a point that the other run got past. That is, the other run either passed, or
+// made more requests and then failed differently.
 func (o outcome) failsBefore(other outcome) bool {
 	a, b := o.failure(), other.failure()
 	return o.Status == NotYet && (other.Status == Passed ||
@@ -167,12 +168,14 @@ func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outco
 	o.FailFast, o.Progress = true, nil
 	quick := o
 	quick.Journal = nil
-	losing := func(names []string, o Options) outcome {
-		return runSeed(ctx, grader, graded.Seed, o, &memory{isolate: variables, lose: names, brief: true})
+	runResetting := func(names []string, o Options) outcome {
+		return runSeed(ctx, grader, graded.Seed, o, &memory{perCluster: variables, perRestart: names, brief: true})
 	}
-	if lost := losing(suspects, quick); lost.Status == NotYet && lost.failsBefore(losing(nil, quick)) {
-		names := narrowSuspects(suspects, func(others []string) bool { return lost.failsBefore(losing(others, quick)) })
-		if recorded := losing(suspects, o); recorded.Status == NotYet {
+	if lost := runResetting(suspects, quick); lost.Status == NotYet && lost.failsBefore(runResetting(nil, quick)) {
+		names := narrowSuspects(suspects, func(others []string) bool {
+			return lost.failsBefore(runResetting(others, quick))
+		})
+		if recorded := runResetting(suspects, o); recorded.Status == NotYet {
 			lost = recorded
 		}
 		return lost.withCause("state-in-memory", cmp.Or(places[names[0]], answer.globals[names[0]]),
@@ -181,7 +184,7 @@ func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outco
 				"failed. Store the state in a PState. Use memory only for data that can be rebuilt, such as a cache."), true
 	}
 	if graded.Status == NotYet && len(variables) > 0 &&
-		graded.failsBefore(runSeed(ctx, grader, graded.Seed, quick, &memory{isolate: variables})) {
+		graded.failsBefore(runSeed(ctx, grader, graded.Seed, quick, &memory{perCluster: variables})) {
 		return graded.withCause("state-in-memory", places[variables[0]],
 			"Your module modifies "+describeMemory(variables)+". This check failed because data from an earlier cluster "+
 				"was still there. A Go variable belongs to one process: other workers cannot see it, and a crash loses it. "+

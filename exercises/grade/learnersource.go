@@ -57,22 +57,22 @@ var (
 // "ramaworkshop append", such as {"user": ..., "friend": ...}, or "" if it cannot infer the fields.
 func RecordFor(text, depot string) string {
 	name := regexp.QuoteMeta(`"` + depot + `"`)
-	found := regexp.MustCompile(`\bSource(?:With\(SourceOptions\{Depot: ` + name + `[^}\n]*\}|\(` + name + `),\s*`)
-	at := found.FindStringIndex(text)
+	sourceCall := regexp.MustCompile(`\bSource(?:With\(SourceOptions\{Depot: ` + name + `[^}\n]*\}|\(` + name + `),\s*`)
+	at := sourceCall.FindStringIndex(text)
 	if at == nil {
 		return ""
 	}
-	takes := text[at[1]:]
+	binding := text[at[1]:]
 	// A variable that starts with % means a microbatch source. There, the record is bound later, by
 	// Invoke(...).Out(...), so skip ahead to that Out.
-	if strings.HasPrefix(takes, `"%`) {
-		_, rest, ok := strings.Cut(takes, ").Out(")
+	if strings.HasPrefix(binding, `"%`) {
+		_, rest, ok := strings.Cut(binding, ").Out(")
 		if !ok {
 			return ""
 		}
-		takes = rest
+		binding = rest
 	}
-	if keys, ok := strings.CutPrefix(takes, "Keys("); ok {
+	if keys, ok := strings.CutPrefix(binding, "Keys("); ok {
 		keys, _, _ = strings.Cut(keys, ")")
 		var fields []string
 		for _, k := range keyNames.FindAllStringSubmatch(keys, -1) {
@@ -80,10 +80,10 @@ func RecordFor(text, depot string) string {
 		}
 		return "{" + strings.Join(fields, ", ") + "}"
 	}
-	if m := firstType.FindStringSubmatch(takes); m != nil {
+	if m := firstType.FindStringSubmatch(binding); m != nil {
 		return m[1] + "{...}"
 	}
-	if oneValue.MatchString(takes) {
+	if oneValue.MatchString(binding) {
 		return "..."
 	}
 	return ""

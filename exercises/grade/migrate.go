@@ -13,7 +13,7 @@ import (
 //
 // ok is false if m declares no migration for the PState. This can be correct, because learners may remove a migration
 // once it has completed.
-func (t *T) Migrate(m *rama.ModuleDef, name string, old any) (made any, ok bool, err error) {
+func (t *T) Migrate(m *rama.ModuleDef, name string, old any) (migrated any, ok bool, err error) {
 	def, err := ramabridge.Module(m)
 	if err != nil {
 		return nil, false, err

@@ -22,7 +22,7 @@ var shop = rama.Module("Shop", func(_ *rama.Setup, topologies *rama.Topologies) 
 func TestMigrate(t *testing.T) {
 	for _, c := range []struct {
 		pstate        string
-		old, made     any
+		old, want     any
 		migrates, err bool
 	}{
 		{"$$prices", 2.5, 250, true, false},
@@ -31,9 +31,9 @@ func TestMigrate(t *testing.T) {
 		{"$$names", "tea", nil, false, false},
 		{"$$others", "tea", nil, false, false},
 	} {
-		made, migrates, err := (&T{}).Migrate(shop, c.pstate, c.old)
-		if !rama.Equal(made, c.made) || migrates != c.migrates || (err != nil) != c.err {
-			t.Errorf("%s, %v: got %v, %v, %v", c.pstate, c.old, made, migrates, err)
+		got, migrates, err := (&T{}).Migrate(shop, c.pstate, c.old)
+		if !rama.Equal(got, c.want) || migrates != c.migrates || (err != nil) != c.err {
+			t.Errorf("%s, %v: got %v, %v, %v", c.pstate, c.old, got, migrates, err)
 		}
 	}
 }

@@ -73,12 +73,12 @@ func (t *T) resetJournal() {
 }
 
 // Histories runs a program with n different seeds, or as many as time allows. It stops at the first failing run, and
-// returns that run's History and error. The History keeps only the faults needed to reproduce the failure. The second
-// result is the number of faults injected in all runs.
+// returns that run's History and error. The History keeps only the faults needed to reproduce the failure. Histories
+// also returns the number of faults injected in all runs.
 func (t *T) Histories(
 	n int, faults string, program func(ctx context.Context) error,
-) (failed History, happened int, err error) {
-	wrong, err := sched.ParseFaults(faults)
+) (failed History, injected int, err error) {
+	kinds, err := sched.ParseFaults(faults)
 	if err != nil {
 		return History{}, 0, err
 	}
@@ -88,12 +88,12 @@ func (t *T) Histories(
 			break
 		}
 		h := History{Seed: (t.seed-1)*uint64(n) + i + 1}
-		fs, err := t.runHistory(h, wrong, false, program)
-		if happened += len(fs); err == nil {
+		fs, err := t.runHistory(h, kinds, false, program)
+		if injected += len(fs); err == nil {
 			continue
 		}
 		if t.ctx.Err() != nil {
-			return h, happened, t.ctx.Err()
+			return h, injected, t.ctx.Err()
 		}
 		end := time.Now().Add(minimizeTimeout)
 		fs = sched.Shorten(fs, func(with []sched.Fault) bool {
@@ -103,17 +103,17 @@ func (t *T) Histories(
 			_, err := t.runHistory(h, with, false, program)
 			return err != nil && t.ctx.Err() == nil
 		})
-		h.Faults = sched.FaultWords(sched.ReproducingFaults(fs, wrong))
-		return h, happened, t.In(h, program)
+		h.Faults = sched.FaultWords(sched.ReproducingFaults(fs, kinds))
+		return h, injected, t.In(h, program)
 	}
-	return History{}, happened, nil
+	return History{}, injected, nil
 }
 
 // runHistory runs a program in a seeded simulation, as "ramaworkshop run --seed" does, and returns the faults that
 // occurred. If recorded is false, the run produces no journal or output.
 func (t *T) runHistory(
 	h History, faults []sched.Fault, recorded bool, program func(ctx context.Context) error,
-) (happened []sched.Fault, err error) {
+) (injected []sched.Fault, err error) {
 	ctx, cancel := context.WithCancel(t.ctx)
 	if h.Forgets {
 		ctx, cancel = context.WithTimeout(t.ctx, forgetTimeout)
@@ -136,7 +136,7 @@ func (t *T) runHistory(
 	old := runenv.Set(env)
 	defer func() {
 		runenv.Set(old)
-		happened = plan.Happened()
+		injected = plan.Happened()
 		if r := recover(); r != nil {
 			text := fmt.Sprint(r)
 			if t.explain != nil {

@@ -59,9 +59,9 @@ func TestHistories(t *testing.T) {
 			k.True(err != nil && strings.Contains(err.Error(), "invalid fault"), "%v", err)
 		})
 		g.Check("delays break nothing", func(k *grade.C) {
-			_, happened, err := g.Histories(10, "delay", expectExactlyOnce)
+			_, injected, err := g.Histories(10, "delay", expectExactlyOnce)
 			k.NoError(err)
-			k.True(happened > 0, "nothing went wrong")
+			k.True(injected > 0, "nothing went wrong")
 		})
 		g.Check("what is lost is done again", func(k *grade.C) {
 			h, _, err := g.Histories(100, "lose; delay; double", expectExactlyOnce)

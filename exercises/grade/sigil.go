@@ -9,15 +9,21 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// DiagnoseSign diagnoses a dataflow variable that was written without its leading sign, such as *. For example,
-// HashPartition("k1") hashes the string "k1" instead of the variable "*k1". It reports whether it found such a mistake.
+// DiagnoseSign diagnoses a dataflow variable that was written without its leading *. For example, HashPartition("k1")
+// hashes the string "k1" instead of the variable "*k1". It reports whether it found such a mistake.
+//
+// DiagnoseSign examines the strings in partition keys, writes and ack returns. The string "k1" counts as a mistake if a
+// variable "*k1" exists and never had the value "k1". Pass intentional strings, such as the keys of FixedKeys, as
+// literals to exclude them.
+//
+// It also detects the opposite mistake: HashBy("*k") on a depot whose records have the key "k".
 //
 // DiagnoseSign examines the strings in partition keys, writes and results. The string "k1" counts as a mistake if a
 // variable "*k1" exists and never had the value "k1". The fields argument lists intentional strings to ignore, such as
 // the keys of FixedKeys.
 //
 // It also detects the opposite mistake: HashBy("*k") on a depot whose records have the key "k".
-func (t *T) DiagnoseSign(fields ...string) bool {
+func (t *T) DiagnoseSign(literals ...string) bool {
 	entries := t.recorded()
 	values := map[string][]any{}
 	for _, e := range entries {
@@ -40,7 +46,7 @@ func (t *T) DiagnoseSign(fields ...string) bool {
 		for _, u := range used {
 			for text := range stringsIn(u) {
 				vs, bound := values["*"+text]
-				if !bound || slices.Contains(fields, text) || slices.Contains(vs, any(text)) {
+				if !bound || slices.Contains(literals, text) || slices.Contains(vs, any(text)) {
 					continue
 				}
 				t.DiagnoseAt(e.At, e.ID, "no-sign", "%q is a literal string here; did you mean %q? A literal string is the same "+

@@ -36,7 +36,7 @@ var traversedPackages = []string{
 	"", "main", "bytes", "container/list", "container/ring", "strings", "sync", "sync/atomic",
 }
 
-func opaque(t reflect.Type) bool {
+func isOpaque(t reflect.Type) bool {
 	return t.Kind() == reflect.Struct && !slices.Contains(traversedPackages, t.PkgPath())
 }
 
@@ -54,11 +54,11 @@ func (s *snapshot) saveReachable(v reflect.Value) {
 	case reflect.Interface:
 		s.saveReachable(v.Elem())
 	case reflect.Pointer:
-		if !v.IsNil() && !opaque(v.Type().Elem()) {
+		if !v.IsNil() && !isOpaque(v.Type().Elem()) {
 			s.saveReachable(asSlice(v.Elem()))
 		}
 	case reflect.Struct:
-		if opaque(v.Type()) {
+		if isOpaque(v.Type()) {
 			return
 		}
 		v = addressable(v)

@@ -31,14 +31,14 @@ type Workload struct {
 	// Size is the number of items to load, and Tasks is the number of tasks.
 	Size, Tasks int
 
-	t       *T
-	run     cost.Run
-	items   string
-	module  *rama.ModuleDef
-	cluster *rama.Cluster
-	meters  []*cost.Meter
-	report  cost.Report
-	err     error
+	t        *T
+	run      cost.Run
+	sizeUnit string
+	module   *rama.ModuleDef
+	cluster  *rama.Cluster
+	meters   []*cost.Meter
+	report   cost.Report
+	err      error
 }
 
 var scale = cost.Scale{Size: 100, LargeSize: 800, Tasks: 8, ManyTasks: 64}
@@ -55,13 +55,13 @@ const (
 
 var errTooExpensive = errors.New("the run is too expensive")
 
-// Launch launches a module. Later calls of Append, Query and Select use this module. The items argument tells the cost
-// report what w.Size counts, such as "messages in the room". All modules of one run share a cluster.
-func (w *Workload) Launch(m *rama.ModuleDef, items string) {
+// Launch launches a module. Later calls of Append, Query and Select use this module. sizeUnit tells the cost report
+// what w.Size counts, such as "messages in the room". All modules of one run share a cluster.
+func (w *Workload) Launch(m *rama.ModuleDef, sizeUnit string) {
 	if w.cluster == nil {
 		w.cluster = w.t.Cluster()
 	}
-	w.module, w.items = m, items
+	w.module, w.sizeUnit = m, sizeUnit
 	w.check(w.cluster.Launch(w.t.ctx, m, rama.Launch{Tasks: w.Tasks}))
 }
 
@@ -121,6 +121,9 @@ func (w *Workload) Load(n int, f func(i int)) {
 
 // Probe measures the cost of an operation. It calls f(0) to f(Probes-1), and counts all the work caused by each call as
 // one operation.
+//
+// The operation's name is a depot's name, "query NAME" or "select $$name". The noun is used in the report's sentences:
+// "message" gives "Each message ...".
 //
 // The name argument identifies the operation. It is a depot's name, "query NAME" or "select $$name". The noun argument
 // appears in the report's sentences: the noun "message" gives "Each message ...".

@@ -63,8 +63,8 @@ func (s *source) walk(visit func(n ast.Node)) {
 	})
 }
 
-// markWholeStatement adds all lines of a call statement to s.learnerLines if its first line is already there. The whole
-// statement can then be mutated.
+// markWholeStatement makes a multi-line call eligible for mutation if the learner has to write its first line. It adds
+// the call's other lines to s.learnerLines.
 func (s *source) markWholeStatement(n ast.Node) {
 	if _, ok := n.(*ast.ExprStmt); ok && s.learnerLines[s.line(n.Pos())] {
 		for line := s.line(n.Pos()); line <= s.line(n.End()); line++ {
@@ -80,8 +80,8 @@ type source struct {
 	lines        *token.File
 	learnerLines []bool // true for each line number that differs from the start file
 	// packages maps the local name of each DSL import to its canonical qualifier: "" for rama, "ops." or "aggs.".
-	packages map[string]string
-	rama     string // the qualifier of package rama in the file, "" for a dot import
+	packages   map[string]string
+	ramaPrefix string // the qualifier of package rama in the file, "" for a dot import
 	// trailer is code that is appended to every mutant. It uses each DSL import, to prevent "imported and not used"
 	// errors.
 	trailer string
@@ -106,15 +106,15 @@ func (s *source) readImports() {
 		s.packages[pkg.name] = pkg.prefix
 		qualifier := strings.TrimPrefix(pkg.name+".", "..")
 		if path == ramaPath {
-			s.rama = qualifier
+			s.ramaPrefix = qualifier
 		}
 		s.trailer += "\nvar _ = " + qualifier + pkg.member + "\n"
 	}
 }
 
-// name returns the name that e refers to, regardless of import aliases: "Key", "ops.Lt", or ".Out" for a method or
-// field. It returns "" for other expressions.
-func (s *source) name(e ast.Expr) string {
+// canonicalName returns the name that e refers to, regardless of import aliases: "Key", "ops.Lt", or ".Out" for a
+// method or field. It returns "" for other expressions.
+func (s *source) canonicalName(e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.Ident:
 		return e.Name
@@ -132,7 +132,7 @@ func (s *source) name(e ast.Expr) string {
 // callee returns the name of the function that a node calls, or "" if the node is not a call.
 func (s *source) callee(n ast.Node) string {
 	if call, ok := n.(*ast.CallExpr); ok {
-		return s.name(call.Fun)
+		return s.canonicalName(call.Fun)
 	}
 	return ""
 }
@@ -176,8 +176,8 @@ func oneLine(code string) string {
 	return strings.NewReplacer("( ", "(", ", )", ")", "{ ", "{", ", }", "}").Replace(line)
 }
 
-// scope names the innermost handler, topology source, query or declaration that contains the current node.
-func (s *source) scope() string {
+// scopeName names the innermost handler, topology source, query or declaration that contains the current node.
+func (s *source) scopeName() string {
 	for _, n := range slices.Backward(s.stack) {
 		switch n := n.(type) {
 		case *ast.FuncDecl:
@@ -206,8 +206,8 @@ func (s *source) scope() string {
 
 // edit replaces the source between two positions.
 type edit struct {
-	from, to token.Pos
-	with     string
+	from, to    token.Pos
+	replacement string
 	// imports is an import declaration that the new code needs.
 	imports string
 	// relatedPos is the position of a second statement that the edit affects, if any. The edit becomes a mutant only if
@@ -215,9 +215,9 @@ type edit struct {
 	relatedPos token.Pos
 }
 
-// add records the edit e as a mutant. It ignores edits outside the lines that the learner has to write.
-func (s *source) add(operator, change string, e edit) {
-	key := fmt.Sprintf("%s in %s: %s", operator, s.scope(), change)
+// addMutant records the edit e as a mutant. It ignores edits outside the lines that the learner has to write.
+func (s *source) addMutant(operator, change string, e edit) {
+	key := fmt.Sprintf("%s in %s: %s", operator, s.scopeName(), change)
 	if s.seen[key]++; s.seen[key] > 1 {
 		key += fmt.Sprintf(" #%d", s.seen[key])
 	}
@@ -226,7 +226,8 @@ func (s *source) add(operator, change string, e edit) {
 		return
 	}
 	header, from, to := s.lines.Offset(s.file.Name.End()), s.lines.Offset(e.from), s.lines.Offset(e.to)
-	text := string(s.text[:header]) + e.imports + string(s.text[header:from]) + e.with + string(s.text[to:]) + s.trailer
+	text := string(s.text[:header]) + e.imports + string(s.text[header:from]) + e.replacement +
+		string(s.text[to:]) + s.trailer
 
 	before := s.text[bytes.LastIndexByte(s.text[:from], '\n')+1 : from]
 	after, _, _ := bytes.Cut(s.text[to:], []byte("\n"))
@@ -234,8 +235,8 @@ func (s *source) add(operator, change string, e edit) {
 	if from < to {
 		diff += "[-" + oneLine(string(s.text[from:to])) + "-]"
 	}
-	if e.with != "" {
-		diff += "{+" + oneLine(e.with) + "+}"
+	if e.replacement != "" {
+		diff += "{+" + oneLine(e.replacement) + "+}"
 	}
 	s.mutants = append(s.mutants, Mutant{key, line, strings.TrimSpace(diff + string(after)), []byte(text)})
 }
@@ -243,11 +244,10 @@ func (s *source) add(operator, change string, e edit) {
 // line returns the line of a position, or 0 for token.NoPos.
 func (s *source) line(p token.Pos) int { return s.lines.PositionFor(p, false).Line }
 
-// replace records a mutant that replaces the text between two positions. context is an enclosing node, whose source
-// appears in the mutant's key.
-func (s *source) replace(operator string, context ast.Node, from, to token.Pos, with string) {
-	changed := oneLine(s.between(context.Pos(), from) + with + s.between(to, context.End()))
-	s.add(operator, s.code(context)+" -> "+changed, edit{from: from, to: to, with: with})
+// replace records a mutant that replaces the text between two positions. The mutant's key quotes the enclosing node.
+func (s *source) replace(operator string, enclosing ast.Node, from, to token.Pos, with string) {
+	changed := oneLine(s.between(enclosing.Pos(), from) + with + s.between(to, enclosing.End()))
+	s.addMutant(operator, s.code(enclosing)+" -> "+changed, edit{from: from, to: to, replacement: with})
 }
 
 // changedLines reports which lines of the solution the learner has to write. The result is indexed by line number. A
@@ -260,29 +260,29 @@ func changedLines(start, solution []byte) []bool {
 		}
 		return lines
 	}
-	given, lines := split(start), split(solution)
-	// common[i][j] is the length of the longest common subsequence of given[i:] and lines[j:].
-	common := make([][]int, len(given)+1)
-	common[len(given)] = make([]int, len(lines)+1)
-	for i := range slices.Backward(given) {
+	startLines, lines := split(start), split(solution)
+	// common[i][j] is the length of the longest common subsequence of startLines[i:] and lines[j:].
+	common := make([][]int, len(startLines)+1)
+	common[len(startLines)] = make([]int, len(lines)+1)
+	for i := range slices.Backward(startLines) {
 		common[i] = make([]int, len(lines)+1)
 		for j := range slices.Backward(lines) {
-			if common[i][j] = max(common[i+1][j], common[i][j+1]); given[i] == lines[j] {
+			if common[i][j] = max(common[i+1][j], common[i][j+1]); startLines[i] == lines[j] {
 				common[i][j] = common[i+1][j+1] + 1
 			}
 		}
 	}
-	written := make([]bool, len(lines)+1)
+	changed := make([]bool, len(lines)+1)
 	for i, j := 0, 0; j < len(lines); {
 		switch {
-		case i < len(given) && given[i] == lines[j]:
+		case i < len(startLines) && startLines[i] == lines[j]:
 			i, j = i+1, j+1
-		case i < len(given) && common[i+1][j] > common[i][j+1]:
+		case i < len(startLines) && common[i+1][j] > common[i][j+1]:
 			i++
 		default:
 			j++
-			written[j] = true
+			changed[j] = true
 		}
 	}
-	return written
+	return changed
 }

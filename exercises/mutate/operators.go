@@ -50,7 +50,7 @@ func (s *source) mutate(n ast.Node) {
 		if element, ok := n.Lhs[0].(*ast.IndexExpr); ok && len(n.Lhs) == 1 {
 			// Drop the write by turning "m[k] = v" into "_, _, _ = m, k, v". This leaves no variable unused.
 			discard := "_, _, _ = " + s.code(element.X) + ", " + s.code(element.Index) + ", "
-			s.add("drop-write", s.code(n), edit{from: n.Pos(), to: n.Rhs[0].Pos(), with: discard})
+			s.addMutant("drop-write", s.code(n), edit{from: n.Pos(), to: n.Rhs[0].Pos(), replacement: discard})
 		}
 	}
 }
@@ -65,16 +65,17 @@ func (s *source) mutateCall(call *ast.CallExpr) {
 		s.replace(swap.operator, call, from, call.Fun.End(), swap.with)
 	}
 	if slices.Contains(pathFilters, name) {
-		s.replace("remove-guard", call, call.Pos(), call.End(), s.rama+"Stay")
+		s.replace("remove-guard", call, call.Pos(), call.End(), s.ramaPrefix+"Stay")
 	}
 	if len(call.Args) == 0 {
 		return
 	}
 	switch name {
 	case ".DeclareDepot":
-		if len(call.Args) > 1 && s.name(call.Args[1]) != "Random" {
+		if len(call.Args) > 1 && s.canonicalName(call.Args[1]) != "Random" {
 			p := call.Args[1]
-			s.add("random-depot", s.code(call.Args[0]), edit{from: p.Pos(), to: p.End(), with: s.rama + "Random"})
+			s.addMutant("random-depot", s.code(call.Args[0]),
+				edit{from: p.Pos(), to: p.End(), replacement: s.ramaPrefix + "Random"})
 		}
 	case "If", "IfExpr", "Case":
 		cond := call.Args[0]
@@ -100,14 +101,15 @@ func (s *source) forceCondition(cond ast.Expr, to bool) {
 	if to {
 		with = "(true || (" + s.code(cond) + "))"
 	}
-	s.add("remove-guard", s.code(cond)+" -> "+strconv.FormatBool(to), edit{from: cond.Pos(), to: cond.End(), with: with})
+	s.addMutant("remove-guard", s.code(cond)+" -> "+strconv.FormatBool(to),
+		edit{from: cond.Pos(), to: cond.End(), replacement: with})
 }
 
 // isErrorCheck reports whether a condition is "err != nil" or "err == nil". Such conditions are not mutated, because
 // the exercises do not teach error propagation and a grader can rarely make a call fail.
 func (s *source) isErrorCheck(cond ast.Expr) bool {
 	b, ok := cond.(*ast.BinaryExpr)
-	return ok && s.name(b.Y) == "nil" && strings.HasSuffix(strings.ToLower(s.name(b.X)), "err")
+	return ok && s.canonicalName(b.Y) == "nil" && strings.HasSuffix(strings.ToLower(s.canonicalName(b.X)), "err")
 }
 
 // shiftConstant records the mutants that change an integer literal by +1 and by -1.
@@ -120,7 +122,7 @@ func (s *source) shiftConstant(lit *ast.BasicLit) {
 	if sign, ok := context.(*ast.UnaryExpr); ok && sign.Op == token.SUB {
 		n, target, context = -n, sign, s.stack[len(s.stack)-3]
 	}
-	if r, ok := context.(*ast.ReturnStmt); ok && s.name(r.Results[len(r.Results)-1]) == "err" {
+	if r, ok := context.(*ast.ReturnStmt); ok && s.canonicalName(r.Results[len(r.Results)-1]) == "err" {
 		// Do not mutate a value that is returned with an error, because callers ignore it.
 		return
 	}
@@ -139,11 +141,11 @@ func (s *source) shiftConstant(lit *ast.BasicLit) {
 
 // mutateOption records the mutants that change a field of RangeOptions or SourceOptions.
 func (s *source) mutateOption(kv *ast.KeyValueExpr) {
-	key, value := s.name(kv.Key), s.name(kv.Value)
+	key, value := s.canonicalName(kv.Key), s.canonicalName(kv.Value)
 	switch {
 	case value == "true" && (strings.HasPrefix(key, "Include") || strings.HasPrefix(key, "Exclude")):
 		s.replace("shift-bound", kv, kv.Value.Pos(), kv.Value.End(), "false")
 	case key == "Retry" && value != "Individual":
-		s.replace("default-retry", kv, kv.Value.Pos(), kv.Value.End(), s.rama+"Individual")
+		s.replace("default-retry", kv, kv.Value.Pos(), kv.Value.End(), s.ramaPrefix+"Individual")
 	}
 }

@@ -36,7 +36,7 @@ func (s *source) dropStatements(block *ast.CallExpr) {
 		if strings.HasPrefix(s.between(to, block.End()), ",") {
 			to++
 		}
-		s.add(operator, s.abbreviate(stmt), edit{from: stmt.Pos(), to: to})
+		s.addMutant(operator, s.abbreviate(stmt), edit{from: stmt.Pos(), to: to})
 	}
 }
 
@@ -69,10 +69,10 @@ func (s *source) insertHops(block *ast.CallExpr) {
 		a, hops := s.accessOf(stmt)
 		splits := before.reads && a.writes || before.writes && a != access{} && !s.inMicrobatch()
 		if splits {
-			s.add("insert-hop", "before "+s.abbreviate(stmt), edit{
+			s.addMutant("insert-hop", "before "+s.abbreviate(stmt), edit{
 				from: stmt.Pos(), to: stmt.Pos(), relatedPos: previous.Pos(),
-				with:    s.rama + "DirectPartition(taskops.CurrentTaskID()), ",
-				imports: `; import taskops "` + ramaPath + `/ops"`,
+				replacement: s.ramaPrefix + "DirectPartition(taskops.CurrentTaskID()), ",
+				imports:     `; import taskops "` + ramaPath + `/ops"`,
 			})
 		}
 		if a != (access{}) {

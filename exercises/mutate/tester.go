@@ -70,9 +70,9 @@ type Tester struct {
 	Progress func(done, total int)
 }
 
-// The time limit of a mutant is the solution's running time multiplied by slowdown, plus timeoutMargin.
+// The time limit of a mutant is the solution's running time multiplied by timeoutFactor, plus timeoutMargin.
 const (
-	slowdown      = 5
+	timeoutFactor = 5
 	timeoutMargin = 2 * time.Second
 )
 
@@ -100,7 +100,7 @@ func (t *Tester) Test(ctx context.Context, e *exercises.Exercise) (*Report, erro
 			solution, classifyVerdict(v).Detail))
 		return r, nil
 	}
-	timeout := slowdown*time.Duration(v.DurationMS)*time.Millisecond + timeoutMargin
+	timeout := timeoutFactor*time.Duration(v.DurationMS)*time.Millisecond + timeoutMargin
 	mutants, err := Mutants(e.Start, e.Solution)
 	if err != nil {
 		return nil, err

@@ -19,9 +19,9 @@ import (
 const uuidForm = `[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`
 
 var (
-	// The uuids pattern matches either a UUID or a whole string literal. Because a literal matches as a whole,
-	// replaceUUIDs can skip any UUIDs inside it.
-	uuids = regexp.MustCompile("\"(?:\\\\.|[^\"\\\\])*\"|`[^`]*`|\\b" + uuidForm + `\b`)
+	// uuidOrString matches a UUID or a whole string literal. Matching literals lets replaceUUIDs skip the UUIDs inside
+	// them.
+	uuidOrString = regexp.MustCompile("\"(?:\\\\.|[^\"\\\\])*\"|`[^`]*`|\\b" + uuidForm + `\b`)
 	// uuidVarName matches the variable names that replaceUUIDs generates.
 	uuidVarName = regexp.MustCompile(`\buuid[0-9a-f]{32}\b`)
 
@@ -33,7 +33,7 @@ var (
 // compile errors report the right columns.
 func replaceUUIDs(text string) (replaced, vars string) {
 	declared := map[string]bool{}
-	replaced = uuids.ReplaceAllStringFunc(text, func(s string) string {
+	replaced = uuidOrString.ReplaceAllStringFunc(text, func(s string) string {
 		id, err := uuid.Parse(s)
 		if err != nil || strings.ContainsAny(s[:1], "\"`") {
 			return s
@@ -52,10 +52,9 @@ func replaceUUIDs(text string) (replaced, vars string) {
 // argumentName names both the file and the variable that evaluate generates for a command-line argument.
 const argumentName = "typedInAShell"
 
-// evaluate interprets the command-line argument text as a Go expression. It first wraps text in a prefix (open) and a
-// suffix (end), such as "Path(" and ")". If source is not nil, the expression is evaluated in the package of that
-// module source. The positions of compile problems are relative to text.
-func evaluate(open, text, end string, source *bundle.Source) (any, []interp.Problem, error) {
+// evaluate interprets prefix+text+suffix as a Go expression, where text is a command-line argument. If source is not
+// nil, the expression can use that module's declarations. The positions of compile problems are relative to text.
+func evaluate(prefix, text, suffix string, source *bundle.Source) (any, []interp.Problem, error) {
 	replaced, vars := replaceUUIDs(text)
 	name, files := argumentName, make([]interp.File, 1)
 	if source != nil {
@@ -69,8 +68,8 @@ func evaluate(open, text, end string, source *bundle.Source) (any, []interp.Prob
 		name = f.Name.Name
 	}
 	head := fmt.Sprintf("package %s\nimport . %q\nimport %q\nvar _, _ = Stay, ops.Inc\n%svar %s = %s\n", name, interp.DSL,
-		interp.DSL+"/ops", vars, argumentName, open)
-	files[0] = interp.File{Name: argumentName, Text: []byte(head + replaced + end + "\n")}
+		interp.DSL+"/ops", vars, argumentName, prefix)
+	files[0] = interp.File{Name: argumentName, Text: []byte(head + replaced + suffix + "\n")}
 	c, problems := interp.Check(files, interp.CheckOptions{})
 	for i := range problems {
 		p := &problems[i]

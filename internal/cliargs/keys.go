@@ -31,9 +31,9 @@ func CheckKeys(s *pstate.Schema, nav []path.Nav) string {
 	return ""
 }
 
-// childSchema returns the schema of the value at key k, or nil if s does not specify one. If s does not allow the key,
-// the second result explains the reason.
-func childSchema(s *pstate.Schema, k any) (in *pstate.Schema, why string) {
+// childSchema returns the schema of the value at key k, or nil if s does not specify one. It returns a warning if s
+// does not allow the key.
+func childSchema(s *pstate.Schema, k any) (child *pstate.Schema, warning string) {
 	var names []string
 	switch {
 	case s.Kind == pstate.MapSchema:

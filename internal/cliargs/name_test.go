@@ -11,20 +11,20 @@ import (
 )
 
 func TestNames(t *testing.T) {
-	there := []string{"*edits", "*words"}
+	names := []string{"*edits", "*words"}
 	for name, want := range map[string]string{
 		"*words": "", "*nothing": "", // unknown names pass too: the engine reports them later
 		"words": "'*words'", "word": "'*words'", "notes.txt": "'*edits'", "": "'*edits'",
 	} {
-		checkError(t, name, cliargs.Depot(name, there), want)
+		checkError(t, name, cliargs.Depot(name, names), want)
 	}
 	checkError(t, "x", cliargs.Depot("x", nil), "'*x'")
-	there = []string{"$$all", "$$counts"}
+	names = []string{"$$all", "$$counts"}
 	for name, want := range map[string]string{
 		"$$counts": "", "4711counts": "replaces $$ with its process ID unless you use single quotes, as in '$$counts'",
 		"$counts": "'$$counts'", "counts": "'$$counts'", "4711": "'$$all'", "": "'$$all'",
 	} {
-		checkError(t, name, cliargs.PState(name, there), want)
+		checkError(t, name, cliargs.PState(name, names), want)
 	}
 }
 

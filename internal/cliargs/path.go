@@ -31,8 +31,9 @@ func pathError(text string, problems []interp.Problem) error {
 	if first.Kind == interp.Syntax {
 		// Parse the text again inside []Nav{...}, to get a clearer syntax error. The first attempt used Path(...),
 		// whose parentheses can pair up with a stray parenthesis in the text.
-		if _, of, _ := evaluate("[]Nav{", text, "}", nil); len(of) > 0 && of[0].Kind == interp.Syntax && of[0].Line > 0 {
-			first = of[0]
+		_, reparsed, _ := evaluate("[]Nav{", text, "}", nil)
+		if len(reparsed) > 0 && reparsed[0].Kind == interp.Syntax && reparsed[0].Line > 0 {
+			first = reparsed[0]
 			first.Message = strings.TrimSuffix(first.Message, " in this composite literal")
 		}
 	}

@@ -35,9 +35,12 @@ var word = regexp.MustCompile(`^[\pL_][\pL\d_]*`)
 // Key(a). The symptom is that all compile problems are undeclared names. It returns an error that shows the correctly
 // quoted argument, or nil if the problems have another cause.
 //
+// In a path, a bare name such as alice must become Key("alice"), and wrapKey adds that call. If wrapKey is nil, a bare
+// name is not treated as a quoting mistake.
+//
 // In a path, a name outside all brackets needs more than quotes: alice must become Key("alice"). The "outside" callback
 // makes this conversion. If the callback is nil, missingQuotesError returns nil for such a name.
-func missingQuotesError(what, text string, problems []interp.Problem, outside func(key string) string) error {
+func missingQuotesError(what, text string, problems []interp.Problem, wrapKey func(key string) string) error {
 	if strings.ContainsAny(text, "\"\n") {
 		return nil
 	}
@@ -49,10 +52,10 @@ func missingQuotesError(what, text string, problems []interp.Problem, outside fu
 		name := word.FindString(rest)
 		key := formatKey(name)
 		if bracketDepth(before) == 0 {
-			if outside == nil {
+			if wrapKey == nil {
 				return nil
 			}
-			key = outside(key)
+			key = wrapKey(key)
 		}
 		text = before + key + rest[len(name):]
 	}
@@ -76,8 +79,8 @@ func bracketDepth(text string) (n int) {
 
 // formatKey formats a key for use in a path. It quotes everything except numbers and UUIDs.
 func formatKey(key string) string {
-	_, isNumber := strconv.ParseFloat(key, 64)
-	if isNumber == nil || uuidVarName.MatchString(key) {
+	_, err := strconv.ParseFloat(key, 64)
+	if err == nil || uuidVarName.MatchString(key) {
 		return key
 	}
 	if with, vars := replaceUUIDs(key); vars != "" && uuidVarName.FindString(with) == with {

@@ -13,14 +13,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// expression matches the start of a Go expression that is not JSON, such as CreateUser{, Set{,
+// goExprStart matches the start of a Go expression that is not JSON, such as CreateUser{, Set{,
 // NewUUID( or []byte{.
-var expression = regexp.MustCompile(`^(\[(\d*|\.{3})\]|map\[[\w.]+\])*[\pL_][\pL\d_.]*[{(]`)
+var goExprStart = regexp.MustCompile(`^(\[(\d*|\.{3})\]|map\[[\w.]+\])*[\pL_][\pL\d_.]*[{(]`)
 
-// Value parses a command-line argument that is JSON, a UUID, the output of value.Exact, or a Go expression. The source
-// callback loads the module's source code. It is called only for a Go expression, which may use the module's record
-// types.
-func Value(text string, source func() (*bundle.Source, error)) (any, error) {
+// Value parses a command-line argument that is JSON, a UUID, the output of value.Exact, or a Go expression. It calls
+// loadSource only for a Go expression, which may use the record types in the module's source.
+func Value(text string, loadSource func() (*bundle.Source, error)) (any, error) {
 	// Remove a byte order mark, because the argument may be the contents of a file.
 	text = strings.TrimPrefix(text, "\ufeff")
 	plain := strings.TrimSpace(text)
@@ -35,12 +34,12 @@ func Value(text string, source func() (*bundle.Source, error)) (any, error) {
 	if id, err := uuid.Parse(plain); err == nil && id.String() == plain {
 		return id, nil
 	}
-	if expression.MatchString(plain) {
-		of, err := source()
+	if goExprStart.MatchString(plain) {
+		source, err := loadSource()
 		if err != nil {
 			return nil, err
 		}
-		return parseExpression(text, of)
+		return parseExpression(text, source)
 	}
 	v, err := value.FromJSON([]byte(text))
 	if err != nil {
@@ -50,8 +49,8 @@ func Value(text string, source func() (*bundle.Source, error)) (any, error) {
 }
 
 // parseExpression parses a value that is written as a Go expression.
-func parseExpression(text string, of *bundle.Source) (any, error) {
-	v, problems, err := evaluate("", of.Local(text), "", of)
+func parseExpression(text string, source *bundle.Source) (any, error) {
+	v, problems, err := evaluate("", source.Local(text), "", source)
 	if len(problems) > 0 {
 		if err := missingQuotesError("invalid value", text, problems, nil); err != nil {
 			return nil, err
@@ -64,7 +63,7 @@ func parseExpression(text string, of *bundle.Source) (any, error) {
 	if err != nil {
 		return nil, fmt.Errorf("invalid value %s: %w", value.Cut(text, value.Quoted), err)
 	}
-	return of.Original(v), nil
+	return source.Original(v), nil
 }
 
 // jsonError returns the error for invalid JSON, with advice on quoting.

@@ -161,7 +161,7 @@ func TestBackupUnderLoad(t *testing.T) {
 }
 
 // TestBackupRepairsDamage damages one chunk of a backup. Restoring that backup must fail on every worker. The next
-// backup must repair the chunk, and copy no other data.
+// backup must repair the chunk.
 func TestBackupRepairsDamage(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
@@ -220,11 +220,11 @@ func TestBackupOfLargestRecord(t *testing.T) {
 	}
 }
 
-// replies is a link.Handler that forwards the received messages to a channel.
-type replies chan string
+// replyChan is a link.Handler that forwards the received messages to a channel.
+type replyChan chan string
 
-func (r replies) Gone(*link.Link, error) {}
-func (r replies) Receive(_ *link.Link, messages [][]byte) {
+func (r replyChan) Gone(*link.Link, error) {}
+func (r replyChan) Receive(_ *link.Link, messages [][]byte) {
 	for _, m := range messages {
 		r <- string(m)
 	}
@@ -239,7 +239,7 @@ func TestStalledBackup(t *testing.T) {
 	must(t, c.Launch(t.Context(), transfersModule(t), engine.Launch{Tasks: 1, Threads: 1}))
 	place, err := c.Workers().Place(t.Context(), "Transfers", 0)
 	must(t, err)
-	got := make(replies, 4)
+	got := make(replyChan, 4)
 	l := c.Workers().DialWorker(place, 0, client.Greeting{Module: "Transfers", Backup: true}, got)
 	defer l.Close()
 	<-got

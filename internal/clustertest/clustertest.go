@@ -46,7 +46,7 @@ type runningModule struct {
 	m       *engine.Module
 	l       engine.Launch
 	workers []*worker.Worker
-	// A replicated module uses the replicas field instead of the workers field. The replicas are sorted by worker.
+	// replicas is set instead of workers if the module is replicated. It is sorted by worker.
 	replicas []*Replica
 
 	instance uint64
@@ -80,7 +80,7 @@ func (r *runningModule) close() (err error) {
 // in dir.
 func New(dir string, workers int, print func(text string)) (*Cluster, error) {
 	c := &Cluster{dir: dir, workers: workers, print: print, Net: &link.Memory{}, running: map[string]*runningModule{}}
-	c.places.at = map[string]*client.Place{}
+	c.places.byModule = map[string]*client.Place{}
 	c.places.changed = make(chan struct{})
 	c.host = link.New(link.Options{Self: link.Peer{ID: "client", Incarnation: 1}, Dial: c.Net.Dial})
 	c.modules = client.New(&c.places, c.host)
@@ -201,8 +201,8 @@ func (c *Cluster) Parts(module string) []engine.Part {
 }
 
 // Traces returns each worker's traces of a record. See client.Cluster.Traces.
-func (c *Cluster) Traces(ctx context.Context, module string, of trace.Record) ([]telemetry.Traced, error) {
-	return c.modules.Traces(ctx, module, of)
+func (c *Cluster) Traces(ctx context.Context, module string, record trace.Record) ([]telemetry.Traced, error) {
+	return c.modules.Traces(ctx, module, record)
 }
 
 // Addresses returns the addresses of a module's workers. Tests pass them to Net.Break to break connections.
@@ -210,7 +210,7 @@ func (c *Cluster) Addresses(module string) []string {
 	c.places.mu.Lock()
 	defer c.places.mu.Unlock()
 	var out []string
-	for _, w := range c.places.at[module].Workers {
+	for _, w := range c.places.byModule[module].Workers {
 		out = append(out, w.Address)
 	}
 	return out
@@ -289,19 +289,19 @@ func (c *Cluster) Close() error {
 
 // placeMap records the addresses of each module's workers. It implements client.Map.
 type placeMap struct {
-	mu      sync.Mutex
-	version uint64
-	at      map[string]*client.Place
-	changed chan struct{}
+	mu       sync.Mutex
+	version  uint64
+	byModule map[string]*client.Place
+	changed  chan struct{}
 }
 
 func (p *placeMap) set(module string, place *client.Place) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.version++
-	if delete(p.at, module); place != nil {
+	if delete(p.byModule, module); place != nil {
 		place.Version = p.version
-		p.at[module] = place
+		p.byModule[module] = place
 	}
 	close(p.changed)
 	p.changed = make(chan struct{})
@@ -310,7 +310,7 @@ func (p *placeMap) set(module string, place *client.Place) {
 // move changes the address of the module's worker i.
 func (p *placeMap) move(module string, i int, to client.Worker) {
 	p.mu.Lock()
-	next := *p.at[module]
+	next := *p.byModule[module]
 	p.mu.Unlock()
 	next.Workers = slices.Clone(next.Workers)
 	next.Workers[i] = to
@@ -321,7 +321,7 @@ func (p *placeMap) move(module string, i int, to client.Worker) {
 func (p *placeMap) Place(ctx context.Context, module string, after uint64) (*client.Place, error) {
 	for {
 		p.mu.Lock()
-		at, changed := p.at[module], p.changed
+		at, changed := p.byModule[module], p.changed
 		p.mu.Unlock()
 		switch {
 		case at == nil:
@@ -342,7 +342,7 @@ func (p *placeMap) Modules(context.Context) ([]string, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var names []string
-	for name := range p.at {
+	for name := range p.byModule {
 		names = append(names, name)
 	}
 	return names, nil

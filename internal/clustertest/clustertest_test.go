@@ -65,7 +65,7 @@ func lookUp(ctx context.Context, c *clustertest.Cluster, module, pstate, word st
 	return n, nil
 }
 
-func appended(ctx context.Context, c *clustertest.Cluster, word string) error {
+func appendWord(ctx context.Context, c *clustertest.Cluster, word string) error {
 	p, err := c.Append("Words", "*words", word, task.FullAck)
 	if err == nil {
 		_, err = p.Wait(ctx)
@@ -83,7 +83,7 @@ func TestConnectionsBreak(t *testing.T) {
 	for i := range 16 {
 		running.Go(func() {
 			for n := range each {
-				if err := appended(t.Context(), c, fmt.Sprint("w", (i+n)%10)); err != nil {
+				if err := appendWord(t.Context(), c, fmt.Sprint("w", (i+n)%10)); err != nil {
 					t.Error(err)
 					return
 				}
@@ -117,25 +117,25 @@ func TestConnectionsBreak(t *testing.T) {
 // worker wait for its replacement.
 func TestOneWorkerIsDead(t *testing.T) {
 	c := wordCountCluster(t)
-	var on [2]string // on[i] is a word that worker i stores
-	for i := 0; on[0] == "" || on[1] == ""; i++ {
+	var wordOn [2]string // wordOn[i] is a word that worker i stores
+	for i := 0; wordOn[0] == "" || wordOn[1] == ""; i++ {
 		w := fmt.Sprint("w", i)
-		on[value.TaskOf(w, 4)%2] = w
+		wordOn[value.TaskOf(w, 4)%2] = w
 	}
-	for _, w := range on {
-		if err := appended(t.Context(), c, w); err != nil {
+	for _, w := range wordOn {
+		if err := appendWord(t.Context(), c, w); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if err := c.Kill("Words", 1); err != nil {
 		t.Fatal(err)
 	}
-	if n, err := count(t.Context(), c, on[0]); n != 1 || err != nil {
+	if n, err := count(t.Context(), c, wordOn[0]); n != 1 || err != nil {
 		t.Errorf("the living worker says %d, %v", n, err)
 	}
 	late := make(chan error, 1)
 	go func() {
-		n, err := count(t.Context(), c, on[1])
+		n, err := count(t.Context(), c, wordOn[1])
 		if err == nil && n != 1 {
 			err = fmt.Errorf("it says %d", n)
 		}
@@ -184,7 +184,7 @@ func TestPreview(t *testing.T) {
 	want := map[string]any{}
 	for i := range 20 {
 		w := fmt.Sprint("w", i)
-		if err := appended(t.Context(), c, w); err != nil {
+		if err := appendWord(t.Context(), c, w); err != nil {
 			t.Fatal(err)
 		}
 		want[w] = int64(1)
@@ -228,7 +228,7 @@ func TestRestart(t *testing.T) {
 				default:
 				}
 				began := time.Now()
-				if err := appended(t.Context(), c, fmt.Sprint("w", (i+n)%10)); err != nil {
+				if err := appendWord(t.Context(), c, fmt.Sprint("w", (i+n)%10)); err != nil {
 					t.Error(err)
 					return
 				}
@@ -387,8 +387,8 @@ func TestPartitionsOfSome(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	held := value.TaskOf(int64(1), 4)
-	awaitBusy(t, part, task.Busy{Task: held, Topology: "s", Depot: "*d", Partition: held})
+	blocked := value.TaskOf(int64(1), 4)
+	awaitBusy(t, part, task.Busy{Task: blocked, Topology: "s", Depot: "*d", Partition: blocked})
 	suite.WithLimit(t, 100*time.Millisecond, func(limit time.Duration) error {
 		ctx, cancel := context.WithTimeout(t.Context(), limit)
 		defer cancel()
@@ -397,8 +397,9 @@ func TestPartitionsOfSome(t *testing.T) {
 			return fmt.Errorf("got %v, %v", ps, err)
 		}
 		for i, p := range ps {
-			if silent := i%2 == held%2; silent != errors.Is(p.Err, context.DeadlineExceeded) || !silent && p.Err != nil {
-				return fmt.Errorf("while task %d is busy, partition %d is %+v", held, i, p)
+			silent := i%2 == blocked%2
+			if silent != errors.Is(p.Err, context.DeadlineExceeded) || !silent && p.Err != nil {
+				return fmt.Errorf("while task %d is busy, partition %d is %+v", blocked, i, p)
 			}
 		}
 		return nil

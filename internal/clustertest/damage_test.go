@@ -23,7 +23,7 @@ import (
 func awaitComparison(t *testing.T, c *clustertest.Cluster) (result client.Checked) {
 	t.Helper()
 	suite.Eventually(t, "all replicas are compared", func() bool {
-		result = leader(t, c, 0).Check(t.Context(), client.Check{Compare: true})
+		result = awaitLeader(t, c, 0).Check(t.Context(), client.Check{Compare: true})
 		return len(result.Compared) == 3
 	})
 	return result
@@ -55,14 +55,14 @@ func expectDiverged(t *testing.T, r *clustertest.Replica) {
 }
 
 func TestComparisonFindsDivergedReplica(t *testing.T) {
-	c := replicatedLedger(t)
+	c := startLedger(t)
 	// In the long suite, store so much data that the replicas are compared in several parts.
 	for range suite.Size(1, 3) {
 		must(t, appendRecord(t.Context(), c, "*routed", strings.Repeat("x", suite.Size(10, 12<<20))))
 	}
 	l := startLoad(t, c)
 	for range 3 {
-		if l.progress(t); awaitComparison(t, c).Diverged != nil {
+		if l.awaitProgress(t); awaitComparison(t, c).Diverged != nil {
 			t.Fatal("equal replicas differ under load")
 		}
 	}
@@ -72,11 +72,11 @@ func TestComparisonFindsDivergedReplica(t *testing.T) {
 		t.Errorf("the comparison returned %+v", got)
 	}
 	expectDiverged(t, r)
-	l.progress(t)
+	l.awaitProgress(t)
 }
 
 func TestComparisonWithoutMajorityStopsNobody(t *testing.T) {
-	c := replicatedLedger(t)
+	c := startLedger(t)
 	for _, r := range c.Replicas("Ledger", 0)[1:] {
 		diverge(t, r)
 	}
@@ -88,7 +88,7 @@ func TestComparisonWithoutMajorityStopsNobody(t *testing.T) {
 }
 
 func TestDivergedLeaderIsFoundInBackground(t *testing.T) {
-	c := replicatedLedger(t)
+	c := startLedger(t)
 	replicas := c.Replicas("Ledger", 0)
 	for _, r := range replicas {
 		must(t, r.Kill())
@@ -103,13 +103,13 @@ func TestDivergedLeaderIsFoundInBackground(t *testing.T) {
 		must(t, other.Start(t.Context()))
 	}
 	expectDiverged(t, r)
-	startLoad(t, c).progress(t)
+	startLoad(t, c).awaitProgress(t)
 }
 
 // TestDamagedLeaderHandsOverAndKeepsVoting damages the files of the leader while one follower is down. The other
 // follower can take over only if the damaged replica still votes.
 func TestDamagedLeaderHandsOverAndKeepsVoting(t *testing.T) {
-	c := replicatedLedger(t)
+	c := startLedger(t)
 	replicas := c.Replicas("Ledger", 0)
 	var health atomic.Pointer[meta.Health]
 	r := replicas[0]
@@ -119,7 +119,7 @@ func TestDamagedLeaderHandsOverAndKeepsVoting(t *testing.T) {
 		must(t, r.Kill())
 	}
 	must(t, errors.Join(r.Start(t.Context()), replicas[1].Start(t.Context())))
-	suite.Eventually(t, "the preferred replica leads", func() bool { return leader(t, c, 0) == r })
+	suite.Eventually(t, "the preferred replica leads", func() bool { return awaitLeader(t, c, 0) == r })
 
 	tables, _ := filepath.Glob(filepath.Join(r.Config.Worker.Dir, "*.sst"))
 	for _, name := range tables {
@@ -133,6 +133,6 @@ func TestDamagedLeaderHandsOverAndKeepsVoting(t *testing.T) {
 		t.Errorf("the replica reported %+v", h)
 	}
 	awaitSuccessor(t, c, r)
-	startLoad(t, c).progress(t)
+	startLoad(t, c).awaitProgress(t)
 	must(t, r.Err())
 }

@@ -13,7 +13,7 @@ import (
 // TestLeadersLeaveImpairedNodes checks that leadership moves away from nodes that have a broken link or a bad disk.
 // Each worker has its replica 1 on the node "n1", its replica 2 on "n2", and so on.
 func TestLeadersLeaveImpairedNodes(t *testing.T) {
-	c := replicatedLedger(t)
+	c := startLedger(t)
 	l := startLoad(t, c)
 	for _, step := range []struct {
 		impaired meta.Impairments
@@ -22,22 +22,22 @@ func TestLeadersLeaveImpairedNodes(t *testing.T) {
 		{meta.Impairments{"n1": {CutFrom: []string{"n2"}}, "n2": {CutFrom: []string{"n1"}}}, 3},
 		{meta.Impairments{"n1": {Disk: meta.DiskSlow}, "n3": {Disk: meta.DiskStalled}}, 2},
 	} {
-		l.progress(t)
+		l.awaitProgress(t)
 		for worker := range 2 {
 			for _, r := range c.Replicas("Ledger", worker) {
 				r.Impair(step.impaired)
 			}
 		}
 		suite.Eventually(t, fmt.Sprint("both workers are led on n", step.want), func() bool {
-			return leader(t, c, 0).ID == step.want && leader(t, c, 1).ID == step.want
+			return awaitLeader(t, c, 0).ID == step.want && awaitLeader(t, c, 1).ID == step.want
 		})
 	}
-	l.progress(t)
+	l.awaitProgress(t)
 	l.verify(t)
 }
 
 func TestWatchIsStaleDuringOutage(t *testing.T) {
-	c := replicatedLedger(t)
+	c := startLedger(t)
 	p, err := path.Compile([]path.Nav{{Name: "Key", Args: []any{"four"}}})
 	must(t, err)
 	w, err := c.Watch(t.Context(), "Ledger", "$$seen", p, nil, &feed{})

@@ -48,12 +48,12 @@ func TestLargeResults(t *testing.T) {
 	_, err = last.Wait(ctx)
 	must(t, err)
 
-	same := func(what any, got []any, err error, want ...any) {
+	checkEqual := func(what any, got []any, err error, want ...any) {
 		if err != nil || !value.Equal(value.NewList(got...), value.NewList(want...)) {
 			t.Errorf("%v: got %d values, which differ from the %d expected: %v", what, len(got), len(want), err)
 		}
 	}
-	refused := func(what any, err error, hint string) {
+	checkRefused := func(what any, err error, hint string) {
 		for _, want := range []string{"limit of 2 MB", hint, "--worker-memory"} {
 			if err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("%v: got %v, want an error with %q", what, err, want)
@@ -63,7 +63,7 @@ func TestLargeResults(t *testing.T) {
 	vals, keys := path.Nav{Name: "MapVals"}, path.Nav{Name: "MapKeys"}
 	all := path.Nav{Name: "SortedMapRangeFrom", Args: []any{int64(0)}}
 	sub := func(p ...path.Nav) path.Nav { return path.Nav{Name: "Subselect", Paths: [][]path.Nav{p}} }
-	selected := func(shelf string, p ...path.Nav) ([]any, error) {
+	runSelect := func(shelf string, p ...path.Nav) ([]any, error) {
 		compiled, err := path.Compile(append([]path.Nav{{Name: "Key", Args: []any{shelf}}}, p...))
 		if err != nil {
 			return nil, err
@@ -84,23 +84,23 @@ func TestLargeResults(t *testing.T) {
 		{[]path.Nav{sub(all)}, []any{value.NewList(value.MapOf(entries...))}},
 	} {
 		running.Go(func() {
-			_, err := selected("many", s.path...)
-			refused(path.String(s.path), err, "SortedMapRangeFrom(KEY")
-			got, err := selected("some", s.path...)
-			same(path.String(s.path), got, err, s.want...)
+			_, err := runSelect("many", s.path...)
+			checkRefused(path.String(s.path), err, "SortedMapRangeFrom(KEY")
+			got, err := runSelect("some", s.path...)
+			checkEqual(path.String(s.path), got, err, s.want...)
 		})
 	}
 	running.Wait()
-	if got, err := selected("many", all, keys); err != nil || len(got) != many {
+	if got, err := runSelect("many", all, keys); err != nil || len(got) != many {
 		t.Errorf("a small result of a large range: %d values, %v", len(got), err)
 	}
 
 	for _, n := range []int64{0, 1, some} {
 		got, err := c.Read(ctx, "M", "*in", 0, 5, 5+n)
-		same(n, got, err, records[5:5+n]...)
+		checkEqual(n, got, err, records[5:5+n]...)
 	}
 	_, err = c.Read(ctx, "M", "*in", 0, 0, many)
-	refused("read", err, "shorter range")
+	checkRefused("read", err, "shorter range")
 	if _, err := c.Read(ctx, "M", "*in", 0, 0, some+many+1); err == nil || !strings.Contains(err.Error(), "valid offsets") {
 		t.Errorf("read beyond the end: %v", err)
 	}

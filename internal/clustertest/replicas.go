@@ -27,11 +27,11 @@ type Replica struct {
 	module  *runningModule
 	process *replicated.Replica // nil while the replica is stopped
 
-	mu       sync.Mutex
-	leads    meta.Leadership
-	worker   *worker.Worker
-	isolated bool
-	dialed   []link.Conn
+	mu         sync.Mutex
+	leadership meta.Leadership
+	worker     *worker.Worker
+	isolated   bool
+	dialed     []link.Conn
 }
 
 func (r *Replica) address() string {
@@ -46,7 +46,8 @@ func (c *Cluster) startReplicas(ctx context.Context, m *runningModule) error {
 		for id := range uint64(c.Replication) {
 			r := &Replica{ID: id + 1, Worker: w, c: c, module: m}
 			r.Config = replicated.Config{
-				ID: r.ID, Module: m.m, Launch: m.l, Leads: r.setLeads, Started: r.started, Rebalance: time.Hour, KeepLog: 64 << 10,
+				ID: r.ID, Module: m.m, Launch: m.l, Leads: r.setLeads, Started: r.onStarted,
+				Rebalance: time.Hour, KeepLog: 64 << 10,
 				Worker: worker.Config{
 					Instance: m.instance, Worker: w, Workers: m.l.Workers, Where: &c.places, Dial: r.dial, Print: c.print,
 					Dir: filepath.Join(c.dir, m.m.Name, fmt.Sprint(w, ".", r.ID)), Report: func(error) {},
@@ -73,7 +74,7 @@ func (c *Cluster) startReplicas(ctx context.Context, m *runningModule) error {
 	return nil
 }
 
-// leaders returns the module's running workers, taking each from the replica that currently leads it.
+// leaders returns the worker of each leader replica. It omits replica groups that have no serving leader.
 func (m *runningModule) leaders() (out []*worker.Worker) {
 	for w := range m.l.Workers {
 		if r := m.leader(w); r != nil {
@@ -95,10 +96,9 @@ func (m *runningModule) leader(worker int) (best *Replica) {
 	return best
 }
 
-// Fetch copies the data of a replicated module to dir, as if the module were scaled to one worker. It calls caught()
-// once the copy has caught up with the existing data. It then keeps copying new writes until the module's leaders have
-// shut down.
-func (c *Cluster) Fetch(ctx context.Context, module, dir string, caught func()) error {
+// Fetch copies the data of a replicated module to dir, as if the module were scaled to one worker. It calls onCaughtUp
+// once the existing data is copied. It then keeps copying new writes until the module's leaders have shut down.
+func (c *Cluster) Fetch(ctx context.Context, module, dir string, onCaughtUp func()) error {
 	c.mu.Lock()
 	m := c.running[module]
 	c.mu.Unlock()
@@ -107,7 +107,7 @@ func (c *Cluster) Fetch(ctx context.Context, module, dir string, caught func()) 
 		Dial: c.Net.Dial,
 	}
 	return worker.Fetch(ctx, cfg, module, m.l.Tasks, 1,
-		worker.Before{Instance: m.instance, Threads: m.l.Threads, Workers: m.l.Workers}, caught)
+		worker.Before{Instance: m.instance, Threads: m.l.Threads, Workers: m.l.Workers}, onCaughtUp)
 }
 
 // A leaderMap wraps a client.Map, and adds which replica leads each worker. A real cluster gets this information from
@@ -147,16 +147,16 @@ func (c *Cluster) Leader(module string, worker int) *Replica {
 func (r *Replica) Leads() meta.Leadership {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.leads
+	return r.leadership
 }
 
 func (r *Replica) setLeads(l meta.Leadership) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.leads = l
+	r.leadership = l
 }
 
-func (r *Replica) started(w *worker.Worker) func() {
+func (r *Replica) onStarted(w *worker.Worker) func() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.worker = w
@@ -232,12 +232,12 @@ func (r *Replica) Kill() error {
 	return err
 }
 
-// Leave stops the replica gracefully. Pass alone = true if the other replicas of its group keep running.
-func (r *Replica) Leave(ctx context.Context, alone bool) error {
+// Leave stops the replica gracefully. Set peersRemain if the other replicas of its group keep running.
+func (r *Replica) Leave(ctx context.Context, peersRemain bool) error {
 	if r.process == nil {
 		return nil
 	}
-	return errors.Join(r.process.Leave(ctx, alone), r.Kill())
+	return errors.Join(r.process.Leave(ctx, peersRemain), r.Kill())
 }
 
 // Isolate disconnects the replica from all other processes, or reconnects it.

@@ -21,62 +21,62 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 )
 
-// replicatedLedger returns a cluster that runs the Ledger module in two workers with three replicas each.
-func replicatedLedger(t *testing.T) *clustertest.Cluster {
+// startLedger returns a cluster that runs the Ledger module in two workers with three replicas each.
+func startLedger(t *testing.T) *clustertest.Cluster {
 	t.Parallel()
 	c, err := clustertest.New(t.TempDir(), 2, func(string) {})
 	must(t, err)
 	t.Cleanup(func() { must(t, c.Close()) })
 	c.Replication = 3
-	must(t, c.Launch(t.Context(), ledger(t), engine.Launch{Tasks: 4, Threads: 2}))
+	must(t, c.Launch(t.Context(), ledgerModule(t), engine.Launch{Tasks: 4, Threads: 2}))
 	return c
 }
 
-func leader(t *testing.T, c *clustertest.Cluster, worker int) (r *clustertest.Replica) {
+func awaitLeader(t *testing.T, c *clustertest.Cluster, worker int) (r *clustertest.Replica) {
 	t.Helper()
 	suite.Eventually(t, "the worker has a leader", func() bool { r = c.Leader("Ledger", worker); return r != nil })
 	return r
 }
 
-// awaitSuccessor waits until a replica other than the given one is the leader.
-func awaitSuccessor(t *testing.T, c *clustertest.Cluster, of *clustertest.Replica) {
+// awaitSuccessor waits until a replica other than old is the leader.
+func awaitSuccessor(t *testing.T, c *clustertest.Cluster, old *clustertest.Replica) {
 	t.Helper()
-	suite.Eventually(t, "another replica leads", func() bool { return leader(t, c, of.Worker) != of })
+	suite.Eventually(t, "another replica leads", func() bool { return awaitLeader(t, c, old.Worker) != old })
 }
 
 func TestFailover(t *testing.T) {
-	c := replicatedLedger(t)
+	c := startLedger(t)
 	l := startLoad(t, c)
 	for i := range suite.Size(3, 30) {
-		l.progress(t)
-		switch old := leader(t, c, i%2); i % 3 {
+		l.awaitProgress(t)
+		switch old := awaitLeader(t, c, i%2); i % 3 {
 		case 0:
 			must(t, old.Kill())
-			l.progress(t)
+			l.awaitProgress(t)
 			must(t, old.Start(t.Context()))
 		case 1:
 			old.Isolate(true)
 			awaitSuccessor(t, c, old)
-			l.progress(t)
+			l.awaitProgress(t)
 			old.Isolate(false)
 		case 2:
 			must(t, old.Leave(t.Context(), true))
-			l.progress(t)
+			l.awaitProgress(t)
 			must(t, old.Start(t.Context()))
 		}
 	}
-	l.progress(t)
+	l.awaitProgress(t)
 	l.verify(t)
 }
 
 func TestUpdateWithReplicaDown(t *testing.T) {
-	c := replicatedLedger(t)
+	c := startLedger(t)
 	l := startLoad(t, c)
-	l.progress(t)
-	must(t, leader(t, c, 0).Kill())
-	l.progress(t)
-	must(t, c.Update(t.Context(), ledger(t), nil))
-	l.progress(t)
+	l.awaitProgress(t)
+	must(t, awaitLeader(t, c, 0).Kill())
+	l.awaitProgress(t)
+	must(t, c.Update(t.Context(), ledgerModule(t), nil))
+	l.awaitProgress(t)
 	l.verify(t)
 }
 
@@ -92,13 +92,13 @@ func appendRecord(ctx context.Context, c *clustertest.Cluster, depot, record str
 // test appends a record that spans several log entries. The log is then truncated. Finally, the leader is killed, so
 // the group needs the lagging replica for a quorum.
 func TestLargeRecordAndSnapshot(t *testing.T) {
-	c := replicatedLedger(t)
-	first := leader(t, c, 0)
-	behind := c.Replicas("Ledger", 0)[first.ID%3]
-	must(t, behind.Kill())
+	c := startLedger(t)
+	first := awaitLeader(t, c, 0)
+	lagging := c.Replicas("Ledger", 0)[first.ID%3]
+	must(t, lagging.Kill())
 	record := strings.Repeat("x", suite.Size(2<<20, 32<<20)) // this record is routed to task 0
 	must(t, appendRecord(t.Context(), c, "*routed", record))
-	must(t, behind.Start(t.Context()))
+	must(t, lagging.Start(t.Context()))
 	must(t, first.Kill())
 	must(t, appendRecord(t.Context(), c, "*routed", "next"))
 	got, err := c.Read(t.Context(), "Ledger", "*routed", 0, 0, 2)
@@ -108,8 +108,8 @@ func TestLargeRecordAndSnapshot(t *testing.T) {
 }
 
 func TestNoServiceWithoutQuorum(t *testing.T) {
-	c := replicatedLedger(t)
-	last := leader(t, c, 0)
+	c := startLedger(t)
+	last := awaitLeader(t, c, 0)
 	others := []*clustertest.Replica{c.Replicas("Ledger", 0)[last.ID%3], c.Replicas("Ledger", 0)[(last.ID+1)%3]}
 	_, err := c.PartitionInfo(t.Context(), "Ledger", "*routed", 0) // this call only makes the client connect
 	must(t, errors.Join(err, others[0].Kill(), others[1].Kill()))
@@ -135,7 +135,7 @@ func TestNoServiceWithoutQuorum(t *testing.T) {
 }
 
 func TestReplicaWithLostDataDoesNotRejoin(t *testing.T) {
-	c := replicatedLedger(t)
+	c := startLedger(t)
 	r := c.Replicas("Ledger", 0)[2]
 	dir, old := r.Config.Worker.Dir, t.TempDir()
 	must(t, errors.Join(r.Kill(), os.CopyFS(old, os.DirFS(dir))))
@@ -155,7 +155,7 @@ func TestReplicaWithLostDataDoesNotRejoin(t *testing.T) {
 }
 
 func TestLeadershipReturnsToPreferredReplica(t *testing.T) {
-	c := replicatedLedger(t)
+	c := startLedger(t)
 	replicas := c.Replicas("Ledger", 0)
 	for _, r := range []*clustertest.Replica{replicas[1], replicas[2], replicas[0]} {
 		r.Config.Rebalance = 300 * time.Millisecond
@@ -163,7 +163,7 @@ func TestLeadershipReturnsToPreferredReplica(t *testing.T) {
 		awaitSuccessor(t, c, r)
 		must(t, r.Start(t.Context()))
 	}
-	suite.Eventually(t, "the first replica leads again", func() bool { return leader(t, c, 0) == replicas[0] })
+	suite.Eventually(t, "the first replica leads again", func() bool { return awaitLeader(t, c, 0) == replicas[0] })
 }
 
 type feed struct{ updates atomic.Int64 }
@@ -175,7 +175,7 @@ func (f *feed) Answer(_ any, err error) {
 }
 
 func TestWatchAndOptionSurviveFailover(t *testing.T) {
-	c := replicatedLedger(t)
+	c := startLedger(t)
 	p, err := path.Compile([]path.Nav{{Name: "Key", Args: []any{"four"}}})
 	must(t, err)
 	f := &feed{}
@@ -184,7 +184,7 @@ func TestWatchAndOptionSurviveFailover(t *testing.T) {
 	defer w.Close()
 	must(t, c.SetOption(t.Context(), "Ledger", "", "topology.max.retries", int64(7)))
 	for worker := range 2 {
-		must(t, leader(t, c, worker).Kill())
+		must(t, awaitLeader(t, c, worker).Kill())
 	}
 	suite.Eventually(t, "the watch is registered again", func() bool { return f.updates.Load() > 1 })
 	before := f.updates.Load()
@@ -200,7 +200,7 @@ func TestWatchAndOptionSurviveFailover(t *testing.T) {
 // TestFailoverOfMirror checks that a module can fail over while the module that it mirrors is down. Here, "Copy"
 // mirrors a depot of "Ledger". Afterward, "Copy" must resume from its previous position in that depot.
 func TestFailoverOfMirror(t *testing.T) {
-	c := replicatedLedger(t)
+	c := startLedger(t)
 	m, err := ramabridge.Module(Module("Copy", func(setup *Setup, topologies *Topologies) {
 		setup.MirrorDepot("*theirs", "Ledger", "*routed")
 		setup.DeclareDepot("*own", Random)
@@ -243,16 +243,16 @@ func TestFailoverOfMirror(t *testing.T) {
 // leader.
 func TestSeal(t *testing.T) {
 	suite.OnlyLong(t)
-	c := replicatedLedger(t)
-	caught, copied := make(chan struct{}), make(chan error, 1)
-	go func() { copied <- c.Fetch(t.Context(), "Ledger", t.TempDir(), func() { close(caught) }) }()
+	c := startLedger(t)
+	caughtUp, copied := make(chan struct{}), make(chan error, 1)
+	go func() { copied <- c.Fetch(t.Context(), "Ledger", t.TempDir(), func() { close(caughtUp) }) }()
 	select {
-	case <-caught:
+	case <-caughtUp:
 	case err := <-copied:
 		t.Fatal(err)
 	}
 	for worker := range 2 {
-		old := leader(t, c, worker)
+		old := awaitLeader(t, c, worker)
 		must(t, errors.Join(old.Leave(t.Context(), true), old.Start(t.Context())))
 	}
 	must(t, <-copied)

@@ -26,9 +26,9 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// ledger returns a module that stores numbered records. A stream topology marks each record as seen on another task,
-// and a microbatch topology counts the records.
-func ledger(t testing.TB) *engine.Module {
+// ledgerModule returns a module that stores numbered records. A stream topology marks each record as seen on another
+// task, and a microbatch topology counts the records.
+func ledgerModule(t testing.TB) *engine.Module {
 	m, err := ramabridge.Module(Module("Ledger", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*random", Random)
 		setup.DeclareDepot("*routed", PartitionBy(func(v any, n int) int { return len(v.(string)) % n }))
@@ -49,9 +49,9 @@ func ledger(t testing.TB) *engine.Module {
 	return m
 }
 
-// The load type is a test workload. It appends unique records from several goroutines, and checks that each record is
-// visible once it is acknowledged.
-type load struct {
+// A workload appends unique records from several goroutines, and checks that each record is visible once it is
+// acknowledged.
+type workload struct {
 	c       *clustertest.Cluster
 	stop    atomic.Bool
 	running sync.WaitGroup
@@ -59,8 +59,8 @@ type load struct {
 	acked   sync.Map
 }
 
-func startLoad(t *testing.T, c *clustertest.Cluster) *load {
-	l := &load{c: c}
+func startLoad(t *testing.T, c *clustertest.Cluster) *workload {
+	l := &workload{c: c}
 	for i := range 4 {
 		l.running.Go(func() {
 			for n := 0; !l.stop.Load(); n++ {
@@ -86,13 +86,13 @@ func startLoad(t *testing.T, c *clustertest.Cluster) *load {
 	return l
 }
 
-func (l *load) end() {
+func (l *workload) end() {
 	l.stop.Store(true)
 	l.running.Wait()
 }
 
-// progress waits until more than 20 further appends have been acknowledged.
-func (l *load) progress(t *testing.T) {
+// awaitProgress waits until more than 20 further appends have been acknowledged.
+func (l *workload) awaitProgress(t *testing.T) {
 	t.Helper()
 	from := l.count.Load()
 	suite.Eventually(t, "appends are acknowledged", func() bool { return l.count.Load() > from+20 || t.Failed() })
@@ -102,7 +102,7 @@ func (l *load) progress(t *testing.T) {
 }
 
 // verify checks that the depots contain exactly the acknowledged records, and that the microbatch counted each once.
-func (l *load) verify(t *testing.T) {
+func (l *workload) verify(t *testing.T) {
 	t.Helper()
 	l.end()
 	ctx, stored := t.Context(), map[string]int{}
@@ -133,14 +133,14 @@ func TestAppendsAreStoredOnceAcrossCrashes(t *testing.T) {
 	c, err := clustertest.New(t.TempDir(), 2, func(string) {})
 	must(t, err)
 	t.Cleanup(func() { c.Close() })
-	must(t, c.Launch(t.Context(), ledger(t), engine.Launch{Tasks: 4, Threads: 2}))
+	must(t, c.Launch(t.Context(), ledgerModule(t), engine.Launch{Tasks: 4, Threads: 2}))
 	l := startLoad(t, c)
 	for i := range suite.Size(4, 40) {
-		l.progress(t)
+		l.awaitProgress(t)
 		must(t, c.Kill("Ledger", i%2))
 		must(t, c.Revive(t.Context(), "Ledger", i%2))
 	}
-	l.progress(t)
+	l.awaitProgress(t)
 	l.verify(t)
 }
 

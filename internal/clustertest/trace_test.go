@@ -43,17 +43,19 @@ func traceCluster(t *testing.T) *clustertest.Cluster {
 	return c
 }
 
-// awaitTrace polls a record's trace until the callback reports that the trace is complete. It returns that trace.
-// Polling is needed because a worker may publish its part of the trace after the append is acknowledged.
-func awaitTrace(t *testing.T, c *clustertest.Cluster, of trace.Record, whole func(w telemetry.Way) bool) telemetry.Way {
+// awaitTrace polls a record's trace until done returns true, and returns that trace. Polling is needed because a worker
+// may publish its part of the trace after the append is acknowledged.
+func awaitTrace(
+	t *testing.T, c *clustertest.Cluster, record trace.Record, done func(w telemetry.Way) bool,
+) telemetry.Way {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); ; time.Sleep(time.Millisecond) {
-		told, err := c.Traces(t.Context(), "Around", of)
+		traces, err := c.Traces(t.Context(), "Around", record)
 		if err != nil {
 			t.Fatal(err)
 		}
-		w := telemetry.WayOf(told)
-		if whole(w) {
+		w := telemetry.WayOf(traces)
+		if done(w) {
 			return w
 		}
 		if time.Now().After(end) {
@@ -80,8 +82,8 @@ func TestTraceOverWorkers(t *testing.T) {
 		t.Fatal(err)
 	}
 	click(1)
-	told, err := c.Traces(t.Context(), "Around", trace.Record{})
-	latest := telemetry.Latest(told)
+	traces, err := c.Traces(t.Context(), "Around", trace.Record{})
+	latest := telemetry.Latest(traces)
 	if err != nil || len(latest) != 1 || latest[0].Depot != "*in" || latest[0].Failed() != "" {
 		t.Fatalf("the latest traces are %+v, %v", latest, err)
 	}
@@ -117,7 +119,7 @@ func TestTraceOverWorkers(t *testing.T) {
 		t.Fatal(err)
 	}
 	click(2)
-	if told, err = c.Traces(t.Context(), "Around", trace.Record{}); err != nil || len(telemetry.Latest(told)) != 1 {
-		t.Errorf("there is a trace of a record that is not traced: %+v, %v", told, err)
+	if traces, err = c.Traces(t.Context(), "Around", trace.Record{}); err != nil || len(telemetry.Latest(traces)) != 1 {
+		t.Errorf("there is a trace of a record that is not traced: %+v, %v", traces, err)
 	}
 }

@@ -107,14 +107,14 @@ func TestTUILayers(t *testing.T) {
 	}
 }
 
-// nondeterministic are the functions that read the machine's clock or a global source of randomness.
-var nondeterministic = strings.Fields(`time.Now time.Since time.Until time.Sleep time.After time.AfterFunc time.Tick
+// impureFuncs lists the functions that read the machine's clock or a global source of randomness.
+var impureFuncs = strings.Fields(`time.Now time.Since time.Until time.Sleep time.After time.AfterFunc time.Tick
 	time.NewTimer time.NewTicker context.WithTimeout context.WithTimeoutCause context.WithDeadline
 	context.WithDeadlineCause uuid.New uuid.NewString uuid.NewRandom uuid.NewV7`)
 
-// impurities returns the constructs in a file that a pure state machine must not use: go statements, clocks and global
+// findImpure returns the constructs in a file that a pure state machine must not use: go statements, clocks and global
 // randomness. Unless mayWrite is true, it also returns uses of Apply, which writes to the store.
-func impurities(f *ast.File, mayWrite bool) (found []ast.Node) {
+func findImpure(f *ast.File, mayWrite bool) (found []ast.Node) {
 	ast.Inspect(f, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.GoStmt:
@@ -122,7 +122,7 @@ func impurities(f *ast.File, mayWrite bool) (found []ast.Node) {
 		case *ast.SelectorExpr:
 			name := types.ExprString(n)
 			globalRand := types.ExprString(n.X) == "rand" && !slices.Contains([]string{"Rand", "New", "NewPCG"}, n.Sel.Name)
-			if globalRand || slices.Contains(nondeterministic, name) || n.Sel.Name == "Apply" && !mayWrite {
+			if globalRand || slices.Contains(impureFuncs, name) || n.Sel.Name == "Apply" && !mayWrite {
 				found = append(found, n)
 			}
 		}
@@ -138,7 +138,7 @@ func TestTaskIsAStateMachine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n := len(impurities(sample, false)); n != 4 {
+	if n := len(findImpure(sample, false)); n != 4 {
 		t.Errorf("found %d violations in the sample, want 4", n)
 	}
 	files, err := filepath.Glob(filepath.Join(root, "engine/task/*.go"))
@@ -153,7 +153,7 @@ func TestTaskIsAStateMachine(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, n := range impurities(f, filepath.Base(file) == "spill.go") {
+		for _, n := range findImpure(f, filepath.Base(file) == "spill.go") {
 			t.Errorf("%s: engine/task must not start goroutines, read the clock, use global randomness or apply batches; "+
 				"do that in engine/sched", fset.Position(n.Pos()))
 		}

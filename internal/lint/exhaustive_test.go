@@ -28,9 +28,8 @@ func (k structType) hasField(field string) bool {
 // family must appear in at least one of the entry's funcs.
 var exhaustiveFuncs = []struct {
 	dir string
-	// selector and field choose the family of types. selector is either the name of a method that the types have, or
-	// the first letter of their names. If field is not empty, it is a regular expression that one of a type's struct
-	// fields must match.
+	// A type belongs to the family if selector is the name of one of its methods, or the prefix of its name. If the
+	// regular expression field is set, one of the type's fields must also match it.
 	selector, field string
 	funcs           []string
 	exempt          string // types that the functions need not handle
@@ -58,9 +57,9 @@ func TestKindsAreKnown(t *testing.T) {
 		kinds, names := readStructTypes(t, filepath.Join(root, r.dir))
 		n := 0
 		for _, k := range kinds {
-			is := slices.Contains(k.methods, r.selector) ||
+			selected := slices.Contains(k.methods, r.selector) ||
 				regexp.MustCompile("^"+r.selector+"[A-Z]").MatchString(k.name)
-			if !is || r.field != "" && !k.hasField(r.field) || slices.Contains(strings.Fields(r.exempt), k.name) {
+			if !selected || r.field != "" && !k.hasField(r.field) || slices.Contains(strings.Fields(r.exempt), k.name) {
 				continue
 			}
 			n++

@@ -9,9 +9,9 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// libraryGeneric searches for a third-party generic type that is reachable from t. It returns the chain of fields and
-// methods that leads to that type, or nil if there is none.
-func libraryGeneric(t types.Type, visited map[types.Type]bool) []string {
+// findLibraryGeneric searches for a third-party generic type that is reachable from t. It returns the chain of fields
+// and methods that leads to that type, or nil if there is none.
+func findLibraryGeneric(t types.Type, visited map[types.Type]bool) []string {
 	if t = types.Unalias(t); visited[t] {
 		return nil
 	}
@@ -28,7 +28,7 @@ func libraryGeneric(t types.Type, visited map[types.Type]bool) []string {
 		for m := range t.Methods() {
 			members = append(members, m)
 		}
-		if chain := libraryGeneric(t.Underlying(), visited); chain != nil {
+		if chain := findLibraryGeneric(t.Underlying(), visited); chain != nil {
 			return chain
 		}
 	case *types.Struct:
@@ -46,10 +46,10 @@ func libraryGeneric(t types.Type, visited map[types.Type]bool) []string {
 			}
 		}
 	case interface{ Elem() types.Type }:
-		return libraryGeneric(t.Elem(), visited)
+		return findLibraryGeneric(t.Elem(), visited)
 	}
 	for _, m := range members {
-		if chain := libraryGeneric(m.Type(), visited); chain != nil {
+		if chain := findLibraryGeneric(m.Type(), visited); chain != nil {
 			return append([]string{m.Name()}, chain...)
 		}
 	}
@@ -70,7 +70,7 @@ func TestGenericsStayHidden(t *testing.T) {
 		visited := map[types.Type]bool{}
 		for _, name := range p.Types.Scope().Names() {
 			if o := p.Types.Scope().Lookup(name); o.Exported() {
-				if chain := libraryGeneric(o.Type(), visited); chain != nil {
+				if chain := findLibraryGeneric(o.Type(), visited); chain != nil {
 					found += fmt.Sprintf("\n%s → %s", name, strings.Join(chain, " → "))
 				}
 			}

@@ -18,11 +18,11 @@ var escapes = append([]func(string) string{
 	func(s string) string { return strings.ReplaceAll(url.QueryEscape(s), "+", "%20") },
 	func(s string) string { return unquoted(strconv.QuoteToASCII(s)) },
 	html.EscapeString,
-}, wrappers...)
+}, outerEscapes...)
 
-// wrappers are the encodings that a program may apply to a secret that has already been escaped once. For example, a
-// secret may be escaped in a URL, and a log line may then quote that URL.
-var wrappers = []func(string) string{
+// outerEscapes are the encodings that a program may apply to a secret that has already been escaped once. For example,
+// a secret may be escaped in a URL, and a log line may then quote that URL.
+var outerEscapes = []func(string) string{
 	func(s string) string { return s },
 	url.QueryEscape,
 	func(s string) string { return unquoted(strconv.Quote(s)) },
@@ -40,9 +40,9 @@ func jsonString(s string, escapeHTML bool) string {
 	return unquoted(strings.TrimSuffix(b.String(), "\n"))
 }
 
-// forms returns the plain and encoded variants of a secret that may appear in output. It omits strings that contain a
-// line break, because logs are processed line by line.
-func forms(value string) map[string]bool {
+// secretForms returns the plain and encoded variants of a secret that may appear in output. It omits strings that
+// contain a line break, because logs are processed line by line.
+func secretForms(value string) map[string]bool {
 	// A program may clean up a secret before printing it, so collect these variants too: the value without line breaks,
 	// and each line on its own. Also try trimming white space and quotes.
 	plain := []string{value, strings.NewReplacer("\r", "", "\n", "").Replace(value)}
@@ -59,7 +59,7 @@ func forms(value string) map[string]bool {
 		}
 	}
 	for text := range escaped {
-		for _, wrap := range wrappers {
+		for _, wrap := range outerEscapes {
 			all[wrap(text)] = true
 		}
 	}

@@ -49,7 +49,7 @@ func (s *Set) With(name, value string) *Set {
 		maps.Copy(labels, s.labels)
 	}
 	known := len(labels)
-	for form := range forms(value) {
+	for form := range secretForms(value) {
 		labels[form] = cmp.Or(labels[form], Label(name))
 	}
 	if len(labels) == known {
@@ -88,12 +88,12 @@ func (s *Set) partialMatchLen(b []byte) (n int) {
 	return n
 }
 
-// boundary returns the highest offset at which b can be cut without splitting a secret. The result is <= end.
-func (s *Set) boundary(b []byte, end int) int {
+// safeCut returns the highest offset, up to end, at which b can be cut without splitting a secret.
+func (s *Set) safeCut(b []byte, end int) int {
 	for form := range s.labels {
 		from := max(0, end-len(form)+1)
 		if at := bytes.Index(b[from:], []byte(form)); at >= 0 && from+at < end {
-			return s.boundary(b, from+at)
+			return s.safeCut(b, from+at)
 		}
 	}
 	return end
@@ -101,9 +101,9 @@ func (s *Set) boundary(b []byte, end int) int {
 
 // A Writer redacts a stream, in which a secret may be split between writes.
 type Writer struct {
-	set  *Set
-	to   io.Writer
-	held []byte
+	set     *Set
+	to      io.Writer
+	pending []byte
 }
 
 // Writer returns a Writer that writes redacted output to the given writer. The caller must call Flush at the end of the
@@ -115,32 +115,32 @@ func (w *Writer) Write(p []byte) (int, error) {
 	if w.set == nil {
 		return w.to.Write(p)
 	}
-	w.held = append(w.held, p...)
-	return len(p), w.release(w.set.boundary(w.held, len(w.held)-w.set.partialMatchLen(w.held)))
+	w.pending = append(w.pending, p...)
+	return len(p), w.release(w.set.safeCut(w.pending, len(w.pending)-w.set.partialMatchLen(w.pending)))
 }
 
 // Flush writes the bytes that were held back.
-func (w *Writer) Flush() error { return w.release(len(w.held)) }
+func (w *Writer) Flush() error { return w.release(len(w.pending)) }
 
 func (w *Writer) release(n int) error {
 	if n == 0 {
 		return nil
 	}
-	_, err := io.WriteString(w.to, w.set.String(string(w.held[:n])))
-	w.held = slices.Delete(w.held, 0, n)
+	_, err := io.WriteString(w.to, w.set.String(string(w.pending[:n])))
+	w.pending = slices.Delete(w.pending, 0, n)
 	return err
 }
 
 // processSecrets holds the secrets that the modules of this process have read.
 var (
 	processSecrets atomic.Pointer[Set]
-	adding         sync.Mutex
+	addMu          sync.Mutex
 )
 
 // Add registers a secret for [String] to redact. The secret stays registered until the process exits.
 func Add(name, value string) {
-	adding.Lock()
-	defer adding.Unlock()
+	addMu.Lock()
+	defer addMu.Unlock()
 	processSecrets.Store(processSecrets.Load().With(name, value))
 }
 

@@ -16,8 +16,7 @@ import (
 
 var writeNames = flag.Bool("write-names", false, "write the names of today to names.txt, instead of comparing them")
 
-// packages lists the public packages.
-var packages = []string{"rama", "rama/ops", "exercises/grade"}
+var publicPackages = []string{"rama", "rama/ops", "exercises/grade"}
 
 // exportedAPI returns one line for each exported name, field and method of a package. Each line includes the type.
 // Parameter names are omitted, because callers do not depend on them.
@@ -117,12 +116,12 @@ func typeText(e ast.Expr) string {
 // allowed. To record the names of a new release, use -write-names and a separate directory.
 func TestNames(t *testing.T) {
 	const file = "testdata/first/names.txt"
-	var now []string
-	for _, pkg := range packages {
-		now = append(now, exportedAPI(t, pkg)...)
+	var current []string
+	for _, pkg := range publicPackages {
+		current = append(current, exportedAPI(t, pkg)...)
 	}
 	if *writeNames {
-		if err := os.WriteFile(file, []byte(strings.Join(now, "\n")+"\n"), 0o644); err != nil {
+		if err := os.WriteFile(file, []byte(strings.Join(current, "\n")+"\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -130,12 +129,12 @@ func TestNames(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	then := strings.Split(strings.TrimSpace(string(b)), "\n")
-	if len(then) < 500 {
-		t.Errorf("%s has only %d names", file, len(then))
+	released := strings.Split(strings.TrimSpace(string(b)), "\n")
+	if len(released) < 500 {
+		t.Errorf("%s has only %d names", file, len(released))
 	}
-	for _, name := range then {
-		if !slices.Contains(now, name) {
+	for _, name := range released {
+		if !slices.Contains(current, name) {
 			t.Errorf("programs may use what is not there any more, or has another type:\n%s", name)
 		}
 	}

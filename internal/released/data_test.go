@@ -68,12 +68,12 @@ func checkLines(t *testing.T, got, want string) {
 	g, w := strings.Split(got, "\n"), strings.Split(want, "\n")
 	for i := range max(len(g), len(w)) {
 		if i >= len(g) || i >= len(w) || g[i] != w[i] {
-			t.Fatalf("line %d of %d is\n%s\nwant, of %d,\n%s", i+1, len(g), at(g, i), len(w), at(w, i))
+			t.Fatalf("line %d of %d is\n%s\nwant, of %d,\n%s", i+1, len(g), lineAt(g, i), len(w), lineAt(w, i))
 		}
 	}
 }
 
-func at(lines []string, i int) string {
+func lineAt(lines []string, i int) string {
 	if i < len(lines) {
 		return lines[i]
 	}

@@ -12,7 +12,7 @@ import (
 // current start files. The test uses its own course, in which every start file has changed.
 func TestStartFilesAreRefreshed(t *testing.T) {
 	first, second := map[string][]byte{}, map[string][]byte{}
-	for _, e := range catalog(t).Exercises {
+	for _, e := range firstCatalog(t).Exercises {
 		first[e.ID] = e.Start
 	}
 	dir := t.TempDir()
@@ -51,7 +51,7 @@ func TestStartFilesAreRefreshed(t *testing.T) {
 			}
 			write(string(text), work, "01-basics", id, "main.go")
 		}
-		f, p := opened(t, work)
+		f, p := openWorkshop(t, work)
 		for id := range starts {
 			if got := f.Status(p, f.Catalog.Find(id)); got != workshop.NotStarted {
 				t.Errorf("the untouched exercise %s is %s", id, got)

@@ -23,7 +23,7 @@ func grader(t *testing.T) *program.Grader {
 	return g
 }
 
-func opened(t *testing.T, dir string) (*workshop.Folder, *workshop.Progress) {
+func openWorkshop(t *testing.T, dir string) (*workshop.Folder, *workshop.Progress) {
 	t.Helper()
 	f, err := workshop.Open(dir)
 	if err != nil {
@@ -42,8 +42,8 @@ func opened(t *testing.T, dir string) (*workshop.Folder, *workshop.Progress) {
 // TestWorkshop checks that a workshop folder from the first release keeps its progress, history and files, and that the
 // learner can continue working in it.
 func TestWorkshop(t *testing.T) {
-	dir, was := unpackTemp(t, "workshop"), unpackTemp(t, "workshop")
-	f, p := opened(t, dir)
+	dir, original := unpackTemp(t, "workshop"), unpackTemp(t, "workshop")
+	f, p := openWorkshop(t, dir)
 	states := map[string]grade.Status{
 		"predict-tasks": workshop.Passed, "first-module": workshop.Passed, "find-the-counts": workshop.Passed,
 		"create-user": workshop.Passed, "find-the-partition": workshop.Skipped, "mend-the-counts": workshop.NotYet,
@@ -62,7 +62,7 @@ func TestWorkshop(t *testing.T) {
 	if r.PassedAt == nil || r.PassedAt.Year() != 2026 || r.Attempts != 2 || p.Record("mend-the-counts").Hints != 2 {
 		t.Errorf("the progress is %+v, %+v", r, p.Record("mend-the-counts"))
 	}
-	checkUnchanged(t, dir, was, f)
+	checkUnchanged(t, dir, original, f)
 
 	// Check that the learner can undo an edit of the unfinished exercise, and can then solve the exercise.
 	e := f.Catalog.Find("route-selects")
@@ -84,26 +84,26 @@ func TestWorkshop(t *testing.T) {
 		t.Fatal(err)
 	}
 	states[e.ID] = workshop.Passed
-	f, p = opened(t, dir)
+	f, p = openWorkshop(t, dir)
 	check(p)
 	if n := p.Record(e.ID).Attempts; n != 2 {
 		t.Errorf("%s was tried %d times", e.ID, n)
 	}
 }
 
-// checkUnchanged checks that the learner's files and saved versions in dir match an untouched copy. The "was" argument
-// is the copy's directory. Unedited start files may differ, because the workshop refreshes them.
-func checkUnchanged(t *testing.T, dir, was string, f *workshop.Folder) {
+// checkUnchanged checks that the learner's files and saved versions in dir match those in the original directory.
+// Unedited start files may differ, because the workshop refreshes them.
+func checkUnchanged(t *testing.T, dir, original string, f *workshop.Folder) {
 	t.Helper()
-	then := catalog(t)
+	released := firstCatalog(t)
 	compared := 0
 	for _, pattern := range []string{"*.txt", "*/*/main.go", ".ramaworkshop/history/*/*", ".ramaworkshop/starts/*"} {
-		files, err := filepath.Glob(filepath.Join(was, filepath.FromSlash(pattern)))
+		files, err := filepath.Glob(filepath.Join(original, filepath.FromSlash(pattern)))
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, file := range files {
-			rel, err := filepath.Rel(was, file)
+			rel, err := filepath.Rel(original, file)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -118,7 +118,7 @@ func checkUnchanged(t *testing.T, dir, was string, f *workshop.Folder) {
 			}
 			compared++
 			e := f.ExerciseAt(filepath.Join(dir, rel))
-			untouched := e != nil && string(want) == string(then.Find(e.ID).Start)
+			untouched := e != nil && string(want) == string(released.Find(e.ID).Start)
 			if string(got) != string(want) && !untouched {
 				t.Errorf("%s has changed", rel)
 			}
@@ -129,8 +129,8 @@ func checkUnchanged(t *testing.T, dir, was string, f *workshop.Folder) {
 	}
 }
 
-// catalog loads the exercises of the first release.
-func catalog(t *testing.T) *exercises.Catalog {
+// firstCatalog loads the exercises of the first release.
+func firstCatalog(t *testing.T) *exercises.Catalog {
 	t.Helper()
 	c, err := exercises.Load(os.DirFS(unpackTemp(t, "exercises")))
 	if err != nil {
@@ -141,7 +141,7 @@ func catalog(t *testing.T) *exercises.Catalog {
 
 // TestExercises checks that the graders and solutions of the first release still compile and pass.
 func TestExercises(t *testing.T) {
-	c := catalog(t)
+	c := firstCatalog(t)
 	if len(c.Exercises) != 31 {
 		t.Errorf("there are %d exercises", len(c.Exercises))
 	}

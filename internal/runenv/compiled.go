@@ -18,9 +18,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// lastWordsEnv is the environment variable that tells a compiled program when and where to write its LastWords (its
-// warnings and failing topologies).
-const lastWordsEnv = "RAMAWORKSHOP_LAST_WORDS"
+// diagnosticsEnv is the environment variable that tells a compiled program when and where to write its warnings and
+// topology errors.
+const diagnosticsEnv = "RAMAWORKSHOP_LAST_WORDS"
 
 // costFileEnv is the environment variable that tells a compiled program where to write its cost report.
 const costFileEnv = "RAMAWORKSHOP_COST_FILE"
@@ -33,12 +33,12 @@ func KeepCost(file string) string { return costFileEnv + "=" + file }
 // write its diagnostics ([LastWords]) to file as JSON. The file is written when the program exits, or shortly before
 // the deadline.
 func KeepLastWords(file string, deadline time.Time) string {
-	return fmt.Sprintf("%s=%d %s", lastWordsEnv, deadline.UnixMilli(), file)
+	return fmt.Sprintf("%s=%d %s", diagnosticsEnv, deadline.UnixMilli(), file)
 }
 
 // Compiled runs the Main of a compiled program, and exits with status 1 if it returns an error.
 func Compiled(main func(ctx context.Context) error) {
-	if err := compiled(main); err != nil {
+	if err := runCompiled(main); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
@@ -52,13 +52,13 @@ func RegisterTypes(pointers ...any) {
 	}
 }
 
-func compiled(main func(ctx context.Context) error) (err error) {
+func runCompiled(main func(ctx context.Context) error) (err error) {
 	ctx := context.Background()
-	limit, file, ok := strings.Cut(os.Getenv(lastWordsEnv), " ")
+	limit, file, ok := strings.Cut(os.Getenv(diagnosticsEnv), " ")
 	if !ok { // the parent process did not ask for diagnostics
 		return main(ctx)
 	}
-	if err := os.Unsetenv(lastWordsEnv); err != nil {
+	if err := os.Unsetenv(diagnosticsEnv); err != nil {
 		return err
 	}
 	millis, err := strconv.ParseInt(limit, 10, 64)
@@ -68,7 +68,7 @@ func compiled(main func(ctx context.Context) error) (err error) {
 	CollectWarnings()
 	k := &diagnosticsWriter{file: file}
 	env := Get()
-	env.Opened = k.opened
+	env.Opened = k.onOpen
 	if report := os.Getenv(costFileEnv); report != "" {
 		var meters Meters
 		env.Metered = meters.Add
@@ -81,32 +81,32 @@ func compiled(main func(ctx context.Context) error) (err error) {
 	Set(env)
 	limited, cancel := context.WithDeadline(ctx, time.UnixMilli(millis))
 	defer cancel()
-	go k.fails.TellLast(limited, k.write)
+	go k.failures.TellLast(limited, k.write)
 	// Write the diagnostics in a deferred call, so that they are also written after a panic.
 	defer func() {
 		var reported []dataflow.Mistake
 		if f := (*task.Failure)(nil); errors.As(err, &f) {
 			reported = append(reported, dataflow.Mistake{At: f.At})
 		}
-		k.write(LastWords{Warnings(), Untold(k.fails.All(HinderedWait), reported)})
+		k.write(LastWords{Warnings(), Untold(k.failures.All(HinderedWait), reported)})
 	}()
 	return main(ctx)
 }
 
 // diagnosticsWriter saves a program's warnings and topology errors to a file, as a LastWords value.
 type diagnosticsWriter struct {
-	fails Hindered
-	mu    sync.Mutex
-	file  string
+	failures Hindered
+	mu       sync.Mutex
+	file     string
 }
 
-// opened() is the Settings.Opened callback. It returns a function that writes the diagnostics file when the cluster
+// onOpen is the Settings.Opened callback. It returns a function that writes the diagnostics file when the cluster
 // closes. Writing the file only after Main returns is not enough, because the program may call os.Exit.
-func (k *diagnosticsWriter) opened(fails func(within time.Duration) []dataflow.Mistake) (closes func()) {
-	closed := k.fails.Opened(fails)
+func (k *diagnosticsWriter) onOpen(listFailures func(within time.Duration) []dataflow.Mistake) (onClose func()) {
+	collect := k.failures.Opened(listFailures)
 	return func() {
-		closed()
-		if w := (LastWords{Warnings(), k.fails.All(0)}); len(w.Warnings)+len(w.Hindered) > 0 {
+		collect()
+		if w := (LastWords{Warnings(), k.failures.All(0)}); len(w.Warnings)+len(w.Hindered) > 0 {
 			k.write(w)
 		}
 	}
@@ -126,10 +126,9 @@ func (k *diagnosticsWriter) write(w LastWords) {
 	}
 }
 
-// Untold filters a list of topology failures (hindered). It removes each failure that has the same source position as
-// one that was already reported.
-func Untold(hindered, reported []dataflow.Mistake) []dataflow.Mistake {
-	return slices.DeleteFunc(hindered, func(h dataflow.Mistake) bool {
+// Untold returns the failures that have not been reported yet. It matches them by source position.
+func Untold(failures, reported []dataflow.Mistake) []dataflow.Mistake {
+	return slices.DeleteFunc(failures, func(h dataflow.Mistake) bool {
 		return slices.ContainsFunc(reported, func(m dataflow.Mistake) bool { return m.At == h.At })
 	})
 }

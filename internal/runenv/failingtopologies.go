@@ -22,48 +22,48 @@ const (
 // Hindered collects the errors of topologies that are still failing when their cluster closes or the program exits. A
 // program that only reads PStates would otherwise never see these errors.
 type Hindered struct {
-	mu    sync.Mutex
-	made  int
-	open  map[int]func(within time.Duration) []dataflow.Mistake
-	found []dataflow.Mistake // the failures collected from closed clusters
+	mu       sync.Mutex
+	lastID   int
+	open     map[int]func(within time.Duration) []dataflow.Mistake
+	failures []dataflow.Mistake // the failures collected from closed clusters
 }
 
-// Opened implements Settings.Opened by registering a new cluster. The argument is a function that lists the cluster's
-// failing topologies. Call the returned function when the cluster closes.
-func (h *Hindered) Opened(fails func(within time.Duration) []dataflow.Mistake) (closes func()) {
+// Opened implements Settings.Opened by registering a new cluster, whose failing topologies listFailures returns. Call
+// onClose when the cluster closes.
+func (h *Hindered) Opened(listFailures func(within time.Duration) []dataflow.Mistake) (onClose func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.open == nil {
 		h.open = map[int]func(time.Duration) []dataflow.Mistake{}
 	}
-	h.made++
-	n := h.made
-	h.open[n] = fails
+	h.lastID++
+	n := h.lastID
+	h.open[n] = listFailures
 	return func() { h.onClose(n) }
 }
 
 // onClose collects the final failures of cluster n. It is idempotent.
 func (h *Hindered) onClose(n int) {
 	h.mu.Lock()
-	fails, full := h.open[n], len(h.found) >= maxFailures
+	listFailures, full := h.open[n], len(h.failures) >= maxFailures
 	delete(h.open, n)
 	h.mu.Unlock()
-	if fails == nil || full {
+	if listFailures == nil || full {
 		return
 	}
-	found := fails(HinderedWait)
+	found := listFailures(HinderedWait)
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.found = appendNew(h.found, found)
+	h.failures = appendNew(h.failures, found)
 }
 
-// All returns the failing topologies of both closed and open clusters. It waits at most the given duration for the open
-// clusters to respond.
-func (h *Hindered) All(within time.Duration) []dataflow.Mistake {
+// All returns the failing topologies of both closed and open clusters. It waits up to timeout for the open clusters to
+// respond.
+func (h *Hindered) All(timeout time.Duration) []dataflow.Mistake {
 	h.mu.Lock()
-	out, open := slices.Clone(h.found), maps.Clone(h.open)
+	out, open := slices.Clone(h.failures), maps.Clone(h.open)
 	h.mu.Unlock()
-	end := time.Now().Add(within)
+	end := time.Now().Add(timeout)
 	for _, n := range slices.Sorted(maps.Keys(open)) {
 		if left := time.Until(end); left > 0 && len(out) < maxFailures {
 			out = appendNew(out, open[n](left))
@@ -76,35 +76,34 @@ func (h *Hindered) All(within time.Duration) []dataflow.Mistake {
 func (h *Hindered) Forget() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.open, h.found = nil, nil
+	h.open, h.failures = nil, nil
 }
 
-// appendNew appends the elements of the second list to the first, skipping duplicates. The result has at most
-// maxFailures elements.
-func appendNew(to, more []dataflow.Mistake) []dataflow.Mistake {
-	for _, m := range more {
-		if len(to) < maxFailures && !slices.Contains(to, m) {
-			to = append(to, m)
+// appendNew appends src to dst, skipping duplicates. The result has at most maxFailures elements.
+func appendNew(dst, src []dataflow.Mistake) []dataflow.Mistake {
+	for _, m := range src {
+		if len(dst) < maxFailures && !slices.Contains(dst, m) {
+			dst = append(dst, m)
 		}
 	}
-	return to
+	return dst
 }
 
 // LastWords holds the diagnostics to show when a program exits or times out. Its Hindered field lists the errors of
 // topologies that are still failing.
 type LastWords struct{ Warnings, Hindered []dataflow.Mistake }
 
-// TellLast reports the program's warnings and failing topologies to the callback, shortly before the deadline of ctx.
-// It does nothing if ctx has no deadline or is canceled first.
-func (h *Hindered) TellLast(ctx context.Context, tell func(w LastWords)) {
+// TellLast calls report with the program's warnings and failing topologies, shortly before the deadline of ctx. It does
+// nothing if ctx has no deadline or is canceled first.
+func (h *Hindered) TellLast(ctx context.Context, report func(w LastWords)) {
 	limit, ok := ctx.Deadline()
 	if !ok {
 		return
 	}
-	before := min(time.Until(limit)/5, HinderedWait/2)
+	margin := min(time.Until(limit)/5, HinderedWait/2)
 	select {
 	case <-ctx.Done():
-	case <-time.After(time.Until(limit) - before):
-		tell(LastWords{Warnings(), h.All(before / 2)})
+	case <-time.After(time.Until(limit) - margin):
+		report(LastWords{Warnings(), h.All(margin / 2)})
 	}
 }

@@ -11,68 +11,69 @@ import (
 // When an interpreted program sleeps, the clocks of its simulated clusters advance. If nothing else can happen during
 // the sleep, the real wait is skipped. The program's own clock is the system clock plus the skipped time.
 //
+// Time is not skipped if the program has other goroutines or timers, because they need real time to pass.
+//
 // Time is not skipped if the program has other goroutines or timers, because they need real time to pass. The caller of
 // Sleep indicates this by passing alone=false.
 
 // openSim is a simulation whose cluster is open.
 type openSim struct {
 	*sched.Sim
-	owed atomic.Int64 // nanoseconds of sleep not yet added to the simulated clock
-	// callbacks holds the functions passed to WaitsFor. Each returns true while the program is still handling results
+	pendingSleep atomic.Int64 // nanoseconds of sleep not yet added to the simulated clock
+	// busyChecks holds the functions passed to WaitsFor. Each returns true while the program is still handling results
 	// from this simulation. The slice is guarded by mu.
-	callbacks []func() bool
+	busyChecks []func() bool
 }
 
-// WaitsFor registers a function that reports whether results from sim are still being delivered to the program's
-// callbacks. Sleep does not skip time while that function returns true.
+// WaitsFor makes Sleep wait for the program's callbacks before it skips time. The function busy must report whether
+// results from sim are still being delivered to those callbacks.
 func WaitsFor(sim *sched.Sim, busy func() bool) {
 	mu.Lock()
 	defer mu.Unlock()
 	for _, s := range current.sims {
 		if s.Sim == sim {
-			s.callbacks = append(s.callbacks, busy)
+			s.busyChecks = append(s.busyChecks, busy)
 		}
 	}
 }
 
-// advanceSims advances the simulations by d. This may trigger callbacks in the program, so it then waits for them to
-// finish. It stops waiting early if ready() returns true, and waits at most d of real time. It returns the last result
-// of ready().
-func advanceSims(sims []*openSim, d time.Duration, ready func() bool) bool {
-	var callbacks []func() bool
+// advanceSims advances the simulations by d, and waits for the program's callbacks that this triggers. The wait ends
+// early when isReady returns true, and lasts at most d of real time. The result is that of the last call to isReady.
+func advanceSims(sims []*openSim, d time.Duration, isReady func() bool) bool {
+	var busyChecks []func() bool
 	for _, s := range sims {
 		s.sleep(d)
 		mu.Lock()
-		callbacks = append(callbacks, s.callbacks...)
+		busyChecks = append(busyChecks, s.busyChecks...)
 		mu.Unlock()
 	}
 	for end := time.Now().Add(d); ; time.Sleep(time.Microsecond) {
-		busy := slices.ContainsFunc(callbacks, func(busy func() bool) bool { return busy() })
-		if done := ready(); done || !busy || time.Now().After(end) {
+		busy := slices.ContainsFunc(busyChecks, func(busy func() bool) bool { return busy() })
+		if done := isReady(); done || !busy || time.Now().After(end) {
 			return done
 		}
 	}
 }
 
 const (
-	// Sleeps of up to shortPause are accumulated, and advance the simulated clock only when they add up to pauseBatch.
-	// This applies to simulations with seeded faults, where the sleeps of a polling loop must not change the order of
-	// events. Such a loop still makes progress, because each response also advances the clock.
-	shortPause = 10 * time.Millisecond
-	pauseBatch = time.Second
+	// In a simulation with seeded faults, the sleeps of a polling loop must not change the order of events. So sleeps
+	// of up to shortSleep advance the simulated clock only once they add up to sleepBatch. The loop still makes
+	// progress, because each response also advances the clock.
+	shortSleep = 10 * time.Millisecond
+	sleepBatch = time.Second
 )
 
-func (s *openSim) batches(d time.Duration) bool {
-	return d <= shortPause && s.Plan != nil && !s.Ordered
+func (s *openSim) shouldBatch(d time.Duration) bool {
+	return d <= shortSleep && s.Plan != nil && !s.Ordered
 }
 
 func (s *openSim) sleep(d time.Duration) {
-	owed := time.Duration(s.owed.Add(int64(d)))
-	if s.batches(d) && owed < pauseBatch || s.Held() {
+	pending := time.Duration(s.pendingSleep.Add(int64(d)))
+	if s.shouldBatch(d) && pending < sleepBatch || s.Held() {
 		return
 	}
-	s.owed.Add(-int64(owed.Truncate(time.Millisecond)))
-	s.Advance(owed.Milliseconds())
+	s.pendingSleep.Add(-int64(pending.Truncate(time.Millisecond)))
+	s.Advance(pending.Milliseconds())
 }
 
 // UsesRealTime records that the program has a cluster that is not simulated. From then on, the program's sleeps and
@@ -93,23 +94,23 @@ func (s Settings) idleSims() []*openSim {
 }
 
 // Sleep replaces time.Sleep in an interpreted program. It also advances the clocks of the program's simulated clusters.
-// Pass alone = true if the program has no other goroutines or timers, which allows the real wait to be skipped.
-func Sleep(d time.Duration, alone bool) {
+// canSkip allows the real wait to be skipped; set it only if the program has no other goroutines or timers.
+func Sleep(d time.Duration, canSkip bool) {
 	env := Get()
 	sims := env.idleSims()
 	switch {
 	case d <= 0:
 		return
-	case len(sims) > 0 && alone && !env.realTime:
+	case len(sims) > 0 && canSkip && !env.realTime:
 		advanceSims(sims, d, func() bool { return false })
-		skip(d)
+		fastForward(d)
 		return
 	}
 	before := make([]int64, len(sims))
 	for i, s := range sims {
 		before[i] = s.NowMillis()
 	}
-	if n := len(env.sims); n > 0 && env.sims[n-1].batches(d) {
+	if n := len(env.sims); n > 0 && env.sims[n-1].shouldBatch(d) {
 		time.Sleep(min(d, time.Microsecond))
 	} else {
 		time.Sleep(d)

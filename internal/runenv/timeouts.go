@@ -13,9 +13,9 @@ import (
 // An alarm is the timer that implements time.After and context.WithTimeout for an interpreted program. It fires at its
 // deadline, which is reached either in real time or by fast-forwarding the program's clock.
 type alarm struct {
-	at      time.Time // the deadline, on the program's clock (see Now)
-	channel uintptr   // the address of the channel that becomes ready when the alarm fires
-	fire    func()
+	deadline time.Time // on the program's clock (see Now)
+	channel  uintptr   // the address of the channel that becomes ready when the alarm fires
+	fire     func()
 }
 
 var (
@@ -29,10 +29,10 @@ var (
 // Now is time.Now for an interpreted program.
 func Now() time.Time { return time.Now().Add(time.Duration(skipped.Load())) }
 
-// skip fast-forwards the program's clock by d, and fires the alarms that become due.
-func skip(d time.Duration) {
+// fastForward advances the program's clock by d, and fires the alarms that become due.
+func fastForward(d time.Duration) {
 	skipped.Add(int64(d))
-	for _, a := range alarmsWhere(func(a *alarm) bool { return !a.at.After(Now()) }) {
+	for _, a := range alarmsWhere(func(a *alarm) bool { return !a.deadline.After(Now()) }) {
 		a.fire()
 	}
 }
@@ -46,13 +46,13 @@ func alarmsWhere(match func(a *alarm) bool) (out []*alarm) {
 			out = append(out, a)
 		}
 	}
-	slices.SortFunc(out, func(a, b *alarm) int { return a.at.Compare(b.at) })
+	slices.SortFunc(out, func(a, b *alarm) int { return a.deadline.Compare(b.deadline) })
 	return out
 }
 
 // setAlarm calls f once after d, unless stop is called first.
 func setAlarm(d time.Duration, channel any, f func()) (stop func()) {
-	a := &alarm{at: Now().Add(d), channel: reflect.ValueOf(channel).Pointer()}
+	a := &alarm{deadline: Now().Add(d), channel: reflect.ValueOf(channel).Pointer()}
 	var timer *time.Timer
 	remove := func() (wasSet bool) {
 		alarms.Lock()
@@ -76,16 +76,16 @@ func setAlarm(d time.Duration, channel any, f func()) (stop func()) {
 	return func() { remove() }
 }
 
-// maySkip reports whether the program's clock can be fast-forwarded. That is possible only if all clusters are
+// canFastForward reports whether the program's clock can be fast-forwarded. That is possible only if all clusters are
 // simulated.
-func maySkip() bool {
+func canFastForward() bool {
 	env := Get()
 	return !env.realTime && (len(env.sims) > 0 || env.Scheduler != nil)
 }
 
 // After is time.After for an interpreted program.
 func After(d time.Duration) <-chan time.Time {
-	if !maySkip() {
+	if !canFastForward() {
 		return time.After(d)
 	}
 	c := make(chan time.Time, 1)
@@ -95,32 +95,32 @@ func After(d time.Duration) <-chan time.Time {
 
 // WithTimeout is context.WithTimeout for an interpreted program.
 func WithTimeout(parent context.Context, d time.Duration) (context.Context, context.CancelFunc) {
-	if !maySkip() {
+	if !canFastForward() {
 		return context.WithTimeout(parent, d)
 	}
 	timed, cancel := context.WithTimeout(parent, d)
 	inner, expire := context.WithCancelCause(timed)
 	stop := setAlarm(d, inner.Done(), func() { expire(context.DeadlineExceeded) })
-	return skippable{inner, time.Duration(skipped.Load())}, func() {
+	return alarmContext{inner, time.Duration(skipped.Load())}, func() {
 		stop()
 		cancel()
 	}
 }
 
-// skippable is a context that also expires if the program's clock is fast-forwarded past its deadline.
-type skippable struct {
+// An alarmContext is a context that also expires if the program's clock is fast-forwarded past its deadline.
+type alarmContext struct {
 	context.Context
 	ahead time.Duration // how far the program's clock was ahead of real time when the context was created
 }
 
 // Deadline implements context.Context.
-func (c skippable) Deadline() (time.Time, bool) {
+func (c alarmContext) Deadline() (time.Time, bool) {
 	at, ok := c.Context.Deadline()
 	return at.Add(c.ahead), ok
 }
 
 // Err implements context.Context.
-func (c skippable) Err() error {
+func (c alarmContext) Err() error {
 	err := c.Context.Err()
 	if err != nil && errors.Is(context.Cause(c.Context), context.DeadlineExceeded) {
 		return context.DeadlineExceeded
@@ -129,11 +129,13 @@ func (c skippable) Err() error {
 }
 
 // Await fast-forwards time for a program that is about to block on the given channels. If one of the channels is a
-// timeout from After or WithTimeout, simulated time advances until that timeout expires or ready() returns true.
+// timeout from After or WithTimeout, simulated time advances until that timeout expires or isReady returns true.
 // Otherwise, Await does nothing.
 //
 // Call Await only if the program has no other goroutines or timers.
-func Await(channels []any, ready func() bool) {
+//
+// Call Await only if the program has no other goroutines or timers.
+func Await(channels []any, isReady func() bool) {
 	due := alarmsWhere(func(a *alarm) bool {
 		return slices.ContainsFunc(channels, func(c any) bool {
 			v := reflect.ValueOf(c)
@@ -145,18 +147,18 @@ func Await(channels []any, ready func() bool) {
 	}
 	env := Get()
 	sims := env.idleSims()
-	if len(sims) == 0 || env.realTime || ready() {
+	if len(sims) == 0 || env.realTime || isReady() {
 		return
 	}
 	// Round the remaining time up to a multiple of awaitGrain, so that the simulation does not depend on how fast the
 	// program ran.
-	left := (due[0].at.Sub(Now()) + awaitGrain - 1).Truncate(awaitGrain)
-	for step := 2 * shortPause; left > 0; step *= 2 {
+	left := (due[0].deadline.Sub(Now()) + awaitGrain - 1).Truncate(awaitGrain)
+	for step := 2 * shortSleep; left > 0; step *= 2 {
 		step = min(step, left)
-		// Advance the simulated clusters first, and the program's clock (the skip call) second. In the opposite order,
-		// the timeout could fire before a result that was due earlier.
-		done := advanceSims(sims, step, ready)
-		if skip(step); done {
+		// Advance the simulated clusters before the program's clock. Otherwise, the timeout could fire before a result
+		// that was due earlier.
+		done := advanceSims(sims, step, isReady)
+		if fastForward(step); done {
 			return
 		}
 		left -= step

@@ -17,19 +17,19 @@ const maxWarnings = 20
 
 // missingKey identifies a lookup of a key that the record's type does not have.
 type missingKey struct {
-	at, key string
-	of      *value.RecordType
+	at, key    string
+	recordType *value.RecordType
 }
 
-var warned struct {
+var warnings struct {
 	sync.Mutex
-	list  []dataflow.Mistake
-	lacks []missingKey
+	list        []dataflow.Mistake
+	missingKeys []missingKey
 	// full is set when the list has maxWarnings entries. It is atomic so that record lookups, which are frequent, can
 	// check it without the lock.
 	full atomic.Bool
-	// collected is set by CollectWarnings. It means that this process will call Warnings and display the result.
-	collected atomic.Bool
+	// collecting is set by CollectWarnings. It means that this process will call Warnings and display the result.
+	collecting atomic.Bool
 }
 
 func init() { dataflow.Warn, value.Lacks, value.Warn = warn, warnMissingKey, warnOfLoss }
@@ -37,7 +37,7 @@ func init() { dataflow.Warn, value.Lacks, value.Warn = warn, warnMissingKey, war
 // warnOfLoss reports a warning about dropped data. If this process collects warnings (see CollectWarnings), the warning
 // is saved for later display. Other processes, such as workers, print it to standard error.
 func warnOfLoss(text string) {
-	if warned.collected.Load() {
+	if warnings.collecting.Load() {
 		warn(dataflow.Mistake{Text: text})
 		return
 	}
@@ -46,57 +46,57 @@ func warnOfLoss(text string) {
 
 // CollectWarnings makes the process record all warnings, including those that go to standard error by default. The
 // caller is responsible for displaying the result of Warnings.
-func CollectWarnings() { warned.collected.Store(true) }
+func CollectWarnings() { warnings.collecting.Store(true) }
 
 func warn(m dataflow.Mistake) {
-	if warned.full.Load() {
+	if warnings.full.Load() {
 		return
 	}
-	warned.Lock()
-	defer warned.Unlock()
-	keep(m)
+	warnings.Lock()
+	defer warnings.Unlock()
+	addWarningLocked(m)
 }
 
-func keep(m dataflow.Mistake) {
-	if !slices.Contains(warned.list, m) {
-		warned.list = append(warned.list, m)
-		warned.full.Store(len(warned.list) == maxWarnings)
+func addWarningLocked(m dataflow.Mistake) {
+	if !slices.Contains(warnings.list, m) {
+		warnings.list = append(warnings.list, m)
+		warnings.full.Store(len(warnings.list) == maxWarnings)
 	}
 }
 
 func warnMissingKey(at string, t *value.RecordType, key string) {
-	if warned.full.Load() {
+	if warnings.full.Load() {
 		return
 	}
-	warned.Lock()
-	defer warned.Unlock()
+	warnings.Lock()
+	defer warnings.Unlock()
 	l := missingKey{at, key, t}
-	if slices.Contains(warned.lacks, l) {
+	if slices.Contains(warnings.missingKeys, l) {
 		return
 	}
-	warned.lacks = append(warned.lacks, l)
+	warnings.missingKeys = append(warnings.missingKeys, l)
 	text := fmt.Sprintf("the record is %s, which has no key %q, so the result is nil", t.One(), key)
 	if like := near.Name(key, t.Fields); like != "" {
 		text += fmt.Sprintf("; did you mean %q?", like)
 	} else {
 		text += fmt.Sprintf("; its keys are %q", t.Fields)
 	}
-	keep(dataflow.Mistake{At: at, Text: text})
+	addWarningLocked(dataflow.Mistake{At: at, Text: text})
 }
 
 // Warnings returns the suspected mistakes found in the programs that this process has run, without duplicates.
 func Warnings() []dataflow.Mistake {
-	warned.Lock()
-	defer warned.Unlock()
-	return slices.Clone(warned.list)
+	warnings.Lock()
+	defer warnings.Unlock()
+	return slices.Clone(warnings.list)
 }
 
 // ForgetWarnings clears the warnings of the previous program that ran in this process. It also calls CollectWarnings.
 func ForgetWarnings() {
 	CollectWarnings()
 	value.ForgetWarnings()
-	warned.Lock()
-	defer warned.Unlock()
-	warned.list, warned.lacks = nil, nil
-	warned.full.Store(false)
+	warnings.Lock()
+	defer warnings.Unlock()
+	warnings.list, warnings.missingKeys = nil, nil
+	warnings.full.Store(false)
 }

@@ -24,7 +24,7 @@ import (
 //go:embed words.flate
 var packed []byte
 
-var english = sync.OnceValue(func() map[string]bool {
+var dictionary = sync.OnceValue(func() map[string]bool {
 	text, err := io.ReadAll(flate.NewReader(bytes.NewReader(packed)))
 	if err != nil {
 		panic("spelling: the embedded word list is corrupt: " + err.Error())
@@ -52,7 +52,7 @@ func (c *Checker) Know(text string) {
 	}
 	for _, w := range word.FindAllString(text, -1) {
 		c.known[strings.ToLower(w)] = true
-		for _, part := range humps.FindAllString(w, -1) { // split names such as NumPartitions
+		for _, part := range camelCasePart.FindAllString(w, -1) { // split names such as NumPartitions
 			c.known[strings.ToLower(part)] = true
 		}
 	}
@@ -69,8 +69,8 @@ func (c *Checker) Names(text string) {
 }
 
 var (
-	word  = regexp.MustCompile(`\pL+(?:['’]\pL+)*`)
-	humps = regexp.MustCompile(`\p{Lu}*\p{Ll}+`)
+	word          = regexp.MustCompile(`\pL+(?:['’]\pL+)*`)
+	camelCasePart = regexp.MustCompile(`\p{Lu}*\p{Ll}+`)
 )
 
 // Doubt is a likely misspelling, with a suggested correction and its offset in the text.
@@ -84,18 +84,18 @@ type Doubt struct {
 func (c *Checker) Check(text string) []Doubt {
 	var out []Doubt
 	seen := map[string]bool{}
-	strange, all := 0, 0
+	unknown, total := 0, 0
 	for _, at := range word.FindAllStringIndex(text, -1) {
 		w := text[at[0]:at[1]]
 		if !isSeparateWord(text, at[0], at[1]) || strings.ToLower(w[1:]) != w[1:] {
 			continue
 		}
-		all++
+		total++
 		low := strings.ToLower(w)
 		if c.isKnown(low) || strings.ContainsAny(w, "'’") {
 			continue
 		}
-		strange++
+		unknown++
 		if unicode.IsUpper([]rune(w)[0]) && !startsSentence(text[:at[0]]) || seen[low] {
 			continue // a proper name, or a word that was already checked
 		}
@@ -104,7 +104,7 @@ func (c *Checker) Check(text string) []Doubt {
 			out = append(out, Doubt{w, meant, at[0]})
 		}
 	}
-	if all >= 20 && strange*4 > all {
+	if total >= 20 && unknown*4 > total {
 		return nil
 	}
 	return out
@@ -135,7 +135,7 @@ func startsSentence(before string) bool {
 
 // isKnown reports whether w is a known word, or is derived from known words.
 func (c *Checker) isKnown(w string) bool {
-	has := func(w string) bool { return c.known[w] || english()[w] }
+	has := func(w string) bool { return c.known[w] || dictionary()[w] }
 	if len(w) < 3 || has(w) {
 		return true
 	}
@@ -164,7 +164,7 @@ var prefixes = []string{"re", "un", "in", "de", "co"}
 func (c *Checker) suggest(w string) string {
 	found := map[string]bool{}
 	try := func(w string) {
-		if english()[w] && len(w) > 1 {
+		if dictionary()[w] && len(w) > 1 {
 			found[w] = true
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-var from = flag.String("words", "", "lists of words, with commas between, that are packed anew")
+var wordLists = flag.String("words", "", "lists of words, with commas between, that are packed anew")
 
 func TestCheck(t *testing.T) {
 	var c Checker
@@ -44,14 +44,14 @@ func TestCheck(t *testing.T) {
 
 // TestPack regenerates the dictionary if the -words flag names word lists.
 func TestPack(t *testing.T) {
-	if *from == "" {
-		if len(english()) < 60_000 {
-			t.Errorf("there are %d words", len(english()))
+	if *wordLists == "" {
+		if len(dictionary()) < 60_000 {
+			t.Errorf("there are %d words", len(dictionary()))
 		}
 		return
 	}
 	var all []string
-	for _, path := range strings.Split(*from, ",") {
+	for _, path := range strings.Split(*wordLists, ",") {
 		b, err := os.ReadFile(filepath.Clean(path))
 		if err != nil {
 			t.Fatal(err)

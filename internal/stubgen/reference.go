@@ -37,18 +37,18 @@ func entryName(pkg, name string) string {
 	return pkg + "." + name
 }
 
-// wrapText converts Markdown to wrapped lines of plain text. The last two arguments are the prefix of the first line
-// and the prefix of the remaining lines.
-func wrapText(markdown, first, rest string) string {
+// wrapText converts Markdown to wrapped lines of plain text. The first line starts with firstPrefix, and the others
+// with indent.
+func wrapText(markdown, firstPrefix, indent string) string {
 	var b strings.Builder
-	line := first
+	line := firstPrefix
 	for i, word := range strings.Fields(strings.ReplaceAll(markdown, "`", "")) {
 		switch {
 		case i == 0:
 			line += word
 		case len(line)+1+len(word) > commentWidth:
 			b.WriteString(line + "\n")
-			line = rest + word
+			line = indent + word
 		default:
 			line += " " + word
 		}

@@ -9,9 +9,9 @@ import (
 const Patience = 2 * time.Minute
 
 // Eventually polls a condition until it is true. It ends the test if that takes longer than Patience.
-func Eventually(t testing.TB, what string, holds func() bool) {
+func Eventually(t testing.TB, what string, cond func() bool) {
 	t.Helper()
-	for end := time.Now().Add(Patience); !holds(); time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(Patience); !cond(); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatalf("timed out after %v waiting for: %s", Patience, what)
 		}
@@ -21,9 +21,9 @@ func Eventually(t testing.TB, what string, holds func() bool) {
 // WithLimit runs a test that waits for a real time limit to expire, such as a test of an endless loop. A short limit
 // keeps the test fast, but can expire too early on a loaded machine. So WithLimit starts with the given limit, and
 // triples it each time the callback returns an error. The test fails once the limit would exceed a minute.
-func WithLimit(t testing.TB, first time.Duration, try func(limit time.Duration) error) {
+func WithLimit(t testing.TB, initial time.Duration, try func(limit time.Duration) error) {
 	t.Helper()
-	for limit := first; ; limit *= 3 {
+	for limit := initial; ; limit *= 3 {
 		err := try(limit)
 		if err == nil {
 			return

@@ -60,25 +60,25 @@ func (s session) readBack(ctx context.Context, written op) error {
 	return nil
 }
 
-// requireService checks that the modules become available again after a fault. began is the time at which the fault
-// started. The check is repeated while more() returns true. The longest outage is added to the report.
-func (r *run) requireService(ctx context.Context, fault string, began time.Time, more func() bool) error {
+// requireService checks that the modules become available again after a fault. It repeats the check while keepChecking
+// returns true, and adds the longest outage to the report.
+func (r *run) requireService(ctx context.Context, fault string, faultStart time.Time, keepChecking func() bool) error {
 	var longest time.Duration
 	for {
-		err := r.awaitService(ctx, max(outageLimit-time.Since(began), PromisedOutage))
-		outage := time.Since(began)
+		err := r.awaitService(ctx, max(outageLimit-time.Since(faultStart), PromisedOutage))
+		outage := time.Since(faultStart)
 		if v := (*Violation)(nil); errors.As(err, &v) {
 			return violation("unavailable", "no service for %.0fs during the fault %s: %s", outage.Seconds(), fault, v.Message)
 		} else if err != nil {
 			return err
 		}
-		if longest = max(longest, outage); !more() {
+		if longest = max(longest, outage); !keepChecking() {
 			break
 		}
 		if err := sleep(ctx, 500*time.Millisecond); err != nil {
 			return err
 		}
-		began = time.Now()
+		faultStart = time.Now()
 	}
 	r.logf("  longest outage: %.2fs", longest.Seconds())
 	r.outages[fault] = append(r.outages[fault], longest)

@@ -14,8 +14,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 )
 
-// backup returns the operation that backs up a module. All backups share a directory, so later ones are incremental.
-func (r *run) backup(module string) operation {
+// backupOperation returns the operation that backs up a module. All backups share a directory, so later ones are
+// incremental.
+func (r *run) backupOperation(module string) operation {
 	dir := filepath.Join(r.dir, "backups")
 	var id string
 	var saved []*load
@@ -71,8 +72,8 @@ func (r *run) checkBackup(ctx context.Context, d *backup.Dir, id string, loads [
 	}
 	defer func() {
 		// Remove the files only after a successful check. After a failure, they are kept as evidence.
-		if stopped := cluster.Kill(context.Background(), started[0].Name); err == nil {
-			err = errors.Join(stopped, os.RemoveAll(dir))
+		if killErr := cluster.Kill(context.Background(), started[0].Name); err == nil {
+			err = errors.Join(killErr, os.RemoveAll(dir))
 		}
 	}()
 	c, err := client.Open(ctx, started[0].RPC, nil)

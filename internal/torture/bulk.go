@@ -18,9 +18,9 @@ const (
 	bulkDepot = "*bulk"
 	// bulkRate is the maximum number of operations per second in the "bulk" workload, whose operations are expensive.
 	bulkRate = 6
-	// bulkMemory is the workers' memory budget for the "bulk" workload. The workload tests how Pebble handles large
-	// batches, meaning those that fill half a write buffer. This is the smallest budget allowed, so a batch is already
-	// large at 4.8 MB, or about 23,000 rows.
+	// bulkMemory is the workers' memory budget for the "bulk" workload, which tests large batches. Pebble treats a
+	// batch as large if it fills half a write buffer. With this budget, the smallest allowed, that takes only 4.8 MB,
+	// or about 23,000 rows.
 	bulkMemory = "128MB"
 	// manyRows is enough rows for Pebble to treat the batch as large (see bulkMemory).
 	manyRows = 30_000
@@ -37,48 +37,47 @@ func newBulk() *bulk {
 	return &bulk{
 		// Choose record sizes that exceed the engine's thresholds. These include half a write buffer, a whole write
 		// buffer, the chunk size used during scaling, and a task thread's batch size limit.
-		bytes: newLadder(24<<10, 5500<<10, 600<<10, 4300<<10, 1100<<10, 10<<20),
-		rows:  newLadder(3000, manyRows, 2000, 20_000, 8000, 24_000),
+		bytes: newSizeCycle(24<<10, 5500<<10, 600<<10, 4300<<10, 1100<<10, 10<<20),
+		rows:  newSizeCycle(3000, manyRows, 2000, 20_000, 8000, 24_000),
 	}
 }
 
 // A sizeCycle hands out the sizes for large records, cycling through a fixed list. It limits the total size handed out
 // per second, so that a long run does not fill the disk.
 type sizeCycle struct {
-	sizes            []int
-	total, perSecond int
+	sizes               []int
+	cycleSum, perSecond int
 
 	mu          sync.Mutex
 	next, spent int
 }
 
-func newLadder(perSecond int, sizes ...int) *sizeCycle {
+func newSizeCycle(perSecond int, sizes ...int) *sizeCycle {
 	l := &sizeCycle{sizes: sizes, perSecond: perSecond}
 	for _, size := range sizes {
-		l.total += size
+		l.cycleSum += size
 	}
 	return l
 }
 
-// take returns the next size in the cycle. It returns 0 if that size would exceed the allowed total. The allowed total
-// starts at l.sizes[0], and grows by l.perSecond for each elapsed second. If ahead is true, one more full cycle
-// (l.total) is allowed.
-func (l *sizeCycle) take(elapsed time.Duration, ahead bool) int {
+// take returns the next size in the cycle, or 0 if that size would exceed the budget. The budget starts at l.sizes[0]
+// and grows by l.perSecond each second. A burst may exceed it by one full cycle.
+func (l *sizeCycle) take(elapsed time.Duration, burst bool) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	size, allowed := l.sizes[l.next], l.sizes[0]+l.perSecond*int(elapsed.Seconds())
-	if ahead {
-		allowed += l.total
+	size, budget := l.sizes[l.next], l.sizes[0]+l.perSecond*int(elapsed.Seconds())
+	if burst {
+		budget += l.cycleSum
 	}
-	if l.spent+size > allowed {
+	if l.spent+size > budget {
 		return 0
 	}
 	l.next, l.spent = (l.next+1)%len(l.sizes), l.spent+size
 	return size
 }
 
-// logUniform returns a random number between 1 and the given maximum. Every order of magnitude is equally likely.
-func logUniform(most float64) int { return int(math.Pow(most, rand.Float64())) }
+// logUniform returns a random number between 1 and limit. Every order of magnitude is equally likely.
+func logUniform(limit float64) int { return int(math.Pow(limit, rand.Float64())) }
 
 func (b *bulk) write(ctx context.Context, s session, worker int, id int64) op {
 	size, rows, elapsed := logUniform(40<<10), logUniform(200), time.Since(s.history.began)
@@ -91,7 +90,7 @@ func (b *bulk) write(ctx context.Context, s session, worker int, id int64) op {
 	default:
 		rows = max(rows, b.rows.take(elapsed, false))
 	}
-	key, word := keyOn(worker, id, itself), fmt.Sprint(id, " ")
+	key, word := keyOn(worker, id, identity), fmt.Sprint(id, " ")
 	return s.append(ctx, op{Key: key, Value: id, Rows: rows}, bulkDepot, map[string]any{
 		"key": key, "element": id, "rows": rows, "padding": strings.Repeat(word, size/len(word)),
 	})
@@ -153,9 +152,9 @@ func compareRows(task int, ops []*op, got map[int64]int64) *Violation {
 	return nil
 }
 
-// burst appends large records back to back until the returned function is called. It does nothing unless the "bulk"
-// workload uses the module.
-func (r *run) burst(ctx context.Context, module string) (stop func()) {
+// startBurst appends large records back to back until the returned function is called. It does nothing unless the
+// "bulk" workload uses the module.
+func (r *run) startBurst(ctx context.Context, module string) (stop func()) {
 	bursting, cancel := context.WithCancel(ctx)
 	var writer sync.WaitGroup
 	for _, l := range r.loads {

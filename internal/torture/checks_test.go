@@ -68,13 +68,13 @@ func TestLongRecordsKeepTheirIdentity(t *testing.T) {
 }
 
 func TestLadderLimitsItsRate(t *testing.T) {
-	l := newLadder(10, 100, 300)
+	l := newSizeCycle(10, 100, 300)
 	for n, c := range []struct {
-		seconds time.Duration
-		ahead   bool
+		elapsed time.Duration
+		burst   bool
 		want    int
 	}{{0, false, 100}, {29, false, 0}, {30, false, 300}, {30, true, 100}, {30, true, 300}, {30, true, 0}} {
-		if got := l.take(c.seconds*time.Second, c.ahead); got != c.want {
+		if got := l.take(c.elapsed*time.Second, c.burst); got != c.want {
 			t.Errorf("call %d: got %d, want %d", n, got, c.want)
 		}
 	}

@@ -38,8 +38,8 @@ type target struct {
 	worker int
 }
 
-// targetsLedBy returns one target per workload: a worker whose leader runs on the given node. It tries the worker with
-// the index "preferred" first. Workloads that have no leader on the node are omitted.
+// targetsLedBy returns one target per workload: a worker whose leader runs on the given node. It tries the preferred
+// worker first, and omits workloads that have no leader on the node.
 func (r *run) targetsLedBy(node string, preferred int) (targets []target) {
 	for _, l := range r.loads {
 		for n := range layout.Workers {
@@ -74,13 +74,13 @@ func (r *run) inject(ctx context.Context, s step) error {
 		return r.rollingRestart(ctx, slices.Index(nodes, node))
 	case killAll:
 		r.logf("kill all nodes")
-		return r.crash(ctx, nodes...)
+		return r.killAndRestart(ctx, nodes...)
 	case oneWay:
 		what += map[bool]string{true: ", which cannot receive", false: ", which cannot send"}[s.variant]
 		fallthrough
 	case "pause", "partition", "depose":
 		r.logf("%s %s", s.fault, what)
-		return r.silence(ctx, s, node)
+		return r.provokeStaleReads(ctx, s, node)
 	}
 
 	// Log the current leaders. The faults below log their own actions.
@@ -95,11 +95,11 @@ func (r *run) inject(ctx context.Context, s step) error {
 	case factor:
 		return r.injectUnreplicated(ctx, s, module)
 	case overlap:
-		return r.overlap(ctx, s, node)
+		return r.impairTwo(ctx, s, node)
 	case overlapUpdate, overlapScale, overlapBackup:
-		return r.disrupt(ctx, s, node, r.operation(s, strings.TrimPrefix(s.fault, overlap+"-"), module))
+		return r.disruptOperation(ctx, s, node, r.newOperation(s, strings.TrimPrefix(s.fault, overlap+"-"), module))
 	}
-	if err := r.operate(ctx, r.operation(s, s.fault, module)); err != nil {
+	if err := r.runOperation(ctx, r.newOperation(s, s.fault, module)); err != nil {
 		return err
 	}
 	return r.restoreLayout(ctx, module)
@@ -162,13 +162,13 @@ func (r *run) kill(ctx context.Context, s step, node, what string) error {
 	for i, t := range targets {
 		// Only the "kill" fault counts toward Options.Kills, although other faults run this code too.
 		if s.fault == "kill" {
-			t.pauses = append(t.pauses, acks[i].Return-killed)
+			t.failoverTimes = append(t.failoverTimes, acks[i].Return-killed)
 		}
 		pauses = append(pauses, fmt.Sprintf("%s %.2fs", t.name, (acks[i].Return-killed).Seconds()))
 	}
 	r.logf("  acknowledged after: %s", strings.Join(pauses, ", "))
 	if wholeNode {
-		return r.start(ctx, node)
+		return r.startNodes(ctx, node)
 	}
 	return nil
 }
@@ -196,9 +196,9 @@ func (r *run) workerProcesses(ctx context.Context, node, module string, worker i
 	return w, err
 }
 
-// start restarts nodes. A failure to start is reported as a violation, because these nodes have started successfully
-// before.
-func (r *run) start(ctx context.Context, names ...string) error {
+// startNodes restarts nodes. A failure to start is reported as a violation, because these nodes have started
+// successfully before.
+func (r *run) startNodes(ctx context.Context, names ...string) error {
 	for _, node := range names {
 		if err := r.cluster.Start(ctx, node); ctx.Err() != nil {
 			return context.Cause(ctx)
@@ -245,7 +245,7 @@ func (r *run) wipe(ctx context.Context, node string, targets []target) error {
 			return err
 		}
 	}
-	return r.start(ctx, node)
+	return r.startNodes(ctx, node)
 }
 
 // rollingRestart shuts down and restarts each node in turn.
@@ -261,7 +261,7 @@ func (r *run) rollingRestart(ctx context.Context, first int) error {
 		if _, err := r.awaitFailover(ctx, r.targetsLedBy(node, 0)); err != nil {
 			return err
 		}
-		if err := r.start(ctx, node); err != nil {
+		if err := r.startNodes(ctx, node); err != nil {
 			return err
 		}
 		if err := r.awaitHealthy(ctx); err != nil {

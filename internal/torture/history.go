@@ -77,8 +77,8 @@ type history struct {
 	byKey map[string][]*op
 	// changed is the set of keys that have had an operation finish since the last call of takeChanged.
 	changed map[string]bool
-	// reread is the index in ops at which the next call of takeWritten starts.
-	reread int
+	// nextWritten is the index in ops at which the next call of takeWritten starts.
+	nextWritten int
 }
 
 func newHistory(began time.Time) *history {
@@ -133,29 +133,28 @@ func (h *history) takeChanged() map[string]bool {
 func (h *history) takeWritten() map[string]bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	keys, from := map[string]bool{}, h.reread
-	h.reread = len(h.ops)
+	keys, from := map[string]bool{}, h.nextWritten
+	h.nextWritten = len(h.ops)
 	for n, o := range h.ops[from:] {
 		if o.isRead() {
 			continue
 		}
 		if keys[o.Key] = true; o.Return == 0 {
-			h.reread = min(h.reread, from+n)
+			h.nextWritten = min(h.nextWritten, from+n)
 		}
 	}
 	return keys
 }
 
-// asOf returns the history against which to check a backup. Call it after the backup has finished, and pass the
-// backup's start time. In the result, appends that returned after that time have an unknown outcome, because the backup
-// may or may not contain them.
-func (h *history) asOf(began time.Duration) *history {
+// asOf returns the history against which to check a finished backup. In the result, appends that returned after
+// backupStart have an unknown outcome, because the backup may or may not contain them.
+func (h *history) asOf(backupStart time.Duration) *history {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	saved := newHistory(h.began)
 	for _, original := range h.ops {
 		if o := *original; !o.isRead() {
-			if o.Return > began && o.Outcome != rejected {
+			if o.Return > backupStart && o.Outcome != rejected {
 				o.Outcome = unknown
 			}
 			saved.add(&o)

@@ -14,9 +14,9 @@ var impairments = []string{"kill", "pause", "partition", cutLink, oneWay, hangDi
 
 const unprivilegedImpairments = 4
 
-// anyImpairment picks a random impairment among those enabled in this run. If none is enabled, it picks an impairment
-// that needs no root privileges.
-func (r *run) anyImpairment(s step) string {
+// randomImpairment picks a random impairment among those enabled in this run. If none is enabled, it picks an
+// impairment that needs no root privileges.
+func (r *run) randomImpairment(s step) string {
 	selected := r.enabledFaults(impairments...)
 	if len(selected) == 0 {
 		selected = impairments[:unprivilegedImpairments]
@@ -34,8 +34,10 @@ func nodesExcept(except ...string) []string {
 	return slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return slices.Contains(except, node) })
 }
 
-// chooseVictims picks a random node to impair. The candidates are the node of a worker's leader replica, the node of a
-// follower replica, and the lead conductor.
+// chooseVictims picks a random node to impair: the worker's leader, a follower, or the lead conductor.
+//
+// It also picks a peer, for faults that cut the link between two nodes. The peer is normally the leader. If the leader
+// itself is impaired, the peer is preferably the leader of the next worker.
 //
 // The peer result is the other end of the link, for faults that cut a link. It is normally the leader's node. If the
 // leader's node is itself being impaired, the peer is preferably the node that leads the next worker.
@@ -61,7 +63,7 @@ func (r *run) impair(ctx context.Context, s step, fault, node, peer string) (und
 	}
 	switch fault {
 	case "kill":
-		return func() error { return r.start(ctx, node) }, r.cluster.Kill(ctx, node)
+		return func() error { return r.startNodes(ctx, node) }, r.cluster.Kill(ctx, node)
 	case "pause":
 		return func() error { return r.cluster.Resume(ctx, node) }, r.cluster.Pause(ctx, node)
 	case "partition", oneWay:
@@ -117,9 +119,9 @@ func (r *run) impairOne(ctx context.Context, s step, leader string) error {
 	return undo()
 }
 
-// overlap impairs two nodes, one after the other. The second fault begins while the first node is still impaired or is
-// catching up. The modules are allowed to be unavailable meanwhile.
-func (r *run) overlap(ctx context.Context, s step, first string) error {
+// impairTwo impairs two nodes, one after the other. The second fault begins while the first node is still impaired or
+// is catching up. The modules are allowed to be unavailable meanwhile.
+func (r *run) impairTwo(ctx context.Context, s step, first string) error {
 	second := pick(s.random, nodesExcept(first))
 	third := nodesExcept(first, second)[0]
 	var heal, restart []func() error
@@ -135,7 +137,7 @@ func (r *run) overlap(ctx context.Context, s step, first string) error {
 		return nil
 	}
 	for _, node := range []string{first, second} {
-		fault := r.anyImpairment(s)
+		fault := r.randomImpairment(s)
 		undo, err := r.impair(ctx, s, fault, node, third)
 		if err != nil {
 			return err
@@ -169,10 +171,10 @@ func (r *run) killTogether(ctx context.Context, victims ...string) error {
 	return errors.Join(errs...)
 }
 
-// crash kills nodes at the same time, and starts them again.
-func (r *run) crash(ctx context.Context, victims ...string) error {
+// killAndRestart kills nodes at the same time, and starts them again.
+func (r *run) killAndRestart(ctx context.Context, victims ...string) error {
 	if err := r.killTogether(ctx, victims...); err != nil {
 		return err
 	}
-	return r.start(ctx, victims...)
+	return r.startNodes(ctx, victims...)
 }

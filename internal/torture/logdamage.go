@@ -151,7 +151,7 @@ func (r *run) damageLog(ctx context.Context, s step, leader string) error {
 		return err
 	}
 	r.logf("  %s, and start %s and %s", what, damaged, outdated)
-	if err := r.start(ctx, damaged, outdated); err != nil {
+	if err := r.startNodes(ctx, damaged, outdated); err != nil {
 		return err
 	}
 	window, cancel := context.WithTimeout(ctx, electionWindow)
@@ -160,8 +160,8 @@ func (r *run) damageLog(ctx context.Context, s step, leader string) error {
 		// The damaged replica and the outdated replica have elected a leader. Read the recent writes again, to check
 		// that no acknowledged record was lost.
 		r.logf("  they have elected a leader")
-		r.reread(ctx)
+		r.rereadRecent(ctx)
 	}
 	r.logf("  start %s", intact)
-	return r.start(ctx, intact)
+	return r.startNodes(ctx, intact)
 }

@@ -39,13 +39,13 @@ func (v *Violation) Error() string {
 type model interface {
 	// check checks the operations on a key, some of which may still be in progress.
 	check(key string, ops []op) *Violation
-	// final compares the last read of a key with the records in the depots. It assumes that all records have been
-	// processed.
+	// final checks the value of a key at the end of the run, by comparing the last read with the records in the depots.
+	// It assumes that all records have been processed.
 	final(key string, ops []op, last op) *Violation
 }
 
-// split separates ops into appends and reads. It drops the rejected appends and the unsuccessful reads.
-func split(ops []op) (appends, reads []op) {
+// splitOps separates ops into appends and reads. It drops the rejected appends and the unsuccessful reads.
+func splitOps(ops []op) (appends, reads []op) {
 	for _, o := range ops {
 		switch {
 		case o.isRead() && o.Outcome == acknowledged:
@@ -61,7 +61,7 @@ func split(ops []op) (appends, reads []op) {
 type setModel struct{}
 
 func (setModel) check(_ string, ops []op) *Violation {
-	appends, reads := split(ops)
+	appends, reads := splitOps(ops)
 	// Both maps are keyed by set element. added[e] is the append that added e. witness[e] is the earliest append or
 	// read that proves that e is in the set.
 	added, witness := map[int64]op{}, map[int64]op{}
@@ -97,7 +97,7 @@ func (setModel) check(_ string, ops []op) *Violation {
 }
 
 func (setModel) final(_ string, ops []op, last op) *Violation {
-	appends, _ := split(ops)
+	appends, _ := splitOps(ops)
 	for _, a := range appends {
 		if has := slices.Contains(last.Result, a.Value); a.Copies > 0 && !has {
 			return violation("lost", "the final value lacks element %d, although %v is in the depot", a.Value, a)
@@ -123,7 +123,7 @@ var registerSpec = porcupine.Model{
 }
 
 func (registerModel) check(_ string, ops []op) *Violation {
-	appends, reads := split(ops)
+	appends, reads := splitOps(ops)
 	seen := map[int64]bool{}
 	for _, r := range reads {
 		seen[r.Result[0]] = true
@@ -154,10 +154,10 @@ func (registerModel) check(_ string, ops []op) *Violation {
 		reads[first].Result[0])
 }
 
-// final checks only that the register's last value comes from a record in the depot. registerModel.check already
-// verifies that the last read is linearizable.
+// The final check verifies only that the register's last value comes from a record in the depot. The check method
+// already verifies that the last read is linearizable.
 func (registerModel) final(_ string, ops []op, last op) *Violation {
-	appends, _ := split(ops)
+	appends, _ := splitOps(ops)
 	for _, a := range appends {
 		if a.Value == last.Result[0] && a.Copies == 0 {
 			return violation("phantom", "the final value is %d, although %v is not in the depot", a.Value, a)
@@ -171,13 +171,13 @@ func (registerModel) final(_ string, ops []op, last op) *Violation {
 // becomes visible when its microbatch commits, and each task commits at a different moment.
 type accountModel struct{}
 
-// totals returns the amounts that an account has sent and received. It includes a transfer t only if counts(t) is true.
-func totals(account string, transfers []op, counts func(op) bool) (sent, received int64) {
+// totals returns the amounts that an account has sent and received, in the transfers for which include returns true.
+func totals(account string, transfers []op, include func(op) bool) (sent, received int64) {
 	for _, t := range transfers {
-		if t.Key == account && counts(t) {
+		if t.Key == account && include(t) {
 			sent += t.Value
 		}
-		if t.To == account && counts(t) {
+		if t.To == account && include(t) {
 			received += t.Value
 		}
 	}
@@ -185,7 +185,7 @@ func totals(account string, transfers []op, counts func(op) bool) (sent, receive
 }
 
 func (accountModel) check(account string, ops []op) *Violation {
-	transfers, reads := split(ops)
+	transfers, reads := splitOps(ops)
 	for _, r := range reads {
 		sent, received := totals(account, transfers, func(t op) bool { return t.Call <= r.Return })
 		if r.Result[0] > sent || r.Result[1] > received {
@@ -205,7 +205,7 @@ func (accountModel) check(account string, ops []op) *Violation {
 // final compares an account's totals with the transfers in the depot. If every account passes, the balances add up to
 // 0.
 func (accountModel) final(account string, ops []op, last op) *Violation {
-	transfers, _ := split(ops)
+	transfers, _ := splitOps(ops)
 	sent, received := totals(account, transfers, func(t op) bool { return t.Copies > 0 })
 	if last.Result[0] != sent || last.Result[1] != received {
 		return violation("unbalanced", "the account has sent %d and received %d, but its transfers in the depot add up "+
@@ -214,16 +214,16 @@ func (accountModel) final(account string, ops []op, last op) *Violation {
 	return nil
 }
 
-// checkDepot compares the appends to a depot with the depot's contents. The records argument maps each stored record to
-// its number of copies. checkDepot also sets the Copies field of each append.
-func checkDepot(depot string, ops []*op, records map[string]int) (found []*Violation) {
-	records = maps.Clone(records)
+// checkDepot compares the appends to a depot with the depot's contents, given as the number of copies of each record.
+// It also sets the Copies field of each append.
+func checkDepot(depot string, ops []*op, copies map[string]int) (found []*Violation) {
+	copies = maps.Clone(copies)
 	for _, o := range ops {
 		if o.Depot != depot {
 			continue
 		}
-		o.Copies = records[o.Record]
-		delete(records, o.Record)
+		o.Copies = copies[o.Record]
+		delete(copies, o.Record)
 		switch {
 		case o.Copies > 1:
 			found = append(found, violation("duplicated", "%v is in depot %s %d times", o, depot, o.Copies))
@@ -233,7 +233,7 @@ func checkDepot(depot string, ops []*op, records map[string]int) (found []*Viola
 			found = append(found, violation("phantom", "%v is in depot %s", o, depot))
 		}
 	}
-	for _, record := range slices.Sorted(maps.Keys(records)) {
+	for _, record := range slices.Sorted(maps.Keys(copies)) {
 		found = append(found, violation("phantom", "depot %s contains %s, which no client appended", depot, record))
 	}
 	return found

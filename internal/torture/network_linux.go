@@ -96,22 +96,23 @@ func newNetwork() (*network, error) {
 // add creates a node's namespace and connects it to the bridge.
 func (n *network) add(node string) error {
 	// Create the namespace by starting a placeholder process in it. The process exits when its input is closed.
-	first := exec.Command("cat")
-	first.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
-	input, err := first.StdinPipe()
+	placeholder := exec.Command("cat")
+	placeholder.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
+	input, err := placeholder.StdinPipe()
 	if err == nil {
-		err = first.Start()
+		err = placeholder.Start()
 	}
 	if err != nil {
 		return err
 	}
-	namespace, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", first.Process.Pid))
+	namespace, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", placeholder.Process.Pid))
 	if err == nil {
 		n.namespaces[node] = namespace
-		err = runIP(nil, fmt.Sprintf("link add name %s type veth peer name eth0 netns %d", node, first.Process.Pid),
+		err = runIP(nil,
+			fmt.Sprintf("link add name %s type veth peer name eth0 netns %d", node, placeholder.Process.Pid),
 			"link set "+node+" master hub up")
 	}
-	if err := errors.Join(err, input.Close(), first.Wait()); err != nil {
+	if err := errors.Join(err, input.Close(), placeholder.Wait()); err != nil {
 		return err
 	}
 	if err := runIP(n.Enter(node), "link set lo up", "address add "+n.Host(node)+"/24 dev eth0",

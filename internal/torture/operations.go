@@ -37,16 +37,16 @@ func (r *run) operator() *deploy.Cluster {
 	return &deploy.Cluster{Opened: r.clients[0], Stdout: io.Discard}
 }
 
-// operation returns the administrative operation that the fault argument names: "update", "scale" or "backup".
-func (r *run) operation(s step, fault, module string) operation {
-	switch fault {
+// newOperation returns an administrative operation of the given kind: "update", "scale" or "backup".
+func (r *run) newOperation(s step, kind, module string) operation {
+	switch kind {
 	case scale:
 		to := pick(s.random, otherLayouts)
-		o := r.scaling(module, to[0], to[1], r.instance(module).Replication)
+		o := r.scaleOperation(module, to[0], to[1], r.instance(module).Replication)
 		o.optional = true
 		return o
 	case backUp:
-		return r.backup(module)
+		return r.backupOperation(module)
 	}
 	return operation{what: "update " + module, module: module, do: func(ctx context.Context) error {
 		source, err := sourceOf(module)
@@ -57,7 +57,7 @@ func (r *run) operation(s step, fault, module string) operation {
 	}}
 }
 
-func (r *run) scaling(module string, threads, workers, factor int) operation {
+func (r *run) scaleOperation(module string, threads, workers, factor int) operation {
 	return operation{
 		what: fmt.Sprintf("scale %s to threads %d, workers %d, factor %d", module, threads, workers, factor), module: module,
 		do: func(ctx context.Context) error {
@@ -70,12 +70,12 @@ func (r *run) scaling(module string, threads, workers, factor int) operation {
 // maxFailovers is how many times failovers may interrupt an optional operation before it is abandoned.
 const maxFailovers = 3
 
-// operate repeats an operation until it succeeds, and waits until the cluster is healthy. The first attempt runs during
-// a burst of large records.
-func (r *run) operate(ctx context.Context, o operation) error {
+// runOperation repeats an operation until it succeeds, and waits until the cluster is healthy. The first attempt runs
+// during a burst of large records.
+func (r *run) runOperation(ctx context.Context, o operation) error {
 	r.logf("  %s", o.what)
-	stop, failovers := r.burst(ctx, o.module), 0
-	if err := awaitWithin(ctx, 2*patience, "the operation to "+o.what, func(ctx context.Context) error {
+	stop, failovers := r.startBurst(ctx, o.module), 0
+	if err := awaitWithin(ctx, 2*hangTimeout, "the operation to "+o.what, func(ctx context.Context) error {
 		err := o.do(ctx)
 		if stop(); err == nil || ctx.Err() != nil {
 			return err
@@ -105,13 +105,13 @@ func (r *run) restoreLayout(ctx context.Context, module string) error {
 	if i := r.instance(module); i.Layout() == layout && i.Replication == len(nodes) {
 		return nil
 	}
-	return r.operate(ctx, r.scaling(module, layout.Threads, layout.Workers, len(nodes)))
+	return r.runOperation(ctx, r.scaleOperation(module, layout.Threads, layout.Workers, len(nodes)))
 }
 
 // injectUnreplicated tests a module without replication. It lowers the replication factor to 1, injects faults, and
 // then restores the factor. It injects only faults that an unreplicated module must survive.
 func (r *run) injectUnreplicated(ctx context.Context, s step, module string) error {
-	if err := r.operate(ctx, r.scaling(module, layout.Threads, layout.Workers, 1)); err != nil {
+	if err := r.runOperation(ctx, r.scaleOperation(module, layout.Threads, layout.Workers, 1)); err != nil {
 		return err
 	}
 	faults := r.enabledFaults("kill", killAll, update, scale, backUp)
@@ -121,12 +121,12 @@ func (r *run) injectUnreplicated(ctx context.Context, s step, module string) err
 		case "kill":
 			node := pick(s.random, workers).Node
 			r.logf("  kill %s", node)
-			err = r.crash(ctx, node)
+			err = r.killAndRestart(ctx, node)
 		case killAll:
 			r.logf("  kill all nodes")
-			err = r.crash(ctx, nodes...)
+			err = r.killAndRestart(ctx, nodes...)
 		default:
-			err = r.operate(ctx, r.operation(s, faults[n], module))
+			err = r.runOperation(ctx, r.newOperation(s, faults[n], module))
 		}
 		if err == nil {
 			err = r.awaitHealthy(ctx)
@@ -138,15 +138,15 @@ func (r *run) injectUnreplicated(ctx context.Context, s step, module string) err
 	return r.restoreLayout(ctx, module)
 }
 
-// operationWatch is how long run.disrupt waits for an operation, such as an update, before it undoes the injected
-// fault.
-const operationWatch = 2 * PromisedOutage
+// maxOperationWait is how long disruptOperation waits for the operation to return before it undoes the injected fault.
+const maxOperationWait = 2 * PromisedOutage
 
-// disrupt impairs a node or link before or during an administrative operation, such as an update. The modules must keep
-// serving while the impairment lasts. The operation may fail, but it must not hang once the impairment has ended.
-func (r *run) disrupt(ctx context.Context, s step, leader string, o operation) error {
+// disruptOperation impairs a node or link before or during an administrative operation, such as an update. The modules
+// must keep serving while the impairment lasts. The operation may fail, but it must not hang once the impairment has
+// ended.
+func (r *run) disruptOperation(ctx context.Context, s step, leader string, o operation) error {
 	node, peer := r.chooseVictims(s, leader)
-	fault, offset := r.anyImpairment(s), time.Duration(s.random.Int64N(int64(2*time.Second)))
+	fault, offset := r.randomImpairment(s), time.Duration(s.random.Int64N(int64(2*time.Second)))
 	operating, cancel := context.WithCancel(ctx)
 	var operator sync.WaitGroup
 	defer operator.Wait()
@@ -170,10 +170,12 @@ func (r *run) disrupt(ctx context.Context, s step, leader string, o operation) e
 	if err := sleep(ctx, impairmentDelay); err != nil {
 		return err
 	}
-	began, holds, watches := time.Now(), trueFor(s.holdTime()), trueFor(operationWatch)
+	began, inHoldTime, mayWait := time.Now(), trueFor(s.holdTime()), trueFor(maxOperationWait)
 	undo, err := r.impair(ctx, s, fault, node, peer)
 	if err == nil {
-		err = r.requireService(ctx, s.fault, began, func() bool { return holds() || !returned.Load() && watches() })
+		err = r.requireService(ctx, s.fault, began, func() bool {
+			return inHoldTime() || !returned.Load() && mayWait()
+		})
 	}
 	if err == nil {
 		err = undo()

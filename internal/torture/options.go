@@ -61,7 +61,7 @@ func (o *Options) Complete() error {
 	default:
 		o.Skipped = map[string]string{}
 		for _, fault := range Faults {
-			if missing := o.missingFor(fault); missing != "" {
+			if missing := o.unmetRequirement(fault); missing != "" {
 				o.Skipped[fault] = "requires " + missing
 			} else {
 				o.Faults = append(o.Faults, fault)
@@ -73,7 +73,7 @@ func (o *Options) Complete() error {
 		return err
 	}
 	for _, fault := range o.Faults {
-		if missing := o.missingFor(fault); missing != "" {
+		if missing := o.unmetRequirement(fault); missing != "" {
 			return fmt.Errorf("the fault %s requires %s", fault, missing)
 		}
 	}
@@ -83,8 +83,8 @@ func (o *Options) Complete() error {
 	return nil
 }
 
-// missingFor returns an unmet requirement of a fault, such as "--namespaces", or "" if the fault can be injected.
-func (o *Options) missingFor(fault string) string {
+// unmetRequirement returns what is missing to inject a fault, such as "--namespaces", or "" if nothing is.
+func (o *Options) unmetRequirement(fault string) string {
 	switch {
 	case fault == oneWay && !o.Namespaces:
 		return "--namespaces"

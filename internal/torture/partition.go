@@ -14,22 +14,26 @@ const (
 	staleWindow = time.Second
 )
 
-// silence pauses or partitions a node, in order to test for stale reads. The leaders on that node are replaced, but
-// their processes stay alive. The test then writes a key through the new leaders, and reads that key from the old
-// leaders.
+// provokeStaleReads pauses or partitions a node, so that its leaders are replaced while their processes stay alive. It
+// then writes a key through the new leaders, and reads that key from the old leaders.
 //
 // If s.fault is "depose", three more steps make a stale read likelier. First, the clients are stopped, because an old
 // leader serves no reads while a write is waiting to commit. Second, the node is paused during the election, so that
 // the old leaders' timers do not expire. Third, the node resumes while it is still partitioned, so that the old leaders
 // do not learn of the election.
-func (r *run) silence(ctx context.Context, s step, node string) error {
-	stale, closeStale := pinnedClient(r.state, r.report.injected(), r.cluster.TLS)
-	defer closeStale()
+//
+// If s.fault is "depose", three more steps make a stale read likelier. First, the clients are stopped, because an old
+// leader serves no reads while a write is waiting to commit. Second, the node is paused during the election, so that
+// the old leaders' timers do not expire. Third, the node resumes while it is still partitioned, so that the old leaders
+// do not learn of the election.
+func (r *run) provokeStaleReads(ctx context.Context, s step, node string) error {
+	pinned, closePinned := pinnedClient(r.state, r.report.injected(), r.cluster.TLS)
+	defer closePinned()
 	targets := r.targetsLedBy(node, s.worker)
-	// The client named stale keeps using the leaders that it first connects to, even after they have been replaced.
-	// Read once before the fault, so that it connects to the current leaders.
+	// Read once before the fault, so that the pinned client connects to the current leaders. It keeps using them after
+	// they have been replaced.
 	for _, t := range targets {
-		session{t.load, "pinned", stale}.read(ctx, keyOn(t.worker, t.lastID.Load(), itself))
+		session{t.load, "pinned", pinned}.read(ctx, keyOn(t.worker, t.lastID.Load(), identity))
 	}
 	partitions, pauses := s.fault != "pause", s.fault == "pause" || s.fault == "depose"
 	if s.fault == "depose" {
@@ -59,9 +63,9 @@ func (r *run) silence(ctx context.Context, s step, node string) error {
 	defer readers.Wait()
 	defer stopReading()
 	// Close the client to cancel its reads, because a read that is waiting for a connection ignores its context.
-	context.AfterFunc(reading, closeStale)
+	context.AfterFunc(reading, closePinned)
 	for i, t := range targets {
-		readers.Go(func() { session{t.load, "pinned", stale}.read(reading, acks[i].Key) })
+		readers.Go(func() { session{t.load, "pinned", pinned}.read(reading, acks[i].Key) })
 	}
 	// Check that the modules stay available, unless the fault is "depose". That fault stops the clients, and resumes
 	// the old leaders soon.

@@ -16,9 +16,9 @@ import (
 // are intact and identical.
 func (r *run) verifyReplicas(ctx context.Context) error {
 	for _, module := range slices.Sorted(maps.Keys(r.state.Modules)) {
-		// If a replica is damaged, save the violation in this variable and end the retries. Another attempt could miss
-		// the damage, because the cluster repairs replicas.
-		var found error
+		// Stop retrying as soon as a replica is found damaged. Another attempt could miss the damage, because the
+		// cluster repairs replicas.
+		var diverged error
 		if err := await(ctx, "the verification of "+module, func(ctx context.Context) error {
 			v, err := status.Verify(ctx, r.clients[0], module)
 			for _, c := range v.Copies {
@@ -27,13 +27,13 @@ func (r *run) verifyReplicas(ctx context.Context) error {
 				if c.Verdict == status.Unverified {
 					err = problem
 				} else if c.Verdict != status.Intact {
-					found = violation("diverged", "%v", problem)
+					diverged = violation("diverged", "%v", problem)
 					return nil
 				}
 			}
 			return err
-		}); err != nil || found != nil {
-			return errors.Join(err, found)
+		}); err != nil || diverged != nil {
+			return errors.Join(err, diverged)
 		}
 	}
 	return nil
@@ -49,7 +49,7 @@ func (r *run) damageTable(ctx context.Context, s step, leader string) error {
 	// if s.variant is set, so that some steps run with an empty cache.
 	if _, err := filesIn(dir, ".sst"); err != nil || s.variant {
 		r.logf("  kill %s", node)
-		if err := r.crash(ctx, node); err != nil {
+		if err := r.killAndRestart(ctx, node); err != nil {
 			return err
 		}
 		if err := r.awaitHealthy(ctx); err != nil {

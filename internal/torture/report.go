@@ -86,7 +86,7 @@ func (r *Report) injected() (faults int) {
 
 // summary returns the workload's report. All clients must have stopped.
 func (l *load) summary() WorkloadReport {
-	w := WorkloadReport{Name: l.name, Kills: len(l.pauses)}
+	w := WorkloadReport{Name: l.name, Kills: len(l.failoverTimes)}
 	appends := map[outcome]*int{
 		acknowledged: &w.Acknowledged, stored: &w.Stored, rejected: &w.Rejected, unknown: &w.Unknown,
 	}
@@ -98,7 +98,7 @@ func (l *load) summary() WorkloadReport {
 		}
 	}
 	if w.Kills > 0 {
-		w.Pause = new(pauseOf(l.pauses))
+		w.Pause = new(pauseOf(l.failoverTimes))
 	}
 	return w
 }

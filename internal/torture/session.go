@@ -19,9 +19,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// callLimit is how long a test client waits for an append or a read. A failed append is retried automatically for 30
+// callTimeout is how long a test client waits for an append or a read. A failed append is retried automatically for 30
 // seconds, so the limit must be longer than that.
-const callLimit = 45 * time.Second
+const callTimeout = 45 * time.Second
 
 // These are the names of two special clients. The probe client tests whether a module is available. The burst client
 // writes large records.
@@ -54,7 +54,7 @@ func (s session) append(ctx context.Context, o op, depot string, record any) op 
 	}
 	o.Workload, o.Client, o.Depot, o.Record = s.name, s.client, depot, recordName(v)
 	end := s.history.begin(o)
-	ctx, cancel := context.WithTimeout(ctx, callLimit)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	pending, err := s.router.Append(s.module, depot, v, task.FullAck)
 	if err != nil { // the record was never sent
@@ -77,7 +77,7 @@ func (s session) append(ctx context.Context, o op, depot string, record any) op 
 // read reads a key, and records the operation in the history.
 func (s session) read(ctx context.Context, key string) op {
 	end := s.history.begin(op{Workload: s.name, Client: s.client, Key: key})
-	ctx, cancel := context.WithTimeout(ctx, callLimit)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	result, err := s.workload.read(ctx, s, key)
 	if err != nil {
@@ -127,10 +127,10 @@ func (p pinnedMap) Place(ctx context.Context, module string, after uint64) (*cli
 // Modules implements client.Map. It returns nothing, because sessions never list modules.
 func (pinnedMap) Modules(context.Context) ([]string, error) { return nil, nil }
 
-// pinnedClient returns a client that keeps using the leaders in the given metadata, even after they are replaced. The
-// number argument becomes part of the client's ID, so it must differ in each call.
-func pinnedClient(state *meta.State, number int, security *tls.Config) (router *engine.Router, closeClient func()) {
-	self := link.Peer{ID: fmt.Sprint("pinned client ", number), Incarnation: 1}
+// pinnedClient returns a client that keeps using the leaders in the given metadata, even after they are replaced. Each
+// client needs a unique id.
+func pinnedClient(state *meta.State, id int, security *tls.Config) (router *engine.Router, closeClient func()) {
+	self := link.Peer{ID: fmt.Sprint("pinned client ", id), Incarnation: 1}
 	host := link.New(link.Options{Self: self, Dial: client.Dial(security)})
 	modules := client.New(pinnedMap{state}, host)
 	return engine.NewRouter(modules), sync.OnceFunc(func() {

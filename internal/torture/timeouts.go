@@ -6,23 +6,22 @@ import (
 	"time"
 )
 
-// patience is the default timeout for waiting on the cluster. Exceeding it counts as a hang.
-const patience = 2 * time.Minute
+// hangTimeout is the default timeout for waiting on the cluster. Exceeding it counts as a hang.
+const hangTimeout = 2 * time.Minute
 
-// await calls try() until it returns nil, for up to two minutes (the patience constant). On timeout, await returns a
-// Violation of the kind "hang". If the last error from try() is itself a Violation, await returns that error instead.
-func await(ctx context.Context, what string, try func(ctx context.Context) error) error {
-	return awaitWithin(ctx, patience, what, try)
+// await is awaitWithin with a limit of hangTimeout.
+func await(ctx context.Context, what string, f func(ctx context.Context) error) error {
+	return awaitWithin(ctx, hangTimeout, what, f)
 }
 
-// awaitWithin calls try() until it returns nil, or until the time limit has passed. It reports a timeout in the same
-// way as await.
-func awaitWithin(ctx context.Context, limit time.Duration, what string, try func(ctx context.Context) error) error {
+// awaitWithin retries f until it returns nil or the time limit has passed. On timeout, it returns f's last error if
+// that is a Violation, and otherwise a new Violation of the kind "hang".
+func awaitWithin(ctx context.Context, limit time.Duration, what string, f func(ctx context.Context) error) error {
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	var last error
 	for pause := 10 * time.Millisecond; ; pause = min(pause*3/2, 200*time.Millisecond) {
-		err := try(limited)
+		err := f(limited)
 		if err == nil {
 			return nil
 		}

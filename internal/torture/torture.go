@@ -35,7 +35,7 @@ type run struct {
 	dir      string
 	report   *Report
 	outages  map[string][]time.Duration // keyed by fault name
-	logging  sync.Mutex
+	logMu    sync.Mutex
 	faultLog bytes.Buffer
 
 	cluster *local.Cluster
@@ -131,8 +131,8 @@ func (r *run) refreshState(ctx context.Context) {
 }
 
 func (r *run) logf(format string, args ...any) {
-	r.logging.Lock()
-	defer r.logging.Unlock()
+	r.logMu.Lock()
+	defer r.logMu.Unlock()
 	line := fmt.Sprintf("%8.3fs  %s\n", time.Since(r.began).Seconds(), fmt.Sprintf(format, args...))
 	r.faultLog.WriteString(time.Now().Format("15:04:05.000 ") + line)
 	if r.Log != nil {
@@ -176,7 +176,8 @@ func (r *run) setUp(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, 2*patience, fmt.Errorf("the cluster did not start within %v", 2*patience))
+	ctx, cancel := context.WithTimeoutCause(ctx, 2*hangTimeout,
+		fmt.Errorf("the cluster did not start within %v", 2*hangTimeout))
 	defer cancel()
 	r.logf("start %d nodes in %s", len(nodes), r.dir)
 	started, _, err := r.cluster.Up(ctx, len(nodes))
@@ -193,7 +194,7 @@ func (r *run) setUp(ctx context.Context) (err error) {
 	if err := r.awaitHealthy(ctx); err != nil {
 		return err
 	}
-	for _, module := range []string{ownModule, todoModule} {
+	for _, module := range []string{tortureModule, todoModule} {
 		if !slices.ContainsFunc(r.loads, func(l *load) bool { return l.module == module }) {
 			continue
 		}
@@ -246,8 +247,8 @@ func (r *run) tearDown() (err error) {
 	if r.cluster == nil {
 		return err
 	}
-	all, unlisted := r.cluster.Nodes()
-	err = errors.Join(err, unlisted)
+	all, listErr := r.cluster.Nodes()
+	err = errors.Join(err, listErr)
 	for _, n := range all {
 		if n.PID != 0 {
 			err = errors.Join(err, r.cluster.Kill(context.Background(), n.Name))
@@ -256,9 +257,9 @@ func (r *run) tearDown() (err error) {
 	if len(all) == 0 {
 		return err
 	}
-	crashes, unreadable := r.checkLogs()
+	crashes, logErr := r.checkLogs()
 	r.report.Violations = append(r.report.Violations, crashes...)
-	return errors.Join(err, unreadable)
+	return errors.Join(err, logErr)
 }
 
 // test injects faults under load, and then verifies the final state.
@@ -282,10 +283,10 @@ func (r *run) test(ctx context.Context) error {
 		if err := r.awaitHealthy(ctx); err != nil {
 			return err
 		}
-		if r.reread(ctx); r.checkChanged() {
+		if r.rereadRecent(ctx); r.checkChanged() {
 			break
 		}
-		needsKills := slices.ContainsFunc(r.loads, func(l *load) bool { return len(l.pauses) < r.Kills })
+		needsKills := slices.ContainsFunc(r.loads, func(l *load) bool { return len(l.failoverTimes) < r.Kills })
 		last := !first && (r.Minutes > 0 && time.Now().After(end) || r.Kills > 0 && !needsKills ||
 			r.report.injected() == r.Rounds*len(r.Faults))
 		// Verify the replicas at the end of the run. Also verify them after each fault, because the next fault could

@@ -75,7 +75,7 @@ func TestFaultThatNeedsRoot(t *testing.T) {
 }
 
 func TestModulesLoad(t *testing.T) {
-	for _, name := range []string{ownModule, todoModule} {
+	for _, name := range []string{tortureModule, todoModule} {
 		source, err := sourceOf(name)
 		if err != nil {
 			t.Fatal(err)

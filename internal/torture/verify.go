@@ -25,8 +25,9 @@ func (l *load) checkChanged() (found []*Violation) {
 	return found
 }
 
-// reread reads every recently written key. If a fault has lost a write, this detects the loss right after that fault.
-func (r *run) reread(ctx context.Context) {
+// rereadRecent reads every recently written key. If a fault has lost a write, this detects the loss right after that
+// fault.
+func (r *run) rereadRecent(ctx context.Context) {
 	var readers sync.WaitGroup
 	for _, l := range r.loads {
 		for key := range l.history.takeWritten() {
@@ -36,8 +37,8 @@ func (r *run) reread(ctx context.Context) {
 	readers.Wait()
 }
 
-// records reads a whole depot, and returns how often each record occurs.
-func (s session) records(ctx context.Context, depot string) (map[string]int, error) {
+// countRecords reads a whole depot, and returns how often each record occurs.
+func (s session) countRecords(ctx context.Context, depot string) (map[string]int, error) {
 	page, records := int64(1000), map[string]int{}
 	if depot == bulkDepot {
 		// Read only two records at a time. The "bulk" records can be so large that a bigger page would exceed the size
@@ -68,7 +69,7 @@ func (s session) verifyDepots(ctx context.Context) (found []*Violation, err erro
 	for _, depot := range s.depots {
 		var records map[string]int
 		if err := await(ctx, "the records of depot "+depot, func(ctx context.Context) (err error) {
-			records, err = s.records(ctx, depot)
+			records, err = s.countRecords(ctx, depot)
 			return err
 		}); err != nil {
 			return found, err

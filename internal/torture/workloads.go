@@ -24,19 +24,19 @@ var Workloads = []string{"bank", "set", "register", "todo", "bulk"}
 var layout = placement.Layout{Tasks: 4, Threads: 2, Workers: 2}
 
 const (
-	ownModule  = "Torture"
-	todoModule = "TodoAppModule"
+	tortureModule = "Torture"
+	todoModule    = "TodoAppModule"
 
 	// keyLifetime is the number of appends after which a workload moves on to new keys.
 	keyLifetime = 200
 )
 
 //go:embed module/module.go
-var ownSource string
+var tortureSource string
 
 func sourceOf(module string) (*bundle.Source, error) {
-	if module == ownModule {
-		return &bundle.Source{Files: []bundle.File{{Name: "module.go", Text: ownSource}}}, nil
+	if module == tortureModule {
+		return &bundle.Source{Files: []bundle.File{{Name: "module.go", Text: tortureSource}}}, nil
 	}
 	source := &bundle.Source{}
 	return source, fs.WalkDir(examples.Todo, ".", func(path string, d fs.DirEntry, err error) error {
@@ -59,19 +59,19 @@ type workload interface {
 	read(ctx context.Context, s session, key string) ([]int64, error)
 }
 
-// load is a running workload.
+// A load is a workload together with its state during a run.
 type load struct {
 	workload
 	name, module string
 	depots       []string
 	history      *history
 	lastID       atomic.Int64
-	// pauses holds the failover times. Each is measured from the kill of a leader to the next acknowledged append.
-	pauses []time.Duration
+	// failoverTimes are measured from the kill of a leader to the next acknowledged append.
+	failoverTimes []time.Duration
 }
 
 func newLoad(name string, began time.Time) *load {
-	l := &load{name: name, module: ownModule, history: newHistory(began)}
+	l := &load{name: name, module: tortureModule, history: newHistory(began)}
 	switch name {
 	case "bank":
 		l.workload, l.depots = bank{}, []string{"*transfers"}
@@ -103,9 +103,9 @@ func (l *load) idOn(worker int) int64 {
 
 func workerOf(key any) int { return layout.WorkerOfTask(value.TaskOf(key, layout.Tasks)) }
 
-// keyOn returns a key that is stored on the given worker, for the append with the given ID. The key is a random one of
-// two candidates, which change after every keyLifetime IDs. partitionKey maps a key to the value that the module hashes
-// to choose a task.
+// keyOn chooses a key that is stored on the given worker, for the append with the given ID. It picks one of two keys at
+// random, and moves on to a new pair after every keyLifetime IDs. partitionKey maps a key to the value that the module
+// hashes to choose a task.
 func keyOn(worker int, id int64, partitionKey func(string) any) string {
 	for n, skip := 0, rand.IntN(2); ; n++ {
 		key := fmt.Sprintf("k%d-%d", id/keyLifetime, n)
@@ -118,13 +118,16 @@ func keyOn(worker int, id int64, partitionKey func(string) any) string {
 	}
 }
 
-func itself(key string) any { return key }
+func identity(key string) any { return key }
 
 // bank is a workload that transfers money between accounts in a microbatch topology.
 type bank struct{ accountModel }
 
 func (bank) write(ctx context.Context, s session, worker int, id int64) op {
-	o := op{Key: keyOn(worker, id, itself), To: keyOn(rand.IntN(layout.Workers), id, itself), Value: 1 + rand.Int64N(1000)}
+	o := op{
+		Key: keyOn(worker, id, identity), To: keyOn(rand.IntN(layout.Workers), id, identity),
+		Value: 1 + rand.Int64N(1000),
+	}
 	return s.append(ctx, o, "*transfers", map[string]any{"id": id, "from": o.Key, "to": o.To, "amount": o.Value})
 }
 
@@ -140,7 +143,7 @@ func (bank) read(ctx context.Context, s session, key string) ([]int64, error) {
 type set struct{ setModel }
 
 func (set) write(ctx context.Context, s session, worker int, id int64) op {
-	key := keyOn(worker, id, itself)
+	key := keyOn(worker, id, identity)
 	return s.append(ctx, op{Key: key, Value: id}, "*elements", map[string]any{"key": key, "element": id})
 }
 
@@ -152,7 +155,7 @@ func (set) read(ctx context.Context, s session, key string) ([]int64, error) {
 type register struct{ registerModel }
 
 func (register) write(ctx context.Context, s session, worker int, id int64) op {
-	key := keyOn(worker, id, itself)
+	key := keyOn(worker, id, identity)
 	return s.append(ctx, op{Key: key, Value: id}, "*writes", map[string]any{"key": key, "value": id})
 }
 

@@ -138,7 +138,7 @@ func (s *shop) idempotent() (ok bool) {
 	return ok
 }
 
-// noLong diagnoses a result of toCents that is not a Long.
+// noLong explains the schema error that occurs when a price is not a Long.
 func (s *shop) noLong(text string) {
 	if strings.Contains(text, "String") {
 		s.t.Diagnose("a-text", "toCents returns a string, but the new type is Long. Return an integer (an int64), so that "+
@@ -154,7 +154,7 @@ func (s *shop) noLong(text string) {
 	s.t.Diagnose("not-a-long", "toCents returns a float64, but the new type is Long. Convert the result with int64(...).")
 }
 
-// fails() diagnoses an error from reading a price.
+// fails() diagnoses an error from reading or migrating a price.
 func (s *shop) fails(text string) {
 	if strings.Contains(text, "expects Long") {
 		s.noLong(text)
@@ -168,7 +168,7 @@ func (s *shop) fails(text string) {
 		"type of its argument. If the price is already in cents, return it unchanged.")
 }
 
-// wrong() diagnoses a wrong price.
+// wrong() explains why a price has the wrong value.
 func (s *shop) wrong(p Price, got any, want int) {
 	_, euros := got.(float64)
 	n, _ := got.(int64)

@@ -274,7 +274,7 @@ func (h *hall) bidOf(item string, by any) (bid, bool) {
 	return bid{}, false
 }
 
-// wrongWinner explains why the query returned the wrong winner for an item. winner is the expected winner, or nil if
+// wrongWinner explains why the query returned got instead of the expected winner of an item. A nil winner means that
 // the item should not be in the result.
 func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 	what := fmt.Sprintf(`%s, the "sold" query returned %v as the winner of %q`, when, Value(got), item)
@@ -315,8 +315,8 @@ func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 	}
 }
 
-// elsewhere() diagnoses a partitioning mistake: an item has the wrong winner, and a bid for that item never reached the
-// item's task.
+// elsewhere() diagnoses a partitioning mistake: an item has the wrong winner because a bid never reached the item's
+// task.
 func (h *hall) elsewhere(k *grade.C, when string, answer map[any]any, want M) {
 	if !h.readsAllTasks() {
 		return

@@ -175,7 +175,7 @@ func (p *polls) counted() (ok bool) {
 	return ok
 }
 
-// miscounted diagnoses a wrong vote count.
+// miscounted() explains why a vote count is wrong.
 func (p *polls) miscounted(poll, choice string, got any, want int) {
 	n, _ := got.(int64)
 	code, text := "miscounted", "A count must be the number of people whose latest vote in the poll is for that choice."

@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// docs and home are names of short links. docs hashes to the same task as the link "go", and home to a different task.
+// These are codes of short links. The first hashes to the same task as the code "go", and the second to another task.
 var docs, home = nameOn("docs", "go", 0), nameOn("home", "go", 1)
 
 func Grade(t *grade.T) {
@@ -164,7 +164,7 @@ func (l *links) click(codes ...string) (ok bool) {
 	return ok
 }
 
-// miscounted() explains to the learner why a link's click count is wrong.
+// miscounted() explains why a link's click count is wrong.
 func (l *links) miscounted(k *grade.C, code string, got any, want int) {
 	n, _ := got.(int64)
 	what := fmt.Sprintf("The count for the link %q must be %d, but it is %d.", code, want, n)

@@ -78,7 +78,7 @@ func (c *chat) joins(who, room string) bool {
 	return c.overviews(fmt.Sprintf("%s joined the room %q", who, room))
 }
 
-// says sends a chat message. It then checks the results of the queries "room" and "overview".
+// says() sends a chat message. It then checks the results of the queries "room" and "overview".
 func (c *chat) says(room, id, text string) (ok bool) {
 	c.append("*messages", M{"room": room, "id": id, "text": text})
 	again, adjacent := c.ids[id], c.last == id
@@ -201,8 +201,8 @@ func (c *chat) burst() (ok bool) {
 	return ok && c.overviews(what)
 }
 
-// The survives scenario sends two messages while a fault is injected, and checks that each is stored once. Either order
-// is accepted, because a retry may reorder the messages.
+// survives() sends two messages while a fault is injected, and checks that each is stored once. Either order is
+// accepted, because a retry may reorder the messages.
 func (c *chat) survives() (ok bool) {
 	t := c.t
 	store(t, c.c.Depot("Chat", "*joins"), M{"who": "alice", "room": kitchen})

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// tea, rice and soap are product names. tea and rice hash to the same task. The customers "alice" and "dave" also share
-// a task. These collisions expose a module that omits the product or the customer from a PState key.
+// These are product names. Tea and rice hash to the same task, as do the customers "alice" and "dave". Sharing a task
+// exposes a module that omits the product or the customer from a PState key.
 var tea, rice, soap = nameOn("tea", "alice", 1), nameOn("rice", "alice", 1), nameOn("soap", "alice", 2)
 
 func Grade(t *grade.T) {
@@ -245,8 +245,8 @@ func (s *shop) race() (ok bool) {
 	return ok
 }
 
-// The survives scenario appends a stock arrival and two orders while a fault is injected. The module must finish
-// processing each record, even if no client resends it.
+// survives() appends a stock arrival and two orders while a fault is injected. The module must finish processing each
+// record, even if no client resends it.
 func (s *shop) survives() (ok bool) {
 	t := s.t
 	store(t, s.depot("*arrivals"), M{"id": "a1", "product": tea, "amount": 10})

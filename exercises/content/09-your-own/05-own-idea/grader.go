@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// mostSites limits the fault search. A site is a hop or a write at which a fault can be injected. The grader tries
-// every possible fault only if a run has at most this many sites.
+// mostSites is the largest number of hops and writes for which the grader tries every possible fault. Each hop or write
+// is a site at which a fault can be injected.
 const mostSites = 60
 
 // faults are the kinds of faults to inject.
@@ -26,8 +26,10 @@ func again(h grade.History) string {
 	return "\n  ramaworkshop run 09-your-own/own-idea " + strings.Replace(h.Options(), " --faults", " \\\n    --faults", 1)
 }
 
-// comparedAsGo detects that the learner's Main probably compared a PState value with an int. Such a comparison is
-// always false, because PStates return int64.
+// comparedAsGo guesses whether the learner's Main failed because it compared a PState value with an int. Such a
+// comparison is always false, because PStates return int64.
+//
+// It returns true if Main's error message contains exactly one number, n, and Main read n from a PState.
 //
 // err is the error that Main returned. The result ok is true if the error message contains exactly one number, n, and
 // Main read n from a PState.
@@ -102,7 +104,7 @@ func Grade(t *grade.T) {
 	})
 }
 
-// explain fails the check k if err is not nil. err is the result of the learner's Main in a run with injected faults.
+// explain fails the check k if the learner's Main returned an error in a run with injected faults.
 func explain(k *grade.C, err error, run, injected, replay string) {
 	var failed *TopologyError
 	what := "These faults are enough to reproduce the failure: " + injected + "."

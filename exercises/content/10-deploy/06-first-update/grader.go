@@ -32,8 +32,8 @@ func Grade(t *grade.T) {
 	there, greeted, migrated := false, false, false
 	for _, u := range d.users() {
 		there = there || u.name == "dave"
-		// Set greeted if this user was created by the updated handler, which sets the location to "somewhere". If the
-		// user has edited the location since, check instead that the user signed up after the update.
+		// Look for a user whom the updated handler created. That handler sets the location to "somewhere". If the user
+		// has edited the location since, check instead that the user signed up after the update.
 		greeted = greeted || !edited[u.name] && u.place == "somewhere" ||
 			edited[u.name] && d.SourceChanged(app) && u.since.After(d.UpdatedAt(app))
 		migrated = migrated || grade.Field(u.place, "city") != nil // the next exercise migrates locations

@@ -67,7 +67,7 @@ func Grade(t *grade.T) {
 	}
 }
 
-// handles() checks that the learner's module handles commands correctly on a simulated cluster.
+// handles() checks that the learner's module stores a new user's location as a place. It uses a simulated cluster.
 func handles(t *grade.T) bool {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
@@ -196,8 +196,8 @@ func migrates(t *grade.T) bool {
 	return ok
 }
 
-// wrong() checks one call of the learner's migration function, which was given the old profile and returned (made,
-// err). If the result is incorrect, wrong() returns a finding's code and message.
+// wrong() checks the result of migrating the old profile with the learner's function. If the result is incorrect, it
+// returns the code and message of a finding.
 func wrong(old M, made any, err error) (code, why string) {
 	if err != nil {
 		return "function-fails", fmt.Sprintf("Your migration function failed on the profile %v: %v\nThe function receives "+

@@ -181,8 +181,8 @@ func (d *deployed) runs(name, launch string) (ok bool) {
 // This constant is the sample size, in records, for measuring how the depot *reads is distributed across tasks.
 const some = 500
 
-// shares() counts the records of the depot *reads on each task. The "first" result counts a sample of the oldest
-// records, and "latest" counts a sample of the newest. The "last" result is the time of the newest record.
+// shares() counts the records of the depot *reads per task, in two samples: the first records and the latest ones. It
+// also returns the time of the last record.
 func (d deployed) shares() (first, latest []int, last time.Time) {
 	type read struct {
 		at   int64
