@@ -14,8 +14,8 @@ import (
 type Config struct {
 	// Dir is the data directory. If it is empty, the data is kept in memory.
 	Dir string
-	// Store, if set, is an open database to use instead of Dir. Closing the cluster does not close it. Store is usually
-	// replicated, and Spill is then the underlying local database.
+	// Store, if set, is an open database to use instead of Dir. Closing the cluster does not close it. If Store is
+	// replicated, Spill is the underlying local database, which holds temporary rows.
 	Store, Spill *storage.DB
 	// Scheduler runs the threads; nil means sched.Real.
 	Scheduler sched.Scheduler
@@ -38,8 +38,7 @@ type Config struct {
 	Fail func(topology string, attempt int) error
 	// Room is each thread's memory limit for the rows of batch blocks, in bytes. 0 selects the default.
 	Room int
-	// Memory holds each thread's other memory limits, in addition to the Room field above. StoreMemory is the value for
-	// storage.Options.Memory.
+	// Memory holds each thread's other memory limits. StoreMemory is passed to the store as storage.Options.Memory.
 	Memory      task.Memory
 	StoreMemory int
 	// Budget, if not 0, is a total amount of memory in bytes. Room, Memory and StoreMemory are derived from it.
@@ -56,8 +55,8 @@ type Config struct {
 	// Transport returns the transport to a module's threads in other processes. It is nil if all threads run in this
 	// one.
 	Transport func(p *task.Program) task.Transport
-	// Each start of a thread gets a unique number, counted up from First. First must exceed all the numbers that the
-	// previous process used; see task.Env.
+	// First is the initial value of a counter that gives each thread start a unique number. It must exceed every number
+	// that the previous process used; see task.Env.
 	First uint64
 }
 

@@ -10,12 +10,12 @@ import (
 // fanOut sends n requests to a module's tasks and collects the replies. There may be thousands of requests, so it sends
 // all of them before waiting. A request that is unanswered when ctx ends gets the context's error.
 func (c *Router) fanOut(
-	ctx context.Context, r *running, n int, question func(i int, to task.Reply) task.Message,
+	ctx context.Context, r *running, n int, newRequest func(i int, to task.Reply) task.Message,
 ) ([]any, []error) {
 	fs := make([]*task.Future, n)
 	for i := range fs {
 		fs[i] = task.NewFuture()
-		r.sender.Send(question(i, fs[i]))
+		r.sender.Send(newRequest(i, fs[i]))
 	}
 	answers, errs := make([]any, n), make([]error, n)
 	for i, f := range fs {

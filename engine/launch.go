@@ -29,7 +29,7 @@ func (c *Cluster) Launch(ctx context.Context, m *Module, l Launch) error {
 	}
 	b := c.db.NewBatch()
 	defer b.Close()
-	prog, num, err := c.compiled(m, l, b)
+	prog, num, err := c.compileLaunch(m, l, b)
 	if err != nil {
 		return err
 	}
@@ -47,9 +47,10 @@ func (c *Cluster) Launch(ctx context.Context, m *Module, l Launch) error {
 	return nil
 }
 
-// start starts the threads of a module. Only a replicated simulation uses the last two arguments, which may be nil.
-// "previous" is the thread pool being replaced. "changes" is the storage batch that commits the launch or update (see
-// Cluster.taken).
+// start starts the threads of a module.
+//
+// A replicated simulation also needs the previous thread pool, and the changes that commit the launch or update. Either
+// may be nil, and other schedulers ignore both.
 func (c *Cluster) start(r *running, previous sched.Pool, changes *storage.Batch) (err error) {
 	if sim, ok := c.sched.(*sched.Sim); ok && r.replication.Factor > 1 {
 		replication := r.replication
@@ -64,9 +65,8 @@ func (c *Cluster) start(r *running, previous sched.Pool, changes *storage.Batch)
 	return err
 }
 
-// compiled() compiles a module for a launch. If the launch requires changes to the stored data, they are added to the
-// batch b.
-func (c *Cluster) compiled(m *Module, l Launch, b *storage.Batch) (*task.Program, *numbers, error) {
+// compileLaunch compiles a module for a launch, and adds any required changes of the stored data to b.
+func (c *Cluster) compileLaunch(m *Module, l Launch, b *storage.Batch) (*task.Program, *numbers, error) {
 	num, err := loadNumbers(c.db, m.Name)
 	if err != nil {
 		return nil, nil, err
@@ -79,7 +79,7 @@ func (c *Cluster) compiled(m *Module, l Launch, b *storage.Batch) (*task.Program
 	}
 	if l.After != nil {
 		left := c.db.NewBatch()
-		prog, num, err := c.succeeds(m, l, num, b, left, nil, c.cfg.Journal != nil)
+		prog, num, err := c.compileUpdate(m, l, num, b, left, nil, c.cfg.Journal != nil)
 		if err != nil {
 			left.Close()
 			return nil, nil, err
@@ -102,7 +102,7 @@ func (c *Cluster) compiled(m *Module, l Launch, b *storage.Batch) (*task.Program
 	return prog, num, nil
 }
 
-// taken() returns the callback that commits a launch or update. The callback applies b, which holds the new module's
+// taken returns the callback that commits a launch or update. The callback applies b, which holds the new module's
 // metadata, and adds e to the journal. It runs after the module's threads are opened and before they start.
 func (c *Cluster) taken(b *storage.Batch, e journal.Entry) func() error {
 	return func() error {

@@ -13,9 +13,8 @@ const (
 	MinBudget     = 32 << 20
 )
 
-// divideBudget sizes the caches that all modules share. The store gets a quarter of the budget, and so does the cache
-// of encoded rows. In practice that cache takes half of the budget, because the Go heap doubles between garbage
-// collections.
+// divideBudget gives a quarter of the memory budget to the store, and a quarter to the cache of encoded rows. All
+// modules share both. The row cache can use twice its quota, because the Go heap doubles between garbage collections.
 func (cfg *Config) divideBudget() {
 	budget := cfg.Budget
 	if budget == 0 { // use the default, capped at half of the process's memory limit
@@ -31,10 +30,10 @@ func (cfg *Config) divideBudget() {
 
 // threadLimits returns the memory limits of one thread, given the number of threads. The results are the values for
 // task.Env.Room and task.Env.Memory.
-func (cfg *Config) threadLimits(threads int) (room int, m task.Memory) {
+func (cfg *Config) threadLimits(threads int) (batchMemory int, m task.Memory) {
 	if cfg.Budget == 0 {
 		return cfg.Room, cfg.Memory
 	}
-	each := int(cfg.Budget / 16 / int64(threads))
-	return each, task.Memory{Rows: each, Input: each, Encoded: cfg.Memory.Encoded}
+	perThread := int(cfg.Budget / 16 / int64(threads))
+	return perThread, task.Memory{Rows: perThread, Input: perThread, Encoded: cfg.Memory.Encoded}
 }

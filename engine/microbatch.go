@@ -23,9 +23,9 @@ func (r *running) microbatchAt(module, name string) (int, error) {
 	return 0, notFound(module, "microbatch topology", name, names)
 }
 
-// The microbatch method sends the message that m builds to the named microbatch topology, and waits for the answer.
-func (c *Router) microbatch(
-	ctx context.Context, module, name string, m func(topology int, to task.Reply) task.Message,
+// callMicrobatch sends a request to the named microbatch topology, and waits for the reply.
+func (c *Router) callMicrobatch(
+	ctx context.Context, module, name string, newRequest func(topology int, to task.Reply) task.Message,
 ) (any, error) {
 	r, err := c.module(module)
 	if err != nil {
@@ -40,13 +40,13 @@ func (c *Router) microbatch(
 		return nil, err
 	}
 	f := task.NewFuture()
-	r.sender.Send(m(i, f))
+	r.sender.Send(newRequest(i, f))
 	return c.sched.Wait(ctx, f)
 }
 
 // WaitForMicrobatch implements Client.
 func (c *Router) WaitForMicrobatch(ctx context.Context, module, topology string, records int64) error {
-	_, err := c.microbatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
+	_, err := c.callMicrobatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
 		return &task.Processed{Topology: i, N: records, Reply: to}
 	})
 	if err == nil {
@@ -82,10 +82,9 @@ func (c *Router) isPaused(ctx context.Context, module, topology string) bool {
 	return err == nil && p.Paused
 }
 
-// Leads returns the progress of a microbatch topology on its lead task. That is task 0, which coordinates every
-// microbatch.
+// Leads returns the progress of a microbatch topology on task 0, the lead task that coordinates every microbatch.
 func (c *Router) Leads(ctx context.Context, module, topology string) (task.Progressed, error) {
-	v, err := c.microbatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
+	v, err := c.callMicrobatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
 		return &task.Progress{Topology: i, Reply: to}
 	})
 	p, _ := v.(task.Progressed)
@@ -94,7 +93,7 @@ func (c *Router) Leads(ctx context.Context, module, topology string) (task.Progr
 
 // PauseMicrobatch implements Client.
 func (c *Router) PauseMicrobatch(ctx context.Context, module, topology string, on bool) error {
-	_, err := c.microbatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
+	_, err := c.callMicrobatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
 		return &task.Pause{Topology: i, On: on, Reply: to}
 	})
 	return err

@@ -22,17 +22,18 @@ func (c *Router) DepotPage(
 	return exportPage[task.Followed](ctx, c, r, m, f)
 }
 
-// PStatePage returns one page of the entries of a PState partition. For the first page, leave "after" empty. For the
-// next page, set it to the path of the last entry received. The page is limited in entries and in bytes.
+// PStatePage returns one page of the entries of a PState partition. lastPath is the path of the previous page's last
+// entry, or empty for the first page. Both the entry count and the byte size of a page are limited.
 func (c *Router) PStatePage(
-	ctx context.Context, module, name string, partition int, after []any,
+	ctx context.Context, module, name string, partition int, lastPath []any,
 ) (task.EntryPage, error) {
 	r, i, err := c.pstatePartition(module, name, partition)
 	if err != nil {
 		return task.EntryPage{}, err
 	}
 	f := task.NewFuture()
-	vs, err := exportPage[[]any](ctx, c, r, &task.ExportPState{Task: partition, PState: i, After: after, Reply: f}, f)
+	m := &task.ExportPState{Task: partition, PState: i, After: lastPath, Reply: f}
+	vs, err := exportPage[[]any](ctx, c, r, m, f)
 	if err != nil {
 		return task.EntryPage{}, err
 	}

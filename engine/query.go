@@ -19,9 +19,9 @@ func (r *running) queryAt(module, name string) (int, error) {
 	return 0, notFound(module, "query topology", name, names)
 }
 
-// answerSlack is how long a client keeps waiting after a query's timeout. The delay gives the task thread time to send
-// its own timeout error, which has more detail.
-const answerSlack = 50 * time.Millisecond
+// queryGracePeriod is how long a client keeps waiting after a query's timeout. The delay gives the task thread time to
+// send its own timeout error, which has more detail.
+const queryGracePeriod = 50 * time.Millisecond
 
 // Invoke implements Client. If the query starts with a partitioner that depends only on the arguments, Invoke evaluates
 // the partitioner and sends the query directly to the target task.
@@ -50,15 +50,15 @@ func (c *Router) Invoke(ctx context.Context, module, query string, args []any) (
 	} else {
 		r.sender.Send(ask)
 	}
-	in := ctx
+	waitCtx := ctx
 	// Enforce the timeout here only for a local module. For a remote module, the worker enforces it.
 	if c.sched.RealTime() && r.env != nil {
 		var cancel context.CancelFunc
-		in, cancel = context.WithTimeout(ctx, r.prog.QueryLimit(i)+answerSlack)
+		waitCtx, cancel = context.WithTimeout(ctx, r.prog.QueryLimit(i)+queryGracePeriod)
 		defer cancel()
 	}
-	v, err := c.sched.Wait(in, f)
-	if err != nil && ctx.Err() == nil && in.Err() != nil {
+	v, err := c.sched.Wait(waitCtx, f)
+	if err != nil && ctx.Err() == nil && waitCtx.Err() != nil {
 		return nil, r.prog.QueryBusy(i)
 	}
 	if err != nil {

@@ -28,13 +28,13 @@ func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, er
 	if err != nil {
 		return nil, err
 	}
-	var ended []any
+	var finished []any
 	for _, m := range ms {
 		if m.Done == m.Tasks {
-			ended = append(ended, int64(num.objects[m.Object]))
+			finished = append(finished, int64(num.objects[m.Object]))
 		}
 	}
-	return value.Encode(nil, value.NewList(num.bytes(), value.NewList(ended...))), nil
+	return value.Encode(nil, value.NewList(num.bytes(), value.NewList(finished...))), nil
 }
 
 // pendingMigrations asks the tasks for the progress of any migrations that may be unfinished.
@@ -42,19 +42,19 @@ func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, er
 // The request has a timeout, because a task may be stuck in the faulty user code that the update is meant to fix. On a
 // timeout, the result is nil, and all migrations count as unfinished.
 func (c *Cluster) pendingMigrations(ctx context.Context, module string, num *numbers) ([]Migrating, error) {
-	some := false
+	hasMigration := false
 	for _, shape := range num.shapes {
 		_, pstates := pstate.StoredMigration(shape)
 		_, depots := storedDepotMigration(shape)
-		some = some || pstates || depots
+		hasMigration = hasMigration || pstates || depots
 	}
-	if !some {
+	if !hasMigration {
 		return nil, nil
 	}
-	soon, cancel := context.WithTimeout(ctx, 3*time.Second)
+	waitCtx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
-	ms, err := c.Migrations(soon, module)
-	if soon.Err() != nil && ctx.Err() == nil {
+	ms, err := c.Migrations(waitCtx, module)
+	if waitCtx.Err() != nil && ctx.Err() == nil {
 		return nil, nil
 	}
 	return ms, err
@@ -63,12 +63,12 @@ func (c *Cluster) pendingMigrations(ctx context.Context, module string, num *num
 // Check validates a launch without performing it. If l.After holds the metadata of a running module, Check validates an
 // update of that module instead. It then returns the topologies and sources that the update adds or removes.
 func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
-	do := "launch"
+	action := "launch"
 	if l.After != nil {
-		do = "update"
+		action = "update"
 	}
 	if err := l.check(); err != nil {
-		return nil, fmt.Errorf("%s %s: %w", do, m.Name, err)
+		return nil, fmt.Errorf("%s %s: %w", action, m.Name, err)
 	}
 	b := storage.NewDetachedBatch() // this is a dry run, so the batch is never applied
 	defer b.Close()
@@ -78,15 +78,15 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 		_, err := compile(m, l, num, c.program, false)
 		return &Readings{}, err
 	}
-	prog, now, err := c.succeeds(m, l, num, b, b, c.dependents, false)
+	prog, updated, err := c.compileUpdate(m, l, num, b, b, c.dependents, false)
 	if err != nil {
 		return nil, err
 	}
-	was, _, err := readMetadata(m.Name, l.After)
+	old, _, err := readMetadata(m.Name, l.After)
 	if err != nil {
 		return nil, err
 	}
-	return &Readings{Gone: was.removedSources(now), New: was.addedSources(prog)}, nil
+	return &Readings{Gone: old.removedSources(updated), New: old.addedSources(prog)}, nil
 }
 
 // Settle deletes the data that a cross-process update has made obsolete. Call it once all of the
@@ -112,23 +112,23 @@ func (c *Cluster) Copy(module string, tasks []int) (*storage.Copy, error) {
 	return c.db.Copy(r.prog.ID, tasks), nil
 }
 
-// succeeds() compiles m as an update of a running module. l.After holds the old module's metadata. The "local" argument
-// holds the numeric object IDs from this process's store.
+// compileUpdate compiles m as an update of a running module. l.After holds the old module's metadata, and localIDs
+// holds the object IDs in this process's store.
 //
-// The method adds deletions to two batches. The batch b deletes data left by an earlier failed update. The batch
-// "obsolete" deletes data that m no longer uses.
+// It adds deletions to two batches: leftovers for the data of an earlier failed update, and obsolete for the data that
+// m no longer uses.
 //
 // checkDependents, if not nil, verifies that m still provides the objects that other modules mirror. A starting worker
 // passes nil to avoid a deadlock: the check contacts the other modules' workers, which may be waiting for this worker.
-func (c *Router) succeeds(
-	m *Module, l Launch, local *numbers, b, obsolete *storage.Batch,
+func (c *Router) compileUpdate(
+	m *Module, l Launch, localIDs *numbers, leftovers, obsolete *storage.Batch,
 	checkDependents func(*task.Program) error, journaled bool,
 ) (*task.Program, *numbers, error) {
-	num, ended, err := readMetadata(m.Name, l.After)
+	num, finished, err := readMetadata(m.Name, l.After)
 	if err != nil {
 		return nil, nil, err
 	}
-	num.options = local.options
+	num.options = localIDs.options
 	first := num.next
 	if l.Tasks != num.tasks {
 		return nil, nil, fmt.Errorf("update %s: %w: the module has %d tasks, and the number of tasks cannot be "+
@@ -140,22 +140,22 @@ func (c *Router) succeeds(
 		return nil, nil, err
 	}
 	done := func(_ *task.Program, object int, _ *value.Map, _ int64, on bool) (bool, error) {
-		for _, o := range value.ElemsOf(ended) {
+		for _, o := range value.ElemsOf(finished) {
 			on = on && o != int64(object)
 		}
 		return !on, nil
 	}
-	var needed error
+	var dependentsErr error
 	if checkDependents != nil {
-		needed = checkDependents(prog)
+		dependentsErr = checkDependents(prog)
 	}
-	if err := pstate.Join(num.deletable(l.Delete), needed, c.evolve(prog, num, obsolete, done)); err != nil {
+	if err := pstate.Join(num.deletable(l.Delete), dependentsErr, c.evolve(prog, num, obsolete, done)); err != nil {
 		return nil, nil, fmt.Errorf("update %s: %w", m.Name, err)
 	}
 	num.forget(obsolete, prog, m.Name)
-	for _, name := range local.names() {
-		if i := local.objects[name]; i >= first && num.objects[name] != i {
-			local.empty(b, prog, name)
+	for _, name := range localIDs.names() {
+		if i := localIDs.objects[name]; i >= first && num.objects[name] != i {
+			localIDs.empty(leftovers, prog, name)
 		}
 	}
 	return prog, num, nil
@@ -168,12 +168,12 @@ func readMetadata(module string, b []byte) (*numbers, *value.List, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	var kept []byte
-	ended := value.NewList()
+	var encoded []byte
+	finished := value.NewList()
 	if both, ok := v.(*value.List); ok && both.Len() == 2 {
-		kept, _ = both.At(0).([]byte)
-		ended, _ = both.At(1).(*value.List)
+		encoded, _ = both.At(0).([]byte)
+		finished, _ = both.At(1).(*value.List)
 	}
-	num, err := readNumbers(module, kept)
-	return num, ended, err
+	num, err := readNumbers(module, encoded)
+	return num, finished, err
 }

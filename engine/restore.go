@@ -15,7 +15,7 @@ func (c *Router) CheckRestore(m *Module, l Launch) error {
 	if err != nil {
 		return err
 	}
-	known := num.next
+	firstNewID := num.next
 	prog, err := compile(m, l, num, c.program, false)
 	if err != nil {
 		return err
@@ -28,11 +28,11 @@ func (c *Router) CheckRestore(m *Module, l Launch) error {
 		sources = append(sources, mb.Sources...)
 	}
 	for _, s := range sources {
-		// Reject a source whose mirrored module was relaunched after the backup. Such a source has a new stored name,
-		// so its object number is one that the backup does not have (s.Object >= known).
-		if of := prog.Depots[s.Depot].Mirror; of != nil && s.Object >= known {
+		// Reject a source whose mirrored module was relaunched after the backup. The relaunch changes the source's
+		// stored name, so compile has given the source a new object ID.
+		if mirror := prog.Depots[s.Depot].Mirror; mirror != nil && s.Object >= firstNewID {
 			return fmt.Errorf("module %s has been launched again since the backup, so the saved offsets do not apply to its "+
-				"depot %s: restore %[1]s from its backup first", of.Module, of.Object)
+				"depot %s: restore %[1]s from its backup first", mirror.Module, mirror.Object)
 		}
 	}
 	return nil

@@ -36,7 +36,7 @@ func TestModuleScripts(t *testing.T) {
 	}
 	for _, f := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(f), ".txt"), func(t *testing.T) {
-			disk := stored{}
+			disk := storeCopy{}
 			defer runenv.Set(runenv.Set(runenv.Settings{Tap: disk.apply}))
 			dir := t.TempDir()
 			open := func() *Cluster { return NewCluster(OnDisk(dir), Seed(1)) }
@@ -57,9 +57,9 @@ func TestModuleScripts(t *testing.T) {
 					}
 					err = c.Update(t.Context(), parseModule(d.Input), o)
 				case "append":
-					v, bad := value.Parse(d.Input)
-					if bad != nil {
-						d.Fatalf(t, "%v", bad)
+					v, parseErr := value.Parse(d.Input)
+					if parseErr != nil {
+						d.Fatalf(t, "%v", parseErr)
 					}
 					_, err = c.Depot("M", d.CmdArgs[0].Key).Append(t.Context(), v)
 				case "select":
@@ -108,10 +108,10 @@ func parseModule(text string) *ModuleDef {
 	})
 }
 
-// stored is an in-memory copy of the store's contents. It is built by replaying the store's write batches.
-type stored map[string][]byte
+// storeCopy is an in-memory copy of the store's contents. It is built by replaying the store's write batches.
+type storeCopy map[string][]byte
 
-func (s stored) apply(b *storage.Batch) {
+func (s storeCopy) apply(b *storage.Batch) {
 	b.Each(func(key, val []byte, ranged bool) {
 		switch {
 		case ranged:
@@ -125,7 +125,7 @@ func (s stored) apply(b *storage.Batch) {
 }
 
 // String lists the objects of each module, with each object's numeric ID and row count.
-func (s stored) String() string {
+func (s storeCopy) String() string {
 	var b strings.Builder
 	names := map[string]string{}
 	for _, k := range slices.Sorted(maps.Keys(s)) {

@@ -13,31 +13,31 @@ type Reading struct{ Topology, Depot string }
 // sources. New lists the added sources that will skip the records already in their depot.
 type Readings struct{ Gone, New []Reading }
 
-// removedSources returns the topologies and sources that an update removes. If a whole topology is removed, its sources
-// are not listed separately. The receiver describes the old module, and the argument describes the new one.
-func (n *numbers) removedSources(now *numbers) []Reading {
+// removedSources returns the topologies and sources that are in n but not in updated. If a whole topology is removed,
+// its sources are not listed separately.
+func (n *numbers) removedSources(updated *numbers) []Reading {
 	var out []Reading
 	for _, name := range n.names() {
 		kind, topology, _ := strings.Cut(name, " ")
-		if _, stays := now.objects[name]; stays || kind != "topology" && kind != "microbatch" {
+		if _, kept := updated.objects[name]; kept || kind != "topology" && kind != "microbatch" {
 			continue
 		}
 		r := Reading{Topology: topology}
-		for of := range n.objects {
-			source, is := strings.CutPrefix(name, of+" source *")
-			if !is {
+		for parent := range n.objects {
+			source, ok := strings.CutPrefix(name, parent+" source *")
+			if !ok {
 				continue
 			}
 			// Reduce the source to its depot's name, by cutting off two optional suffixes: the source's ID and the
 			// mirror's target.
 			source, _, _ = strings.Cut(source, " id ")
 			source, _, _ = strings.Cut(source, "*")
-			r = Reading{strings.TrimPrefix(of, kind+" "), "*" + source}
-			if _, stays := now.objects[of]; !stays {
+			r = Reading{strings.TrimPrefix(parent, kind+" "), "*" + source}
+			if _, kept := updated.objects[parent]; !kept {
 				r = Reading{}
 			}
 		}
-		if _, there := now.objects[r.Depot]; r.Topology != "" && (r.Depot == "" || there) {
+		if _, depotKept := updated.objects[r.Depot]; r.Topology != "" && (r.Depot == "" || depotKept) {
 			out = append(out, r)
 		}
 	}
@@ -50,8 +50,8 @@ func (n *numbers) addedSources(p *task.Program) []Reading {
 	sources := func(t *task.Topology, all []task.Source) {
 		for _, s := range all {
 			d := &p.Depots[s.Depot]
-			old := d.Every == 0 && (d.Object < n.next || d.Mirror != nil) // the depot may already have records
-			if old && s.Object >= n.next && s.Start.From == task.FromEnd {
+			mayHaveRecords := d.Every == 0 && (d.Object < n.next || d.Mirror != nil)
+			if mayHaveRecords && s.Object >= n.next && s.Start.From == task.FromEnd {
 				out = append(out, Reading{t.Name, d.Name})
 			}
 		}

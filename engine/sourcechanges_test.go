@@ -16,18 +16,19 @@ func TestRemovedSources(t *testing.T) {
 		}
 		return n
 	}
-	was := numbered("*d", "*old", "*m", "$$p", "query q", "topology a", "topology a source *d", "topology a source *d id x",
+	old := numbered("*d", "*old", "*m", "$$p", "query q",
+		"topology a", "topology a source *d", "topology a source *d id x",
 		"topology a source *old", "topology a source *m*theirs of module 3", "microbatch b", "microbatch b source *d")
 	for _, c := range []struct {
-		now  *numbers
-		want string
+		updated *numbers
+		want    string
 	}{
-		{was, "[]"},
+		{old, "[]"},
 		{numbered("*d", "*m", "topology a", "topology a source *d"), "[{b } {a *d} {a *m}]"},
 		{numbered("*d", "*m", "topology b", "topology b source *d"), "[{b } {a }]"},
 	} {
-		if got := fmt.Sprint(was.removedSources(c.now)); got != c.want {
-			t.Errorf("of %v gone are %s, want %s", c.now.names(), got, c.want)
+		if got := fmt.Sprint(old.removedSources(c.updated)); got != c.want {
+			t.Errorf("of %v gone are %s, want %s", c.updated.names(), got, c.want)
 		}
 	}
 }

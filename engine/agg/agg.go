@@ -43,8 +43,7 @@ type Agg struct {
 	finish  func(e *path.Env, acc any) (any, error)
 	// toStored converts the state to the value to store. If toStored is nil, the state is stored unchanged.
 	toStored func(acc any) any
-	// rowPath, if set, builds the path that Agg.Path returns. If rowPath is nil, the path replaces the whole stored
-	// value with the result of Step.
+	// rowPath, if set, overrides Agg.Path. The default path replaces the whole stored value with the result of Step.
 	rowPath func(args []any) []path.Nav
 	// join merges a partial result into a stored collection in place. It is nil if the state is not
 	// a collection.
@@ -108,10 +107,9 @@ func (a *Agg) Path(args []any) []path.Nav {
 	return []path.Nav{{Name: "Term", Fn: a.Func(), Args: args}}
 }
 
-// PartPath returns a transform path that merges a Combiner's partial result (the part argument) into a value in a
-// PState. The path stores the result of Finish, not the intermediate state. This is safe because a Batch updates each
-// value only once.
-func (a *Agg) PartPath(part any) []path.Nav {
+// PartPath returns a transform path that merges a Combiner's partial result into a value in a PState. The path stores
+// the result of Finish, not the intermediate state. This is safe because a Batch updates each value only once.
+func (a *Agg) PartPath(partial any) []path.Nav {
 	f := a.term(1, func(e *path.Env, acc any, args []any) (any, error) {
 		if acc == nil {
 			return a.Finish(e, args[0])
@@ -122,7 +120,7 @@ func (a *Agg) PartPath(part any) []path.Nav {
 		}
 		return a.Finish(e, acc)
 	}, true)
-	return []path.Nav{{Name: "Term", Fn: f, Args: []any{part}}}
+	return []path.Nav{{Name: "Term", Fn: f, Args: []any{partial}}}
 }
 
 // Func returns the aggregator as a path.Func. The function takes the stored value and a row's arguments, and returns

@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// at returns a Part that extracts index i of a List.
-func at(i int) agg.Part {
+// elemAt returns a Part that extracts index i of a List.
+func elemAt(i int) agg.Part {
 	return func(_ *path.Env, elem any) (any, error) { return elem.(*value.List).At(i), nil }
 }
 
@@ -33,22 +33,22 @@ var (
 	}}
 )
 
-func starting(v any) func(*path.Env) (any, error) {
+func constant(v any) func(*path.Env) (any, error) {
 	return func(*path.Env) (any, error) { return v, nil }
 }
 
 // configuredAggs lists the aggregators that take options.
 var configuredAggs = map[string]*agg.Agg{
-	"top 2":           agg.Top(agg.Ranking{N: 2, ID: at(0), Sort: at(1)}),
-	"top 2 ascending": agg.Top(agg.Ranking{N: 2, ID: at(0), Sort: at(1), Ascending: true}),
+	"top 2":           agg.Top(agg.Ranking{N: 2, ID: elemAt(0), Sort: elemAt(1)}),
+	"top 2 ascending": agg.Top(agg.Ranking{N: 2, ID: elemAt(0), Sort: elemAt(1), Ascending: true}),
 	"limit 2":         agg.Limit(2, false, false),
 	"limit 2 sorted":  agg.Limit(2, true, false),
 	"limit 2 reverse": agg.Limit(2, true, true),
-	"longest":         agg.Own(agg.Combiner, 1, false, starting(""), longest),
-	"weighted":        agg.Own(agg.Accumulator, 2, false, starting(int64(1)), weighted),
+	"longest":         agg.Own(agg.Combiner, 1, false, constant(""), longest),
+	"weighted":        agg.Own(agg.Accumulator, 2, false, constant(int64(1)), weighted),
 }
 
-func named(name string) *agg.Agg {
+func lookupAgg(name string) *agg.Agg {
 	if a := configuredAggs[name]; a != nil {
 		return a
 	}
@@ -132,7 +132,7 @@ func TestValues(t *testing.T) {
 		{"weighted", [][]any{{int64(2), int64(3)}, {int64(1), int64(1)}}, "161"},
 		{"weighted", one(int64(2)), "error: weighted takes 2 arguments, but got 1"},
 	} {
-		v, err := aggregateRows(named(c.name), c.rows)
+		v, err := aggregateRows(lookupAgg(c.name), c.rows)
 		got := value.String(v)
 		if s, ok := v.(string); ok {
 			got = s
@@ -200,7 +200,7 @@ func TestCombinersAreLawful(t *testing.T) {
 	}
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
-			a, e := named(name), &path.Env{}
+			a, e := lookupAgg(name), &path.Env{}
 			rapid.Check(t, func(t *rapid.T) {
 				var rows [][]any
 				for range rapid.IntRange(0, 12).Draw(t, "rows") {
@@ -321,7 +321,7 @@ func TestAggregateIntoPState(t *testing.T) {
 					all = false
 				}
 				for field := range fields {
-					if got := contents(t, p, field, all); !value.Equal(got, all) {
+					if got := readField(t, p, field, all); !value.Equal(got, all) {
 						t.Fatalf("%s: %s, want %s", field, value.String(got), value.String(all))
 					}
 				}
@@ -330,9 +330,9 @@ func TestAggregateIntoPState(t *testing.T) {
 	}
 }
 
-// contents reads a field from the partition. A subindexed collection is copied into an in-memory collection of the same
-// type as the last argument.
-func contents(t *rapid.T, p *pstate.Partition, field string, like any) any {
+// readField reads a field from the partition. A subindexed collection is copied into an in-memory collection of the
+// same type as prototype.
+func readField(t *rapid.T, p *pstate.Partition, field string, prototype any) any {
 	read := func(more ...path.Nav) (out []any, err error) {
 		c, err := path.Compile(append([]path.Nav{{Name: "Key", Args: []any{field}}}, more...))
 		if err == nil {
@@ -347,7 +347,7 @@ func contents(t *rapid.T, p *pstate.Partition, field string, like any) any {
 	if err != nil {
 		t.Fatal(err)
 	}
-	switch like.(type) {
+	switch prototype.(type) {
 	case *value.Set:
 		return value.NewSet(vs...)
 	case *value.Map:

@@ -28,17 +28,17 @@ func Names() []string {
 
 var builtins = []*Agg{
 	count,
-	newCombiner("aggs.Sum", always(int64(0)), named("aggs.Sum", op.Plus)),
+	newCombiner("aggs.Sum", constant(int64(0)), bindName("aggs.Sum", op.Plus)),
 	newCombiner("aggs.Min", nil, minOrMax("aggs.Min", op.Smaller)),
 	newCombiner("aggs.Max", nil, minOrMax("aggs.Max", op.Larger)),
 	avg,
-	falseForNil(newCombiner("aggs.And", always(true), func(a, b any) (any, error) {
+	falseForNil(newCombiner("aggs.And", constant(true), func(a, b any) (any, error) {
 		if value.Truthy(a) {
 			return b, nil
 		}
 		return a, nil
 	})),
-	falseForNil(newCombiner("aggs.Or", always(false), func(a, b any) (any, error) {
+	falseForNil(newCombiner("aggs.Or", constant(false), func(a, b any) (any, error) {
 		if value.Truthy(a) {
 			return a, nil
 		}
@@ -55,18 +55,18 @@ var builtins = []*Agg{
 }
 
 var count = &Agg{
-	Name: "aggs.Count", start: always(int64(0)),
+	Name: "aggs.Count", start: constant(int64(0)),
 	step:    func(_ *path.Env, acc any, _ []any) (any, error) { return op.Plus("aggs.Count", acc, int64(1)) },
-	combine: plain(named("aggs.Count", op.Plus)),
+	combine: ignoreEnv(bindName("aggs.Count", op.Plus)),
 }
 
 // avg computes an average. Its state is the List [sum, row count]. The sum is a Double, so that it cannot overflow.
 var avg = &Agg{
-	Name: "aggs.Avg", Args: 1, AtEnd: true, start: always(value.NewList(0.0, int64(0))),
+	Name: "aggs.Avg", Args: 1, AtEnd: true, start: constant(value.NewList(0.0, int64(0))),
 	step: func(_ *path.Env, acc any, args []any) (any, error) {
 		return addSumAndCount(acc, value.NewList(args[0], int64(1)))
 	},
-	combine: plain(addSumAndCount),
+	combine: ignoreEnv(addSumAndCount),
 	finish: func(_ *path.Env, acc any) (any, error) {
 		l := acc.(*value.List)
 		n := l.At(1).(int64)
@@ -106,11 +106,11 @@ var remove = &Agg{
 	rowPath: func([]any) []path.Nav { return []path.Nav{{Name: "None"}} },
 }
 
-func always(v any) func(*path.Env) (any, error) {
+func constant(v any) func(*path.Env) (any, error) {
 	return func(*path.Env) (any, error) { return v, nil }
 }
 
-func named(name string, f func(caller string, a, b any) (any, error)) func(a, b any) (any, error) {
+func bindName(name string, f func(caller string, a, b any) (any, error)) func(a, b any) (any, error) {
 	return func(a, b any) (any, error) { return f(name, a, b) }
 }
 
@@ -133,7 +133,7 @@ func minOrMax(name string, f func(caller string, a, b any) (any, error)) func(a,
 	}
 }
 
-func plain(f func(a, b any) (any, error)) func(e *path.Env, a, b any) (any, error) {
+func ignoreEnv(f func(a, b any) (any, error)) func(e *path.Env, a, b any) (any, error) {
 	return func(_ *path.Env, a, b any) (any, error) { return f(a, b) }
 }
 
@@ -142,7 +142,7 @@ func newCombiner(name string, start func(*path.Env) (any, error), f func(a, b an
 	return &Agg{
 		Name: name, Args: 1, start: start,
 		step:    func(_ *path.Env, acc any, args []any) (any, error) { return f(acc, args[0]) },
-		combine: plain(f),
+		combine: ignoreEnv(f),
 	}
 }
 

@@ -43,7 +43,7 @@ func listStep(f func(l *value.List, args []any) (any, error)) stepFunc {
 }
 
 var vecAgg = &Agg{
-	Name: "aggs.VecAgg", Args: 1, Grows: true, start: always(value.EmptyList),
+	Name: "aggs.VecAgg", Args: 1, Grows: true, start: constant(value.EmptyList),
 	step: listStep(func(l *value.List, args []any) (any, error) { return l.Append(args[0]), nil }),
 	combine: asCombine(listStep(func(l *value.List, part []any) (any, error) {
 		return l.Append(value.ElemsOf(part[0].(*value.List))...), nil
@@ -74,7 +74,7 @@ func mapStep(name string, f func(m *value.Map, args []any) (any, error)) stepFun
 var mapAgg = &Agg{
 	Name: "aggs.MapAgg", Args: 2, Grows: true,
 	step:    mapStep("aggs.MapAgg", func(m *value.Map, args []any) (any, error) { return m.Set(args[0], args[1]), nil }),
-	combine: asCombine(mapStep("aggs.MapAgg", merged)),
+	combine: asCombine(mapStep("aggs.MapAgg", mergeMaps)),
 	rowPath: func(args []any) []path.Nav {
 		return []path.Nav{{Name: "Key", Args: args[:1]}, {Name: "TermVal", Args: args[1:]}}
 	},
@@ -84,11 +84,11 @@ var mapAgg = &Agg{
 // mergeAgg merges Maps. It treats a record as a Map and nil as an empty Map.
 var mergeAgg = &Agg{
 	Name: "aggs.Merge", Args: 1, Grows: true,
-	step: mapStep("aggs.Merge", merged), combine: asCombine(mapStep("aggs.Merge", merged)),
+	step: mapStep("aggs.Merge", mergeMaps), combine: asCombine(mapStep("aggs.Merge", mergeMaps)),
 	join: mergeInto, rowIsPartial: true,
 }
 
-func merged(m *value.Map, args []any) (any, error) {
+func mergeMaps(m *value.Map, args []any) (any, error) {
 	more, err := asMap(args[0])
 	if err != nil || m.Len() == 0 {
 		return more, err
@@ -148,9 +148,9 @@ var multiSet = &Agg{
 			return err
 		}
 		for x, n := range part.(*value.Map).All() {
-			was, _, err := s.Get(x)
-			if err == nil && was != nil {
-				n, err = op.Plus("aggs.MultiSet", was, n)
+			old, _, err := s.Get(x)
+			if err == nil && old != nil {
+				n, err = op.Plus("aggs.MultiSet", old, n)
 			}
 			if err == nil {
 				err = s.Put(x, n)
@@ -165,9 +165,9 @@ var multiSet = &Agg{
 
 // addCount returns the multiset m with the count of x increased by n.
 func addCount(m *value.Map, x, n any) (any, error) {
-	if was, _ := m.Get(x); was != nil {
+	if old, _ := m.Get(x); old != nil {
 		var err error
-		if n, err = op.Plus("aggs.MultiSet", was, n); err != nil {
+		if n, err = op.Plus("aggs.MultiSet", old, n); err != nil {
 			return nil, err
 		}
 	}
@@ -178,7 +178,7 @@ type stepFunc = func(e *path.Env, acc any, args []any) (any, error)
 
 // collectionStep wraps f as an aggregator's step function, whose accumulator is a collection of type T. A nil
 // accumulator counts as empty, and one of another type is an error.
-func collectionStep[T any](name, wants string, empty T, f func(c T, args []any) (any, error)) stepFunc {
+func collectionStep[T any](name, typeName string, empty T, f func(c T, args []any) (any, error)) stepFunc {
 	return func(_ *path.Env, acc any, args []any) (any, error) {
 		c, ok := acc.(T)
 		switch {
@@ -186,7 +186,7 @@ func collectionStep[T any](name, wants string, empty T, f func(c T, args []any) 
 			c = empty
 		case !ok:
 			return nil, fmt.Errorf("%s expects the current value to be %s, but found %s: "+
-				"%s", name, wants, value.Describe(acc), value.Brief(acc))
+				"%s", name, typeName, value.Describe(acc), value.Brief(acc))
 		}
 		return f(c, args)
 	}

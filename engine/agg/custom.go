@@ -13,16 +13,16 @@ func Own(kind Kind, args int, grows bool, start func(e *path.Env) (any, error), 
 	a := &Agg{
 		Name: f.Name, Kind: kind, Args: args, Grows: grows, start: start,
 		step: func(e *path.Env, acc any, args []any) (any, error) {
-			return nested(f.Call(e, append([]any{acc}, args...)))
+			return checkNesting(f.Call(e, append([]any{acc}, args...)))
 		},
 	}
 	if kind == Combiner {
-		a.combine = func(e *path.Env, x, y any) (any, error) { return nested(f.Call(e, []any{x, y})) }
+		a.combine = func(e *path.Env, x, y any) (any, error) { return checkNesting(f.Call(e, []any{x, y})) }
 	}
 	return a
 }
 
-func nested(v any, err error) (any, error) {
+func checkNesting(v any, err error) (any, error) {
 	if err != nil {
 		return nil, err
 	}

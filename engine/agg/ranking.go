@@ -45,9 +45,9 @@ func Limit(n int, sorted, reverse bool) *Agg {
 	}
 	a := r.agg("aggs.Limit", func(args []any) any { return value.NewList(slices.Clone(args)...) })
 	a.Args, a.AtEnd = -1, true
-	if first := a.finish; sorted {
+	if finish := a.finish; sorted {
 		a.finish = func(e *path.Env, acc any) (any, error) {
-			l, err := first(e, acc)
+			l, err := finish(e, acc)
 			if err != nil {
 				return nil, err
 			}
@@ -66,7 +66,7 @@ func (r Ranking) agg(name string, elem func(args []any) any) *Agg {
 	append := collectionStep(name, "a List", value.EmptyList, func(l *value.List, elems []any) (any, error) {
 		return l.Append(elems...), nil
 	})
-	with := func(e *path.Env, acc any, elems ...any) (any, error) {
+	add := func(e *path.Env, acc any, elems ...any) (any, error) {
 		all, err := append(e, acc, elems)
 		if l, ok := all.(*value.List); ok && l.Len() >= 2*r.N {
 			return r.topN(e, l)
@@ -74,9 +74,9 @@ func (r Ranking) agg(name string, elem func(args []any) any) *Agg {
 		return all, err
 	}
 	return &Agg{
-		Name: name, Args: 1, start: always(value.EmptyList),
-		step:    func(e *path.Env, acc any, args []any) (any, error) { return with(e, acc, elem(args)) },
-		combine: func(e *path.Env, a, b any) (any, error) { return with(e, a, value.ElemsOf(b.(*value.List))...) },
+		Name: name, Args: 1, start: constant(value.EmptyList),
+		step:    func(e *path.Env, acc any, args []any) (any, error) { return add(e, acc, elem(args)) },
+		combine: func(e *path.Env, a, b any) (any, error) { return add(e, a, value.ElemsOf(b.(*value.List))...) },
 		finish:  func(e *path.Env, acc any) (any, error) { return r.topN(e, acc.(*value.List)) },
 	}
 }

@@ -16,34 +16,35 @@ func (b *body) aggregate(aggs []*Stmt) {
 	br := b.joinAll(aggs[0])
 	for _, a := range aggs {
 		for _, v := range a.Binds {
-			if !b.bound(v) {
-				b.lost[v] = "it is the result of " + a.Text + ", and a Batch can aggregate only once; move everything up to " +
-					"and including " + a.Text + " into SubBatch(Vars(...), ...) and aggregate its output"
+			if !b.isBound(v) {
+				b.unboundReasons[v] = "it is the result of " + a.Text + ", and a Batch can aggregate only once; " +
+					"move everything up to and including " + a.Text +
+					" into SubBatch(Vars(...), ...) and aggregate its output"
 			}
 		}
 	}
 	for _, a := range aggs {
-		b.needs(a, union(a.Keys, a.Needs))
+		b.resolveVars(a, union(a.Keys, a.Needs))
 	}
 	last := len(br.pendingHops) - 1
-	atOnce := last >= 0 && br.pendingHops[last].hop == b.final
-	keys, byGroupKeys := b.aggregationKeys(aggs, atOnce)
-	total := b.buffer(&Buffer{Kind: Total, Tables: tables(aggs)})
+	hopIsLast := last >= 0 && br.pendingHops[last].hop == b.finalHop
+	keys, byGroupKeys := b.aggregationKeys(aggs, hopIsLast)
+	total := b.addBuffer(&Buffer{Kind: Total, Tables: groupIntoTables(aggs)})
 	if !byGroupKeys {
-		total.Final = b.final
+		total.Final = b.finalHop
 	}
-	colocated := b.alone || byGroupKeys && br.partitionedBy != nil && isSubset(br.partitionedBy, keys)
+	colocated := b.singleTask || byGroupKeys && br.partitionedBy != nil && isSubset(br.partitionedBy, keys)
 	switch {
-	case !colocated && allCombine(aggs) && (byGroupKeys || atOnce && !b.final.Local):
+	case !colocated && allCombine(aggs) && (byGroupKeys || hopIsLast && !b.finalHop.Local):
 		var hop *Stmt
 		if !byGroupKeys {
-			hop, br.pendingHops = b.final, br.pendingHops[:last]
+			hop, br.pendingHops = b.finalHop, br.pendingHops[:last]
 		}
 		b.dropOverriddenHops(br)
 		b.twoPhase(br, total, hop, keys)
 	case byGroupKeys && !colocated:
 		b.dropOverriddenHops(br)
-		br.end = b.node(&Node{Kind: Go, Vars: keys, From: []*Node{br.end}, inScope: br.end.inScope})
+		br.end = b.addNode(&Node{Kind: Go, Vars: keys, From: []*Node{br.end}, inScope: br.end.inScope})
 		b.collect(br.end, total)
 	default:
 		if byGroupKeys {
@@ -71,15 +72,15 @@ func (b *body) dropOverriddenHops(br *branch) {
 	b.flushHops(br)
 }
 
-// aggregationKeys decides how rows are partitioned for aggregation. If the rows must be hashed by the GroupBy keys, it
-// returns those keys and true. If the block's last partitioner routes the rows, it returns false.
+// aggregationKeys decides how rows are partitioned for aggregation. It returns the GroupBy keys and true if the rows
+// must be hashed by those keys. It returns false if the block's final partitioner routes the rows.
 //
-// The atOnce argument is true if the last partitioner directly precedes the aggregators.
-func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, byGroupKeys bool) {
-	if b.alone {
+// hopIsLast is true if that partitioner is the last statement before the aggregators.
+func (b *body) aggregationKeys(aggs []*Stmt, hopIsLast bool) (keys []string, byGroupKeys bool) {
+	if b.singleTask {
 		return nil, false
 	}
-	var group, other, many *Stmt
+	var group, other, multiRow *Stmt
 	for _, a := range aggs {
 		if a.Kind == GroupBy {
 			group = a
@@ -89,23 +90,23 @@ func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, byGrou
 		if a.Kind != GroupBy && !a.Rows {
 			continue
 		}
-		if many != nil {
+		if multiRow != nil {
 			b.errorf(a, "%s and %s both emit multiple rows, and a Batch allows only one such aggregator: put each aggregator "+
 				"in its own SubBatch. The outer Batch then joins the two results on the variables that they "+
-				"share", a.Text, many.Text)
+				"share", a.Text, multiRow.Text)
 		}
-		many = a
+		multiRow = a
 	}
 	switch {
-	case group != nil && b.final != nil && b.final.colocates(group.Keys, b.outer, atOnce):
+	case group != nil && b.finalHop != nil && b.finalHop.colocates(group.Keys, b.outer, hopIsLast):
 		return nil, false
-	case group == nil && b.final != nil:
+	case group == nil && b.finalHop != nil:
 		return nil, false
 	case other == nil:
 		return group.Keys, true
-	case b.final != nil:
+	case b.finalHop != nil:
 		b.errorf(group, "%s sends the rows of a group to different tasks, so %s would emit that group more than once: use "+
-			"HashPartition(%q) before the aggregators", b.final.Text, group.Text, strings.Join(group.Keys, " "))
+			"HashPartition(%q) before the aggregators", b.finalHop.Text, group.Text, strings.Join(group.Keys, " "))
 	case len(other.Keys) == 1:
 		b.errorf(other, "%s needs a partitioner before it: add HashPartition(%q) to send each row to the task that owns "+
 			"its key", other.Text, other.Keys[0])
@@ -118,10 +119,10 @@ func (b *body) aggregationKeys(aggs []*Stmt, atOnce bool) (keys []string, byGrou
 
 // colocates reports whether the partitioner s sends all rows with equal keys to the same task.
 //
-// For a broadcast (Reach == All), the result depends on atOnce, which says whether s directly precedes the aggregators.
-// A statement between s and the aggregators could emit different rows on each task.
-func (s *Stmt) colocates(keys, outer []string, atOnce bool) bool {
-	return s.Reach == One || s.Reach == All && atOnce || s.Reach == Some && isSubset(without(s.Needs, outer), keys)
+// A broadcast (Reach == All) qualifies only if it is the last statement before the aggregators (hopIsLast). A statement
+// in between could emit different rows on each task.
+func (s *Stmt) colocates(keys, outer []string, hopIsLast bool) bool {
+	return s.Reach == One || s.Reach == All && hopIsLast || s.Reach == Some && isSubset(without(s.Needs, outer), keys)
 }
 
 // allCombine reports whether all of the aggregators support two-phase aggregation.
@@ -129,8 +130,8 @@ func allCombine(aggs []*Stmt) bool {
 	return !slices.ContainsFunc(aggs, func(a *Stmt) bool { return !a.Combines || a.Local })
 }
 
-// tables assigns the aggregators to tables. Aggregators with the same keys share a table.
-func tables(aggs []*Stmt) []Table {
+// groupIntoTables assigns the aggregators to tables. Aggregators with the same keys share a table.
+func groupIntoTables(aggs []*Stmt) []Table {
 	var ts []Table
 	for _, a := range aggs {
 		i := slices.IndexFunc(ts, func(t Table) bool {
@@ -148,30 +149,30 @@ func tables(aggs []*Stmt) []Table {
 // collect feeds the output rows of the given node into buf, by adding one Put node for each of the buffer's tables.
 func (b *body) collect(end *Node, buf *Buffer) {
 	for i, t := range buf.Tables {
-		b.node(&Node{Kind: Put, Buffer: buf, Side: i, Vars: t.needs(), From: []*Node{end}})
+		b.addNode(&Node{Kind: Put, Buffer: buf, Side: i, Vars: t.needs(), From: []*Node{end}})
 	}
 }
 
-// twoPhase plans a two-phase aggregation. First, each task aggregates its own rows in a Partial buffer. Then it sends
-// the partial results to the buffer "total". The hop argument is the partitioner that routes these results. If hop is
-// nil, the results are routed by a hash of keys.
+// twoPhase plans a two-phase aggregation. Each task aggregates its own rows in a Partial buffer, and then sends the
+// partial results to the total buffer. The results are routed by the partitioner hop, or by a hash of keys if hop is
+// nil.
 //
-// The Partial buffer also groups rows by the partitioner's input variables. All rows of one partial result therefore
-// have the same destination task.
+// The Partial buffer also groups rows by the partitioner's input variables, so that each partial result has a single
+// destination.
 func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 	for i, t := range total.Tables {
 		if hop != nil {
 			keys = without(hop.Needs, b.outer)
 		}
-		part := b.buffer(&Buffer{Kind: Partial, Tables: []Table{{Keys: union(keys, t.Keys), Aggs: t.Aggs}}})
+		part := b.addBuffer(&Buffer{Kind: Partial, Tables: []Table{{Keys: union(keys, t.Keys), Aggs: t.Aggs}}})
 		part.rows.inScope = union(part.Tables[0].Keys, []string{Parts})
 		b.collect(br.end, part)
 		to := &Node{Kind: Go, Vars: keys, From: []*Node{part.rows}, inScope: part.rows.inScope}
 		if hop != nil {
 			to.Kind, to.Stmt, to.Vars = Do, hop, nil
 		}
-		b.node(&Node{Kind: Put, Buffer: total, Side: i, Vars: union(t.Keys, []string{Parts}),
-			From: []*Node{b.node(to)}})
+		b.addNode(&Node{Kind: Put, Buffer: total, Side: i, Vars: union(t.Keys, []string{Parts}),
+			From: []*Node{b.addNode(to)}})
 	}
 }
 
@@ -183,19 +184,19 @@ func (b *body) continueFromTotal(br *branch, total *Buffer, aggs []*Stmt) {
 	// Clear the old branches first, so that an aggregator's output can reuse the name of a nullable (**) variable.
 	// b.bind rejects such a name while any branch still binds it.
 	b.branches, b.inactive = nil, nil
-	var has []string
+	var inScope []string
 	for _, a := range aggs {
 		if a.Kind == GroupBy {
-			has = union(has, without(a.Keys, b.outer))
+			inScope = union(inScope, without(a.Keys, b.outer))
 		}
-		has = b.bind(a, out, has, a.Binds)
+		inScope = b.bind(a, out, inScope, a.Binds)
 	}
-	out.optional, b.unground = false, nil
-	total.rows.inScope = has
-	for _, v := range without(br.end.inScope, has) {
-		b.lost[v] = "after " + b.agg.Text + ", only aggregator results and GroupBy keys are in scope"
+	out.optional, b.nullableDelayed = false, nil
+	total.rows.inScope = inScope
+	for _, v := range without(br.end.inScope, inScope) {
+		b.unboundReasons[v] = "after " + b.agg.Text + ", only aggregator results and GroupBy keys are in scope"
 	}
-	if br.partitionedBy != nil && isSubset(br.partitionedBy, has) {
+	if br.partitionedBy != nil && isSubset(br.partitionedBy, inScope) {
 		out.partitionedBy = br.partitionedBy
 	}
 	b.branches, b.current, b.start, b.places = []*branch{out}, out, total.rows, map[string]place{}

@@ -10,27 +10,26 @@ import (
 
 // planner builds a single graph for a block and its SubBatches.
 type planner struct {
-	outer    []string
-	alone    bool
-	nodes    []*Node
-	buffers  []*Buffer
-	mistakes []Mistake
+	outer      []string
+	singleTask bool
+	nodes      []*Node
+	buffers    []*Buffer
+	mistakes   []Mistake
 }
 
 // body is the planning state of a block or a SubBatch.
 type body struct {
 	*planner
-	start    *Node
-	branches []*branch
-	inactive []*branch // branches set aside by a Hook or a Unify
-	current  *branch   // the branch of the previous statement
-	places   map[string]place
-	final    *Stmt // the partitioner at which all branches are joined (see finalHop)
-	agg      *Stmt // the first aggregator, once it has been planned
-	lost     map[string]string
-	// unground lists the delayed variables (prefix *___, see isDelayed) that an outer join may set to nil. Variables
-	// with the prefix ** can be nil too, but need not be listed.
-	unground          []string
+	start          *Node
+	branches       []*branch
+	inactive       []*branch // branches set aside by a Hook or a Unify
+	current        *branch   // the branch of the previous statement
+	places         map[string]place
+	finalHop       *Stmt // the partitioner at which all branches are joined
+	agg            *Stmt // the first aggregator, once it has been planned
+	unboundReasons map[string]string
+	// nullableDelayed lists the delayed variables (*___x, see isDelayed) that an outer join may set to nil.
+	nullableDelayed   []string
 	reportedNoJoinKey bool // a missing join key has already been reported
 	hops              int
 }
@@ -65,13 +64,13 @@ func (p *planner) errorf(s *Stmt, format string, args ...any) {
 }
 
 func (p *planner) newBody(start *Node) *body {
-	b := &body{planner: p, start: start, places: map[string]place{}, lost: map[string]string{}}
-	b.branch()
+	b := &body{planner: p, start: start, places: map[string]place{}, unboundReasons: map[string]string{}}
+	b.startBranch()
 	return b
 }
 
-// branch starts a new branch, or reuses the current one if it is still empty.
-func (b *body) branch() *branch {
+// startBranch starts a new branch, or reuses the current one if it is still empty.
+func (b *body) startBranch() *branch {
 	if b.current == nil || b.current.end != b.start || len(b.current.pendingHops) > 0 {
 		b.current = &branch{place: place{end: b.start}}
 		b.branches = append(b.branches, b.current)
@@ -81,22 +80,22 @@ func (b *body) branch() *branch {
 
 // planStmts plans the statements of a block. outs are the output variables of a SubBatch.
 func (b *body) planStmts(ss []*Stmt, outs ...string) {
-	first := slices.IndexFunc(ss, (*Stmt).aggregates)
-	b.final = finalHop(ss, first)
+	firstAgg := slices.IndexFunc(ss, (*Stmt).aggregates)
+	b.finalHop = findFinalHop(ss, firstAgg)
 	for i := 0; i < len(ss); i++ {
-		if i == first {
+		if i == firstAgg {
 			for i++; i < len(ss) && ss[i].aggregates(); i++ {
 			}
-			b.aggregate(ss[first:i])
+			b.aggregate(ss[firstAgg:i])
 			i--
 			continue
 		}
 		// The final partitioner joins all active branches. First reactivate any inactive branch that a later statement
 		// needs.
-		if ss[i] == b.final {
+		if ss[i] == b.finalHop {
 			b.reactivate(neededBy(ss[i:], outs))
 		}
-		b.stmt(ss[i])
+		b.planStmt(ss[i])
 	}
 }
 
@@ -107,18 +106,18 @@ func (s *Stmt) switchesBranch() bool {
 	return s.Kind == Gen || s.Kind == Source || s.Kind == Hook || s.Kind == Unify
 }
 
-// finalHop returns the partitioner at which all branches are joined. Normally this is the last partitioner before the
-// aggregators. The argument "first" is the index in ss of the first aggregator, or -1 if there is none.
+// findFinalHop returns the partitioner at which all branches are joined: the last one before the aggregators. firstAgg
+// is the index of the first aggregator in ss, or -1.
 //
-// finalHop returns nil if the partitioner directly follows a Gen, because that partitioner applies only to the Gen's
-// branch. It also returns nil if a later statement switches to another branch or task.
+// It returns nil if the partitioner directly follows a Gen, and so applies only to the Gen's branch. It also returns
+// nil if a later statement switches to another branch or task.
 //
-// Finally, it returns nil if a later statement suspends (see Stmt.Suspends), because that statement may bind a join
-// key. This rule does not apply to a block with an Agg, which requires a final partitioner.
-func finalHop(ss []*Stmt, first int) *Stmt {
+// In a block without an Agg, the final partitioner is optional. The result is then also nil if a later statement
+// suspends (see Stmt.Suspends), because that statement may bind a join key.
+func findFinalHop(ss []*Stmt, firstAgg int) *Stmt {
 	required := slices.ContainsFunc(ss, func(s *Stmt) bool { return s.Kind == Agg })
-	if first >= 0 {
-		ss = ss[:first]
+	if firstAgg >= 0 {
+		ss = ss[:firstAgg]
 	}
 	for i, s := range slices.Backward(ss) {
 		switch {
@@ -136,17 +135,17 @@ func finalHop(ss []*Stmt, first int) *Stmt {
 	return nil
 }
 
-func (b *body) stmt(s *Stmt) {
+func (b *body) planStmt(s *Stmt) {
 	if b.agg != nil && !b.allowedAfterAgg(s) {
 		return
 	}
 	switch s.Kind {
 	case Gen:
-		b.branch()
+		b.startBranch()
 	case Source:
-		b.source(s)
+		b.planSource(s)
 	case Hop:
-		if s == b.final {
+		if s == b.finalHop {
 			b.joinAll(s)
 		}
 		br := b.branchFor(s)
@@ -155,14 +154,14 @@ func (b *body) stmt(s *Stmt) {
 		b.current = br
 	case Anchor:
 		b.flushHops(b.current)
-		b.current.end.named = true
+		b.current.end.anchored = true
 		b.name(s.Places[0], b.current.place)
 	case Hook:
-		b.hook(s)
+		b.planHook(s)
 	case Branch:
-		b.sideBranch(s)
+		b.planSideBranch(s)
 	case Unify:
-		b.unify(s)
+		b.planUnify(s)
 	default:
 		b.add(b.branchFor(s), s)
 	}
@@ -170,26 +169,26 @@ func (b *body) stmt(s *Stmt) {
 
 // allowedAfterAgg reports whether s may follow the aggregators, and records an error if not.
 func (b *body) allowedAfterAgg(s *Stmt) bool {
-	why := ""
+	action := ""
 	switch {
 	case s.Kind == Hop || s.Moves:
-		why = "move to another task"
+		action = "move to another task"
 	case s.Kind == Gen || s.Kind == Source:
-		why = "start an input"
+		action = "start an input"
 	case s.aggregates():
-		why = "aggregate again"
+		action = "aggregate again"
 	default:
 		return true
 	}
 	b.errorf(s, "%s cannot %s after %s has aggregated the rows of the Batch: move the preceding statements into "+
-		"SubBatch(Vars(...), ...) and continue with its output", s.Text, why, b.agg.Text)
+		"SubBatch(Vars(...), ...) and continue with its output", s.Text, action, b.agg.Text)
 	return false
 }
 
-// source starts a branch with the rows of a Source statement.
-func (b *body) source(s *Stmt) {
+// planSource starts a branch with the rows of a Source statement.
+func (b *body) planSource(s *Stmt) {
 	if b.current.optional || len(b.current.end.inScope) > 0 {
-		b.branch()
+		b.startBranch()
 	}
 	for _, v := range without(s.Needs, b.outer) {
 		b.reportUnbound(s, v, "an input can use only variables that were bound before the Batch")
@@ -203,7 +202,7 @@ func (b *body) source(s *Stmt) {
 	in := b.newBody(br.end)
 	in.planStmts(s.Body, s.Outs...)
 	out := in.result(s)
-	n := b.node(&Node{Kind: Return, Stmt: s, From: []*Node{out.end}})
+	n := b.addNode(&Node{Kind: Return, Stmt: s, From: []*Node{out.end}})
 	n.inScope = b.bind(s, br, nil, s.Binds)
 	br.end, br.partitionedBy = n, nil
 	if by := outerNames(out.partitionedBy, s.Outs, s.Binds); len(by) > 0 {
@@ -230,7 +229,7 @@ func (b *body) result(s *Stmt) *branch {
 	b.reactivate(s.Outs)
 	br := b.joinAll(s)
 	for _, v := range without(s.Outs, union(br.end.inScope, b.outer)) {
-		b.reportUnbound(s, v, b.lost[v])
+		b.reportUnbound(s, v, b.unboundReasons[v])
 	}
 	b.flushHops(br)
 	return br
@@ -242,10 +241,10 @@ func (b *body) add(br *branch, s *Stmt) {
 		b.flushHops(br)
 	}
 	before := br.end
-	n := b.node(&Node{Kind: Do, Stmt: s, From: []*Node{before}})
+	n := b.addNode(&Node{Kind: Do, Stmt: s, From: []*Node{before}})
 	n.inScope = b.bind(s, br, before.inScope, s.Binds)
 	for i, st := range s.Streams {
-		out := b.node(&Node{Kind: Out, Stmt: s, Stream: i, From: []*Node{n}, named: true})
+		out := b.addNode(&Node{Kind: Out, Stmt: s, Stream: i, From: []*Node{n}, anchored: true})
 		out.inScope = b.bind(s, br, before.inScope, st.Binds)
 		b.name(st.Place, place{end: out, optional: br.optional})
 	}
@@ -266,7 +265,7 @@ func (b *body) flushHops(br *branch) {
 		if h.By != "" && slices.Equal(br.partitionedBy, []string{h.By}) {
 			continue
 		}
-		br.end = b.node(&Node{Kind: Do, Stmt: h, From: []*Node{br.end}, inScope: br.end.inScope})
+		br.end = b.addNode(&Node{Kind: Do, Stmt: h, From: []*Node{br.end}, inScope: br.end.inScope})
 		br.partitionedBy = nil
 		if h.By != "" {
 			br.partitionedBy = []string{h.By}
@@ -286,11 +285,11 @@ func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 		case slices.Contains(inScope, v):
 			b.errorf(s, "%s is already bound and cannot be rebound, because a Batch joins its inputs by variable name: use "+
 				"another name, such as %s", v, b.unusedName(v))
-		case nullable(v) && b.bound(v):
+		case nullable(v) && b.isBound(v):
 			b.errorf(s, "%s is bound by two inputs, but a ** variable can be nil, so it cannot be a join key. To join on "+
 				"this variable, rename it to %s. Otherwise, give it a different name in one of the inputs, such as "+
 				"%s", v, v[1:], b.unusedName(v))
-		case slices.Contains(b.unground, v) && b.bound(v):
+		case slices.Contains(b.nullableDelayed, v) && b.isBound(v):
 			b.reportSharedDelayed(s, v)
 		}
 		br.optional = br.optional || nullable(v)
@@ -302,15 +301,15 @@ func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	return inScope
 }
 
-// markDelayedNullable records in b.unground that the delayed variables (see isDelayed) of branch br can now be nil. It
-// is called when br becomes the optional side of an outer join.
+// markDelayedNullable records that the delayed variables of br (*___x) can now be nil. It is called when br becomes the
+// optional side of an outer join.
 func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
-	for _, v := range without(inScope, b.unground) {
+	for _, v := range without(inScope, b.nullableDelayed) {
 		if !isDelayed(v) {
 			continue
 		}
-		b.unground = append(b.unground, v)
-		if slices.ContainsFunc(b.everyBranch(), func(o *branch) bool {
+		b.nullableDelayed = append(b.nullableDelayed, v)
+		if slices.ContainsFunc(b.allBranches(), func(o *branch) bool {
 			return o != br && slices.Contains(o.end.inScope, v)
 		}) {
 			b.reportSharedDelayed(s, v)
@@ -325,38 +324,38 @@ func (b *body) reportSharedDelayed(s *Stmt, v string) {
 		"it a different name in one of the inputs, such as %s", v, b.unusedName(v))
 }
 
-// bound reports whether any branch binds v.
-func (b *body) bound(v string) bool {
-	return slices.ContainsFunc(b.everyBranch(), func(br *branch) bool { return slices.Contains(br.end.inScope, v) })
+// isBound reports whether any branch binds v.
+func (b *body) isBound(v string) bool {
+	return slices.ContainsFunc(b.allBranches(), func(br *branch) bool { return slices.Contains(br.end.inScope, v) })
 }
 
 // unusedName returns an unused variable name that is similar to v.
 func (b *body) unusedName(v string) string {
 	v = strings.TrimRight(v, "0123456789")
 	for i := 2; ; i++ {
-		if name := fmt.Sprint(v, i); !b.bound(name) && !slices.Contains(b.outer, name) {
+		if name := fmt.Sprint(v, i); !b.isBound(name) && !slices.Contains(b.outer, name) {
 			return name
 		}
 	}
 }
 
-// reportUnbound records an error for the unbound variable v. The why argument explains why v is out of scope.
-func (b *body) reportUnbound(s *Stmt, v, why string) {
+// reportUnbound records an error for the unbound variable v, with the reason why it is out of scope.
+func (b *body) reportUnbound(s *Stmt, v, reason string) {
 	names := slices.Clone(b.outer)
-	for _, br := range b.everyBranch() {
+	for _, br := range b.allBranches() {
 		names = union(names, br.end.inScope)
 	}
 	slices.Sort(names)
-	b.mistakes = append(b.mistakes, Mistake{At: s.At, Var: v, Nearest: near.Name(v, names), Text: why})
+	b.mistakes = append(b.mistakes, Mistake{At: s.At, Var: v, Nearest: near.Name(v, names), Text: reason})
 }
 
-// needs() returns those of vars that are bound inside the Batch block. It records an error for each variable that is
-// not bound anywhere.
-func (b *body) needs(s *Stmt, vars []string) []string {
+// resolveVars filters vars down to the variables that are bound inside the block. It records an error for each variable
+// that is not bound anywhere.
+func (b *body) resolveVars(s *Stmt, vars []string) []string {
 	vars = without(vars, b.outer)
-	known := slices.DeleteFunc(slices.Clone(vars), func(v string) bool { return !b.bound(v) })
+	known := slices.DeleteFunc(slices.Clone(vars), func(v string) bool { return !b.isBound(v) })
 	for _, v := range without(vars, known) {
-		b.reportUnbound(s, v, b.lost[v])
+		b.reportUnbound(s, v, b.unboundReasons[v])
 	}
 	return known
 }
@@ -367,9 +366,9 @@ func (b *body) name(name string, p place) {
 	}
 }
 
-// hook plans a Hook, which continues from an anchor. It deactivates the other branches of the same input (see
+// planHook plans a Hook, which continues from an anchor. It deactivates the other branches of the same input (see
 // siblings.go).
-func (b *body) hook(s *Stmt) {
+func (b *body) planHook(s *Stmt) {
 	p, ok := b.places[s.Places[0]]
 	if !ok {
 		return // the dataflow compiler reports the unknown anchor
@@ -394,14 +393,14 @@ func (b *body) leaveStep(p place) {
 	}
 }
 
-// sideBranch plans the body of a Branch, starting at its anchor. The body's output is discarded unless a
+// planSideBranch plans the body of a Branch, starting at its anchor. The body's output is discarded unless a
 // Unify uses it.
-func (b *body) sideBranch(s *Stmt) {
+func (b *body) planSideBranch(s *Stmt) {
 	p, ok := b.places[s.Places[0]]
 	if !ok {
 		return
 	}
-	branches, left, now := b.branches, b.inactive, b.current
+	branches, inactive, current := b.branches, b.inactive, b.current
 	b.current = &branch{place: p}
 	b.branches, b.inactive = []*branch{b.current}, nil
 	for _, in := range s.Body {
@@ -409,16 +408,16 @@ func (b *body) sideBranch(s *Stmt) {
 			b.errorf(in, "%s is not allowed inside a Branch: move it to the top level of the Batch", in.Text)
 			continue
 		}
-		b.stmt(in)
+		b.planStmt(in)
 	}
 	for _, br := range b.branches {
 		b.flushHops(br)
 	}
-	b.branches, b.inactive, b.current = branches, left, now
+	b.branches, b.inactive, b.current = branches, inactive, current
 }
 
-// unify merges the rows of several anchors. A variable stays in scope only if it is bound at every anchor.
-func (b *body) unify(s *Stmt) {
+// planUnify merges the rows of several anchors. A variable stays in scope only if it is bound at every anchor.
+func (b *body) planUnify(s *Stmt) {
 	n := &Node{Kind: Merge, Stmt: s}
 	br := &branch{}
 	for i, name := range s.Places {
@@ -438,14 +437,14 @@ func (b *body) unify(s *Stmt) {
 	}
 	for _, f := range n.From {
 		for _, v := range without(f.inScope, n.inScope) {
-			b.lost[v] = "not every branch that leads to the Unify binds it"
+			b.unboundReasons[v] = "not every branch that leads to the Unify binds it"
 		}
 		b.drop(func(br *branch) bool { return br.end == f })
 	}
 	br.optional = slices.ContainsFunc(n.inScope, nullable) && slices.ContainsFunc(s.Places, func(name string) bool {
 		return b.places[name].optional
 	})
-	br.end = b.node(n)
+	br.end = b.addNode(n)
 	b.deactivateSiblings(n)
 	b.branches, b.current = append(b.branches, br), br
 }

@@ -18,8 +18,8 @@ type Piece struct {
 
 // New returns the plan of a block, or the block's errors in the order in which they were found.
 func New(block Block) (*Plan, []Mistake) {
-	p := &planner{outer: block.Outer, alone: block.Alone}
-	start := p.node(&Node{Kind: Start})
+	p := &planner{outer: block.Outer, singleTask: block.Alone}
+	start := p.addNode(&Node{Kind: Start})
 	b := p.newBody(start)
 	b.planStmts(block.Body)
 	end := &Stmt{At: block.At, Text: "the Batch"}
@@ -37,7 +37,7 @@ func (p *planner) cut() *Plan {
 	rounds := map[*Node]int{}
 	for _, n := range p.nodes {
 		if n.Kind == Start || n.Kind == Rows {
-			plan.Pieces = append(plan.Pieces, &Piece{Round: p.round(n, rounds), Nodes: p.piece(n)})
+			plan.Pieces = append(plan.Pieces, &Piece{Round: p.pieceRound(n, rounds), Nodes: p.pieceNodes(n)})
 		}
 	}
 	slices.SortStableFunc(plan.Pieces, func(a, b *Piece) int { return a.Round - b.Round })
@@ -61,16 +61,16 @@ func (p *planner) cut() *Plan {
 
 // prune removes nodes that have no effect, such as the inputs of a join whose output is unused.
 func (p *planner) prune() {
-	for again := true; again; {
-		again = false
+	for changed := true; changed; {
+		changed = false
 		p.nodes = slices.DeleteFunc(p.nodes, func(n *Node) bool {
-			if len(n.to) > 0 || n.hasEffect() {
+			if len(n.successors) > 0 || n.hasEffect() {
 				return false
 			}
 			for _, f := range n.From {
-				f.to = slices.DeleteFunc(f.to, func(t *Node) bool { return t == n })
+				f.successors = slices.DeleteFunc(f.successors, func(t *Node) bool { return t == n })
 			}
-			again = true
+			changed = true
 			return true
 		})
 	}
@@ -84,15 +84,15 @@ func (n *Node) hasEffect() bool {
 	case Do:
 		return n.Stmt.Kind != Hop
 	case Put:
-		return n.Buffer.Kind != Join || len(n.Buffer.rows.to) > 0
+		return n.Buffer.Kind != Join || len(n.Buffer.rows.successors) > 0
 	case Rows:
 		return n.Buffer.Kind != Join
 	}
 	return false
 }
 
-// piece returns the nodes that are reachable from the given node without passing through a buffer.
-func (p *planner) piece(first *Node) []*Node {
+// pieceNodes returns the nodes that are reachable from the given node without passing through a buffer.
+func (p *planner) pieceNodes(first *Node) []*Node {
 	in := map[*Node]bool{first: true}
 	nodes := []*Node{first}
 	for _, n := range p.nodes {
@@ -104,21 +104,21 @@ func (p *planner) piece(first *Node) []*Node {
 	return nodes
 }
 
-// round returns the number of the round in which a Piece of the plan runs. The Piece is identified by its first node.
-// If the Piece reads a buffer, it runs one round after the buffer's last writer. The known map caches the results.
-func (p *planner) round(first *Node, known map[*Node]int) int {
-	if r, ok := known[first]; ok || first.Kind == Start {
+// pieceRound returns the round of the piece that begins with the given node. A piece that reads a buffer runs one round
+// after the buffer's last writer.
+func (p *planner) pieceRound(first *Node, memo map[*Node]int) int {
+	if r, ok := memo[first]; ok || first.Kind == Start {
 		return r
 	}
 	r := 0
 	for _, n := range p.nodes {
 		if n.Kind == Put && n.Buffer == first.Buffer {
 			for _, f := range pieceStarts(n) {
-				r = max(r, p.round(f, known)+1)
+				r = max(r, p.pieceRound(f, memo)+1)
 			}
 		}
 	}
-	known[first] = r
+	memo[first] = r
 	return r
 }
 
@@ -142,13 +142,13 @@ func pieceStarts(n *Node) []*Node {
 
 // liveOut returns the variables that are live after n, meaning that a later node reads them.
 func (n *Node) liveOut() []string {
-	if n.needed == nil {
-		n.needed = []string{}
-		for _, t := range n.to {
-			n.needed = union(n.needed, t.liveIn())
+	if n.live == nil {
+		n.live = []string{}
+		for _, t := range n.successors {
+			n.live = union(n.live, t.liveIn())
 		}
 	}
-	return n.needed
+	return n.live
 }
 
 // liveIn returns the variables that are live on entry to a node.

@@ -18,11 +18,11 @@ func (p *Plan) String() string {
 
 // Title returns a heading that says when the piece runs, such as "round 1, once".
 func (p *Piece) Title() string {
-	for_ := "once"
+	when := "once"
 	if b := p.Nodes[0].Buffer; b != nil {
-		for_ = "for each row of " + b.String()
+		when = "for each row of " + b.String()
 	}
-	return fmt.Sprintf("round %d, %s", p.Round+1, for_)
+	return fmt.Sprintf("round %d, %s", p.Round+1, when)
 }
 
 // Name returns the buffer's name in diagrams.
@@ -85,7 +85,9 @@ func (p *Piece) printNode(b *strings.Builder, n *Node, indent string, printed ma
 		if text := n.String(); text != "" {
 			fmt.Fprintf(b, "%s%s\n", indent, text)
 		}
-		next := slices.DeleteFunc(slices.Clone(n.to), func(t *Node) bool { return !slices.Contains(p.Nodes, t) })
+		next := slices.DeleteFunc(slices.Clone(n.successors), func(t *Node) bool {
+			return !slices.Contains(p.Nodes, t)
+		})
 		if len(next) == 1 && !printed[next[0]] {
 			n = next[0]
 			continue
@@ -106,9 +108,9 @@ func (p *Piece) printNode(b *strings.Builder, n *Node, indent string, printed ma
 func (n *Node) String() string {
 	switch n.Kind {
 	case Do:
-		return bound(n.Stmt.Binds, n.Stmt.Text)
+		return formatBinding(n.Stmt.Binds, n.Stmt.Text)
 	case Out:
-		return bound(n.Stmt.Streams[n.Stream].Binds, "stream "+n.Stmt.Streams[n.Stream].Place)
+		return formatBinding(n.Stmt.Streams[n.Stream].Binds, "stream "+n.Stmt.Streams[n.Stream].Place)
 	case Merge:
 		return "unified"
 	case Go:
@@ -116,12 +118,12 @@ func (n *Node) String() string {
 	case Put:
 		return strings.Join(append(slices.Clone(n.Vars), "into", n.Buffer.Name()), " ")
 	case Return:
-		return bound(n.Stmt.Binds, strings.Join(n.Stmt.Outs, " ")+" of "+n.Stmt.Text)
+		return formatBinding(n.Stmt.Binds, strings.Join(n.Stmt.Outs, " ")+" of "+n.Stmt.Text)
 	}
 	return ""
 }
 
-func bound(binds []string, text string) string {
+func formatBinding(binds []string, text string) string {
 	if len(binds) == 0 {
 		return text
 	}

@@ -37,12 +37,12 @@ type Node struct {
 	Buffer *Buffer // set if Kind is Rows or Put
 	Side   int     // if Kind is Put, the index of the join side or table
 
-	to      []*Node
-	inScope []string // variables in scope after the node
-	// named is true if an Anchor gives a name to the node's output.
-	named bool
-	// needed caches the variables that later nodes read. It is nil until computed.
-	needed []string
+	successors []*Node
+	inScope    []string // variables in scope after the node
+	// anchored is true if an Anchor gives a name to the node's output.
+	anchored bool
+	// live caches the result of liveOut. It is nil until computed.
+	live []string
 }
 
 // BufferKind is the purpose of a buffer.
@@ -100,19 +100,19 @@ func (t Table) needs() []string {
 	return vars
 }
 
-func (p *planner) node(n *Node) *Node {
+func (p *planner) addNode(n *Node) *Node {
 	n.N = len(p.nodes) + 1
 	p.nodes = append(p.nodes, n)
 	for _, f := range n.From {
-		f.to = append(f.to, n)
+		f.successors = append(f.successors, n)
 	}
 	return n
 }
 
-func (p *planner) buffer(b *Buffer) *Buffer {
+func (p *planner) addBuffer(b *Buffer) *Buffer {
 	b.N = len(p.buffers) + 1
 	p.buffers = append(p.buffers, b)
-	b.rows = p.node(&Node{Kind: Rows, Buffer: b})
+	b.rows = p.addNode(&Node{Kind: Rows, Buffer: b})
 	return b
 }
 

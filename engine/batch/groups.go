@@ -13,54 +13,52 @@ import (
 // An index assigns a number to each group of a buffer, in order of first appearance. A group is identified by its list
 // of keys.
 type index struct {
-	// Both maps give the group number for a list of keys. If the list is a single string, that string is its key in the
-	// plain map, which avoids a copy. Any other list is serialized by keyOf, and the result is its key in the encoded
-	// map.
-	plain, encoded map[string]int
-	buf            []byte
+	// Both maps hold group numbers. byString is a fast path for groups whose only key is a string, because it avoids a
+	// copy. All other groups are in byEncoding, under their keys as encoded by appendKeys.
+	byString, byEncoding map[string]int
+	buf                  []byte
 }
 
-func newIndex() index { return index{plain: map[string]int{}, encoded: map[string]int{}} }
+func newIndex() index { return index{byString: map[string]int{}, byEncoding: map[string]int{}} }
 
-func (x *index) len() int { return len(x.plain) + len(x.encoded) }
+func (x *index) len() int { return len(x.byString) + len(x.byEncoding) }
 
 // reserve preallocates n entries in the larger of the two maps.
 func (x *index) reserve(n int) {
-	m := &x.plain
-	if len(x.encoded) > len(x.plain) {
-		m = &x.encoded
+	m := &x.byString
+	if len(x.byEncoding) > len(x.byString) {
+		m = &x.byEncoding
 	}
 	larger := make(map[string]int, n)
 	maps.Copy(larger, *m)
 	*m = larger
 }
 
-// keyOf appends a prefix-free encoding of keys to b.
-func keyOf(b []byte, keys []any) []byte {
+// appendKeys appends a prefix-free encoding of keys to b.
+func appendKeys(b []byte, keys []any) []byte {
 	for _, k := range keys {
 		b = value.AppendKey(b, k)
 	}
 	return b
 }
 
-// lookupOrAdd returns the group number for a list of keys. If the list is new, it assigns the next free number and
-// returns fresh == true.
-func (x *index) lookupOrAdd(keys []any) (n int, fresh bool) {
+// lookupOrAdd returns the group number for a list of keys. A new list gets the next free number.
+func (x *index) lookupOrAdd(keys []any) (n int, added bool) {
 	if len(keys) == 1 {
 		if s, isString := keys[0].(string); isString {
-			n, ok := x.plain[s]
+			n, ok := x.byString[s]
 			if !ok {
 				n = x.len()
-				x.plain[s] = n
+				x.byString[s] = n
 			}
 			return n, !ok
 		}
 	}
-	x.buf = keyOf(x.buf[:0], keys)
-	n, ok := x.encoded[string(x.buf)]
+	x.buf = appendKeys(x.buf[:0], keys)
+	n, ok := x.byEncoding[string(x.buf)]
 	if !ok {
 		n = x.len()
-		x.encoded[string(x.buf)] = n
+		x.byEncoding[string(x.buf)] = n
 	}
 	return n, !ok
 }
@@ -84,9 +82,9 @@ type Call struct {
 // Groups holds the aggregation state of a Table on one task.
 type Groups struct {
 	spillState
-	keys  int
-	calls []Call
-	index index
+	numKeys int
+	calls   []Call
+	index   index
 	// cells stores all groups in one flat slice, in order of first appearance. Each group consists of its keys,
 	// followed by one accumulator per aggregator.
 	cells []any
@@ -109,22 +107,27 @@ func (g *Groups) Len() int { return g.index.len() }
 // groupAt returns the keys and the accumulators of group i. The slices point into g.cells, so they are valid only until
 // another group is added.
 func (g *Groups) groupAt(i int) (keys, accs []any) {
-	from := i * (g.keys + len(g.calls))
-	mid := from + g.keys
+	from := i * (g.numKeys + len(g.calls))
+	mid := from + g.numKeys
 	to := mid + len(g.calls)
 	return g.cells[from:mid:mid], g.cells[mid:to:to]
 }
 
-// NewGroups returns an empty aggregation table. Each input row holds the given number of grouping keys, followed by the
-// arguments of each aggregator.
-func NewGroups(keys int, calls []Call, room *Room) *Groups {
-	return &Groups{spillState: spillState{room: room, unspillable: keys == 0}, keys: keys, calls: calls, index: newIndex()}
+// NewGroups returns an empty aggregation table. Each input row holds numKeys grouping keys, followed by the arguments
+// of each aggregator.
+func NewGroups(numKeys int, calls []Call, room *Room) *Groups {
+	return &Groups{
+		spillState: spillState{room: room, unspillable: numKeys == 0},
+		numKeys:    numKeys,
+		calls:      calls,
+		index:      newIndex(),
+	}
 }
 
 // Put aggregates a row. The caller may reuse the slice afterwards.
 func (g *Groups) Put(e *path.Env, row []any) error {
-	accs, full, err := g.group(e, row[:g.keys])
-	row = row[g.keys:]
+	accs, full, err := g.group(e, row[:g.numKeys])
+	row = row[g.numKeys:]
 	for i, c := range g.calls {
 		if err != nil {
 			return err
@@ -157,21 +160,21 @@ func (g *Groups) Combine(e *path.Env, keys []any, parts []any) error {
 
 // group returns the accumulators of the group with the given keys. full is true if the table must now spill to disk.
 func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err error) {
-	i, fresh := g.index.lookupOrAdd(keys)
-	if !fresh {
+	i, added := g.index.lookupOrAdd(keys)
+	if !added {
 		_, accs = g.groupAt(i)
 		return accs, false, nil
 	}
 	g.readBack = false
 	if i > 0 && i == g.expected/8 {
 		g.index.reserve(g.expected)
-		g.cells = slices.Grow(g.cells, (g.expected-i)*(g.keys+len(g.calls)))
+		g.cells = slices.Grow(g.cells, (g.expected-i)*(g.numKeys+len(g.calls)))
 	}
 	from := len(g.cells)
 	g.cells = append(append(g.cells, keys...), make([]any, len(g.calls))...)
 	all := g.cells[from:]
 	if g.disk != nil {
-		b, ok, err := g.disk.Get(keyOf(nil, keys))
+		b, ok, err := g.disk.Get(appendKeys(nil, keys))
 		if err != nil {
 			return nil, false, err
 		}
@@ -212,7 +215,7 @@ func (g *Groups) spill() error {
 		keys, accs := g.groupAt(i)
 		row, err := encodeRow(keys, accs)
 		if err == nil {
-			err = d.Set(keyOf(nil, keys), row)
+			err = d.Set(appendKeys(nil, keys), row)
 		}
 		if err != nil {
 			return err
@@ -261,7 +264,7 @@ func (g *Groups) nextOnDisk(limit int, emit func(keys, accs []any) error) (more 
 		if err != nil {
 			return false, err
 		}
-		return true, emit(all[:g.keys:g.keys], all[g.keys:])
+		return true, emit(all[:g.numKeys:g.numKeys], all[g.numKeys:])
 	})
 	return more, err
 }

@@ -20,7 +20,7 @@ func TestGroupsWithExpectedSize(t *testing.T) {
 			if i%2 == 0 {
 				return int64(i)
 			}
-			return string(keyOf(nil, []any{int64(i - 1)}))
+			return string(appendKeys(nil, []any{int64(i - 1)}))
 		},
 	} {
 		for _, expected := range []int{0, 7, 8, groups, 8 * (groups - 1), 100 * groups} {

@@ -9,7 +9,7 @@ import (
 // joins branches only if no single branch qualifies. As a result, a filter that needs only one side of a join runs
 // before the join.
 func (b *body) branchFor(s *Stmt) *branch {
-	needs := b.needs(s, s.Needs)
+	needs := b.resolveVars(s, s.Needs)
 	b.reactivate(needs)
 	for {
 		if br := b.branchWith(needs); br != nil {
@@ -54,7 +54,7 @@ func (b *body) joinFor(s *Stmt, vars []string) bool {
 		if !br.optional || isSubset(intersect(vars, br.end.inScope), have) {
 			continue
 		}
-		keys := br.keys()
+		keys := br.joinKeys()
 		if !b.checkOuterKeys(s, br, have) {
 			return false
 		}
@@ -79,22 +79,20 @@ func (b *body) joinFor(s *Stmt, vars []string) bool {
 	return true
 }
 
-// nextToJoin returns the next branch to join with the branch "from". The goal is to bring one of vars into scope, which
-// may take several joins.
+// nextToJoin returns the branch that start should be joined with next, in order to bring one of vars into scope.
 //
-// The method does a breadth-first search, starting at the "from" branch. Two branches are neighbors if they share a
-// variable. The search stops at a branch that binds one of vars. The result is the first branch on the path there, or
-// nil if there is no path.
-func (b *body) nextToJoin(required []*branch, from *branch, vars []string) *branch {
-	first := map[*branch]*branch{from: nil}
-	for queue := []*branch{from}; len(queue) > 0; queue = queue[1:] {
+// That may take several joins, so it searches breadth-first through branches that share a variable. It returns the
+// first step of the shortest path to a branch that binds one of vars, or nil if there is no path.
+func (b *body) nextToJoin(required []*branch, start *branch, vars []string) *branch {
+	first := map[*branch]*branch{start: nil}
+	for queue := []*branch{start}; len(queue) > 0; queue = queue[1:] {
 		at := queue[0]
 		for _, br := range required {
 			if _, seen := first[br]; seen || len(intersect(at.end.inScope, br.end.inScope)) == 0 {
 				continue
 			}
 			first[br] = first[at]
-			if at == from {
+			if at == start {
 				first[br] = br
 			}
 			if len(intersect(vars, br.end.inScope)) > 0 {
@@ -107,26 +105,26 @@ func (b *body) nextToJoin(required []*branch, from *branch, vars []string) *bran
 }
 
 // reportNoJoinKey records the error that two inputs have no join key in common.
-func (b *body) reportNoJoinKey(s *Stmt, some, others []string) {
+func (b *body) reportNoJoinKey(s *Stmt, left, right []string) {
 	if b.reportedNoJoinKey { // later statements would repeat the error
 		return
 	}
 	b.reportedNoJoinKey = true
 	b.errorf(s, "%s needs to join two inputs, but they have no variable in common. One input binds %s, and the other "+
 		"binds %s. Use the same variable name for the join key in both inputs",
-		s.Text, strings.Join(some, " "), strings.Join(others, " "))
+		s.Text, strings.Join(left, " "), strings.Join(right, " "))
 }
 
-// keys returns the join keys of br, which is the optional side of an outer join. Every variable in scope is a key,
+// joinKeys returns the join keys of br, which is the optional side of an outer join. Every variable in scope is a key,
 // except for nullable (**x) and delayed (*___x) variables.
-func (br *branch) keys() []string {
+func (br *branch) joinKeys() []string {
 	return slices.DeleteFunc(slices.Clone(br.end.inScope), func(v string) bool { return nullable(v) || isDelayed(v) })
 }
 
 // checkOuterKeys reports whether the optional branch br can be joined. The branch must have at least one join key, and
 // every key must be in otherVars. A failed check records an error.
 func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
-	keys := br.keys()
+	keys := br.joinKeys()
 	if len(keys) == 0 {
 		b.errorf(s, "%s needs %s from an input that has no join key. To create a join key, bind the same variable in that "+
 			"input and in another input. The variable's name must start with a single *",
@@ -137,8 +135,8 @@ func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 		v := only[0]
 		name := "*" + v
 		if from := br.end.From; len(from) == 1 && slices.Contains(from[0].inScope, v) {
-			// v is bound before the branch's last statement, and only the last statement may bind a nullable variable
-			// (**x). So suggest renaming v to a delayed variable (*___x).
+			// Suggest the delayed form (*___x). The nullable form (**x) is allowed only in the branch's last statement,
+			// and v is bound earlier.
 			name = delayedPrefix + v[1:]
 		}
 		b.errorf(s, "%s is bound only by the input that binds %s, so it can be nil when the outer join finds no match: "+
@@ -153,23 +151,25 @@ func (b *body) fullOuterJoin(s *Stmt) bool {
 	first := b.branches[0]
 	if len(b.branches) == 1 {
 		b.errorf(s, "%s starts with **, which marks an outer join, but there is no other input to join before %s: rename "+
-			"the variable to %s, or use Gen() to add another input first", openVar(first), s.Text, openVar(first)[1:])
+			"the variable to %s, or use Gen() to add another input first",
+			firstNullable(first), s.Text, firstNullable(first)[1:])
 		first.optional = false
 		return false
 	}
 	for _, br := range b.branches {
-		if !b.checkOuterKeys(s, br, first.keys()) || !b.checkOuterKeys(s, first, br.keys()) {
+		if !b.checkOuterKeys(s, br, first.joinKeys()) || !b.checkOuterKeys(s, first, br.joinKeys()) {
 			return false
 		}
 	}
-	b.join(first.keys(), slices.Clone(b.branches)...)
+	b.join(first.joinKeys(), slices.Clone(b.branches)...)
 	return true
 }
 
-func openVar(br *branch) string { return br.end.inScope[slices.IndexFunc(br.end.inScope, nullable)] }
+func firstNullable(br *branch) string {
+	return br.end.inScope[slices.IndexFunc(br.end.inScope, nullable)]
+}
 
-// join combines the given branches (the sides) by joining them on the key variables. Consecutive joins on the same keys
-// share one buffer.
+// join replaces the given branches with their join on keys. Consecutive joins on the same keys share one buffer.
 func (b *body) join(keys []string, sides ...*branch) {
 	keys = slices.Sorted(slices.Values(keys))
 	at := slices.Index(b.branches, sides[0])
@@ -183,15 +183,15 @@ func (b *body) join(keys []string, sides ...*branch) {
 		buf, rest = sides[0].end.Buffer, sides[1:]
 		out.pendingHops = sides[0].pendingHops
 	} else {
-		buf = b.buffer(&Buffer{Kind: Join, Keys: keys})
+		buf = b.addBuffer(&Buffer{Kind: Join, Keys: keys})
 		buf.rows.inScope = keys
 	}
 	for _, br := range rest {
 		end := br.end
-		if !b.alone && !slices.Equal(br.partitionedBy, keys) {
-			end = b.node(&Node{Kind: Go, Vars: keys, From: []*Node{end}, inScope: end.inScope})
+		if !b.singleTask && !slices.Equal(br.partitionedBy, keys) {
+			end = b.addNode(&Node{Kind: Go, Vars: keys, From: []*Node{end}, inScope: end.inScope})
 		}
-		b.node(&Node{Kind: Put, Buffer: buf, Side: len(buf.Sides), From: []*Node{end}})
+		b.addNode(&Node{Kind: Put, Buffer: buf, Side: len(buf.Sides), From: []*Node{end}})
 		vars := without(end.inScope, keys)
 		buf.Sides = append(buf.Sides, Side{Vars: vars, Optional: br.optional})
 		buf.rows.inScope = union(buf.rows.inScope, vars)
@@ -210,7 +210,7 @@ func (b *body) join(keys []string, sides ...*branch) {
 // its output must still be unused.
 func (br *branch) canExtendJoin(keys []string) bool {
 	buf := br.end.Buffer
-	return br.end.Kind == Rows && buf.Kind == Join && !br.end.named && len(br.end.to) == 0 &&
+	return br.end.Kind == Rows && buf.Kind == Join && !br.end.anchored && len(br.end.successors) == 0 &&
 		slices.Equal(buf.Keys, keys) && slices.ContainsFunc(buf.Sides, func(s Side) bool { return !s.Optional })
 }
 
@@ -257,6 +257,6 @@ func (b *body) joinAny(s *Stmt) bool {
 	if !b.checkOuterKeys(s, br, required[0].end.inScope) {
 		return false
 	}
-	b.join(br.keys(), required[0], br)
+	b.join(br.joinKeys(), required[0], br)
 	return true
 }

@@ -15,9 +15,8 @@ type Joined struct {
 	// nextIndex is the index of the next group to emit. The Next method uses it if the rows are in memory.
 	nextIndex int
 	// nextKey is the key of the next row to emit. The Next method uses it if the rows are on disk.
-	nextKey []byte
-	// n counts the spilled rows.
-	n uint64
+	nextKey     []byte
+	spilledRows uint64
 }
 
 // joinGroup holds the rows that have the same keys, grouped by side.
@@ -38,8 +37,8 @@ func (j *Joined) newGroup(keys []any) joinGroup {
 // Put adds a row to one side of the join. The row holds the keys, followed by the other variables.
 func (j *Joined) Put(side int, row []any) error {
 	keys := row[:len(j.buf.Keys):len(j.buf.Keys)]
-	i, fresh := j.index.lookupOrAdd(keys)
-	if fresh {
+	i, added := j.index.lookupOrAdd(keys)
+	if added {
 		j.groups = append(j.groups, j.newGroup(keys))
 	}
 	sides := j.groups[i].sides
@@ -62,20 +61,20 @@ func (j *Joined) Some(limit int) (n int, rows []any) {
 	return len(j.groups), rows
 }
 
-// keySuffixLen is the length of the suffix in a spilled row's disk key. The suffix follows the join keys. It has 1 byte
-// for the join side and 8 bytes for a sequence number.
+// keySuffixLen is the number of bytes that follow the join keys in a spilled row's key: 1 for the join side and 8 for a
+// sequence number.
 const keySuffixLen = 1 + 8
 
 // spill writes the rows to the disk.
 func (j *Joined) spill() error {
 	d := j.beginSpill()
 	for _, f := range j.groups {
-		key := keyOf(nil, f.keys)
+		key := appendKeys(nil, f.keys)
 		n := len(key)
 		for side, rows := range f.sides {
 			for _, row := range rows {
-				j.n++
-				key = binary.BigEndian.AppendUint64(append(key[:n], byte(side)), j.n)
+				j.spilledRows++
+				key = binary.BigEndian.AppendUint64(append(key[:n], byte(side)), j.spilledRows)
 				val, err := encodeRow(f.keys, row)
 				if err == nil {
 					err = d.Set(key, val)
@@ -104,7 +103,7 @@ func (j *Joined) Next(limit int, emit func(row []any) error) (more bool, err err
 		}
 		f := j.groups[j.nextIndex]
 		j.groups[j.nextIndex] = joinGroup{}
-		if err := j.cross(f.sides, f.keys, emit); err != nil {
+		if err := j.emitProduct(f.sides, f.keys, emit); err != nil {
 			return false, err
 		}
 	}
@@ -116,14 +115,14 @@ func (j *Joined) nextOnDisk(limit int, emit func(row []any) error) (more bool, e
 		return false, err
 	}
 	var f joinGroup
-	var of []byte
+	var groupKey []byte
 	err = j.disk.Each(j.nextKey, func(key, val []byte) (bool, error) {
 		keys := key[:len(key)-keySuffixLen]
-		if of != nil && !bytes.Equal(of, keys) {
-			if err := j.cross(f.sides, f.keys, emit); err != nil {
+		if groupKey != nil && !bytes.Equal(groupKey, keys) {
+			if err := j.emitProduct(f.sides, f.keys, emit); err != nil {
 				return false, err
 			}
-			of = nil
+			groupKey = nil
 			if limit--; limit <= 0 {
 				j.nextKey, more = bytes.Clone(key), true
 				return false, nil
@@ -133,21 +132,21 @@ func (j *Joined) nextOnDisk(limit int, emit func(row []any) error) (more bool, e
 		if err != nil {
 			return false, err
 		}
-		if of == nil {
-			of, f = bytes.Clone(keys), j.newGroup(row[:len(j.buf.Keys):len(j.buf.Keys)])
+		if groupKey == nil {
+			groupKey, f = bytes.Clone(keys), j.newGroup(row[:len(j.buf.Keys):len(j.buf.Keys)])
 		}
 		side := key[len(keys)]
 		f.sides[side] = append(f.sides[side], row[len(j.buf.Keys):])
 		return true, nil
 	})
-	if err == nil && of != nil {
-		err = j.cross(f.sides, f.keys, emit)
+	if err == nil && groupKey != nil {
+		err = j.emitProduct(f.sides, f.keys, emit)
 	}
 	return more, err
 }
 
-// cross emits every combination of one row from each side. The row argument is the prefix of each emitted row.
-func (j *Joined) cross(sides [][][]any, row []any, emit func(row []any) error) error {
+// emitProduct emits the Cartesian product of the sides. Each emitted row starts with the values already in row.
+func (j *Joined) emitProduct(sides [][][]any, row []any, emit func(row []any) error) error {
 	if len(sides) == 0 {
 		return emit(row)
 	}
@@ -157,7 +156,7 @@ func (j *Joined) cross(sides [][][]any, row []any, emit func(row []any) error) e
 		rows = [][]any{make([]any, len(side.Vars))}
 	}
 	for _, r := range rows {
-		if err := j.cross(sides[1:], append(row, r...), emit); err != nil {
+		if err := j.emitProduct(sides[1:], append(row, r...), emit); err != nil {
 			return err
 		}
 	}

@@ -35,9 +35,9 @@ var ops = map[string]func(args []any, at, n int) [][]any{
 		}
 		return [][]any{a}
 	},
-	"isNil": func(a []any, _, _ int) [][]any { return when(a[0] == nil) },
-	"odd":   func(a []any, _, _ int) [][]any { return when(a[0].(int64)%2 != 0) },
-	"small": func(a []any, _, _ int) [][]any { return when(a[0].(int64) < 3) },
+	"isNil": func(a []any, _, _ int) [][]any { return emitIf(a[0] == nil) },
+	"odd":   func(a []any, _, _ int) [][]any { return emitIf(a[0].(int64)%2 != 0) },
+	"small": func(a []any, _, _ int) [][]any { return emitIf(a[0].(int64) < 3) },
 	"twice": func(a []any, _, _ int) [][]any { return [][]any{{a[0]}, {a[0].(int64) + 10}} },
 	// The "stored" operation imitates a read of partitioned data. It returns key*10 on the task that owns the key, and
 	// -1 on any other task.
@@ -52,7 +52,7 @@ var ops = map[string]func(args []any, at, n int) [][]any{
 	"see":  func([]any, int, int) [][]any { return [][]any{{}} },
 }
 
-func when(ok bool) [][]any {
+func emitIf(ok bool) [][]any {
 	if ok {
 		return [][]any{{}}
 	}
@@ -92,7 +92,7 @@ func (f fold) Finish(_ *path.Env, acc any) (any, error) {
 
 func plus(a, b any) (any, error) { return a.(int64) + b.(int64), nil }
 
-func most(a, b any) (any, error) {
+func larger(a, b any) (any, error) {
 	if a == nil || value.Compare(a, b) < 0 {
 		return b, nil
 	}
@@ -102,7 +102,7 @@ func most(a, b any) (any, error) {
 var aggs = map[string]fold{
 	"Count": {combiner: true, start: int64(0), combine: plus, step: func(a, _ any) (any, error) { return plus(a, int64(1)) }},
 	"Sum":   {combiner: true, start: int64(0), combine: plus, step: plus},
-	"Max":   {combiner: true, combine: most, step: most},
+	"Max":   {combiner: true, combine: larger, step: larger},
 	// Bag collects all values in a canonical order.
 	"Bag": {combiner: true, start: value.EmptyList,
 		step: func(a, b any) (any, error) { return a.(*value.List).Append(b), nil },

@@ -18,10 +18,10 @@ func TestPlans(t *testing.T) {
 			p := parse(d.Input)
 			n := 4
 			d.MaybeScanArgs(t, "tasks", &n)
-			plan, mistakes := New(Block{At: "0", Body: p.body, Alone: d.HasArg("alone"), Outer: outer(t, d)})
+			plan, mistakes := New(Block{At: "0", Body: p.body, Alone: d.HasArg("alone"), Outer: outerVars(t, d)})
 			var b strings.Builder
 			for _, m := range mistakes {
-				fmt.Fprintln(&b, told(m))
+				fmt.Fprintln(&b, formatMistake(m))
 			}
 			if len(mistakes) > 0 {
 				return b.String()
@@ -39,7 +39,7 @@ func TestPlans(t *testing.T) {
 	})
 }
 
-func outer(t *testing.T, d *datadriven.TestData) []string {
+func outerVars(t *testing.T, d *datadriven.TestData) []string {
 	var vars []string
 	for _, a := range d.CmdArgs {
 		if a.Key == "outer" {
@@ -49,7 +49,7 @@ func outer(t *testing.T, d *datadriven.TestData) []string {
 	return vars
 }
 
-func told(m Mistake) string {
+func formatMistake(m Mistake) string {
 	text := m.At + ": "
 	if m.Var != "" {
 		text += m.Var + " is not bound here"

@@ -8,12 +8,11 @@ import "slices"
 // An inactive branch is not joined and does not reach the aggregators. It is reactivated if a later statement needs a
 // variable that only inactive branches bind.
 
-// deactivateSiblings moves the siblings of a node to b.inactive. A sibling is a branch that shares an input with the
-// node.
-func (b *body) deactivateSiblings(from *Node) {
-	origins := b.origins(from)
+// deactivateSiblings deactivates every branch that shares an input with node.
+func (b *body) deactivateSiblings(node *Node) {
+	origins := b.upstream(node)
 	b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool {
-		for n := range b.origins(br.end) {
+		for n := range b.upstream(br.end) {
 			if origins[n] {
 				b.inactive = append(b.inactive, br)
 				return true
@@ -23,12 +22,11 @@ func (b *body) deactivateSiblings(from *Node) {
 	})
 }
 
-// origins returns the given node and all nodes upstream of it. Callers compare these sets to find branches that share
-// an input.
+// upstream returns the given node and all nodes that feed it. Two branches share an input if these sets overlap.
 //
-// A node is included only if it has variables in scope or output streams. Otherwise, all branches would appear to share
-// an input, namely the start of the block.
-func (p *planner) origins(end *Node) map[*Node]bool {
+// Nodes with neither variables nor output streams are omitted. Otherwise, all branches would overlap at the start of
+// the block.
+func (p *planner) upstream(end *Node) map[*Node]bool {
 	origins, seen := map[*Node]bool{}, map[*Node]bool{}
 	for queue := []*Node{end}; len(queue) > 0; queue = queue[1:] {
 		n := queue[0]
@@ -59,13 +57,13 @@ func (b *body) reactivate(vars []string) {
 		for _, br := range b.branches {
 			vars = without(vars, br.end.inScope)
 		}
-		best, most := 0, 0
+		best, bestCount := 0, 0
 		for i, br := range b.inactive {
-			if n := len(intersect(vars, br.end.inScope)); n >= most {
-				best, most = i, n
+			if n := len(intersect(vars, br.end.inScope)); n >= bestCount {
+				best, bestCount = i, n
 			}
 		}
-		if most == 0 {
+		if bestCount == 0 {
 			return
 		}
 		b.branches = append(b.branches, b.inactive[best])
@@ -73,8 +71,8 @@ func (b *body) reactivate(vars []string) {
 	}
 }
 
-// everyBranch returns the active and the inactive branches.
-func (b *body) everyBranch() []*branch { return slices.Concat(b.branches, b.inactive) }
+// allBranches returns the active and the inactive branches.
+func (b *body) allBranches() []*branch { return slices.Concat(b.branches, b.inactive) }
 
 // drop removes the matching branches, both active and inactive.
 func (b *body) drop(match func(*branch) bool) {

@@ -30,7 +30,7 @@ type spillState struct {
 	room        *Room
 	bytes       int
 	disk        Disk // nil until the first spill
-	unspillable bool // the buffer cannot be spilled
+	unspillable bool // the buffer must stay in memory
 }
 
 // charge adds the estimated size of vs, capped at limit bytes, to the memory in use. It reports whether the buffer must

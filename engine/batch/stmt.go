@@ -57,9 +57,8 @@ type Stmt struct {
 	// Suspends is true if the statement may end the current event by moving to another task, yielding or waiting for a
 	// reply. Later statements then run in a new event.
 	Suspends bool
-	// Pure is true if the statement behaves the same on every task. The planner may then postpone a preceding
-	// partitioner until after the statement. This helps two-phase aggregation, which requires the partitioner to come
-	// directly before the aggregators.
+	// Pure is true if the statement behaves the same on every task, so the planner may move it ahead of a partitioner.
+	// This can enable two-phase aggregation, which needs the partitioner directly before the aggregators.
 	Pure bool
 
 	// Reach and By describe a Hop. If the Hop hashes a single variable, By is that variable.

@@ -9,9 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// tasks simulates a set of tasks that execute a plan. Each task has its own buffers, and rows are delivered in random
-// order.
-type tasks struct {
+// simulator executes a plan on a set of tasks. Each task has its own buffers, and rows are delivered in random order.
+type simulator struct {
 	program
 	n        int
 	rng      *rand.Rand
@@ -32,8 +31,8 @@ type message struct {
 }
 
 // run executes a plan on n tasks. The result holds the sorted output of the see() statements.
-func run(p program, plan *Plan, n int, seed uint64) (*tasks, error) {
-	ts := &tasks{program: p, n: n, rng: rand.New(rand.NewPCG(seed, 1))}
+func run(p program, plan *Plan, n int, seed uint64) (*simulator, error) {
+	ts := &simulator{program: p, n: n, rng: rand.New(rand.NewPCG(seed, 1))}
 	for range n {
 		ts.joined = append(ts.joined, map[*Buffer]*Joined{})
 		ts.groups = append(ts.groups, map[*Buffer][]*Groups{})
@@ -41,7 +40,7 @@ func run(p program, plan *Plan, n int, seed uint64) (*tasks, error) {
 	}
 	for i, pc := range plan.Pieces {
 		for _, t := range ts.rng.Perm(n) {
-			if err := ts.begin(pc, t); err != nil {
+			if err := ts.startPiece(pc, t); err != nil {
 				return nil, err
 			}
 		}
@@ -52,7 +51,7 @@ func run(p program, plan *Plan, n int, seed uint64) (*tasks, error) {
 			i := ts.rng.IntN(len(ts.messages))
 			m := ts.messages[i]
 			ts.messages = slices.Delete(ts.messages, i, i+1)
-			if err := ts.follow(m); err != nil {
+			if err := ts.forward(m); err != nil {
 				return nil, err
 			}
 		}
@@ -61,15 +60,15 @@ func run(p program, plan *Plan, n int, seed uint64) (*tasks, error) {
 	return ts, nil
 }
 
-// begin starts a piece of the plan on a task. It emits the rows of the piece's first node.
-func (ts *tasks) begin(pc *Piece, task int) error {
+// startPiece starts a piece of the plan on a task. It emits the rows of the piece's first node.
+func (ts *simulator) startPiece(pc *Piece, task int) error {
 	first := pc.Nodes[0]
 	buf := first.Buffer
-	at := func(r row) message { return message{pc, first, task, r} }
+	newMessage := func(r row) message { return message{pc, first, task, r} }
 	switch {
 	case first.Kind == Start:
 		if task == 0 {
-			return ts.follow(at(row{}))
+			return ts.forward(newMessage(row{}))
 		}
 		return nil
 	case buf.Kind == Join:
@@ -81,23 +80,23 @@ func (ts *tasks) begin(pc *Piece, task int) error {
 		for _, s := range buf.Sides {
 			vars = append(vars, s.Vars...)
 		}
-		return emitAll(j.Next, func(vals []any) error { return ts.follow(at(row{}.with(vars, vals))) })
+		return emitAll(j.Next, func(vals []any) error { return ts.forward(newMessage(row{}.with(vars, vals))) })
 	case buf.Kind == Partial:
-		return ts.table(buf, task)[0].every(func(keys, parts []any) error {
-			return ts.follow(at(row{Parts: parts}.with(buf.Tables[0].Keys, keys)))
+		return ts.tablesOf(buf, task)[0].forEach(func(keys, parts []any) error {
+			return ts.forward(newMessage(row{Parts: parts}.with(buf.Tables[0].Keys, keys)))
 		})
 	}
-	return ts.total(buf, task, at)
+	return ts.emitTotals(buf, task, newMessage)
 }
 
-// total emits the final aggregation results that buf holds on a task. If buf has several tables, it emits the cross
-// product of their groups.
-func (ts *tasks) total(buf *Buffer, task int, at func(row) message) error {
+// emitTotals emits the final aggregation results that buf holds on a task. If buf has several tables, it emits the
+// cross product of their groups.
+func (ts *simulator) emitTotals(buf *Buffer, task int, newMessage func(row) message) error {
 	if task > 0 && (buf.Final == nil && ts.n == 1 || buf.Final != nil && buf.Final.Reach == One) {
 		return nil
 	}
 	rows := []row{{}}
-	for i, g := range ts.table(buf, task) {
+	for i, g := range ts.tablesOf(buf, task) {
 		t := buf.Tables[i]
 		var next []row
 		// A table without keys has one group even if it received no rows. Calling g.One creates that group.
@@ -106,7 +105,7 @@ func (ts *tasks) total(buf *Buffer, task int, at func(row) message) error {
 				return err
 			}
 		}
-		err := g.every(func(keys, accs []any) error {
+		err := g.forEach(func(keys, accs []any) error {
 			vals, err := g.Finish(nil, accs)
 			if err != nil {
 				return err
@@ -126,14 +125,14 @@ func (ts *tasks) total(buf *Buffer, task int, at func(row) message) error {
 		rows = next
 	}
 	for _, r := range rows {
-		if err := ts.follow(at(r)); err != nil {
+		if err := ts.forward(newMessage(r)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (ts *tasks) calls(t Table) []call {
+func (ts *simulator) calls(t Table) []call {
 	var out []call
 	for _, a := range t.Aggs {
 		out = append(out, ts.refs[a].calls...)
@@ -141,8 +140,8 @@ func (ts *tasks) calls(t Table) []call {
 	return out
 }
 
-// table returns the tables of a buffer on a task.
-func (ts *tasks) table(buf *Buffer, task int) []*Groups {
+// tablesOf returns the tables of a buffer on a task.
+func (ts *simulator) tablesOf(buf *Buffer, task int) []*Groups {
 	if ts.groups[task][buf] == nil {
 		for _, t := range buf.Tables {
 			var calls []Call
@@ -155,11 +154,11 @@ func (ts *tasks) table(buf *Buffer, task int) []*Groups {
 	return ts.groups[task][buf]
 }
 
-// follow passes the row in m to each successor of m.node within m.piece.
-func (ts *tasks) follow(m message) error {
+// forward passes the row in m to each successor of m.node within m.piece.
+func (ts *simulator) forward(m message) error {
 	for _, n := range m.piece.Nodes {
 		if slices.Contains(n.From, m.node) && !(n.Kind == Out) {
-			if err := ts.take(n, m); err != nil {
+			if err := ts.runNode(n, m); err != nil {
 				return err
 			}
 		}
@@ -167,17 +166,17 @@ func (ts *tasks) follow(m message) error {
 	return nil
 }
 
-func (ts *tasks) take(n *Node, m message) error {
-	r, came := m.row, m.node
+func (ts *simulator) runNode(n *Node, m message) error {
+	r, prev := m.row, m.node
 	m.node = n
 	for _, v := range n.reads() {
 		if _, ok := r[v]; !ok {
-			return fmt.Errorf("%s has no %s behind %s: %v", n, v, came, r)
+			return fmt.Errorf("%s has no %s behind %s: %v", n, v, prev, r)
 		}
 	}
 	switch n.Kind {
 	case Merge:
-		return ts.follow(m)
+		return ts.forward(m)
 	case Go:
 		ts.send(m, taskOf(r.vals(n.Vars), ts.n))
 		return nil
@@ -185,7 +184,7 @@ func (ts *tasks) take(n *Node, m message) error {
 		return ts.put(n, m)
 	case Return:
 		m.row = row{}.with(n.Stmt.Binds, r.vals(n.Stmt.Outs))
-		return ts.follow(m)
+		return ts.forward(m)
 	}
 	s := n.Stmt
 	ref := ts.refs[s]
@@ -204,7 +203,7 @@ func (ts *tasks) take(n *Node, m message) error {
 	}
 	for _, out := range ops[ref.op](r.vals(s.Needs), m.task, ts.n) {
 		m.row = r.with(s.Binds, out)
-		if err := ts.follow(m); err != nil {
+		if err := ts.forward(m); err != nil {
 			return err
 		}
 	}
@@ -229,7 +228,7 @@ func taskOf(keys []any, n int) int {
 	return value.TaskOf(value.NewList(keys...), n)
 }
 
-func (ts *tasks) hop(s *Stmt, m message) {
+func (ts *simulator) hop(s *Stmt, m message) {
 	switch s.Reach {
 	case Some:
 		ts.send(m, taskOf(m.row.vals(s.Needs), ts.n))
@@ -244,13 +243,13 @@ func (ts *tasks) hop(s *Stmt, m message) {
 	}
 }
 
-func (ts *tasks) send(m message, task int) {
+func (ts *simulator) send(m message, task int) {
 	m.task = task
 	ts.sent++
 	ts.messages = append(ts.messages, m)
 }
 
-func (ts *tasks) put(n *Node, m message) error {
+func (ts *simulator) put(n *Node, m message) error {
 	if n.Buffer.Kind == Join {
 		j := ts.joined[m.task][n.Buffer]
 		if j == nil {
@@ -260,7 +259,7 @@ func (ts *tasks) put(n *Node, m message) error {
 		return j.Put(n.Side, m.row.vals(n.Vars))
 	}
 	t := n.Buffer.Tables[n.Side]
-	g := ts.table(n.Buffer, m.task)[n.Side]
+	g := ts.tablesOf(n.Buffer, m.task)[n.Side]
 	if parts, ok := m.row[Parts]; ok {
 		return g.Combine(nil, m.row.vals(t.Keys), parts.([]any))
 	}
@@ -284,7 +283,7 @@ func emitAll(next func(int, func([]any) error) (bool, error), emit func([]any) e
 	return nil
 }
 
-func (g *Groups) every(emit func(keys, accs []any) error) error {
+func (g *Groups) forEach(emit func(keys, accs []any) error) error {
 	for more := true; more; {
 		var err error
 		if more, err = g.Next(2, emit); err != nil {

@@ -15,7 +15,7 @@ type Event struct {
 	arrivals, records int
 	// rowsAndHops counts the event's row accesses and hops so far; see Overtime.
 	rowsAndHops int
-	packets     map[int]bool
+	sentTo      map[int]bool
 }
 
 // statement tracks the rows that one execution of a path accesses. Each row is counted once, even if several navigators
@@ -45,8 +45,8 @@ type Place struct {
 	Entry int64
 }
 
-// Begin starts counting the costs of an event that belongs to op. If op is nil, the event counts only toward
-// Meter.Spent.
+// Begin starts counting the costs of an event that belongs to op. If op is nil, the event adds only to the meter's
+// grand total (see Meter.Spent).
 func (m *Meter) Begin(op *Instance, p Place) *Event {
 	return &Event{
 		origin: origin{p.Module, p.Task, p.At}, meter: m, op: op, tasks: p.Tasks, entry: p.Entry,
@@ -71,11 +71,11 @@ func (e *Event) Records(n int) {
 	e.records += n
 }
 
-// Enter starts charging row accesses to the statement at the given source position. Call the returned function when the
-// statement ends. Calls can nest: a select is still running while later statements process each selected value.
+// Enter starts charging row accesses to the statement at the given source position. Call leave when the statement ends.
+// Calls can nest, because a select stays open while later statements process its results.
 //
-// Rows can also be read after their statement has ended, through a reference to a subindexed structure. These late
-// reads are charged to the enclosing statement. If there is none, they are charged to the statement that ended last.
+// A reference to a subindexed structure can read rows after its statement has ended. Those reads are charged to the
+// enclosing statement or, if there is none, to the statement that ended last.
 func (e *Event) Enter(at string) (leave func()) {
 	outer, s := e.statement, &statement{at: at, open: true}
 	e.statement = s
@@ -86,7 +86,7 @@ func (e *Event) Enter(at string) (leave func()) {
 	}
 }
 
-func (e *Event) line(at, object string) *tally {
+func (e *Event) tallyFor(at, object string) *tally {
 	t := e.lines[site{at, object}]
 	if t == nil {
 		t = &tally{}
@@ -113,7 +113,7 @@ func (e *Event) Read(object, key string, size func() int) {
 	if _, seen := e.touch(row{object, key}); seen {
 		return
 	}
-	t := e.line(e.statement.at, object)
+	t := e.tallyFor(e.statement.at, object)
 	t.rowsRead++
 	t.bytesRead += size()
 	e.rowsAndHops++
@@ -122,7 +122,7 @@ func (e *Event) Read(object, key string, size func() int) {
 // Write counts a row of a PState that is changed or deleted.
 func (e *Event) Write(object, key string, size int) {
 	a, _ := e.touch(row{object, key})
-	t := e.line(e.statement.at, object)
+	t := e.tallyFor(e.statement.at, object)
 	if !a.written {
 		t.rowsWritten++
 		e.rowsAndHops++
@@ -133,7 +133,7 @@ func (e *Event) Write(object, key string, size int) {
 
 // Hop counts one message to another task, and the size of the values that the message carries.
 func (e *Event) Hop(at string, values ...any) {
-	t := e.line(at, "")
+	t := e.tallyFor(at, "")
 	t.hops++
 	t.bytesSent += Size(values...)
 	e.rowsAndHops++
@@ -142,14 +142,14 @@ func (e *Event) Hop(at string, values ...any) {
 // Send counts a row that a batch block sends to another task. Within one event, all rows for the same destination
 // travel in one message. So only the first row counts as a hop, and later rows just add bytes.
 func (e *Event) Send(at string, task int, values []any) {
-	if e.packets[task] {
-		e.line(at, "").bytesSent += Size(values...)
+	if e.sentTo[task] {
+		e.tallyFor(at, "").bytesSent += Size(values...)
 		return
 	}
-	if e.packets == nil {
-		e.packets = map[int]bool{}
+	if e.sentTo == nil {
+		e.sentTo = map[int]bool{}
 	}
-	e.packets[task] = true
+	e.sentTo[task] = true
 	e.Hop(at, values...)
 }
 

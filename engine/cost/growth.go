@@ -55,10 +55,10 @@ func (o *Operation) ReferenceIn(run Run) Counts {
 	return reference.In(run).Counts
 }
 
-// grows reports whether the counter increases significantly between two runs. The value must at least double, and must
-// rise by at least c.noise. The second run has eight times the data, or eight times the tasks, of the first.
-func (c Counter) grows(from, to Counts) bool {
-	return c.Of(to) >= 2*c.Of(from) && c.Of(to)-c.Of(from) >= c.noise
+// grows reports whether the counter at least doubles from the small run to the large one, and rises by at least
+// c.noise. The large run has eight times as much data, or eight times as many tasks.
+func (c Counter) grows(small, large Counts) bool {
+	return c.Of(large) >= 2*c.Of(small) && c.Of(large)-c.Of(small) >= c.noise
 }
 
 // Combine merges the reports of a workload's three runs into one. All three reports must list the same operations. The

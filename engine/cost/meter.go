@@ -24,7 +24,7 @@ type group struct {
 	module, name string
 	count        int
 	tasks        int
-	longest      int
+	maxRows      int
 	lines        map[site]*tally
 }
 
@@ -36,10 +36,10 @@ type tally struct {
 	hops, bytesSent           int
 	rowsRead, bytesRead       int
 	rowsWritten, bytesWritten int
-	// These fields are maximums over single events. The longest field is the most rows that one event has read and
-	// written. The mostWork field is the most work (see tally.work) that one event has done, plus 1.
-	longest, mostWork int
-	// event is the journal entry ID of the event that set mostWork.
+	// maxRows is the highest number of rows that a single event has accessed. maxWork is the highest work of a single
+	// event, plus 1 so that 0 means "no event".
+	maxRows, maxWork int
+	// event is the journal entry ID of the event that set maxWork.
 	event int64
 }
 
@@ -52,9 +52,9 @@ func (t *tally) add(o *tally) {
 	t.hops, t.bytesSent = t.hops+o.hops, t.bytesSent+o.bytesSent
 	t.rowsRead, t.bytesRead = t.rowsRead+o.rowsRead, t.bytesRead+o.bytesRead
 	t.rowsWritten, t.bytesWritten = t.rowsWritten+o.rowsWritten, t.bytesWritten+o.bytesWritten
-	t.longest = max(t.longest, o.longest)
-	if o.mostWork > t.mostWork {
-		t.mostWork, t.event = o.mostWork, o.event
+	t.maxRows = max(t.maxRows, o.maxRows)
+	if o.maxWork > t.maxWork {
+		t.maxWork, t.event = o.maxWork, o.event
 	}
 }
 
@@ -170,7 +170,7 @@ func (m *Meter) Claim(id any) *Instance {
 func (m *Meter) add(e *Event) {
 	work, rows := e.arrivals, 0
 	for _, t := range e.lines {
-		t.longest, t.mostWork, t.event = t.rows(), t.work()+1, e.entry
+		t.maxRows, t.maxWork, t.event = t.rows(), t.work()+1, e.entry
 		work, rows = work+t.work(), rows+t.rows()
 	}
 	m.mu.Lock()
@@ -184,7 +184,7 @@ func (m *Meter) add(e *Event) {
 	if !e.op.pinned {
 		g.count += e.records
 	}
-	g.longest = max(g.longest, rows)
+	g.maxRows = max(g.maxRows, rows)
 	for s, t := range e.lines {
 		if g.lines[s] == nil {
 			g.lines[s] = &tally{}

@@ -17,7 +17,7 @@ type Note struct {
 	Run       Run    `json:"run,omitempty"`
 	Operation string `json:"operation,omitempty"`
 
-	pstate, idea string
+	pstate, advice string
 }
 
 // The values of Note.Code, which identify the kind of problem.
@@ -86,7 +86,8 @@ func (r *Report) add(notes ...Note) {
 	for _, n := range notes {
 		if !slices.ContainsFunc(r.Notes, func(o Note) bool {
 			return o.Code == n.Code && o.At == n.At && o.pstate == n.pstate ||
-				n.idea == subindexToRead && o.pstate == n.pstate && (o.idea == subindexToWrite || o.idea == subindexToRead)
+				n.advice == subindexToRead && o.pstate == n.pstate &&
+					(o.advice == subindexToWrite || o.advice == subindexToRead)
 		}) {
 			r.Notes = append(r.Notes, n)
 		}
@@ -103,9 +104,9 @@ func (c Counter) exceeds(op *Operation, run Run) bool {
 // and one about messages.
 func (r *Report) dataNotes(op *Operation) (notes []Note) {
 	wasteful := func(c Counter) bool { return c.grows(op.In(Base).Counts, op.Counts) && c.exceeds(op, MoreData) }
-	// rows reports whether the row counter c deserves a note. It consults the matching byte counter too, because many
-	// small rows are acceptable if the reference solution accesses as many bytes in one large row.
-	rows := func(c, bytes Counter) bool {
+	// Check the bytes as well as the rows: many small rows are acceptable if the reference solution accesses the same
+	// data in one large row.
+	wastesRows := func(c, bytes Counter) bool {
 		return wasteful(c) && (wasteful(bytes) || !bytes.grows(op.ReferenceIn(Base), *op.Reference))
 	}
 	note := func(code string, c Counter) {
@@ -113,11 +114,11 @@ func (r *Report) dataNotes(op *Operation) (notes []Note) {
 			fmt.Sprintf("The reference solution %s.", c.Phrase(c.Of(*op.Reference)))))
 	}
 	switch {
-	case rows(RowsWritten, BytesWritten):
+	case wastesRows(RowsWritten, BytesWritten):
 		note(GrowsWithData, RowsWritten)
 	case wasteful(BytesWritten):
 		note(GrowsWithData, BytesWritten)
-	case rows(RowsRead, BytesRead):
+	case wastesRows(RowsRead, BytesRead):
 		note(GrowsWithData, RowsRead)
 	case wasteful(BytesRead):
 		note(GrowsWithData, BytesRead)
@@ -135,22 +136,19 @@ func (r *Report) dataNotes(op *Operation) (notes []Note) {
 
 func (r *Report) taskNotes(op *Operation) []Note {
 	own, ref := op.In(MoreTasks).Counts, op.ReferenceIn(MoreTasks)
-	versus := fmt.Sprintf("The reference solution %s.", Hops.Phrase(ref.Hops))
+	comparison := fmt.Sprintf("The reference solution %s.", Hops.Phrase(ref.Hops))
 	switch {
 	case Hops.grows(op.In(Base).Counts, own) && Hops.exceeds(op, MoreTasks):
-		return []Note{r.Note(op, GrowsWithTasks, Hops, MoreTasks, versus)}
-	// Report extra hops if there are at least twice as many as in the reference solution. The usual ratio,
-	// noteThreshold, is too lenient for hops.
-	//
-	// Besides twice the reference solution's hops, require at least 2.5 extra hops. This tolerates two extra
-	// partitioners, each of which costs almost one hop when there are many tasks.
+		return []Note{r.Note(op, GrowsWithTasks, Hops, MoreTasks, comparison)}
+	// Report extra hops at twice the reference solution's count, because noteThreshold is too lenient for hops. Also
+	// require a difference of 2.5, which tolerates two extra partitioners at almost one hop each.
 	case own.Hops >= 2*ref.Hops && own.Hops >= ref.Hops+2.5 && !Hops.grows(op.In(Base).Counts, op.Counts):
-		return []Note{r.Note(op, ExtraHops, Hops, MoreTasks, versus)}
+		return []Note{r.Note(op, ExtraHops, Hops, MoreTasks, comparison)}
 	}
 	return nil
 }
 
-// These constants are the advice texts for Note.idea.
+// The texts for Note.advice.
 const (
 	subindexToWrite = "This line rewrites a whole collection, because it is stored as one value. Subindex the " +
 		"collection, and write only the element that changes."
@@ -174,35 +172,35 @@ const (
 		"its reads from copies."
 )
 
-// Note builds the advice for an operation whose counter c is too high in the given run. The versus argument is a
-// sentence to include for comparison, such as "The reference solution reads 3 rows."
-func (r *Report) Note(op *Operation, code string, c Counter, run Run, versus string) Note {
+// Note builds the advice for an operation whose counter c is too high in the given run. The text includes comparison, a
+// sentence such as "The reference solution reads 3 rows."
+func (r *Report) Note(op *Operation, code string, c Counter, run Run, comparison string) Note {
 	base, own, s := op.In(Base), op.In(run), r.Scale
 	line := costliest(c, base, own, c.grows(base.Counts, own.Counts))
 	n := Note{Code: code, At: line.At, Run: run, Operation: op.Name, pstate: line.PState}
 	switch c.Name {
 	case RowsWritten.Name:
-		n.idea = writeLess
+		n.advice = writeLess
 	case BytesWritten.Name:
-		n.idea = subindexToWrite
+		n.advice = subindexToWrite
 	case RowsRead.Name:
-		n.idea = lookUp
+		n.advice = lookUp
 	case BytesRead.Name:
-		if n.idea = subindexToRead; line.RowsRead > RowsRead.noise {
-			n.idea = lookUp
+		if n.advice = subindexToRead; line.RowsRead > RowsRead.noise {
+			n.advice = lookUp
 		}
 	case BytesSent.Name:
-		n.idea = sendLess
+		n.advice = sendLess
 	case LongestEvent.Name:
-		n.idea = yield
+		n.advice = yield
 	default:
 		switch {
 		case c.grows(base.Counts, op.In(MoreTasks).Counts) && run == MoreTasks:
-			n.idea = oneTask
+			n.advice = oneTask
 		case c.grows(base.Counts, op.Counts):
-			n.idea = hopLess
+			n.advice = hopLess
 		default:
-			n.idea = colocate
+			n.advice = colocate
 		}
 	}
 	from, to := c.Of(base.Counts), c.Of(own.Counts)
@@ -219,45 +217,45 @@ func (r *Report) Note(op *Operation, code string, c Counter, run Run, versus str
 	if line.PState != "" {
 		n.Text += fmt.Sprintf(" Most of that is in %s.", line.PState)
 	}
-	idea := n.idea
+	advice := n.advice
 	if line.At == "" {
-		idea = strings.Replace(idea, "This line", "The client's path", 1)
+		advice = strings.Replace(advice, "This line", "The client's path", 1)
 	}
-	n.Text += " " + versus + " " + idea
+	n.Text += " " + comparison + " " + advice
 	return n
 }
 
-// WithIdea returns a copy of the note with different advice. The idea argument replaces the default advice at the end
-// of n.Text.
-func (n Note) WithIdea(idea string) Note {
-	n.Text, n.idea = strings.TrimSuffix(n.Text, n.idea)+idea, idea
+// WithIdea returns a copy of the note in which the given advice replaces the default advice.
+func (n Note) WithIdea(advice string) Note {
+	n.Text, n.advice = strings.TrimSuffix(n.Text, n.advice)+advice, advice
 	return n
 }
 
-// costliest returns the source line with the highest value of the counter c. If growth is true, it instead returns the
-// line whose value has increased most since the base run.
-func costliest(c Counter, base, own Figures, growth bool) (line Line) {
+// costliest returns the source line with the highest value of the counter c. If byGrowth is true, it ranks the lines by
+// their increase over the base run instead.
+func costliest(c Counter, base, own Figures, byGrowth bool) (line Line) {
 	if c.Name == Tasks.Name {
 		c = Hops
 	}
-	most := math.Inf(-1)
+	highest := math.Inf(-1)
 	for _, l := range own.Lines {
 		v := c.Of(l.Counts)
 		i := slices.IndexFunc(base.Lines, func(b Line) bool { return b.At == l.At && b.PState == l.PState })
-		if growth && i >= 0 {
+		if byGrowth && i >= 0 {
 			v -= c.Of(base.Lines[i].Counts)
 		}
-		if v > most {
-			line, most = l, v
+		if v > highest {
+			line, highest = l, v
 		}
 	}
 	return line
 }
 
-// HotTaskNote builds a note about uneven load on the tasks. The versus argument is a sentence that gives a comparison,
-// such as the load in the reference solution.
-func (r *Report) HotTaskNote(versus string) Note {
-	return Note{Code: HotTask, At: r.BusiestAt, Run: MoreTasks, Text: r.Balance.String() + " " + versus + " " + spreadOut}
+// HotTaskNote builds a note about uneven load on the tasks. The text includes comparison, a sentence that states the
+// expected load.
+func (r *Report) HotTaskNote(comparison string) Note {
+	text := r.Balance.String() + " " + comparison + " " + spreadOut
+	return Note{Code: HotTask, At: r.BusiestAt, Run: MoreTasks, Text: text}
 }
 
 // addSaving adds a sentence to r.Savings if op needs far fewer bytes or hops than in the reference solution.

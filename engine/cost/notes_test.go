@@ -6,8 +6,7 @@ import (
 	"testing"
 )
 
-// reportFromCounts builds a report that has a single operation with a single statement. The first three arguments are
-// the operation's counts in the base run, in a run with more data, and in a run with more tasks.
+// reportFromCounts builds a report from the counts of three runs. It has a single operation with a single statement.
 func reportFromCounts(base, moreData, moreTasks Counts, load ...int64) *Report {
 	run := func(c Counts) *Report {
 		return &Report{Operations: []Operation{{Name: "*d", Noun: "record", Counts: c, Lines: []Line{{At: "a.go:1", Counts: c}}}}}

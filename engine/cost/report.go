@@ -117,7 +117,7 @@ func (m *Meter) merge(o *Meter) {
 	defer o.mu.Unlock()
 	for _, from := range o.groups {
 		g := m.start(from.module, from.name, from.count).group
-		g.tasks, g.longest = g.tasks+from.tasks, max(g.longest, from.longest)
+		g.tasks, g.maxRows = g.tasks+from.tasks, max(g.maxRows, from.maxRows)
 		for s, t := range from.lines {
 			if g.lines[s] == nil {
 				g.lines[s] = &tally{}
@@ -142,7 +142,7 @@ func (g *group) means() Operation {
 		return cmp.Or(comparePositions(a.At, b.At), cmp.Compare(a.PState, b.PState))
 	})
 	op.Counts = total.means(n)
-	op.Tasks, op.LongestEvent = float64(g.tasks)/n, float64(g.longest)
+	op.Tasks, op.LongestEvent = float64(g.tasks)/n, float64(g.maxRows)
 	return op
 }
 
@@ -151,7 +151,7 @@ func (t *tally) means(n float64) Counts {
 		Hops: float64(t.hops) / n, BytesSent: float64(t.bytesSent) / n,
 		RowsRead: float64(t.rowsRead) / n, BytesRead: float64(t.bytesRead) / n,
 		RowsWritten: float64(t.rowsWritten) / n, BytesWritten: float64(t.bytesWritten) / n,
-		LongestEvent: float64(t.longest),
+		LongestEvent: float64(t.maxRows),
 	}
 }
 
@@ -202,10 +202,10 @@ func (m *Meter) Balance(module string) Balance {
 	}
 	b.BusiestTask = slices.Index(b.TaskLoad, slices.Max(b.TaskLoad))
 	b.BusiestTaskShare = float64(b.TaskLoad[b.BusiestTask]) / float64(total)
-	var most int64
+	var maxWork int64
 	for _, o := range origins {
-		if s := m.load[o]; o.task == b.BusiestTask && s.work > most {
-			most, b.BusiestAt, b.BusiestEvent = s.work, o.at, s.event
+		if s := m.load[o]; o.task == b.BusiestTask && s.work > maxWork {
+			maxWork, b.BusiestAt, b.BusiestEvent = s.work, o.at, s.event
 		}
 	}
 	return b

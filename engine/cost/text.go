@@ -48,10 +48,10 @@ func (r *Report) Growing(op *Operation) (phrases []string) {
 	if op.Growth == nil {
 		return nil
 	}
-	add := func(c Counter, names []string, run Run, what string, times int) {
+	add := func(c Counter, names []string, run Run, dimension string, factor int) {
 		if slices.Contains(names, c.Name) {
 			phrases = append(phrases, fmt.Sprintf("%s: %s → %s with %d× the %s", c.Label,
-				c.Format(c.Of(op.Growth.Base.Counts)), c.Format(c.Of(op.In(run).Counts)), times, what))
+				c.Format(c.Of(op.Growth.Base.Counts)), c.Format(c.Of(op.In(run).Counts)), factor, dimension))
 		}
 	}
 	for _, c := range Counters {

@@ -128,11 +128,11 @@ var errWriteInPath = errors.New("a function that is called by a path cannot writ
 func (readOnlyHost) Transform(Pos, Ref, *path.Compiled, *path.Env) error { return errWriteInPath }
 func (readOnlyHost) Clear(Pos, Ref) error                                { return errWriteInPath }
 
-// detach returns a copy of the closure v. The copy cannot use PStates, depots or task globals. Values other than
-// closures are returned unchanged.
+// detach returns a copy of the closure v that cannot use PStates, depots or task globals. Other values are returned
+// unchanged.
 //
-// A select on a mirror (another module's PState) runs its path outside the current event. The closures in such a path
-// must be detached.
+// It is needed for closures in a select on a mirror (another module's PState), because such a select runs outside the
+// current event.
 func detach(v any) any {
 	if c, ok := v.(*Closure); ok {
 		return &Closure{prog: c.prog, captured: c.captured, detached: true}
@@ -160,16 +160,15 @@ func (detachedHost) Bound(Pos, []string, []any)                                 
 func (detachedHost) TaskGlobal(Object) any { panic(errDetached) }
 func (detachedHost) Temp(uint64) State     { panic(errDetached) }
 
-// stateAccess returns an error if the host h forbids access to PStates. It checks write access if the write argument is
-// true, and read access otherwise.
+// stateAccess returns an error if h forbids reading PStates or, if forWrite is set, writing them.
 //
-// Code that accesses a State value directly, such as a test PState, bypasses the host and must call stateAccess itself.
-func stateAccess(h Host, write bool) error {
+// Code that accesses a State directly, such as a test PState, bypasses the host and must call this function itself.
+func stateAccess(h Host, forWrite bool) error {
 	switch h := h.(type) {
 	case detachedHost:
 		return errDetached
 	case readOnlyHost:
-		if write {
+		if forWrite {
 			return errWriteInPath
 		}
 		return stateAccess(h.Host, false)

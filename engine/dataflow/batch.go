@@ -96,8 +96,8 @@ type Block struct {
 }
 
 // bufferOf returns the compiled form of a buffer in the Block's plan.
-func (b *Block) bufferOf(of *batch.Buffer) *buffer {
-	i := slices.IndexFunc(b.buffers, func(x *buffer) bool { return x.Buffer == of })
+func (b *Block) bufferOf(planned *batch.Buffer) *buffer {
+	i := slices.IndexFunc(b.buffers, func(x *buffer) bool { return x.Buffer == planned })
 	return b.buffers[i]
 }
 
@@ -111,12 +111,12 @@ func (b *Block) piece(i int) *piece {
 	return nil
 }
 
-// piece is a section of a Block through which rows flow without being buffered. The "from" field is the piece's input
-// buffer, and prog runs once for each row in it. If there is no input buffer, prog runs once.
+// piece is a section of a Block through which rows flow without being buffered. Its program runs once for each row of
+// the input buffer, or just once if input is nil.
 type piece struct {
-	from *buffer
-	prog *prog
-	at   Place
+	input *buffer
+	prog  *prog
+	at    Place
 }
 
 // Place specifies the tasks on which a piece of a Block runs.
@@ -130,14 +130,14 @@ const (
 	AtZero
 )
 
-// A put describes a statement that adds rows to a buffer of a Batch. If the parts field is true, the rows hold partial
+// A put describes a statement that adds rows to a buffer of a Batch. If partial is true, the rows hold partial
 // aggregates.
 type put struct {
-	n     int
-	block *Block
-	into  *buffer
-	side  int
-	parts bool
+	n       int
+	block   *Block
+	into    *buffer
+	side    int
+	partial bool
 }
 
 // buffer describes where a Block holds rows between rounds. At run time, each task has its own copy of the buffer.
@@ -155,8 +155,8 @@ type table struct {
 	writes []*write
 	// emitsKeys is true if each output row includes the grouping keys.
 	emitsKeys bool
-	// vals selects the aggregator results that the output rows include. Its elements are indexes into calls.
-	vals []int
+	// outputCalls lists the aggregators whose results appear in the output rows, as indexes into calls.
+	outputCalls []int
 	// limitCall is the index in calls of the Limit aggregator, which emits multiple rows. It is -1 if the table has no
 	// Limit.
 	limitCall int
@@ -169,12 +169,12 @@ type table struct {
 
 // write is a compiled program that stores aggregation results in a PState.
 //
-// If raw is true, prog runs once per buffered row. Otherwise, prog runs once per group, and receives the group's keys
-// and aggregator states. The parts field selects those aggregators by their indexes in table.calls.
+// If perRow is true, prog runs once per buffered row. Otherwise it runs once per group, with the group's keys and the
+// states of some of the aggregators. callIndexes gives their positions in table.calls.
 type write struct {
-	prog  *prog
-	parts []int
-	raw   bool
+	prog        *prog
+	callIndexes []int
+	perRow      bool
 }
 
 // nBatch is the dataflow graph node that runs a compiled Batch.

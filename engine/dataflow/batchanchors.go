@@ -18,8 +18,8 @@ type batchAnchors struct {
 	outer  *batchAnchors // in a SubBatch, the enclosing block's anchors
 }
 
-// nestedAnchor is an anchor inside a compound statement, such as an If. The step field is that statement. The binds
-// field lists the variables bound between the statement's start and the anchor.
+// nestedAnchor is an anchor inside a compound step, such as an If. binds lists the variables that are bound between the
+// start of the step and the anchor.
 type nestedAnchor struct {
 	step  *batch.Stmt
 	binds []string
@@ -46,8 +46,7 @@ func (c *checker) anchorOutsideBatch(at Pos, name string) {
 		"define the anchor in the block that uses it", name)
 }
 
-// noteNestedAnchors records the anchors that are defined in the branches of the statement s. The step argument
-// represents the same statement in the planner.
+// noteNestedAnchors records the anchors that are defined in the branches of s. step is the planner's form of s.
 func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 	switch s.(type) {
 	case *If, *Cond, *SubSource, *Atomic:
@@ -55,7 +54,7 @@ func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 		return
 	}
 	c := r.dryChecker()
-	known := len(c.prog.names)
+	firstNewSlot := len(c.prog.names)
 	top := c.body(c.out, []Stmt{s})
 	for _, name := range slices.Sorted(maps.Keys(c.anchors)) {
 		for _, a := range c.anchors[name] {
@@ -63,7 +62,7 @@ func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 				continue // skip an anchor inside a Loop
 			}
 			binds := slices.DeleteFunc(a.vars.names(), func(v string) bool {
-				return a.vars[v] < known || v[0] == partitionSign
+				return a.vars[v] < firstNewSlot || v[0] == partitionSign
 			})
 			r.anchors.nested[name] = append(r.anchors.nested[name], nestedAnchor{step, binds})
 		}

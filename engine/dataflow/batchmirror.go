@@ -4,8 +4,8 @@ package dataflow
 // by the selects and appends that follow. Repartitioning the rows would lose that choice. The partitioner, selects and
 // appends are therefore wrapped in one statement, which the planner cannot split.
 
-// groupMirrorHops finds each partitioner that selects a partition of a mirror (another module's depot or PState). It
-// wraps the partitioner in one Do statement, together with the following selects and appends that use that partition.
+// groupMirrorHops wraps each mirror partitioner in a Do statement, together with the following selects and appends that
+// use the chosen partition.
 func (r *rowsOf) groupMirrorHops(ss []Stmt) []Stmt {
 	var out []Stmt
 	for i := 0; i < len(ss); i++ {
@@ -34,12 +34,12 @@ func (r *rowsOf) mirrorTarget(s Stmt) string {
 	if !ok {
 		return ""
 	}
-	of, _ := r.c.names.Object(o.Of + o.PState)
-	return of.Mirror
+	obj, _ := r.c.names.Object(o.Of + o.PState)
+	return obj.Mirror
 }
 
-// usesPartition reports whether s is a select or append that uses the currently chosen partition of the given mirrored
-// module. That partition is chosen by an earlier partitioner.
+// usesPartition reports whether s is a select or append on the mirrored module that relies on an earlier partitioner to
+// choose the partition.
 func (r *rowsOf) usesPartition(s Stmt, module string) bool {
 	name := ""
 	switch o := s.(*Call).Op.(type) {
@@ -50,8 +50,8 @@ func (r *rowsOf) usesPartition(s Stmt, module string) bool {
 	case AppendOp:
 		name = o.Depot
 	}
-	of, _ := r.c.names.Object(name)
-	return of.Mirror == module && !of.Global
+	obj, _ := r.c.names.Object(name)
+	return obj.Mirror == module && !obj.Global
 }
 
 // isRowLocal reports whether s processes a single row without moving it to another task.

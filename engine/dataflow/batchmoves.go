@@ -6,8 +6,7 @@ import "slices"
 // only some of them resume on another task. The planner needs the distinction, because rows must not change tasks after
 // a Batch's final partitioner.
 
-// mayChangeTask reports whether the program p may move a row to another task. p is a single statement, compiled by
-// checkAlone.
+// mayChangeTask reports whether p, a single compiled statement, may move a row to another task.
 func (r *rowsOf) mayChangeTask(p *prog) bool {
 	seen := map[*prog]bool{}
 	var moves func(q *prog) bool

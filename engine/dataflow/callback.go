@@ -24,8 +24,8 @@ var (
 
 // Callback is a function value that Go code can call.
 type Callback struct {
-	Fn   any
-	from *goFrame // the Go call to which the callback was passed, or nil
+	Fn    any
+	frame *goFrame // the Go call to which the callback was passed, or nil
 }
 
 // goFrame represents a call from dataflow to a Go function that receives callbacks. Until the Go function returns, the
@@ -63,10 +63,10 @@ func (c Callback) call(args []any) (first any, rest []any, err error) {
 	}
 	var h Host
 	stack := 0
-	if c.from != nil {
-		c.from.mu.Lock()
-		h, stack = c.from.host, c.from.stack
-		c.from.mu.Unlock()
+	if c.frame != nil {
+		c.frame.mu.Lock()
+		h, stack = c.frame.host, c.frame.stack
+		c.frame.mu.Unlock()
 	}
 	var at Pos
 	switch f := c.Fn.(type) {
@@ -78,7 +78,7 @@ func (c Callback) call(args []any) (first any, rest []any, err error) {
 		}
 	}
 	switch {
-	case c.from == nil:
+	case c.frame == nil:
 		h = Outside()
 	case h == nil:
 		h = detachedHost{Outside()}
@@ -95,8 +95,8 @@ func (c Callback) call(args []any) (first any, rest []any, err error) {
 // mayPassFunction reports whether a call of g may pass a function value to an interface parameter, which rules out the
 // fast paths for Go calls. To keep ordinary calls fast, it assumes that variables such as *x never hold functions.
 func (c *checker) mayPassFunction(g *GoFunc, args []expr) bool {
-	var may func(x expr) bool
-	may = func(x expr) bool {
+	var mayBeFunc func(x expr) bool
+	mayBeFunc = func(x expr) bool {
 		switch x := x.(type) {
 		case xConst:
 			return IsFunction(x.v)
@@ -105,14 +105,14 @@ func (c *checker) mayPassFunction(g *GoFunc, args []expr) bool {
 		case xFn:
 			return true
 		case xOp:
-			return x.op == invokeOp || x.op.Name == "Identity" && may(x.args[0])
+			return x.op == invokeOp || x.op.Name == "Identity" && mayBeFunc(x.args[0])
 		case xAnd, xOr, xIf:
-			return slices.ContainsFunc(partsOf(x), may)
+			return slices.ContainsFunc(partsOf(x), mayBeFunc)
 		}
 		return false
 	}
 	for i, x := range args {
-		if g.paramType(i).Kind() == reflect.Interface && may(x) {
+		if g.paramType(i).Kind() == reflect.Interface && mayBeFunc(x) {
 			return true
 		}
 	}
@@ -158,32 +158,32 @@ func (o *GoOp) callOn(x *Exec, args []any, emit func(stream string, vals []any) 
 	return withFunctions(x, o.fn, 1, args, func(args []any) error { return o.call(args, emit) })
 }
 
-// withFunctions prepares function-valued arguments for the Go function g. It converts each function in args to the type
-// of the matching parameter, and then passes the converted arguments to the callback.
+// withFunctions converts each dataflow function in args to the type of the matching parameter of g, and then runs call
+// with the converted arguments.
 //
-// The first skip parameters of g have no value in args. The x argument is nil if g is called outside an event.
+// args[0] belongs to parameter number skip. x is nil if g is called outside an event.
 func withFunctions(x *Exec, g *GoFunc, skip int, args []any, call func(args []any) error) (err error) {
-	from := &goFrame{}
+	frame := &goFrame{}
 	if x != nil {
-		from.host, from.stack = x.host, x.stack+goCallStack
+		frame.host, frame.stack = x.host, x.stack+goCallStack
 	}
 	args = slices.Clone(args)
 	for i, a := range args {
 		if !IsFunction(a) {
 			continue
 		}
-		if args[i], err = (Callback{a, from}).toType(g.paramType(i + skip)); err != nil {
+		if args[i], err = (Callback{a, frame}).toType(g.paramType(i + skip)); err != nil {
 			return fmt.Errorf("argument %d of %s: %w", i+1, g.Name, err)
 		}
 	}
 	defer func() {
-		from.mu.Lock()
-		defer from.mu.Unlock()
-		if from.host = nil; from.err != nil {
+		frame.mu.Lock()
+		defer frame.mu.Unlock()
+		if frame.host = nil; frame.err != nil {
 			// A callback has failed, and callAs has panicked to abort the Go function. Recover, and return the
 			// callback's error.
 			_ = recover()
-			err = from.err
+			err = frame.err
 		}
 	}()
 	return call(args)
@@ -235,11 +235,11 @@ func (c Callback) callAs(t reflect.Type, in []reflect.Value) []reflect.Value {
 	case len(results) < len(out):
 		out[len(results)].Set(reflect.ValueOf(err))
 	default:
-		c.from.mu.Lock()
-		if c.from.err == nil {
-			c.from.err = err
+		c.frame.mu.Lock()
+		if c.frame.err == nil {
+			c.frame.err = err
 		}
-		c.from.mu.Unlock()
+		c.frame.mu.Unlock()
 		panic(err)
 	}
 	return out
@@ -266,7 +266,7 @@ func (c Callback) callInto(t reflect.Type, in, out []reflect.Value) error {
 	for i, dst := range out {
 		v := vs[i]
 		if IsFunction(v) {
-			v, err = Callback{v, c.from}.toType(dst.Type())
+			v, err = Callback{v, c.frame}.toType(dst.Type())
 		}
 		if err == nil {
 			err = value.IntoResult(v, dst, t, i)

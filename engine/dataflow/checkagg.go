@@ -12,12 +12,12 @@ import (
 
 // analyzeArgs returns the variables that args read, and whether args depend on the current task.
 func (r *rowsOf) analyzeArgs(at Pos, args []any) (needs []string, local bool) {
-	p, live, _, _ := r.checkAlone(&Call{At: at, Op: putOp{}, Args: args})
+	p, live, _, _ := r.checkIsolated(&Call{At: at, Op: putOp{}, Args: args})
 	local, _ = p.locality()
 	return r.freeVars(p, live), local
 }
 
-func (r *rowsOf) aggregator(s *Call, a *agg.Agg) []*batch.Stmt {
+func (r *rowsOf) planAggregator(s *Call, a *agg.Agg) []*batch.Stmt {
 	b, call := r.planBoundAgg(s, a)
 	r.parts[b] = &rowPart{calls: []rowCall{call}}
 	return []*batch.Stmt{b}
@@ -41,14 +41,14 @@ func (r *rowsOf) planBoundAgg(s *Call, a *agg.Agg) (*batch.Stmt, rowCall) {
 	return b, rowCall{agg: a, args: s.Args, outs: s.Outs}
 }
 
-func (r *rowsOf) limit(s *Call, o LimitOp) []*batch.Stmt {
+func (r *rowsOf) planLimit(s *Call, o LimitOp) []*batch.Stmt {
 	if by, ok := s.Args[0].(Const); ok && o.Sorted {
 		r.c.failf(s.At, "Sort must be a variable or an expression that uses variables, but %s is the same for every row: "+
 			`use a variable, as in Sort: "*v"`, describeConst(by))
 	}
 	b := &batch.Stmt{Kind: batch.Agg, Text: o.Name, Combines: true, Rows: true, Binds: o.Vars}
 	b.Needs, b.Local = r.analyzeArgs(s.At, s.Args)
-	call := rowCall{agg: o.Agg, args: s.Args, multiRow: true, index: o.Index != ""}
+	call := rowCall{agg: o.Agg, args: s.Args, multiRow: true, withIndex: o.Index != ""}
 	for _, v := range o.Vars {
 		call.outs = append(call.outs, Bind{Var: v})
 	}
@@ -67,7 +67,7 @@ func describeConst(c Const) string {
 	return value.Brief(c.V)
 }
 
-func (r *rowsOf) groupBy(s *GroupBy) []*batch.Stmt {
+func (r *rowsOf) planGroupBy(s *GroupBy) []*batch.Stmt {
 	var out []*batch.Stmt
 	b := &batch.Stmt{Kind: batch.GroupBy, Text: "GroupBy", Combines: true}
 	for _, k := range s.Keys {
@@ -106,7 +106,7 @@ func (r *rowsOf) groupBy(s *GroupBy) []*batch.Stmt {
 				r.c.failf(a.At, "%s is a GroupBy key, so it is already included in each group's result: remove it from Limit's "+
 					"variables", o.Vars[i])
 			}
-			in = r.limit(a, o)[0]
+			in = r.planLimit(a, o)[0]
 			call = r.parts[in].calls[0]
 		default:
 			r.c.failf(s.At, `GroupBy can contain only aggregators, such as aggs.Count().Out("*n"). If a statement processes `+
@@ -138,7 +138,7 @@ func union(a, b []string) []string {
 	return a
 }
 
-func (r *rowsOf) subBatch(s *Call, o SubBatchOp) []*batch.Stmt {
+func (r *rowsOf) planSubBatch(s *Call, o SubBatchOp) []*batch.Stmt {
 	b := &batch.Stmt{Kind: batch.Source, Text: "SubBatch", Outs: o.Vars}
 	for _, out := range s.Outs {
 		if out.Var == "" || len(out.Keys)+len(out.Elems) > 0 {
@@ -152,7 +152,7 @@ func (r *rowsOf) subBatch(s *Call, o SubBatchOp) []*batch.Stmt {
 	}
 	known, locals, anchors := r.known, r.locals, r.anchors
 	r.known, r.locals, r.anchors = r.outer, maps.Clone(locals), newBatchAnchors(&anchors)
-	b.Body = r.stmts(o.Body)
+	b.Body = r.planStmts(o.Body)
 	if b.Body == nil {
 		b.Body = []*batch.Stmt{}
 	}
@@ -160,5 +160,5 @@ func (r *rowsOf) subBatch(s *Call, o SubBatchOp) []*batch.Stmt {
 	for _, v := range b.Binds {
 		delete(r.locals, v)
 	}
-	return r.one(b, s)
+	return r.register(b, s)
 }

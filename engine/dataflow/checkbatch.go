@@ -17,12 +17,12 @@ import (
 
 // rowsOf holds the state for compiling one Batch.
 type rowsOf struct {
-	c     *checker
-	outer []string
-	known []string // variables that the next statement may use
-	parts map[*batch.Stmt]*rowPart
-	block *Block
-	names int // number of generated names
+	c         *checker
+	outer     []string
+	known     []string // variables that the next statement may use
+	parts     map[*batch.Stmt]*rowPart
+	block     *Block
+	nameCount int // number of generated names
 	// temps maps the name of each temporary PState to its number of values per row. The Batch uses these PStates to
 	// save results for later Batches.
 	temps map[string]int
@@ -35,15 +35,15 @@ type rowsOf struct {
 
 // rowPart is the dataflow code that corresponds to one planner statement.
 type rowPart struct {
-	stmt  Stmt // nil for aggregators
-	calls []rowCall
-	to    *pstateAggregation // the target PState, or nil if the results are bound to variables
+	stmt   Stmt // nil for aggregators
+	calls  []rowCall
+	target *pstateAggregation // the target PState, or nil if the results are bound to variables
 	// toMirror is true if stmt is a partitioner to a mirror. Such a partitioner may have to ask the mirrored module
 	// which partition to use.
 	toMirror bool
-	// early is true if stmt computes an argument of an aggregator. Such a statement is moved before the first
+	// hoisted is true if stmt computes an argument of an aggregator. Such a statement is moved before the first
 	// aggregator, because no statement may come between two aggregators.
-	early bool
+	hoisted bool
 }
 
 // rowCall is an aggregator with its arguments and outputs.
@@ -51,24 +51,23 @@ type rowCall struct {
 	agg  *agg.Agg
 	args []any
 	outs []Bind
-	// multiRow is true for an aggregator that emits several rows, such as Limit. The index field is true if each
-	// emitted row includes its row number.
-	multiRow, index bool
+	// multiRow is true for an aggregator that emits several rows, such as Limit. withIndex is true if each of those
+	// rows includes its row number.
+	multiRow, withIndex bool
 }
 
 // pstateAggregation describes an aggregation into a PState.
 //
-// The "leaves" field normally has one Leaf per aggregator call, all with the same keys. If it is nil, the rows are
-// buffered and then written one at a time. The "raw" field then lists the variables to buffer.
+// Normally, leaves has one Leaf per aggregator, all with the same keys. If leaves is nil, the rows are not combined:
+// their bufferedVars are saved, and each row is written separately.
 //
-// newVals lists the leaves (the aggregators of the Compound template) that have a NewVal variable. After the writes,
-// the value of each such variable is read from the PState.
+// newVals lists the aggregators with a NewVal variable, which is read from the PState after the writes.
 type pstateAggregation struct {
-	at      Pos
-	op      TransformOp
-	leaves  []Leaf
-	raw     []any
-	newVals []Leaf
+	at           Pos
+	op           TransformOp
+	leaves       []Leaf
+	bufferedVars []any
+	newVals      []Leaf
 }
 
 func (c *checker) batch(s *Batch) {
@@ -82,20 +81,20 @@ func (c *checker) batch(s *Batch) {
 		c: c, outer: c.vars.names(), parts: map[*batch.Stmt]*rowPart{}, block: &Block{at: s.At}, temps: map[string]int{},
 	}
 	r.known, r.locals, r.anchors = r.outer, c.localsInScope(), newBatchAnchors(nil)
-	mistakes := len(c.errs)
-	body := r.stmts(s.Body)
-	body = append(body, r.stmts(r.tempWrites)...)
-	plan, more := batch.New(batch.Block{At: string(s.At), Body: body, Outer: r.outer, Alone: alone})
+	errsBefore := len(c.errs)
+	body := r.planStmts(s.Body)
+	body = append(body, r.planStmts(r.tempWrites)...)
+	plan, planErrs := batch.New(batch.Block{At: string(s.At), Body: body, Outer: r.outer, Alone: alone})
 	// Report only the planner's first error, because its later errors are usually caused by the first. Report none if
 	// the checker has already found an error in this Batch.
-	if len(c.errs) == mistakes && len(more) > 0 {
-		if m := more[0]; m.Var != "" {
+	if len(c.errs) == errsBefore && len(planErrs) > 0 {
+		if m := planErrs[0]; m.Var != "" {
 			c.fail(&UnboundVarError{m.Var, m.Nearest, m.At, m.Text})
 		} else {
 			c.failf(Pos(m.At), "%s", m.Text)
 		}
 	}
-	if len(c.errs) > mistakes {
+	if len(c.errs) > errsBefore {
 		return
 	}
 	r.block.plan = plan
@@ -118,8 +117,8 @@ func (c *checker) batch(s *Batch) {
 	c.add(n)
 }
 
-// stmts converts dataflow statements to planner statements.
-func (r *rowsOf) stmts(ss []Stmt) []*batch.Stmt {
+// planStmts converts dataflow statements to planner statements.
+func (r *rowsOf) planStmts(ss []Stmt) []*batch.Stmt {
 	var out []*batch.Stmt
 	for _, s := range r.groupMirrorHops(flattenDo(ss)) {
 		for _, b := range r.planStmt(s) {
@@ -130,7 +129,7 @@ func (r *rowsOf) stmts(ss []Stmt) []*batch.Stmt {
 				r.anchors.known[st.Place] = true
 			}
 			i := len(out)
-			for r.parts[b].early && i > 0 && r.parts[out[i-1]].stmt == nil {
+			for r.parts[b].hoisted && i > 0 && r.parts[out[i-1]].stmt == nil {
 				i--
 			}
 			out = slices.Insert(out, i, b)
@@ -142,22 +141,22 @@ func (r *rowsOf) stmts(ss []Stmt) []*batch.Stmt {
 func (r *rowsOf) planStmt(s Stmt) []*batch.Stmt {
 	switch s := s.(type) {
 	case *Gen:
-		return r.one(&batch.Stmt{Kind: batch.Gen, Text: "Gen"}, s)
+		return r.register(&batch.Stmt{Kind: batch.Gen, Text: "Gen"}, s)
 	case *Anchor:
 		r.anchors.known[s.Name] = true
-		return r.one(&batch.Stmt{Kind: batch.Anchor, Text: "Anchor", Places: []string{s.Name}}, s)
+		return r.register(&batch.Stmt{Kind: batch.Anchor, Text: "Anchor", Places: []string{s.Name}}, s)
 	case *Hook:
 		r.useAnchors(s.At, s.Name)
-		return r.one(&batch.Stmt{Kind: batch.Hook, Text: "Hook", Places: []string{s.Name}}, s)
+		return r.register(&batch.Stmt{Kind: batch.Hook, Text: "Hook", Places: []string{s.Name}}, s)
 	case *Unify:
 		r.useAnchors(s.At, s.Names...)
-		return r.one(&batch.Stmt{Kind: batch.Unify, Text: "Unify", Places: s.Names}, s)
+		return r.register(&batch.Stmt{Kind: batch.Unify, Text: "Unify", Places: s.Names}, s)
 	case *Branch:
 		r.useAnchors(s.At, s.Name)
-		body := r.stmts(s.Body)
-		return r.one(&batch.Stmt{Kind: batch.Branch, Text: "Branch", Places: []string{s.Name}, Body: body}, s)
+		body := r.planStmts(s.Body)
+		return r.register(&batch.Stmt{Kind: batch.Branch, Text: "Branch", Places: []string{s.Name}, Body: body}, s)
 	case *GroupBy:
-		return r.groupBy(s)
+		return r.planGroupBy(s)
 	case *Call:
 		switch s.Op.(type) {
 		case AggOp, CompoundOp, LimitOp, TransformOp:
@@ -175,29 +174,29 @@ func (r *rowsOf) planStmt(s Stmt) []*batch.Stmt {
 		}
 		switch o := s.Op.(type) {
 		case MaterializeOp:
-			return r.materialize(s)
+			return r.planMaterialize(s)
 		case Frag:
 			if strings.HasPrefix(o.Var, "$$") {
 				return r.planTempSource(s, o.Var)
 			}
 		case AggOp:
-			return r.aggregator(s, o.Agg)
+			return r.planAggregator(s, o.Agg)
 		case LimitOp:
-			return r.limit(s, o)
+			return r.planLimit(s, o)
 		case CompoundOp:
-			return r.compoundOf(s, o)
+			return r.planCompoundOf(s, o)
 		case SubBatchOp:
-			return r.subBatch(s, o)
+			return r.planSubBatch(s, o)
 		case TransformOp:
 			if len(o.Leaves) > 0 {
 				return r.planInto(s, o)
 			}
 		}
 	}
-	return r.step(s)
+	return r.planStep(s)
 }
 
-func (r *rowsOf) one(b *batch.Stmt, s Stmt) []*batch.Stmt {
+func (r *rowsOf) register(b *batch.Stmt, s Stmt) []*batch.Stmt {
 	r.parts[b] = &rowPart{stmt: s}
 	return []*batch.Stmt{b}
 }
@@ -216,12 +215,12 @@ func (r *rowsOf) dryChecker() *checker {
 	return c
 }
 
-// checkAlone checks a statement in isolation, as if all variables in r.known were bound. p is the compiled statement.
-// The "known" result is the number of variables in p.names that were bound before the statement.
-func (r *rowsOf) checkAlone(s Stmt) (p *prog, live bitset, vars scope, known int) {
+// checkIsolated compiles a single statement, as if all variables in r.known were bound. The variables that the
+// statement itself binds start at firstNewSlot in p.names.
+func (r *rowsOf) checkIsolated(s Stmt) (p *prog, live bitset, vars scope, firstNewSlot int) {
 	c := r.dryChecker()
 	p = c.prog
-	known = len(p.names)
+	firstNewSlot = len(p.names)
 	p.body = c.body(c.out, []Stmt{s})
 	// Ignore unbound variables here, because a join may bind them. The planner reports those that stay unbound.
 	for _, err := range c.errs {
@@ -233,7 +232,7 @@ func (r *rowsOf) checkAlone(s Stmt) (p *prog, live bitset, vars scope, known int
 	for _, l := range p.locals {
 		l.plan()
 	}
-	return p, liveBlock(p.body, make(bitset, len(p.names)/64+1)), c.vars, known
+	return p, liveBlock(p.body, make(bitset, len(p.names)/64+1)), c.vars, firstNewSlot
 }
 
 // freeVars returns the names of the variables that p uses but does not bind.
@@ -251,20 +250,20 @@ func (r *rowsOf) freeVars(p *prog, live bitset) []string {
 // captureOuter reports whether a variable was bound before the Batch. If so, it adds the variable to the block's
 // inputs.
 func (r *rowsOf) captureOuter(name string) bool {
-	is := slices.Contains(r.outer, name)
-	if is {
+	isOuter := slices.Contains(r.outer, name)
+	if isOuter {
 		r.block.outer = union(r.block.outer, []string{name})
 	}
-	return is
+	return isOuter
 }
 
-// step plans a statement that processes each row independently.
-func (r *rowsOf) step(s Stmt) []*batch.Stmt {
-	p, live, vars, known := r.checkAlone(s)
+// planStep plans a statement that processes each row independently.
+func (r *rowsOf) planStep(s Stmt) []*batch.Stmt {
+	p, live, vars, firstNewSlot := r.checkIsolated(s)
 	b := &batch.Stmt{Needs: r.freeVars(p, live), Suspends: p.async, Moves: r.mayChangeTask(p), Text: stmtName(s)}
 	b.Local, b.Pure = p.locality()
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
-		if vars[name] >= known && name[0] != partitionSign {
+		if vars[name] >= firstNewSlot && name[0] != partitionSign {
 			b.Binds = append(b.Binds, name)
 			r.locals[name] = localIn(p.body, vars[name])
 		}
@@ -292,20 +291,19 @@ func (r *rowsOf) step(s Stmt) []*batch.Stmt {
 		}
 	}
 	r.noteNestedAnchors(s, b)
-	r.one(b, out)
+	r.register(b, out)
 	r.parts[b].toMirror = r.mirrorTarget(s) != ""
 	return []*batch.Stmt{b}
 }
 
-// uniqueName generates a unique name.
 func (r *rowsOf) uniqueName(prefix string) string {
-	r.names++
-	return fmt.Sprintf("%s__%d", prefix, r.names)
+	r.nameCount++
+	return fmt.Sprintf("%s__%d", prefix, r.nameCount)
 }
 
 // reach classifies a partitioner by the tasks that it can send rows to. If the partitioner hashes a single variable,
-// the second result is the name of that variable.
-func reach(a *Call, o PartitionOp) (to batch.Reach, by string) {
+// hashVar is its name.
+func reach(a *Call, o PartitionOp) (to batch.Reach, hashVar string) {
 	switch o.Kind {
 	case PartGlobal, PartOrigin:
 		return batch.One, ""
@@ -315,10 +313,10 @@ func reach(a *Call, o PartitionOp) (to batch.Reach, by string) {
 		return batch.Any, ""
 	case PartHash:
 		if v, ok := a.Args[0].(Var); ok && o.Of == "" {
-			by = string(v)
+			hashVar = string(v)
 		}
 	}
-	return batch.Some, by
+	return batch.Some, hashVar
 }
 
 // bindNames returns the names of the variables that bs bind.

@@ -26,7 +26,7 @@ func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 	r.captureOuter(o.PState)
 	inOrder := slices.ContainsFunc(o.Leaves, func(l Leaf) bool { return l.Agg.Kind != agg.Combiner })
 	if inOrder && !slices.ContainsFunc(o.Leaves, hasNewVal) && !needsFinish(o.Leaves) {
-		return []*batch.Stmt{r.rowByRow(s.At, name, o)}
+		return []*batch.Stmt{r.planRowByRow(s.At, name, o)}
 	}
 	operands := &operands{r: r, at: s.At}
 	leaves := operands.bindKeys(o.Leaves)
@@ -35,27 +35,27 @@ func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 	if inOrder {
 		finish := needsFinish(leaves)
 		combined = nil
-		var ways [][]path.Nav
+		var paths [][]path.Nav
 		for _, l := range leaves {
 			if finish && l.Agg.NeedsFinish() {
 				combined = append(combined, l)
 				continue
 			}
-			if p, _, _, _ := r.checkAlone(&Call{At: s.At, Op: putOp{}, Args: l.Args}); p.async {
+			if p, _, _, _ := r.checkIsolated(&Call{At: s.At, Op: putOp{}, Args: l.Args}); p.async {
 				// These arguments may suspend the event, so evaluate them in a separate statement before the write. If
 				// the write itself suspended, a NewVal variable could be read too early.
 				l.Args = operands.bind(l.Args)
 			}
-			ways = append(ways, slices.Concat(l.Way, l.Agg.Path(l.Args)))
+			paths = append(paths, slices.Concat(l.Way, l.Agg.Path(l.Args)))
 		}
-		out = append(out, r.rowByRow(s.At, name, TransformOp{PState: o.PState, Path: Ways(ways)}))
+		out = append(out, r.planRowByRow(s.At, name, TransformOp{PState: o.PState, Path: Ways(paths)}))
 	}
 	byKeys := map[string]*batch.Stmt{}
 	stmtFor := func(keys []string) *batch.Stmt {
 		id := strings.Join(keys, " ")
 		if byKeys[id] == nil {
 			b := &batch.Stmt{Kind: batch.Agg, Text: name, Keys: keys, Combines: true}
-			r.parts[b] = &rowPart{to: &pstateAggregation{at: s.At, op: o}}
+			r.parts[b] = &rowPart{target: &pstateAggregation{at: s.At, op: o}}
 			byKeys[id], out = b, append(out, b)
 		}
 		return byKeys[id]
@@ -66,13 +66,13 @@ func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 		b.Needs, b.Local = union(b.Needs, needs), b.Local || local
 		part := r.parts[b]
 		part.calls = append(part.calls, rowCall{agg: l.Agg, args: l.Args})
-		part.to.leaves = append(part.to.leaves, l)
+		part.target.leaves = append(part.target.leaves, l)
 	}
 	for _, l := range leaves {
 		if hasNewVal(l) {
 			b := stmtFor(r.deepestKeys(l, leaves))
 			b.Rows, b.Binds = true, union(union(b.Binds, b.Keys), []string{l.NewVal})
-			r.parts[b].to.newVals = append(r.parts[b].to.newVals, l)
+			r.parts[b].target.newVals = append(r.parts[b].target.newVals, l)
 		}
 	}
 	return append(operands.stmts, out...)
@@ -103,36 +103,35 @@ func (r *rowsOf) keysOf(l Leaf) []string {
 	return keys
 }
 
-// deepestKeys returns the key variables to emit together with l.NewVal. Normally these are l's own keys. If another
-// leaf with a NewVal extends those keys, the result is that leaf's longer list. For example, leaves with the keys [*a]
-// and [*a *b] both get [*a *b].
+// deepestKeys returns the key variables to emit with l.NewVal. These are l's own keys, unless a leaf nested below them
+// also has a NewVal. For example, two such leaves with the keys [*a] and [*a *b] both get [*a *b].
 func (r *rowsOf) deepestKeys(l Leaf, leaves []Leaf) []string {
 	keys := r.keysOf(l)
 	for _, other := range leaves {
-		more := r.keysOf(other)
-		if hasNewVal(other) && len(more) > len(keys) && slices.Equal(more[:len(keys)], keys) {
-			keys = more
+		otherKeys := r.keysOf(other)
+		if hasNewVal(other) && len(otherKeys) > len(keys) && slices.Equal(otherKeys[:len(keys)], keys) {
+			keys = otherKeys
 		}
 	}
 	return keys
 }
 
-// rowByRow returns a statement that buffers the rows and then runs a transform for each of them.
-func (r *rowsOf) rowByRow(at Pos, name string, o TransformOp) *batch.Stmt {
+// planRowByRow returns a statement that buffers the rows and then runs a transform for each of them.
+func (r *rowsOf) planRowByRow(at Pos, name string, o TransformOp) *batch.Stmt {
 	b := &batch.Stmt{Kind: batch.Agg, Text: name}
-	p, live, _, _ := r.checkAlone(&Call{At: at, Op: TransformOp{PState: o.PState, Path: o.Path}})
+	p, live, _, _ := r.checkIsolated(&Call{At: at, Op: TransformOp{PState: o.PState, Path: o.Path}})
 	b.Needs = r.freeVars(p, live)
 	to := &pstateAggregation{at: at, op: o}
 	for _, v := range b.Needs {
 		if !r.captureOuter(v) {
-			to.raw = append(to.raw, Var(v))
+			to.bufferedVars = append(to.bufferedVars, Var(v))
 		}
 	}
-	r.parts[b] = &rowPart{calls: []rowCall{{agg: allRows, args: to.raw}}, to: to}
+	r.parts[b] = &rowPart{calls: []rowCall{{agg: allRows, args: to.bufferedVars}}, target: to}
 	return b
 }
 
-// allRows is an aggregator that collects the rows in a List. rowByRow uses it as a buffer.
+// allRows is an aggregator that collects the rows in a List. planRowByRow uses it as a buffer.
 var allRows = agg.Own(agg.Accumulator, -1, true, func(*path.Env) (any, error) { return value.EmptyList, nil },
 	&path.Func{Name: "rows", Call: func(_ *path.Env, as []any) (any, error) {
 		return as[0].(*value.List).Append(value.NewList(slices.Clone(as[1:])...)), nil
@@ -164,8 +163,8 @@ func (o *operands) bind(args []any) []any {
 
 func (o *operands) let(expr any) {
 	r, name := o.r, o.r.uniqueName("*key")
-	b := r.step(&Call{At: o.at, Op: Builtin{op.Get("Identity")}, Args: []any{expr}, Outs: []Bind{{Var: name}}})[0]
-	r.parts[b].early = true
+	b := r.planStep(&Call{At: o.at, Op: Builtin{op.Get("Identity")}, Args: []any{expr}, Outs: []Bind{{Var: name}}})[0]
+	r.parts[b].hoisted = true
 	r.known = append(slices.Clip(r.known), name)
 	if o.vars == nil {
 		o.vars = map[any]Var{}
@@ -177,19 +176,19 @@ func (o *operands) let(expr any) {
 func (o *operands) bindKeys(leaves []Leaf) []Leaf {
 	leaves = slices.Clone(leaves)
 	for i, l := range leaves {
-		way := slices.Clone(l.Way)
-		for j := range way {
-			way[j].Args = o.bind(way[j].Args)
+		navs := slices.Clone(l.Way)
+		for j := range navs {
+			navs[j].Args = o.bind(navs[j].Args)
 		}
-		leaves[i].Way = way
+		leaves[i].Way = navs
 	}
 	return leaves
 }
 
-// compoundOf plans a CompoundOf as a single aggregator.
-func (r *rowsOf) compoundOf(s *Call, o CompoundOp) []*batch.Stmt {
+// planCompoundOf plans a CompoundOf as a single aggregator.
+func (r *rowsOf) planCompoundOf(s *Call, o CompoundOp) []*batch.Stmt {
 	if needsFinish(o.Leaves) {
-		return r.finishedCompoundOf(s, o)
+		return r.planCompoundOfWithFinish(s, o)
 	}
 	p, args := r.c.compilePath(s.At, o.Path)
 	if p == nil {
@@ -201,25 +200,25 @@ func (r *rowsOf) compoundOf(s *Call, o CompoundOp) []*batch.Stmt {
 	call := *s
 	call.Args = args
 	start := func(*path.Env) (any, error) { return nil, nil }
-	return r.aggregator(&call, agg.Own(agg.Accumulator, len(args), true, start, f))
+	return r.planAggregator(&call, agg.Own(agg.Accumulator, len(args), true, start, f))
 }
 
 func transformWith(e *path.Env, p *path.Compiled, args []any, v any) (any, error) {
 	return p.Transform(&path.Env{Host: e.Host, At: e.At, Args: args}, v)
 }
 
-// finishedCompoundOf plans a CompoundOf whose aggregators need a final step (agg.Agg.Finish) after the last row.
+// planCompoundOfWithFinish plans a CompoundOf whose aggregators need a call of Finish after the last row.
 //
 // Finish must be called for every key that such an aggregator has updated, so the aggregation state tracks those keys.
 // The state is a List: the value so far, followed by one Set of updated keys per aggregator.
-func (r *rowsOf) finishedCompoundOf(s *Call, o CompoundOp) []*batch.Stmt {
+func (r *rowsOf) planCompoundOfWithFinish(s *Call, o CompoundOp) []*batch.Stmt {
 	operands := &operands{r: r, at: s.At}
 	leaves := operands.bindKeys(o.Leaves)
-	var ways [][]path.Nav
+	var paths [][]path.Nav
 	for _, l := range leaves {
-		ways = append(ways, slices.Concat(l.Way, l.Agg.Path(l.Args)))
+		paths = append(paths, slices.Concat(l.Way, l.Agg.Path(l.Args)))
 	}
-	update, args := r.c.compilePath(s.At, Ways(ways))
+	update, args := r.c.compilePath(s.At, Ways(paths))
 	if update == nil {
 		return nil
 	}
@@ -263,5 +262,5 @@ func (r *rowsOf) finishedCompoundOf(s *Call, o CompoundOp) []*batch.Stmt {
 		return v, nil
 	}
 	a := agg.Own(agg.Accumulator, len(call.Args), true, start, step).WithFinish(finish)
-	return append(operands.stmts, r.aggregator(&call, a)...)
+	return append(operands.stmts, r.planAggregator(&call, a)...)
 }

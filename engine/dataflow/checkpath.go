@@ -10,10 +10,10 @@ import (
 // terminals lists the navigators that end a transform's path.
 var terminals = []string{"Term", "TermVal", "None"}
 
-// failOrWarn reports a problem in a path. If the always argument is true, the path fails on any data, and the problem
-// is an error. Otherwise, the problem is a warning.
-func (c *checker) failOrWarn(at Pos, always bool, reason string) {
-	if always {
+// failOrWarn reports a problem in a path: as an error if the path always fails, and as a warning if failure depends on
+// the data.
+func (c *checker) failOrWarn(at Pos, alwaysFails bool, reason string) {
+	if alwaysFails {
 		c.failf(at, "%s", reason)
 		return
 	}
@@ -43,13 +43,13 @@ func (c *checker) reads(at Pos, p *path.Compiled) {
 			continue
 		}
 		before, err := path.Compile(p.Nav()[:i])
-		instead := "use LocalTransform to write"
+		advice := "use LocalTransform to write"
 		if n.Name == "Term" {
-			instead = fmt.Sprintf("use View(%s) to read the function's result", n.Fn.Name)
+			advice = fmt.Sprintf("use View(%s) to read the function's result", n.Fn.Name)
 		}
 		c.failOrWarn(at, err == nil && before.One(), fmt.Sprintf("%s is a terminal and cannot be used in a select, which is "+
 			"read-only: %s", n.Name,
-			instead))
+			advice))
 	}
 }
 
@@ -60,22 +60,22 @@ func missingTerminal(nav []path.Nav) (last path.Nav, ok bool) {
 		return path.Nav{}, true
 	}
 	n := nav[len(nav)-1]
-	ways := n.Paths
+	branches := n.Paths
 	switch n.Name {
 	case "Stop", "Self", "RecursivePath", "CustomNav": // a custom navigator may perform the write itself
 		return n, false
 	case "MultiPath":
 	case "IfPath":
-		ways = ways[min(1, len(ways)):]
+		branches = branches[min(1, len(branches)):]
 	case "CondPath":
-		ways = nil
+		branches = nil
 		for i := 1; i < len(n.Paths); i += 2 {
-			ways = append(ways, n.Paths[i])
+			branches = append(branches, n.Paths[i])
 		}
 	default:
 		return n, !slices.Contains(terminals, n.Name)
 	}
-	for _, w := range ways {
+	for _, w := range branches {
 		if last, ok := missingTerminal(w); ok {
 			if last.Name == "" {
 				last = n

@@ -2,20 +2,19 @@ package dataflow
 
 import "sync/atomic"
 
-// looping tracks loop iterations, to diagnose programs that do not terminate.
-var looping struct {
+// loopActivity tracks loop iterations, to diagnose programs that do not terminate.
+var loopActivity struct {
 	n  atomic.Int64
 	at atomic.Pointer[Pos]
 }
 
-// Looping reports the activity of dataflow loops, so that the caller can locate an infinite loop. The counter n keeps
-// increasing while any loop in this process is running. The second result is the source position of a loop that ran
-// recently.
+// Looping helps to locate an infinite loop. It returns a counter that keeps increasing while any dataflow loop in this
+// process is running, and the source position of a loop that ran recently.
 func Looping() (n int64, at Pos) {
-	if p := looping.at.Load(); p != nil {
+	if p := loopActivity.at.Load(); p != nil {
 		at = *p
 	}
-	return looping.n.Load(), at
+	return loopActivity.n.Load(), at
 }
 
 // turn counts a loop iteration. It updates the shared counter only at every 64th iteration, to avoid contention between
@@ -27,6 +26,6 @@ func (x *Exec) turn(at *Pos) {
 }
 
 func tellTurn(at *Pos) {
-	looping.at.Store(at)
-	looping.n.Add(1)
+	loopActivity.at.Store(at)
+	loopActivity.n.Add(1)
 }

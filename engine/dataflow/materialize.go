@@ -29,8 +29,7 @@ func buildTemp(n *nTemp) step {
 	return func(f *frame) error { return failAt(n.at, f.bind(n.out, Temp{n.name, f.x.host.TempID()})) }
 }
 
-// The checker.temps map gives the number of values per row of each temporary PState. The special entry singleValue
-// means that the PState holds one value instead of rows.
+// singleValue is the row width of a temporary PState that holds one value instead of rows.
 const singleValue = -1
 
 // tempName returns the name of the temporary PState that receives a call's result, or "" if the result is bound to
@@ -42,27 +41,27 @@ func tempName(a *Call) string {
 	return ""
 }
 
-// declareTemp declares a temporary PState, to be created before the Batch starts. The size argument is the number of
-// values per row, or singleValue. declareTemp reports whether the declaration is valid.
-func (r *rowsOf) declareTemp(a *Call, name string, size int) bool {
+// declareTemp declares a temporary PState that is created before the Batch starts, and reports whether the declaration
+// is valid. width is the number of values per row, or singleValue.
+func (r *rowsOf) declareTemp(a *Call, name string, width int) bool {
 	c := r.c
-	was, mine := r.temps[name]
+	oldWidth, declared := r.temps[name]
 	_, known := c.vars[name]
 	_, object := c.names.Object(name)
 	switch {
 	case c.handles == nil:
 		c.failf(a.At, "%s starts with $$, which saves the result for a later Batch. Saving is allowed only under a Source "+
 			"of a microbatch topology. Use a variable name that starts with * instead", name)
-	case mine && (was != size || size == singleValue):
+	case declared && (oldWidth != width || width == singleValue):
 		c.failf(a.At, "%s is written twice in this Batch: both statements must then use Materialize with the same number "+
 			"of variables", name)
-	case mine:
+	case declared:
 		return true
 	case known || object:
 		c.failf(a.At, "%s already exists: choose a new name for the result of this Batch", name)
 	default:
 		c.add(&nTemp{a.At, name, c.bind(a.At, Bind{Var: name})})
-		r.temps[name] = size
+		r.temps[name] = width
 		for _, vs := range []*[]string{&r.outer, &r.known} {
 			*vs = append((*vs)[:len(*vs):len(*vs)], name)
 		}
@@ -71,8 +70,8 @@ func (r *rowsOf) declareTemp(a *Call, name string, size int) bool {
 	return false
 }
 
-// materialize plans a Materialize statement, which appends each row to a temporary PState.
-func (r *rowsOf) materialize(a *Call) []*batch.Stmt {
+// planMaterialize plans a Materialize statement, which appends each row to a temporary PState.
+func (r *rowsOf) planMaterialize(a *Call) []*batch.Stmt {
 	name := tempName(a)
 	switch {
 	case name == "":
@@ -86,7 +85,7 @@ func (r *rowsOf) materialize(a *Call) []*batch.Stmt {
 	}
 	row := &Template{Kind: value.KindList, Items: a.Args}
 	end := []path.Nav{{Name: "AfterElem"}, {Name: "TermVal", Args: []any{row}}}
-	return r.step(&Call{At: a.At, Op: TransformOp{PState: name, Path: end}})
+	return r.planStep(&Call{At: a.At, Op: TransformOp{PState: name, Path: end}})
 }
 
 // toTemp rewrites an aggregator call whose result is saved in a temporary PState. The new call binds the result to a
@@ -105,22 +104,22 @@ func (r *rowsOf) toTemp(a *Call, name string) *Call {
 
 // planTempSource plans a source that emits the rows that an earlier Batch saved with Materialize.
 func (r *rowsOf) planTempSource(a *Call, name string) []*batch.Stmt {
-	size, ok := r.c.temps[name]
-	_, here := r.temps[name]
+	width, ok := r.c.temps[name]
+	_, writtenHere := r.temps[name]
 	switch {
-	case here:
+	case writtenHere:
 		r.c.failf(a.At, "%s cannot be read in the Batch that writes it: read it in a later Batch", name)
 	case !ok:
 		r.c.failf(a.At, `no earlier Batch materializes %s: add Materialize("*a", "*b").Out(%q) to an earlier `+
 			"Batch", name, name)
-	case size == singleValue:
+	case width == singleValue:
 		r.c.failf(a.At, "%s holds a single value, not rows: read it with LocalSelect(%q, ...)", name, name)
 	case len(a.Args) > 0:
 		r.c.failf(a.At, "%s holds saved rows, so invoking it takes no arguments", name)
-	case len(a.Outs) != size:
-		r.c.failf(a.At, "each row of %s has %s, but Out binds %d", name, plural.Count(size, "value"), len(a.Outs))
+	case len(a.Outs) != width:
+		r.c.failf(a.At, "each row of %s has %s, but Out binds %d", name, plural.Count(width, "value"), len(a.Outs))
 	default:
-		b := r.step(&Do{Body: []Stmt{
+		b := r.planStep(&Do{Body: []Stmt{
 			&Call{At: a.At, Op: PartitionOp{Kind: PartAll}},
 			&Call{At: a.At, Op: SelectOp{PState: name, Path: []path.Nav{{Name: "All"}}}, Outs: []Bind{{Elems: a.Outs}}},
 		}})

@@ -8,10 +8,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
 )
 
-// The tasks type is a stub of the Names interface. It describes a module with tasks, but no depots or PStates.
-type tasks struct{ noNames }
+// taskNames is a stub of the Names interface. It describes a module with tasks, but no depots or PStates.
+type taskNames struct{ noNames }
 
-func (tasks) Tasks() bool { return true }
+func (taskNames) Tasks() bool { return true }
 
 // unitWithHops compiles test code with two hops. The second hop is inside a called operation. The closure %add is live
 // across both hops, so their messages must encode it.
@@ -23,7 +23,7 @@ func unitWithHops(t testing.TB) *Unit {
 		&Call{Op: builtin("Plus"), Args: []any{Var("*x"), Var("*r")}, Outs: []Bind{{Var: "*x"}}}, emitX(),
 	}}
 	u := NewUnit()
-	_, err := u.Source("t", "", tasks{}, Bind{Var: "*r"}, []Stmt{
+	_, err := u.Source("t", "", taskNames{}, Bind{Var: "*r"}, []Stmt{
 		&Local{Var: "%add", Def: add},
 		hop("*r"),
 		&Call{Op: inner, Args: []any{Var("*r")}, Outs: []Bind{{Var: "*y"}}},
@@ -57,16 +57,16 @@ func FuzzMessage(f *testing.F) {
 			if err != nil {
 				return
 			}
-			once, err := u.EncodeMessage(nil, m)
+			encoded, err := u.EncodeMessage(nil, m)
 			if err != nil {
 				t.Fatalf("what was decoded does not encode: %v", err)
 			}
-			again, err := u.DecodeMessage(once)
+			decoded, err := u.DecodeMessage(encoded)
 			if err != nil {
 				t.Fatalf("what was encoded does not decode: %v", err)
 			}
-			if twice, err := u.EncodeMessage(nil, again); err != nil || !bytes.Equal(once, twice) {
-				t.Errorf("%x came back as %x, %v", once, twice, err)
+			if reencoded, err := u.EncodeMessage(nil, decoded); err != nil || !bytes.Equal(encoded, reencoded) {
+				t.Errorf("%x came back as %x, %v", encoded, reencoded, err)
 			}
 		})
 	})

@@ -14,10 +14,10 @@ type Handle struct {
 // String describes the handle for messages.
 func (h Handle) String() string { return "<the microbatch's records of " + h.Depot + ">" }
 
-// each() implements the invocation of a Handle in dataflow code: it emits the microbatch's records one by one. args is
-// the number of arguments in the invocation, and must be 0.
-func (f *frame) each(h Handle, args int, site *point) error {
-	if args > 0 {
+// each() emits the microbatch's records one by one, when dataflow code invokes a Handle. The invocation must have no
+// arguments.
+func (f *frame) each(h Handle, numArgs int, site *point) error {
+	if numArgs > 0 {
 		return fmt.Errorf("this fragment variable emits the records of %s and must be invoked without arguments", h.Depot)
 	}
 	m, err := f.capture(site)

@@ -15,13 +15,13 @@ import (
 // PState.
 func (r *rowsOf) build() {
 	b := r.block
-	into := map[*batch.Buffer]*buffer{}
+	buffers := map[*batch.Buffer]*buffer{}
 	for i, buf := range b.plan.Buffers {
 		out := &buffer{Buffer: buf, n: i}
 		for _, t := range buf.Tables {
-			out.tables = append(out.tables, r.table(buf, t))
+			out.tables = append(out.tables, r.compileTable(buf, t))
 		}
-		into[buf] = out
+		buffers[buf] = out
 		b.buffers = append(b.buffers, out)
 	}
 	for _, pc := range b.plan.Pieces {
@@ -29,17 +29,17 @@ func (r *rowsOf) build() {
 			b.rounds = append(b.rounds, nil)
 		}
 		first := pc.Nodes[0]
-		w := &pieceWriter{rowsOf: r, into: into, nodes: linearize(pc.Nodes), places: map[*batch.Node]string{}}
-		in, body := r.rowOf(first)
-		p := &piece{from: into[first.Buffer], at: placeOf(first)}
-		p.prog = r.prog("a Batch", b.at, in, append(body, w.write()...))
+		w := &pieceWriter{rowsOf: r, buffers: buffers, nodes: linearize(pc.Nodes), places: map[*batch.Node]string{}}
+		in, body := r.pieceInputs(first)
+		p := &piece{input: buffers[first.Buffer], at: placeOf(first)}
+		p.prog = r.compileProg("a Batch", b.at, in, append(body, w.write()...))
 		b.rounds[pc.Round] = append(b.rounds[pc.Round], p)
 	}
 }
 
-// prog compiles body to a program. The program's parameters are the variables from outside the Batch, followed by the
-// variables of one row.
-func (r *rowsOf) prog(name string, at Pos, in []Bind, body []Stmt) *prog {
+// compileProg compiles body to a program. The program's parameters are the variables from outside the Batch, followed
+// by the variables of one row.
+func (r *rowsOf) compileProg(name string, at Pos, in []Bind, body []Stmt) *prog {
 	p := &prog{name: name, at: at, ofBlock: true}
 	c := &checker{
 		names: r.c.names, trace: r.c.trace, prog: p, vars: scope{}, out: &block{}, handles: r.c.handles, depth: r.c.depth,
@@ -66,63 +66,63 @@ func placeOf(n *batch.Node) Place {
 	return AtZero
 }
 
-// table compiles an aggregation table, including its outputs and PState writes.
-func (r *rowsOf) table(buf *batch.Buffer, t batch.Table) *table {
+// compileTable compiles an aggregation table, including its outputs and PState writes.
+func (r *rowsOf) compileTable(buf *batch.Buffer, t batch.Table) *table {
 	out := &table{keys: len(t.Keys), limitCall: -1}
 	for _, a := range t.Aggs {
 		part := r.parts[a]
-		var parts []int
+		var callIndexes []int
 		for _, call := range part.calls {
 			n := len(out.calls)
-			parts = append(parts, n)
+			callIndexes = append(callIndexes, n)
 			out.calls = append(out.calls, batch.Call{Agg: call.agg, Args: len(call.args), Grows: call.agg.Grows})
-			if part.to == nil {
-				out.vals = append(out.vals, n)
+			if part.target == nil {
+				out.outputCalls = append(out.outputCalls, n)
 				if call.multiRow {
-					out.limitCall, out.withIndex = n, call.index
+					out.limitCall, out.withIndex = n, call.withIndex
 				}
 			}
 		}
-		out.emitsKeys = out.emitsKeys || a.Kind == batch.GroupBy || part.to != nil && a.Rows
-		if part.to != nil && len(parts) > 0 && buf.Kind == batch.Total {
-			out.writes = append(out.writes, r.write(t.Keys, part.to, parts))
+		out.emitsKeys = out.emitsKeys || a.Kind == batch.GroupBy || part.target != nil && a.Rows
+		if part.target != nil && len(callIndexes) > 0 && buf.Kind == batch.Total {
+			out.writes = append(out.writes, r.compileWrite(t.Keys, part.target, callIndexes))
 		}
 	}
 	return out
 }
 
-// write compiles the program that stores the aggregated values of one group of rows in a PState.
-func (r *rowsOf) write(keys []string, to *pstateAggregation, parts []int) *write {
-	w := &write{parts: parts}
+// compileWrite compiles the program that stores the aggregated values of one group of rows in a PState.
+func (r *rowsOf) compileWrite(keys []string, target *pstateAggregation, callIndexes []int) *write {
+	w := &write{callIndexes: callIndexes}
 	var in []Bind
-	o := to.op
-	if to.leaves == nil {
-		w.raw = true
-		for _, v := range to.raw {
+	o := target.op
+	if target.leaves == nil {
+		w.perRow = true
+		for _, v := range target.bufferedVars {
 			in = append(in, Bind{Var: string(v.(Var))})
 		}
 	} else {
 		for _, k := range keys {
 			in = append(in, Bind{Var: k})
 		}
-		var ways [][]path.Nav
-		for i, l := range to.leaves {
+		var paths [][]path.Nav
+		for i, l := range target.leaves {
 			part := Var(fmt.Sprintf("*part %d", i))
 			in = append(in, Bind{Var: string(part)})
-			ways = append(ways, append(slices.Clone(l.Way), l.Agg.PartPath(part)...))
+			paths = append(paths, append(slices.Clone(l.Way), l.Agg.PartPath(part)...))
 		}
-		o.Path = Ways(ways)
+		o.Path = Ways(paths)
 	}
 	o.Leaves = nil
-	w.prog = r.prog("an aggregation", to.at, in, []Stmt{&Call{At: to.at, Op: o}})
+	w.prog = r.compileProg("an aggregation", target.at, in, []Stmt{&Call{At: target.at, Op: o}})
 	return w
 }
 
 // Ways merges several paths with the same starting point into one path. The merged path navigates each common prefix
 // only once.
-func Ways(ways [][]path.Nav) []path.Nav {
+func Ways(paths [][]path.Nav) []path.Nav {
 	var groups [][][]path.Nav
-	for _, w := range ways {
+	for _, w := range paths {
 		i := slices.IndexFunc(groups, func(g [][]path.Nav) bool { return sameNav(g[0][0], w[0]) })
 		if i < 0 {
 			i = len(groups)
@@ -158,12 +158,12 @@ func sameNav(a, b path.Nav) bool {
 		})
 }
 
-// rowOf describes the rows that enter the batch.Piece starting at n. The "in" result lists the variables of each row.
-// The "first" result lists selects that bind NewVal variables, and must run before the piece's own statements.
-func (r *rowsOf) rowOf(n *batch.Node) (in []Bind, first []Stmt) {
+// pieceInputs returns the variables of each row that enters the piece starting at n. It also returns a prologue for the
+// piece, consisting of the selects that bind NewVal variables.
+func (r *rowsOf) pieceInputs(n *batch.Node) (params []Bind, prologue []Stmt) {
 	add := func(vars []string) {
 		for _, v := range vars {
-			in = append(in, Bind{Var: v})
+			params = append(params, Bind{Var: v})
 		}
 	}
 	if n.Kind == batch.Start {
@@ -179,33 +179,33 @@ func (r *rowsOf) rowOf(n *batch.Node) (in []Bind, first []Stmt) {
 		add(buf.Tables[0].Keys)
 		add([]string{batch.Parts})
 	default:
-		// Bind the single-row tables first and the multi-row table last. Rows.total emits the values in this order.
+		// Bind the single-row tables first and the multi-row table last, to match the order in Rows.finishTotal.
 		for _, t := range buf.Tables {
-			if !severalRows(t) {
-				in = append(in, r.values(t)...)
+			if !emitsMultipleRows(t) {
+				params = append(params, r.aggOutputs(t)...)
 			}
 		}
 		for _, t := range buf.Tables {
-			if severalRows(t) {
-				if t.Aggs[0].Kind == batch.GroupBy || r.parts[t.Aggs[0]].to != nil {
+			if emitsMultipleRows(t) {
+				if t.Aggs[0].Kind == batch.GroupBy || r.parts[t.Aggs[0]].target != nil {
 					add(t.Keys)
 				}
-				in = append(in, r.values(t)...)
-				first = r.newValues(t)
+				params = append(params, r.aggOutputs(t)...)
+				prologue = r.newValSelects(t)
 			}
 		}
 	}
-	return in, first
+	return params, prologue
 }
 
-func severalRows(t batch.Table) bool {
+func emitsMultipleRows(t batch.Table) bool {
 	return slices.ContainsFunc(t.Aggs, func(a *batch.Stmt) bool { return a.Kind == batch.GroupBy || a.Rows })
 }
 
-// values returns the outputs of a table's aggregators.
-func (r *rowsOf) values(t batch.Table) (in []Bind) {
+// aggOutputs returns the outputs of a table's aggregators.
+func (r *rowsOf) aggOutputs(t batch.Table) (in []Bind) {
 	for _, a := range t.Aggs {
-		if part := r.parts[a]; part.to == nil {
+		if part := r.parts[a]; part.target == nil {
 			for _, call := range part.calls {
 				in = append(in, call.outs...)
 			}
@@ -214,15 +214,16 @@ func (r *rowsOf) values(t batch.Table) (in []Bind) {
 	return in
 }
 
-// newValues returns the selects that bind t's NewVal variables. The selects run after all of the aggregation's writes.
-func (r *rowsOf) newValues(t batch.Table) (out []Stmt) {
+// newValSelects returns the selects that bind t's NewVal variables. The selects run after all of the aggregation's
+// writes.
+func (r *rowsOf) newValSelects(t batch.Table) (out []Stmt) {
 	for _, a := range t.Aggs {
 		part := r.parts[a]
-		if part.to == nil {
+		if part.target == nil {
 			continue
 		}
-		for _, l := range part.to.newVals {
-			out = append(out, &Call{At: part.to.at, Op: SelectOp{PState: part.to.op.PState, Path: l.Way},
+		for _, l := range part.target.newVals {
+			out = append(out, &Call{At: part.target.at, Op: SelectOp{PState: part.target.op.PState, Path: l.Way},
 				Outs: []Bind{{Var: l.NewVal}}})
 		}
 	}
@@ -233,12 +234,12 @@ func (r *rowsOf) newValues(t batch.Table) (out []Stmt) {
 // branches split and merge.
 type pieceWriter struct {
 	*rowsOf
-	into   map[*batch.Buffer]*buffer
-	nodes  []*batch.Node
-	places map[*batch.Node]string
-	out    []Stmt
-	// "at" is the node that was most recently converted to statements. Continuing from any other node requires a Hook.
-	at *batch.Node
+	buffers map[*batch.Buffer]*buffer
+	nodes   []*batch.Node
+	places  map[*batch.Node]string
+	out     []Stmt
+	// last is the most recently written node. Continuing from any other node requires a Hook.
+	last *batch.Node
 }
 
 // linearize orders the nodes of a batch.Piece so that, where possible, each node directly follows its predecessor in
@@ -272,15 +273,15 @@ func (w *pieceWriter) fusedIntoPuts(n *batch.Node) bool {
 	} else if n.Kind != batch.Go {
 		return false
 	}
-	kids := 0
+	successors := 0
 	for _, k := range w.nodes {
 		if slices.Contains(k.From, n) {
-			if kids++; k.Kind != batch.Put {
+			if successors++; k.Kind != batch.Put {
 				return false
 			}
 		}
 	}
-	return kids > 0
+	return successors > 0
 }
 
 // predecessor returns the node before n. It skips partitioners that have no statement of their own (see fusedIntoPuts).
@@ -293,13 +294,13 @@ func (w *pieceWriter) predecessor(n *batch.Node) *batch.Node {
 }
 
 func (w *pieceWriter) write() []Stmt {
-	w.at = w.nodes[0]
+	w.last = w.nodes[0]
 	w.addAnchor(0)
 	for i, n := range w.nodes {
 		if i == 0 || w.fusedIntoPuts(n) {
 			continue
 		}
-		w.node(n)
+		w.writeNode(n)
 		w.addAnchor(i)
 	}
 	return w.out
@@ -312,32 +313,31 @@ func (w *pieceWriter) addAnchor(i int) {
 	if w.places[n] != "" { // an output stream already has an anchor
 		return
 	}
-	named, kids := false, 0
+	needsAnchor, successors := false, 0
 	for j, k := range w.nodes {
 		switch {
 		case j == 0 || w.fusedIntoPuts(k):
 		case k.Kind == batch.Merge && slices.Contains(k.From, n), k.Kind == batch.Out && k.From[0] == n:
-			named = named || k.Kind == batch.Merge
+			needsAnchor = needsAnchor || k.Kind == batch.Merge
 		case k.Kind != batch.Merge && k.Kind != batch.Out && w.predecessor(k) == n:
-			kids++
-			named = named || kids > 1 ||
+			successors++
+			needsAnchor = needsAnchor || successors > 1 ||
 				slices.ContainsFunc(w.nodes[i+1:j], func(o *batch.Node) bool { return !w.fusedIntoPuts(o) })
 		}
 	}
-	if named {
+	if needsAnchor {
 		w.places[n] = fmt.Sprintf("<place %d>", n.N)
 		w.out = append(w.out, &Anchor{At: w.block.at, Name: w.places[n]})
 	}
 }
 
-func (w *pieceWriter) node(n *batch.Node) {
-	defer func() { w.at = n }()
+func (w *pieceWriter) writeNode(n *batch.Node) {
+	defer func() { w.last = n }()
 	switch n.Kind {
 	case batch.Merge:
 		var names []string
 		for _, f := range n.From {
-			// Skip the inputs that are outside the part of the graph being written (a batch.Piece). Their own pieces
-			// each generate a separate Unify.
+			// Skip the inputs that belong to other pieces. Each piece generates its own Unify.
 			if slices.Contains(w.nodes, f) {
 				names = append(names, w.places[f])
 			}
@@ -348,7 +348,7 @@ func (w *pieceWriter) node(n *batch.Node) {
 		w.places[n] = w.streamAnchor(n)
 		return
 	}
-	if from := w.predecessor(n); from != w.at || from.Kind == batch.Out {
+	if from := w.predecessor(n); from != w.last || from.Kind == batch.Out {
 		w.out = append(w.out, &Hook{At: w.block.at, Name: w.places[from]})
 	}
 	switch n.Kind {
@@ -357,9 +357,9 @@ func (w *pieceWriter) node(n *batch.Node) {
 	case batch.Go:
 		w.out = append(w.out, w.hashPartitioner(n))
 	case batch.Return:
-		w.out = append(w.out, w.renames(n)...)
+		w.out = append(w.out, w.assignOutputs(n)...)
 	case batch.Put:
-		w.out = append(w.out, w.put(n))
+		w.out = append(w.out, w.putStmt(n))
 	}
 }
 
@@ -376,9 +376,9 @@ func (w *pieceWriter) hashPartitioner(n *batch.Node) *Call {
 	return &Call{At: w.block.at, Op: PartitionOp{Kind: PartHash}, Args: []any{key}}
 }
 
-// renames returns statements that assign a SubBatch's outputs to the variables of the enclosing Batch. The values are
-// copied through temporary variables, so that a swap such as *a, *b = *b, *a works.
-func (w *pieceWriter) renames(n *batch.Node) []Stmt {
+// assignOutputs returns statements that assign a SubBatch's outputs to the variables of the enclosing Batch. The values
+// are copied through temporary variables, so that a swap such as *a, *b = *b, *a works.
+func (w *pieceWriter) assignOutputs(n *batch.Node) []Stmt {
 	at := Pos(n.Stmt.At)
 	let := func(from, to string) Stmt {
 		return &Call{At: at, Op: Builtin{op.Get("Identity")}, Args: []any{Var(from)}, Outs: []Bind{{Var: to}}}
@@ -393,22 +393,22 @@ func (w *pieceWriter) renames(n *batch.Node) []Stmt {
 	return append(out, last...)
 }
 
-// put returns the statement that adds a row to a buffer.
-func (w *pieceWriter) put(n *batch.Node) *Call {
-	p := &put{n: len(w.block.puts), block: w.block, into: w.into[n.Buffer], side: n.Side}
+// putStmt returns the statement that adds a row to a buffer.
+func (w *pieceWriter) putStmt(n *batch.Node) *Call {
+	p := &put{n: len(w.block.puts), block: w.block, into: w.buffers[n.Buffer], side: n.Side}
 	w.block.puts = append(w.block.puts, p)
 	a := &Call{At: w.block.at}
 	vars := n.Vars
 	if n.Buffer.Kind != batch.Join {
-		p.parts = slices.Contains(n.Vars, batch.Parts)
-		if !p.parts {
+		p.partial = slices.Contains(n.Vars, batch.Parts)
+		if !p.partial {
 			vars = n.Buffer.Tables[n.Side].Keys
 		}
 	}
 	for _, v := range vars {
 		a.Args = append(a.Args, Var(v))
 	}
-	if n.Buffer.Kind != batch.Join && !p.parts {
+	if n.Buffer.Kind != batch.Join && !p.partial {
 		for _, s := range n.Buffer.Tables[n.Side].Aggs {
 			a.At = Pos(s.At)
 			for _, call := range w.parts[s].calls {

@@ -14,9 +14,9 @@ type Query struct {
 	prog *prog
 	// lead is the compiled partitioner that chooses the query's first task (see leadingPartitioner). It is nil if the
 	// query can start on any task.
-	lead    *prog
-	leadHop *nHop
-	in      int
+	lead      *prog
+	leadHop   *nHop
+	numInputs int
 }
 
 // QueryOp invokes a query topology and emits its result.
@@ -52,15 +52,15 @@ type Temp struct {
 // String returns the Temp's name.
 func (t Temp) String() string { return t.Name }
 
-// Query compiles the body of a query topology. "in" lists the query's parameters, and "out" names its result variable.
+// Query compiles the body of a query topology.
 func (u *Unit) Query(
-	name string, at Pos, names Names, in []Bind, out string, body []Stmt, trace bool,
+	name string, at Pos, names Names, params []Bind, resultVar string, body []Stmt, trace bool,
 ) (*Query, error) {
-	q := &Query{in: len(in)}
+	q := &Query{numInputs: len(params)}
 	newProg := func() (*prog, *checker) {
 		p := &prog{name: name, at: at}
 		c := &checker{names: names, trace: trace, prog: p, vars: scope{}, out: &block{}}
-		p.in = c.bindAll(at, in)
+		p.in = c.bindAll(at, params)
 		return p, c
 	}
 	var c *checker
@@ -68,7 +68,7 @@ func (u *Unit) Query(
 	if len(c.errs) > 0 {
 		return nil, Join(c.errs...)
 	}
-	c.traced(at, in)
+	c.traced(at, params)
 	body = flattenDo(body)
 	if a := leadingPartitioner(body, c); a != nil {
 		lead, lc := newProg()
@@ -82,11 +82,11 @@ func (u *Unit) Query(
 	}
 	temp := "$$" + name + "$$"
 	q.prog.in = append(q.prog.in, c.bind(at, Bind{Var: temp}))
-	if !isVar(out) {
-		c.failf(at, "a query's result variable must start with *: write %q instead of %q", "*"+out, out)
-		out = "*" + out
+	if !isVar(resultVar) {
+		c.failf(at, "a query's result variable must start with *: write %q instead of %q", "*"+resultVar, resultVar)
+		resultVar = "*" + resultVar
 	}
-	result := &Call{At: at, Op: resultOp{}, Args: []any{Var(out)}}
+	result := &Call{At: at, Op: resultOp{}, Args: []any{Var(resultVar)}}
 	q.prog.body = c.body(c.out, []Stmt{&Batch{At: at, Body: append(slices.Clone(body), result)}})
 	if len(c.errs) > 0 {
 		return nil, Join(c.errs...)
@@ -176,7 +176,7 @@ func CheckInputs(name string, inputs, n int) error {
 }
 
 // Inputs returns the number of arguments that the query takes.
-func (q *Query) Inputs() int { return q.in }
+func (q *Query) Inputs() int { return q.numInputs }
 
 // Leads reports whether the query has a leading partitioner, which chooses the first task from the query's arguments.
 func (q *Query) Leads() bool { return q.lead != nil }
@@ -210,7 +210,8 @@ func (q *Query) Start(h Host, args []any) (task int, ok bool, err error) {
 // Run starts the query on its origin task.
 func (q *Query) Run(x *Exec, h Host, args []any) error {
 	return x.run(h, q.prog.at, func() error {
-		return x.row(q.prog, nil, append(args[:len(args):len(args)], Temp{Name: q.prog.names[q.prog.in[len(args)].slot]}))
+		temp := Temp{Name: q.prog.names[q.prog.in[len(args)].slot]}
+		return x.runRow(q.prog, nil, append(args[:len(args):len(args)], temp))
 	})
 }
 

@@ -96,15 +96,14 @@ func (b *Block) runStandalone(x *Exec, outer []any) error {
 // Rounds returns the number of rounds in the block.
 func (b *Block) Rounds() int { return len(b.rounds) }
 
-// Places calls f for each piece of the Block that runs in the given round. The "at" argument of f describes the tasks
-// on which that piece runs.
+// Places calls f for each piece of the given round, with the tasks on which the piece runs.
 //
-// needsRows is true if the piece can be skipped on tasks without buffered rows. needsRows is false for an aggregation
-// without keys, which emits its initial value even for empty input.
+// needsRows is true if the piece can be skipped on tasks without buffered rows. It is false for an aggregation without
+// keys, which emits its initial value even for empty input.
 func (b *Block) Places(round int, f func(at Place, needsRows bool)) {
 	grouped := func(t *table) bool { return t.emitsKeys && t.keys > 0 }
 	for _, p := range b.rounds[round] {
-		f(p.at, p.from != nil && (p.from.Kind != batch.Total || slices.ContainsFunc(p.from.tables, grouped)))
+		f(p.at, p.input != nil && (p.input.Kind != batch.Total || slices.ContainsFunc(p.input.tables, grouped)))
 	}
 }
 
@@ -113,16 +112,16 @@ func (b *Block) At() Pos { return b.at }
 
 // Rows holds the buffers of a running Block on one task.
 type Rows struct {
-	b      *Block
-	room   *batch.Room
-	joined []*batch.Joined
-	tables [][]*batch.Groups
-	at     *path.Env
-	// These fields record where the next call of Run resumes. The piece field is an index into the pieces of the
-	// current round. The pass field counts how often that piece has iterated over all its rows.
-	piece, pass int
-	// filled marks the buffers that have received rows since the last call of Tell.
-	filled []bool
+	b       *Block
+	room    *batch.Room
+	joined  []*batch.Joined
+	tables  [][]*batch.Groups
+	pathEnv *path.Env
+	// Run resumes at index nextPiece of the current round. writesDone is the number of that piece's PState writes that
+	// are complete.
+	nextPiece, writesDone int
+	// dirty marks the buffers that have received rows since the last call of Tell.
+	dirty []bool
 }
 
 // NewRows returns empty buffers for a new run of the Block.
@@ -130,7 +129,7 @@ func (b *Block) NewRows(room *batch.Room) *Rows {
 	return &Rows{
 		b: b, room: room,
 		joined: make([]*batch.Joined, len(b.buffers)), tables: make([][]*batch.Groups, len(b.buffers)),
-		filled: make([]bool, len(b.buffers)),
+		dirty: make([]bool, len(b.buffers)),
 	}
 }
 
@@ -139,12 +138,12 @@ const sampleRows = 8
 
 // Tell calls f for each buffer that has changed since the last call of Tell. f receives the buffer's label, its number
 // of rows or groups, and a sample of its contents.
-func (r *Rows) Tell(f func(where string, n int, first []any)) {
+func (r *Rows) Tell(f func(label string, n int, sample []any)) {
 	for i, buf := range r.b.buffers {
-		if !r.filled[i] {
+		if !r.dirty[i] {
 			continue
 		}
-		r.filled[i] = false
+		r.dirty[i] = false
 		if j := r.joined[i]; j != nil {
 			n, rows := j.Some(sampleRows)
 			f(buf.Label(), n, rows)
@@ -159,16 +158,15 @@ func (r *Rows) Tell(f func(where string, n int, first []any)) {
 // At returns the block's source position.
 func (r *Rows) At() Pos { return r.b.at }
 
-// Waits returns the name of the buffer that a put statement adds its rows to. The argument is the statement's index in
-// b.puts.
-func (b *Block) Waits(put int) string { return b.puts[put].into.Name() }
+// Waits returns the name of the buffer that the given put statement adds its rows to.
+func (b *Block) Waits(putIndex int) string { return b.puts[putIndex].into.Name() }
 
 // Over returns the names of the buffers that the given round iterates over.
 func (b *Block) Over(round int) string {
 	var names []string
 	for _, p := range b.rounds[round] {
-		if p.from != nil {
-			names = append(names, p.from.Name())
+		if p.input != nil {
+			names = append(names, p.input.Name())
 		}
 	}
 	return strings.Join(names, " and ")
@@ -215,17 +213,17 @@ func (r *Rows) groups(buf *buffer) []*batch.Groups {
 
 // env returns the path environment for aggregators.
 func (r *Rows) env(x *Exec) *path.Env {
-	if r.at == nil || r.at.Host != x {
-		r.at = &path.Env{Host: x, At: string(r.b.at)}
+	if r.pathEnv == nil || r.pathEnv.Host != x {
+		r.pathEnv = &path.Env{Host: x, At: string(r.b.at)}
 	}
-	return r.at
+	return r.pathEnv
 }
 
-// Put adds a row to the target buffer of a put statement. The put argument is an index into Block.puts.
-func (r *Rows) Put(x *Exec, put int, row []any) error {
-	p := r.b.puts[put]
+// Put adds a row to the buffer of the given put statement.
+func (r *Rows) Put(x *Exec, putIndex int, row []any) error {
+	p := r.b.puts[putIndex]
 	buf := p.into
-	r.filled[buf.n] = true
+	r.dirty[buf.n] = true
 	if buf.Kind == batch.Join {
 		if r.joined[buf.n] == nil {
 			r.joined[buf.n] = batch.NewJoined(buf.Buffer, r.room)
@@ -234,7 +232,7 @@ func (r *Rows) Put(x *Exec, put int, row []any) error {
 	}
 	e := r.env(x)
 	g := r.groups(buf)[p.side]
-	if !p.parts {
+	if !p.partial {
 		return g.Put(e, row)
 	}
 	n := len(row) - 1
@@ -247,8 +245,8 @@ const maxGroupsPerEvent = 10_000
 // Run runs the pieces of a round over their buffered rows. It skips the pieces for which runsHere returns false. Each
 // call does a limited amount of work, and reports whether Run must be called again.
 func (r *Rows) Run(x *Exec, round int, outer []any, runsHere func(Place) bool) (more bool, err error) {
-	for pieces := r.b.rounds[round]; r.piece < len(pieces); r.piece++ {
-		p := pieces[r.piece]
+	for pieces := r.b.rounds[round]; r.nextPiece < len(pieces); r.nextPiece++ {
+		p := pieces[r.nextPiece]
 		if !runsHere(p.at) {
 			continue
 		}
@@ -256,19 +254,19 @@ func (r *Rows) Run(x *Exec, round int, outer []any, runsHere func(Place) bool) (
 		if more || err != nil {
 			return more, err
 		}
-		if r.pass = 0; p.from != nil {
-			if err := r.free(p.from.n); err != nil {
+		if r.writesDone = 0; p.input != nil {
+			if err := r.free(p.input.n); err != nil {
 				return false, err
 			}
 		}
 	}
-	r.piece = 0
+	r.nextPiece = 0
 	return false, nil
 }
 
 func (r *Rows) run(x *Exec, p *piece, outer []any) (more bool, err error) {
-	run := func(row []any) error { return x.row(p.prog, outer, row) }
-	switch buf := p.from; {
+	run := func(row []any) error { return x.runRow(p.prog, outer, row) }
+	switch buf := p.input; {
 	case buf == nil:
 		return false, run(nil)
 	case buf.Kind == batch.Join:
@@ -283,13 +281,13 @@ func (r *Rows) run(x *Exec, p *piece, outer []any) (more bool, err error) {
 			return run(row)
 		})
 	default:
-		return r.total(x, buf, outer, run)
+		return r.finishTotal(x, buf, outer, run)
 	}
 }
 
-// row runs the program p for one row of a Batch. The program receives the values of the variables from outside the
+// runRow runs the program p for one row of a Batch. The program receives the values of the variables from outside the
 // Batch, followed by the row's values.
-func (x *Exec) row(p *prog, outer, row []any) error {
+func (x *Exec) runRow(p *prog, outer, row []any) error {
 	f := x.frame(p)
 	for i, b := range p.in {
 		var v any
@@ -309,17 +307,17 @@ func (x *Exec) row(p *prog, outer, row []any) error {
 	return nil
 }
 
-// total completes the aggregation in a Total buffer. It writes the aggregated values to PStates, and then emits the
-// result rows.
+// finishTotal completes the aggregation in a Total buffer. It writes the aggregated values to PStates, and then emits
+// the result rows.
 //
 // At most one of the buffer's tables produces multiple rows, as a GroupBy does. Each emitted row holds the results of
 // the single-row tables, followed by one row of the multi-row table.
-func (r *Rows) total(x *Exec, buf *buffer, outer []any, emit func(row []any) error) (more bool, err error) {
+func (r *Rows) finishTotal(x *Exec, buf *buffer, outer []any, emit func(row []any) error) (more bool, err error) {
 	gs := r.groups(buf)
 	pass := 0
 	for i, t := range buf.tables {
 		for _, w := range t.writes {
-			if pass++; pass <= r.pass {
+			if pass++; pass <= r.writesDone {
 				continue
 			}
 			more, err := gs[i].Next(maxGroupsPerEvent, func(keys, parts []any) error { return w.run(x, keys, parts, outer) })
@@ -327,17 +325,17 @@ func (r *Rows) total(x *Exec, buf *buffer, outer []any, emit func(row []any) err
 				return more, err
 			}
 			gs[i].Rewind()
-			r.pass = pass
+			r.writesDone = pass
 		}
 	}
 	e := r.env(x)
 	var row []any
-	var many *table
-	var of *batch.Groups
+	var multiRow *table
+	var groups *batch.Groups
 	for i, t := range buf.tables {
 		if t.isMultiRow() {
-			many, of = t, gs[i]
-		} else if len(t.vals) > 0 {
+			multiRow, groups = t, gs[i]
+		} else if len(t.outputCalls) > 0 {
 			vals, err := gs[i].One(e)
 			if err != nil {
 				return false, err
@@ -345,33 +343,32 @@ func (r *Rows) total(x *Exec, buf *buffer, outer []any, emit func(row []any) err
 			row = append(row, t.valsOf(vals)...)
 		}
 	}
-	if many == nil {
+	if multiRow == nil {
 		return false, emit(row)
 	}
 	row = row[:len(row):len(row)]
-	// The variable "many" is the aggregation table that produces multiple rows. If that table emits no keys, it belongs
-	// to a Limit outside any GroupBy, so there is exactly one group to emit.
-	if !many.emitsKeys {
-		vals, err := of.One(e)
+	// A multi-row table without keys is a Limit outside any GroupBy, so it has exactly one group.
+	if !multiRow.emitsKeys {
+		vals, err := groups.One(e)
 		if err != nil {
 			return false, err
 		}
-		return false, r.emit(many, row, nil, vals, emit)
+		return false, r.emitGroup(multiRow, row, nil, vals, emit)
 	}
-	return of.Next(maxGroupsPerEvent, func(keys, accs []any) error {
-		if len(many.vals) == 0 { // the results were written to a PState, so emit only the keys
+	return groups.Next(maxGroupsPerEvent, func(keys, accs []any) error {
+		if len(multiRow.outputCalls) == 0 { // the results were written to a PState, so emit only the keys
 			return emit(append(row, keys...))
 		}
-		vals, err := of.Finish(e, accs)
+		vals, err := groups.Finish(e, accs)
 		if err != nil {
 			return err
 		}
-		return r.emit(many, row, keys, vals, emit)
+		return r.emitGroup(multiRow, row, keys, vals, emit)
 	})
 }
 
-// emit emits the result rows of one group.
-func (r *Rows) emit(t *table, row, keys, vals []any, emit func(row []any) error) error {
+// emitGroup emits the result rows of one group.
+func (r *Rows) emitGroup(t *table, row, keys, vals []any, emit func(row []any) error) error {
 	if t.emitsKeys {
 		row = append(row, keys...)
 	}
@@ -385,8 +382,8 @@ func (r *Rows) emit(t *table, row, keys, vals []any, emit func(row []any) error)
 func (t *table) isMultiRow() bool { return t.emitsKeys || t.limitCall >= 0 }
 
 func (t *table) valsOf(vals []any) []any {
-	out := make([]any, len(t.vals))
-	for i, v := range t.vals {
+	out := make([]any, len(t.outputCalls))
+	for i, v := range t.outputCalls {
 		out[i] = vals[v]
 	}
 	return out
@@ -395,7 +392,7 @@ func (t *table) valsOf(vals []any) []any {
 // emitLimitRows emits each row that a Limit has kept. If t.withIndex is set, each row includes its position.
 func (t *table) emitLimitRows(row, vals []any, emit func(row []any) error) error {
 	var before, after []any
-	for _, v := range t.vals {
+	for _, v := range t.outputCalls {
 		if v < t.limitCall {
 			before = append(before, vals[v])
 		} else if v > t.limitCall {
@@ -417,17 +414,17 @@ func (t *table) emitLimitRows(row, vals []any, emit func(row []any) error) error
 
 // run stores a group's results in a PState.
 func (w *write) run(x *Exec, keys, parts, outer []any) error {
-	if w.raw {
-		for row := range parts[w.parts[0]].(*value.List).All() {
-			if err := x.row(w.prog, outer, value.ElemsOf(row.(*value.List))); err != nil {
+	if w.perRow {
+		for row := range parts[w.callIndexes[0]].(*value.List).All() {
+			if err := x.runRow(w.prog, outer, value.ElemsOf(row.(*value.List))); err != nil {
 				return err
 			}
 		}
 		return nil
 	}
 	row := append(make([]any, 0, 8), keys...) // the constant capacity avoids a heap allocation
-	for _, p := range w.parts {
+	for _, p := range w.callIndexes {
 		row = append(row, parts[p])
 	}
-	return x.row(w.prog, outer, row)
+	return x.runRow(w.prog, outer, row)
 }

@@ -31,9 +31,9 @@ func (c *checker) slips(at Pos, arg any, outs []Bind) {
 		return
 	}
 	w := warningWalk{c: c, used: map[string]bool{}}
-	w.mention(arg)
-	w.bound(outs)
-	w.arg(at, arg, true)
+	w.markRead(arg)
+	w.markBound(outs)
+	w.checkArg(at, arg, true)
 }
 
 // condition warns if cond is a function that the program forgot to call. Such a condition is always true.
@@ -44,8 +44,7 @@ func (c *checker) condition(at Pos, cond any) {
 	}
 }
 
-// quotedExprPattern matches an expression that was mistakenly written as a variable name, such as "*index < 3". It also
-// matches "*a*b", which results from writing "*a" + "*b" in Go.
+// quotedExprPattern matches an expression that was mistakenly written as a variable name, such as "*index < 3".
 var quotedExprPattern = regexp.MustCompile(`^(\*[\pL_][\pL\d_]*)\s*(<=|>=|==|!=|<|>|\+|-|\*|/|%)\s*(\S+)$`)
 
 // operators maps Go operators to their equivalents in package ops.
@@ -54,8 +53,8 @@ var operators = map[string]string{
 	"+": "Plus", "-": "Minus", "*": "Times", "/": "Div", "%": "Mod",
 }
 
-// inQuotes detects an expression that was mistakenly written as a variable name, such as "*index < 3". The expression
-// must start with a bound variable. inQuotes returns a suggested fix, or "" for any other name.
+// inQuotes returns a suggested fix if name is really an expression over a bound variable, such as "*index < 3".
+// Otherwise it returns "". It ignores "*a*b", which results from writing "*a" + "*b" in Go.
 func (c *checker) inQuotes(name string) string {
 	m := quotedExprPattern.FindStringSubmatch(name)
 	if m == nil || strings.HasSuffix(name, "*"+m[3]) {
@@ -78,24 +77,24 @@ type warningWalk struct {
 	depth int
 }
 
-func (w *warningWalk) bound(bs []Bind) {
+func (w *warningWalk) markBound(bs []Bind) {
 	for _, b := range bs {
 		w.used[b.Var] = true
 		for _, k := range b.Keys {
-			w.bound([]Bind{k.Bind})
+			w.markBound([]Bind{k.Bind})
 		}
-		w.bound(b.Elems)
+		w.markBound(b.Elems)
 	}
 }
 
-func (w *warningWalk) mention(a any) {
+func (w *warningWalk) markRead(a any) {
 	for _, name := range freeNames(&Def{Body: []Stmt{&Call{Op: EmitOp{}, Args: []any{a}}}}) {
 		w.used[name] = true
 	}
 }
 
-// arg checks an argument. isValue is true if a string in this position is a value rather than a key or a label.
-func (w *warningWalk) arg(at Pos, a any, isValue bool) {
+// checkArg checks an argument. isValue is true if a string in this position is a value rather than a key or a label.
+func (w *warningWalk) checkArg(at Pos, a any, isValue bool) {
 	if w.depth > maxNested {
 		return
 	}
@@ -104,21 +103,21 @@ func (w *warningWalk) arg(at Pos, a any, isValue bool) {
 	switch a := a.(type) {
 	case Const:
 		if !a.Lit {
-			w.constant(at, a.V, isValue)
+			w.checkConstant(at, a.V, isValue)
 		}
 	case *Template:
 		for i, x := range a.Items {
-			w.arg(at, x, isValue && (a.Kind != value.KindMap || i%2 == 1))
+			w.checkArg(at, x, isValue && (a.Kind != value.KindMap || i%2 == 1))
 		}
 	case *Call:
 		if a.At != "" {
 			at = a.At
 		}
-		w.call(at, a)
+		w.checkCall(at, a)
 	}
 }
 
-func (w *warningWalk) constant(at Pos, v any, isValue bool) {
+func (w *warningWalk) checkConstant(at Pos, v any, isValue bool) {
 	s, ok := v.(string)
 	if !ok {
 		w.warnVarsInConstant(at, v, "", 0)
@@ -132,17 +131,17 @@ func (w *warningWalk) constant(at Pos, v any, isValue bool) {
 
 // warnVarsInConstant warns about variable names inside a constant record or map. Such names remain plain strings, and
 // are not replaced by the variables' values.
-func (w *warningWalk) warnVarsInConstant(at Pos, v any, of string, depth int) {
+func (w *warningWalk) warnVarsInConstant(at Pos, v any, recordType string, depth int) {
 	switch v := v.(type) {
 	case string:
 		switch _, bound := w.c.vars[v]; {
 		case !bound || !isVar(v):
-		case of == "":
+		case recordType == "":
 			Warnf(at, "the map contains the literal string %q, not the variable's value: use M{...}, which evaluates "+
 				"variables, or add the entry with ops.Assoc", v)
 		default:
 			Warnf(at, "%s contains the literal string %q, not the variable's value: use Make(%s{}, M{...}) to build a record "+
-				"from variables", of, v, of)
+				"from variables", recordType, v, recordType)
 		}
 	// Look for variable names in a map built by MapOf, because MapOf does not replace them with their values.
 	case *value.Map:
@@ -164,16 +163,16 @@ func (w *warningWalk) warnVarsInConstant(at Pos, v any, of string, depth int) {
 func isLabelArg(o Callee, args []any, i int) bool {
 	b, ok := o.(Builtin)
 	if !ok {
-		_, fails := o.(AssertOp)
-		return fails && i == 1
+		_, isAssert := o.(AssertOp)
+		return isAssert && i == 1
 	}
 	switch b.Name {
 	case "Print", "Println", "Str":
 		return len(args) > 1
 	case "Get", "GetIn", "Assoc", "AssocIn", "Dissoc", "SelectKeys", "Contains":
 		return i == 1
-	// Treat the string in a Switch's Case("a") as a label. By this point, the Case has been rewritten to Eq(v, "a").
-	// The generated variable v is recognizable by the "__" in its name.
+	// A Switch rewrites Case("a") to Eq(v, "a"), where v is a generated variable with "__" in its name. Treat the
+	// string of such a Case as a label.
 	case "Eq", "NotEq":
 		v, ok := args[0].(Var)
 		return ok && strings.Contains(string(v), "__")
@@ -187,7 +186,7 @@ func takesKey(o Callee) bool {
 	return ok && slices.Contains([]string{"SortBy", "Get", "GetIn", "Contains", "Assoc", "Dissoc"}, b.Name)
 }
 
-func (w *warningWalk) call(at Pos, a *Call) {
+func (w *warningWalk) checkCall(at Pos, a *Call) {
 	if _, ok := a.Op.(ThrowOp); ok {
 		return
 	}
@@ -198,22 +197,22 @@ func (w *warningWalk) call(at Pos, a *Call) {
 					calleeName(a.Op), calleeName(fn))
 			}
 		}
-		w.arg(at, x, !isLabelArg(a.Op, a.Args, i))
+		w.checkArg(at, x, !isLabelArg(a.Op, a.Args, i))
 	}
 	switch o := a.Op.(type) {
 	case SelectOp:
-		w.path(at, o.PState, o.Path, true)
+		w.checkPath(at, o.PState, o.Path, true)
 	case TransformOp:
-		w.path(at, o.PState, o.Path, true)
+		w.checkPath(at, o.PState, o.Path, true)
 	case PartitionOp:
-		w.path(at, o.PState, o.Path, true)
+		w.checkPath(at, o.PState, o.Path, true)
 	}
 }
 
 // keyNavigators lists the navigators whose arguments are keys.
 var keyNavigators = []string{"Key", "Must", "MapKey", "Submap"}
 
-func (w *warningWalk) path(at Pos, pstate string, nav []path.Nav, top bool) {
+func (w *warningWalk) checkPath(at Pos, pstate string, nav []path.Nav, top bool) {
 	for i, n := range nav {
 		for j, a := range n.Args {
 			isValue := true
@@ -222,10 +221,10 @@ func (w *warningWalk) path(at Pos, pstate string, nav []path.Nav, top bool) {
 				first := top && i == 0 && j == 0 && n.Name != "Submap"
 				isValue = strings.HasPrefix(pstate, "$$") && !w.c.names.PStateKey(pstate, text, first)
 			}
-			w.arg(at, a, isValue)
+			w.checkArg(at, a, isValue)
 		}
 		for _, p := range n.Paths {
-			w.path(at, pstate, p, false)
+			w.checkPath(at, pstate, p, false)
 		}
 	}
 }

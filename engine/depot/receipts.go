@@ -117,32 +117,32 @@ func (p *Partition) AddReceipt(id AppendID, offset int64) {
 	c.floor, c.offsets[id.Seq], c.unsaved = max(c.floor, id.Floor), offset, append(c.unsaved, id.Seq)
 }
 
-// SaveReceipts writes the current turn's receipts to b, and deletes obsolete receipts. The now argument is a monotonic
-// time in milliseconds.
-func (p *Partition) SaveReceipts(b *storage.Batch, now int64) {
+// SaveReceipts writes the current turn's receipts to b, and deletes obsolete receipts. nowMillis must come from a
+// monotonic clock.
+func (p *Partition) SaveReceipts(b *storage.Batch, nowMillis int64) {
 	r := &p.receipts
 	if len(r.changed) == 0 {
 		return
 	}
 	for _, c := range r.changed {
 		for len(c.rows) > 0 && slices.Max(c.rows[0]) < c.floor {
-			p.deleteReceipts(b, c)
+			p.deleteOldestRow(b, c)
 		}
 		p.buf = binary.AppendUvarint(p.buf[:0], c.floor)
 		for _, seq := range c.unsaved {
 			p.buf = binary.AppendUvarint(binary.AppendUvarint(p.buf, seq), uint64(c.offsets[seq]))
 		}
 		b.Set(p.receiptKey(c.id, c.unsaved[0]), p.buf)
-		c.rows, c.unsaved, c.idleSince = append(c.rows, c.unsaved), nil, now
+		c.rows, c.unsaved, c.idleSince = append(c.rows, c.unsaved), nil, nowMillis
 	}
 	r.changed = r.changed[:0]
-	if now >= r.sweepAt {
-		p.sweepReceipts(b, now)
+	if nowMillis >= r.sweepAt {
+		p.sweepReceipts(b, nowMillis)
 	}
 }
 
-// deleteReceipts deletes the oldest storage row of client c, and removes that row's receipts from memory.
-func (p *Partition) deleteReceipts(b *storage.Batch, c *clientReceipts) {
+// deleteOldestRow deletes the client's oldest row of receipts, from both storage and memory.
+func (p *Partition) deleteOldestRow(b *storage.Batch, c *clientReceipts) {
 	b.Delete(p.receiptKey(c.id, c.rows[0][0]))
 	for _, seq := range c.rows[0] {
 		delete(c.offsets, seq)
@@ -160,7 +160,7 @@ func (p *Partition) sweepReceipts(b *storage.Batch, now int64) {
 			c.idleSince = now
 		case now-c.idleSince > receiptLife:
 			for len(c.rows) > 0 {
-				p.deleteReceipts(b, c)
+				p.deleteOldestRow(b, c)
 			}
 			delete(r.clients, id)
 		}

@@ -6,28 +6,28 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// places() diffs two collections by comparing only the elements that a path has written. The hints in hs identify those
-// elements. If the hints are too imprecise, places() records nothing and returns false.
-func (w *walker) places(old, new any, hs []hint) (ok bool) {
+// places() diffs two collections by comparing only the elements that a path has written, according to the hints. If the
+// hints are too imprecise, it records nothing and returns false.
+func (w *walker) places(old, new any, hints []hint) (ok bool) {
 	switch x := old.(type) {
 	case *value.Map:
-		if y, ok := new.(*value.Map); ok && only(hs, "Key", "Must") {
-			w.diffKeys(mapGuide(hs), x, y)
+		if y, ok := new.(*value.Map); ok && allNamed(hints, "Key", "Must") {
+			w.diffKeys(mapGuide(hints), x, y)
 			return true
 		}
 	case *value.Set:
 		if y, ok := new.(*value.Set); ok {
-			return w.diffSetElement(x, y, hs)
+			return w.diffSetElement(x, y, hints)
 		}
 	case *value.List:
-		if y, ok := new.(*value.List); ok && len(hs) == 1 {
-			return w.diffListElement(listGuide(hs, x.Len()), x, y, hs[0])
+		if y, ok := new.(*value.List); ok && len(hints) == 1 {
+			return w.diffListElement(listGuide(hints, x.Len()), x, y, hints[0])
 		}
 	}
 	return false
 }
 
-func only(hs []hint, names ...string) bool {
+func allNamed(hs []hint, names ...string) bool {
 	return len(hs) > 0 && !slices.ContainsFunc(hs, func(h hint) bool { return !slices.Contains(names, h.name()) })
 }
 
@@ -49,22 +49,22 @@ func (w *walker) diffKeys(g guide, x, y *value.Map) {
 	w.entries(g, cs, max(x.Len(), y.Len()))
 }
 
-// diffSetElement diffs the sets x and y for the case that a path has added or removed a single element. It returns
-// false if the hints in hs do not identify that element.
-func (w *walker) diffSetElement(x, y *value.Set, hs []hint) (ok bool) {
-	if len(hs) != 1 {
+// diffSetElement diffs two sets after a path has added or removed a single element. It returns false if the hints do
+// not identify that element.
+func (w *walker) diffSetElement(x, y *value.Set, hints []hint) (ok bool) {
+	if len(hints) != 1 {
 		return false
 	}
 	var elem any
-	switch h := hs[0]; h.name() {
+	switch h := hints[0]; h.name() {
 	case "SetElem":
-		if ends := expanded([]hint{h.next()}); !only(ends, "None") {
+		if ends := expanded([]hint{h.next()}); !allNamed(ends, "None") {
 			return false
 		}
 		elem, ok = h.operand()
 	case "NoneElem":
 		ends := expanded([]hint{h.rest()})
-		if len(ends) != 1 || !only(ends, "TermVal") {
+		if len(ends) != 1 || !allNamed(ends, "TermVal") {
 			return false
 		}
 		elem, ok = ends[0].operand()
@@ -81,8 +81,8 @@ func (w *walker) diffSetElement(x, y *value.Set, hs []hint) (ok bool) {
 	return true
 }
 
-// diffListElement diffs the lists x and y for the case that a path has appended or changed a single element. It returns
-// false if the hint h does not identify that element.
+// diffListElement diffs two lists after a path has appended or changed a single element. It returns false if the hint
+// does not identify that element.
 func (w *walker) diffListElement(g guide, x, y *value.List, h hint) (ok bool) {
 	switch n := x.Len(); {
 	case y.Len() == n+1 && (h.name() == "AfterElem" || h.name() == "End"):

@@ -17,7 +17,7 @@ type appendDetector struct {
 // detect returns the diff between two lists if the only change is a few appended elements. Otherwise ok is false.
 func (a *appendDetector) detect(old, new *value.List) (d diff.Diff, ok bool) {
 	n := old.Len()
-	if new.Len() <= n || new.Len() > n+fewSteps {
+	if new.Len() <= n || new.Len() > n+smallDiffSteps {
 		return d, false
 	}
 	if a.list != old {
@@ -40,7 +40,7 @@ func (a *appendDetector) detect(old, new *value.List) (d diff.Diff, ok bool) {
 		return d, false
 	}
 	a.list, a.elems, a.spare = new, all, a.elems
-	steps := make([]diff.Diff, 0, fewSteps)
+	steps := make([]diff.Diff, 0, smallDiffSteps)
 	for i := n; i < len(all); i++ {
 		steps = append(steps, diff.Diff{Kind: diff.KindInsert, Path: []any{int64(i)}, Value: all[i]})
 	}

@@ -9,8 +9,8 @@ type RowsAt struct {
 	Task       int
 }
 
-// goesOver is called when a round of a Batch starts. It deletes the round's input buffers from m.Rows. hop is the
-// journal entry that starts the round. Its Why field names the buffers, as in "..., over A and B".
+// goesOver deletes the buffers that a round of a Batch consumes from m.Rows. hop is the journal entry that starts the
+// round. Its Why field names the buffers, as in "..., over A and B".
 func (m *Module) goesOver(hop *Entry) {
 	if len(m.Rows) == 0 || hop.Event != 0 {
 		return

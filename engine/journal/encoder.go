@@ -15,13 +15,13 @@ import (
 // therefore depends on the size of the changes, not on the size of the data. Decoded values share memory in the same
 // way as the originals.
 type Encoder struct {
-	room Room
+	budget Room
 
-	held   [cacheSlots]cachedValue
-	next   int            // the next cache slot to evict
-	weight int            // total size of the cached values
-	known  map[any]int    // maps identity(v) to the cache slot of v
-	latest map[string]int // maps a placeOf key to the cache slot of its latest value
+	cache          [cacheSlots]cachedValue
+	next           int            // the next cache slot to evict
+	cachedBytes    int            // total size of the cached values
+	slotByID       map[any]int    // maps identity(v) to the cache slot of v
+	slotByLocation map[string]int // maps a locationKey to the cache slot of its latest value
 
 	compared int // number of elements compared so far
 	appended appendDetector
@@ -29,9 +29,9 @@ type Encoder struct {
 
 // cachedValue is a large value that both the encoder and the decoder cache.
 type cachedValue struct {
-	v      any
-	place  string
-	weight int
+	v        any
+	location string
+	weight   int
 }
 
 const (
@@ -46,17 +46,18 @@ const (
 	// maxCompared limits the total number of elements that an Encoder compares while computing diffs. Reaching the
 	// limit takes a few seconds. The limit is high enough to diff a list after each of 20,000 appends.
 	maxCompared = 200_000_000
-	// fewSteps is the maximum number of steps in a small diff. A small diff is always preferred to the full value.
-	fewSteps = 8
+	// smallDiffSteps is the maximum number of steps in a small diff. A small diff is always preferred to the full
+	// value.
+	smallDiffSteps = 8
 )
 
 // Each encoded value starts with one of these tags, which specifies the data that follows.
 const (
-	formPlain   byte = iota // the full value
-	formKnown               // the slot of a cached value
-	formChanged             // a cache slot and a diff against that slot's value; the result is also cached
-	formFresh               // the full value, which is then cached
-	formCut                 // a truncated value
+	formPlain     byte = iota // the full value
+	formCached                // the slot of a cached value
+	formDiff                  // a cache slot and a diff against that slot's value; the result is also cached
+	formFresh                 // the full value, which is then cached
+	formTruncated             // a truncated value
 )
 
 // codecVersion is the version of the encoding. It is written as the first byte of each entry.
@@ -67,16 +68,16 @@ func (c *Encoder) Encode(b []byte, e *Entry) []byte {
 	b = append(b, codecVersion)
 	b = value.AppendBody(value.AppendBody(b, int64(len(e.Path))), int64(len(e.Vals)))
 	for _, v := range e.Path {
-		b = c.value(b, v, e, -1, nil)
+		b = c.appendValue(b, v, e, -1, nil)
 	}
-	b = c.value(b, e.Key, e, -2, nil)
-	b = c.value(b, e.Old, e, -3, nil)
-	b = c.value(b, e.New, e, -3, e.Old)
-	b = c.value(b, e.Text, e, -4, nil)
+	b = c.appendValue(b, e.Key, e, -2, nil)
+	b = c.appendValue(b, e.Old, e, -3, nil)
+	b = c.appendValue(b, e.New, e, -3, e.Old)
+	b = c.appendValue(b, e.Text, e, -4, nil)
 	for i, v := range e.Vals {
-		b = c.value(b, v, e, i, nil)
+		b = c.appendValue(b, v, e, i, nil)
 	}
-	b, steps := c.steps(b, e)
+	b, steps := c.appendSteps(b, e)
 	names := make([]any, len(e.Names))
 	for i, n := range e.Names {
 		names[i] = n
@@ -88,9 +89,9 @@ func (c *Encoder) Encode(b []byte, e *Entry) []byte {
 	))
 }
 
-// steps encodes e.Steps, which records the values that each navigator of a path visited. It appends the sample values
-// (Step.First) to b. It returns the other fields of the steps as a List, for the caller to encode.
-func (c *Encoder) steps(b []byte, e *Entry) ([]byte, any) {
+// appendSteps encodes e.Steps, which records the values that each navigator of a path visited. It appends the sample
+// values (Step.First) to b. It returns the other fields of the steps as a List, for the caller to encode.
+func (c *Encoder) appendSteps(b []byte, e *Entry) ([]byte, any) {
 	n := 0
 	var rest []any
 	for _, s := range e.Steps {
@@ -100,53 +101,52 @@ func (c *Encoder) steps(b []byte, e *Entry) ([]byte, any) {
 	b = value.AppendBody(b, int64(n))
 	for _, s := range e.Steps {
 		for _, v := range s.First {
-			b = c.value(b, v, e, -5, nil)
+			b = c.appendValue(b, v, e, -5, nil)
 		}
 	}
 	return b, value.NewList(rest...)
 }
 
 // Note returns a notice if any values were truncated, and otherwise "".
-func (c *Encoder) Note() string { return c.room.Note() }
+func (c *Encoder) Note() string { return c.budget.Note() }
 
-// value appends the encoding of v to b. The integer argument identifies the field of e that holds v. The last argument
-// is the old value that v replaces, or nil. v may be encoded as a diff against that old value.
-func (c *Encoder) value(b []byte, v any, e *Entry, part int, before any) []byte {
-	if w := estimateSize(v, largeValue); w <= largeValue && c.room.take(w) {
+// appendValue appends the encoding of v to b. fieldID identifies the field of e that holds v. If v replaces an old
+// value, it may be encoded as a diff against that value.
+func (c *Encoder) appendValue(b []byte, v any, e *Entry, fieldID int, old any) []byte {
+	if w := estimateSize(v, largeValue); w <= largeValue && c.budget.take(w) {
 		return value.AppendBody(append(b, formPlain), v)
 	}
 	id := identity(v)
-	if i, ok := c.known[id]; ok && id != nil {
-		return append(b, formKnown, byte(i))
+	if i, ok := c.slotByID[id]; ok && id != nil {
+		return append(b, formCached, byte(i))
 	}
-	place := placeOf(e, part)
-	if i, d, w := c.diffFromCache(v, place, before); w > 0 && c.room.take(w) {
-		b = value.AppendBody(append(b, formChanged, byte(i)), diff.Encode(d))
-		return append(b, c.addToCache(v, id, place, c.held[i].weight+w))
+	location := locationKey(e, fieldID)
+	if i, d, w := c.diffFromCache(v, location, old); w > 0 && c.budget.take(w) {
+		b = value.AppendBody(append(b, formDiff, byte(i)), diff.Encode(d))
+		return append(b, c.addToCache(v, id, location, c.cache[i].weight+w))
 	}
 	var fits Entry
-	if v = c.room.value(&fits, v); fits.Cut {
-		return value.AppendBody(append(b, formCut), v)
+	if v = c.budget.fitValue(&fits, v); fits.Cut {
+		return value.AppendBody(append(b, formTruncated), v)
 	}
 	n := len(b)
 	b = value.AppendBody(append(b, formFresh), v)
-	return append(b, c.addToCache(v, id, place, len(b)-n))
+	return append(b, c.addToCache(v, id, location, len(b)-n))
 }
 
-// diffFromCache tries to express v as a diff against a cached value. It returns the slot of that base value, the diff,
-// and the diff's approximate size in bytes. The size is 0 if a diff is not worthwhile.
+// diffFromCache tries to express v as a diff against a cached value. It returns that value's slot, the diff, and the
+// diff's approximate size in bytes. diffSize is 0 if a diff is not worthwhile.
 //
-// The diff is taken against the last argument, if that value is cached. Otherwise it is taken against the latest cached
-// value for the given place (see placeOf).
-func (c *Encoder) diffFromCache(v any, place string, before any) (i int, d diff.Diff, w int) {
-	i, ok := c.known[identity(before)]
+// The base of the diff is previous, if it is cached, and otherwise the latest cached value for the same location.
+func (c *Encoder) diffFromCache(v any, location string, previous any) (slot int, d diff.Diff, diffSize int) {
+	slot, ok := c.slotByID[identity(previous)]
 	if !ok {
-		i, ok = c.latest[place]
+		slot, ok = c.slotByLocation[location]
 	}
 	if !ok || c.compared > maxCompared {
 		return 0, d, 0
 	}
-	old := c.held[i].v
+	old := c.cache[slot].v
 	if value.KindOf(old) != value.KindOf(v) || value.KindOf(v) == value.KindString {
 		return 0, d, 0
 	}
@@ -159,49 +159,49 @@ func (c *Encoder) diffFromCache(v any, place string, before any) (i int, d diff.
 	if !isList || !ok {
 		c.compared += size(old)
 		if d, ok = diff.Between(old, v); !ok {
-			return i, diff.Join(), 1
+			return slot, diff.Join(), 1
 		}
 	}
 	steps := d.Leaves()
-	if steps[0].Kind == diff.KindValue || len(steps) > fewSteps+size(v)/4 {
+	if steps[0].Kind == diff.KindValue || len(steps) > smallDiffSteps+size(v)/4 {
 		return 0, d, 0
 	}
 	for _, s := range steps {
-		w += len(s.Path)*elementWeight + estimateSize(s.Value, c.room.left())
+		diffSize += len(s.Path)*elementWeight + estimateSize(s.Value, c.budget.remaining())
 	}
-	return i, d, w
+	return slot, d, diffSize
 }
 
 // addToCache caches a value and returns its slot. The decoder uses the same slot.
-func (c *Encoder) addToCache(v, id any, place string, weight int) byte {
-	if c.known == nil {
-		c.known, c.latest = map[any]int{}, map[string]int{}
+func (c *Encoder) addToCache(v, id any, location string, weight int) byte {
+	if c.slotByID == nil {
+		c.slotByID, c.slotByLocation = map[any]int{}, map[string]int{}
 	}
 	i := c.next
 	c.next = (c.next + 1) % cacheSlots
-	c.drop(i)
-	for j := c.next; c.weight+weight > cacheBytes && j != i; j = (j + 1) % cacheSlots {
-		c.drop(j)
+	c.evict(i)
+	for j := c.next; c.cachedBytes+weight > cacheBytes && j != i; j = (j + 1) % cacheSlots {
+		c.evict(j)
 	}
-	c.held[i] = cachedValue{v, place, weight}
-	c.weight += weight
-	c.latest[place] = i
+	c.cache[i] = cachedValue{v, location, weight}
+	c.cachedBytes += weight
+	c.slotByLocation[location] = i
 	if id != nil {
-		c.known[id] = i
+		c.slotByID[id] = i
 	}
 	return byte(i)
 }
 
-func (c *Encoder) drop(i int) {
-	h := c.held[i]
-	if id := identity(h.v); id != nil && c.known[id] == i {
-		delete(c.known, id)
+func (c *Encoder) evict(i int) {
+	h := c.cache[i]
+	if id := identity(h.v); id != nil && c.slotByID[id] == i {
+		delete(c.slotByID, id)
 	}
-	if c.latest[h.place] == i {
-		delete(c.latest, h.place)
+	if c.slotByLocation[h.location] == i {
+		delete(c.slotByLocation, h.location)
 	}
-	c.weight -= h.weight
-	c.held[i] = cachedValue{}
+	c.cachedBytes -= h.weight
+	c.cache[i] = cachedValue{}
 }
 
 // identity returns the cache key for v, or nil if v's type cannot be a key. Collections are compared by pointer.
@@ -213,10 +213,10 @@ func identity(v any) any {
 	return nil
 }
 
-// placeOf returns a key that identifies where a value occurred, including the task, object, statement and entry field.
-// Successive values with the same key tend to be similar, so they produce small diffs.
-func placeOf(e *Entry, part int) string {
-	place := fmt.Sprint(int(e.Kind), part, e.Task, " ", e.Module, " ", e.Object, " ", e.At)
+// locationKey returns a key that identifies where a value occurred, including the task, object, statement and entry
+// field. Successive values with the same key tend to be similar, so they produce small diffs.
+func locationKey(e *Entry, fieldID int) string {
+	place := fmt.Sprint(int(e.Kind), fieldID, e.Task, " ", e.Module, " ", e.Object, " ", e.At)
 	if e.Kind == Write {
 		place += value.String(value.NewList(e.Path...))
 	}
@@ -225,7 +225,7 @@ func placeOf(e *Entry, part int) string {
 
 // Decoder reads the output of an Encoder. The zero value is ready to use.
 type Decoder struct {
-	held  [cacheSlots]any
+	cache [cacheSlots]any
 	texts map[string]string
 }
 
@@ -241,7 +241,7 @@ func (c *Decoder) Decode(b []byte) (e *Entry, rest []byte, err error) {
 	e.Key, e.Old, e.New = r.value(), r.value(), r.value()
 	e.Text, _ = r.value().(string)
 	e.Vals = r.values(vals)
-	places := r.values(r.long())
+	samples := r.values(r.long())
 	l, _ := r.body().(*value.List)
 	if r.err == nil && l.Len() != 21 {
 		r.err = fmt.Errorf("journal: malformed entry")
@@ -259,7 +259,7 @@ func (c *Decoder) Decode(b []byte) (e *Entry, rest []byte, err error) {
 		e.Names = append(e.Names, c.intern(n))
 	}
 	steps, _ := f.next().(*value.List)
-	e.Steps = c.steps(steps, places)
+	e.Steps = c.decodeSteps(steps, samples)
 	e.Replicas = f.replicas()
 	e.Cut = e.Cut || r.cut
 	if f.bad {
@@ -268,9 +268,9 @@ func (c *Decoder) Decode(b []byte) (e *Entry, rest []byte, err error) {
 	return e, r.b, nil
 }
 
-// steps decodes the output of Encoder.steps. The list l holds three fields for each step. The second argument holds the
-// sample values (Step.First) of all steps.
-func (c *Decoder) steps(l *value.List, places []any) []path.Step {
+// decodeSteps decodes the output of Encoder.appendSteps. l holds three fields for each step, and samples holds the
+// Step.First values of all steps.
+func (c *Decoder) decodeSteps(l *value.List, samples []any) []path.Step {
 	if l.Len() == 0 {
 		return nil
 	}
@@ -278,9 +278,9 @@ func (c *Decoder) steps(l *value.List, places []any) []path.Step {
 	for i := 0; i+2 < l.Len(); i += 3 {
 		visited, _ := l.At(i + 1).(int64)
 		first, _ := l.At(i + 2).(int64)
-		n := max(0, min(int(first), len(places)))
-		out = append(out, path.Step{Nav: c.intern(l.At(i)), Visited: int(visited), First: places[:n:n]})
-		places = places[n:]
+		n := max(0, min(int(first), len(samples)))
+		out = append(out, path.Step{Nav: c.intern(l.At(i)), Visited: int(visited), First: samples[:n:n]})
+		samples = samples[n:]
 	}
 	return out
 }
@@ -340,10 +340,10 @@ func (r *reader) values(n int) []any {
 
 func (r *reader) value() any {
 	switch form := r.byte(); form {
-	case formKnown:
-		return r.d.held[r.byte()%cacheSlots]
-	case formChanged:
-		base := r.d.held[r.byte()%cacheSlots]
+	case formCached:
+		return r.d.cache[r.byte()%cacheSlots]
+	case formDiff:
+		base := r.d.cache[r.byte()%cacheSlots]
 		d, err := diff.Decode(r.body())
 		if r.err == nil {
 			r.err = err
@@ -353,17 +353,17 @@ func (r *reader) value() any {
 		}
 		v, err := diff.Apply(base, d)
 		r.err = err
-		return r.hold(v)
+		return r.addToCache(v)
 	case formFresh:
-		return r.hold(r.body())
+		return r.addToCache(r.body())
 	default:
-		r.cut = r.cut || form == formCut
+		r.cut = r.cut || form == formTruncated
 		return r.body()
 	}
 }
 
-func (r *reader) hold(v any) any {
-	r.d.held[r.byte()%cacheSlots] = v
+func (r *reader) addToCache(v any) any {
+	r.d.cache[r.byte()%cacheSlots] = v
 	return v
 }
 

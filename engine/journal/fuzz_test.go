@@ -27,13 +27,13 @@ func FuzzEntry(f *testing.F) {
 			if len(rest) >= len(b) {
 				t.Fatal("an entry of no bytes")
 			}
-			once := journal.Encode(nil, e)
-			again, rest, err := journal.Decode(once)
+			encoded := journal.Encode(nil, e)
+			decoded, rest, err := journal.Decode(encoded)
 			if err != nil || len(rest) > 0 {
 				t.Fatalf("what was encoded does not decode: %v, %d bytes are left", err, len(rest))
 			}
-			if twice := journal.Encode(nil, again); !bytes.Equal(once, twice) {
-				t.Errorf("%x came back as %x", once, twice)
+			if reencoded := journal.Encode(nil, decoded); !bytes.Equal(encoded, reencoded) {
+				t.Errorf("%x came back as %x", encoded, reencoded)
 			}
 		})
 	})

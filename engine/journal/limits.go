@@ -40,23 +40,23 @@ func (r *Room) Fit(e *Entry) *Entry {
 	fits := *e
 	fits.Path, fits.Vals = nil, nil
 	for _, v := range e.Path {
-		fits.Path = append(fits.Path, r.value(&fits, v))
+		fits.Path = append(fits.Path, r.fitValue(&fits, v))
 	}
 	for _, v := range e.Vals {
-		fits.Vals = append(fits.Vals, r.value(&fits, v))
+		fits.Vals = append(fits.Vals, r.fitValue(&fits, v))
 	}
-	fits.Key, fits.Old, fits.New = r.value(&fits, e.Key), r.value(&fits, e.Old), r.value(&fits, e.New)
-	fits.Text, _ = r.value(&fits, e.Text).(string)
+	fits.Key, fits.Old, fits.New = r.fitValue(&fits, e.Key), r.fitValue(&fits, e.Old), r.fitValue(&fits, e.New)
+	fits.Text, _ = r.fitValue(&fits, e.Text).(string)
 	if !fits.Cut {
 		return e
 	}
 	return &fits
 }
 
-// value deducts the size of v from the journal's budget, and returns v. If v does not fit, it returns a truncated copy
-// and sets e.Cut.
-func (r *Room) value(e *Entry, v any) any {
-	left := r.left()
+// fitValue deducts the size of v from the journal's budget, and returns v. If v does not fit, it returns a truncated
+// copy and sets e.Cut.
+func (r *Room) fitValue(e *Entry, v any) any {
+	left := r.remaining()
 	if r.take(estimateSize(v, left)) {
 		return v
 	}
@@ -69,11 +69,11 @@ func (r *Room) value(e *Entry, v any) any {
 	return truncateValue(v, &kept)
 }
 
-func (r *Room) left() int { return max(MaxValues-r.used, smallValue) }
+func (r *Room) remaining() int { return max(MaxValues-r.used, smallValue) }
 
 // take deducts w bytes from the budget. If fewer bytes are left, it deducts nothing and returns false.
 func (r *Room) take(w int) bool {
-	if w > r.left() {
+	if w > r.remaining() {
 		return false
 	}
 	r.used += w
@@ -156,10 +156,10 @@ func parts(v any) iter.Seq2[any, any] {
 	}
 }
 
-// truncateValue truncates v and replaces the omitted parts with a placeholder string. *kept is the number of elements
+// truncateValue truncates v and replaces the omitted parts with a placeholder string. *budget is the number of elements
 // that may still be kept. Each recursive call decrements it.
-func truncateValue(v any, kept *int) any {
-	*kept--
+func truncateValue(v any, budget *int) any {
+	*budget--
 	switch v := v.(type) {
 	case string:
 		if len(v) > keptText {
@@ -172,44 +172,44 @@ func truncateValue(v any, kept *int) any {
 	case *value.Record:
 		vals := make([]any, len(value.TypeOf(v).Fields))
 		for i := range vals {
-			vals[i] = truncateValue(v.At(i), kept)
+			vals[i] = truncateValue(v.At(i), budget)
 		}
 		return value.NewRecord(value.TypeOf(v), vals...)
 	case *value.List, *value.Set, *value.Map:
-		return cutCollection(v, kept)
+		return truncateCollection(v, budget)
 	}
 	return v
 }
 
-func cutCollection(v any, kept *int) any {
+func truncateCollection(v any, budget *int) any {
 	n := size(v)
 	first, last := min(n, keptFirst), min(max(n-keptFirst, 0), keptLast)
-	if *kept < first+last {
+	if *budget < first+last {
 		return fmt.Sprintf("… (%d elements)", n)
 	}
-	left := ""
+	placeholder := ""
 	if n > first+last {
-		left = fmt.Sprintf("… (%d more)", n-first-last)
+		placeholder = fmt.Sprintf("… (%d more)", n-first-last)
 	}
 	switch v := v.(type) {
 	case *value.List:
 		var es []any
 		for i := range first {
-			es = append(es, truncateValue(v.At(i), kept))
+			es = append(es, truncateValue(v.At(i), budget))
 		}
-		if left != "" {
-			es = append(es, left)
+		if placeholder != "" {
+			es = append(es, placeholder)
 		}
 		for i := n - last; i < n; i++ {
-			es = append(es, truncateValue(v.At(i), kept))
+			es = append(es, truncateValue(v.At(i), budget))
 		}
 		return value.NewList(es...)
 	case *value.Set:
 		var es []any
-		take(v.All(), first, func(e any) { es = append(es, truncateValue(e, kept)) })
-		take(v.Backward(), last, func(e any) { es = append(es, truncateValue(e, kept)) })
-		if left != "" {
-			es = append(es, left)
+		take(v.All(), first, func(e any) { es = append(es, truncateValue(e, budget)) })
+		take(v.Backward(), last, func(e any) { es = append(es, truncateValue(e, budget)) })
+		if placeholder != "" {
+			es = append(es, placeholder)
 		}
 		return value.NewSet(es...)
 	}
@@ -217,12 +217,12 @@ func cutCollection(v any, kept *int) any {
 	m := v.(*value.Map)
 	add := func(k any) {
 		e, _ := m.Get(k)
-		es = append(es, value.Entry{K: truncateValue(k, kept), V: truncateValue(e, kept)})
+		es = append(es, value.Entry{K: truncateValue(k, budget), V: truncateValue(e, budget)})
 	}
 	take(keys(m.All()), first, add)
 	take(keys(m.Backward()), last, add)
-	if left != "" {
-		es = append(es, value.Entry{K: left})
+	if placeholder != "" {
+		es = append(es, value.Entry{K: placeholder})
 	}
 	return value.NewMap(es...)
 }

@@ -162,17 +162,17 @@ func (m *Module) failOver(e *Entry) {
 	// A new leader has started the worker's threads. Mark the in-flight hops from and to this worker as lost.
 	if e.Why == ReplicaServes {
 		workers := max(1, len(m.Groups()))
-		here := func(task int) bool { return task%m.Threads%workers == e.Partition }
-		m.lose(func(h *Entry) bool { return here(h.Task) || here(h.To) })
+		onWorker := func(task int) bool { return task%m.Threads%workers == e.Partition }
+		m.lose(func(h *Entry) bool { return onWorker(h.Task) || onWorker(h.To) })
 	}
 	if e.Why != ReplicaKeeps && e.Why != ReplicaDiscards {
 		return
 	}
 	for task := e.Thread; task < m.Tasks; task += m.Threads {
 		for _, p := range m.PStates {
-			if was, ok := p.undo[task]; ok && p.Wrote[task].ID >= e.Cause {
+			if old, ok := p.undo[task]; ok && p.Wrote[task].ID >= e.Cause {
 				if drop(m.past, p.undo, task); e.Why == ReplicaDiscards {
-					put(m.past, p.Tasks, task, was)
+					put(m.past, p.Tasks, task, old)
 				}
 			}
 		}

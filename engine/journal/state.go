@@ -42,13 +42,13 @@ func (d *Depot) entries(module string, maxRecords int) (out []*Entry) {
 	for _, task := range slices.Sorted(maps.Keys(d.Records)) {
 		rs := d.Records[task]
 		rs = rs[max(0, len(rs)-maxRecords):]
-		left := d.Count(task) - len(rs)
+		omitted := d.Count(task) - len(rs)
 		for i, r := range rs {
 			e := Entry{Kind: Append, Module: module, Object: d.Name, Task: task, Partition: task, Offset: r.Offset}
 			appended, ack := e, e
 			appended.ID, appended.New = r.Entry, r.Value
-			if i == 0 && left > 0 {
-				appended.Vals = []any{int64(left)}
+			if i == 0 && omitted > 0 {
+				appended.Vals = []any{int64(omitted)}
 			}
 			out = append(out, &appended)
 			if ack.Kind, ack.Text = Ack, r.Failed; r.Done || r.Failed != "" {
@@ -64,9 +64,9 @@ func (p *PState) entries(module string) (out []*Entry) {
 		e := Entry{Kind: Write, Module: module, Object: p.Name, Task: task, Container: AtTop, New: p.Tasks[task]}
 		// The task has uncommitted writes to this PState. Recreate them with three entries: write the committed value,
 		// commit it, and then write the current value.
-		if was, ok := p.undo[task]; ok {
+		if committed, ok := p.undo[task]; ok {
 			shown := e
-			shown.New = was
+			shown.New = committed
 			out = append(out, &shown, &Entry{Kind: Commit, Module: module, Task: task, Names: []string{p.Name}})
 			out = append(out, &e)
 			continue

@@ -31,13 +31,13 @@ func TestEntriesOfState(t *testing.T) {
 	}
 	for n := range len(es) + 1 {
 		f := journal.At(es, n)
-		again := journal.At(f.Entries(100), 1000)
-		same(t, n, again, f)
+		rebuilt := journal.At(f.Entries(100), 1000)
+		checkSameState(t, n, rebuilt, f)
 		if n == len(es) {
 			for _, e := range rest {
 				f.Apply(e)
-				again.Apply(e)
-				same(t, int(e.ID), again, f)
+				rebuilt.Apply(e)
+				checkSameState(t, int(e.ID), rebuilt, f)
 			}
 		}
 	}
@@ -77,7 +77,7 @@ func TestForgottenRecordsCount(t *testing.T) {
 	check("taken back", f, 4, 10)
 }
 
-func same(t *testing.T, n int, got, want *journal.Fold) {
+func checkSameState(t *testing.T, n int, got, want *journal.Fold) {
 	t.Helper()
 	if len(got.Modules) != len(want.Modules) {
 		t.Fatalf("at %d there are %d modules, want %d", n, len(got.Modules), len(want.Modules))

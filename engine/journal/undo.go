@@ -87,16 +87,16 @@ func (c *mapChange[K, V]) swap() {
 
 func put[K comparable, V any](p *past, m map[K]V, k K, v V) {
 	if p != nil {
-		was, ok := m[k]
-		p.add(&mapChange[K, V]{m, k, was, ok})
+		old, ok := m[k]
+		p.add(&mapChange[K, V]{m, k, old, ok})
 	}
 	m[k] = v
 }
 
 func drop[K comparable, V any](p *past, m map[K]V, k K) {
-	if was, ok := m[k]; ok {
+	if old, ok := m[k]; ok {
 		if p != nil {
-			p.add(&mapChange[K, V]{m, k, was, true})
+			p.add(&mapChange[K, V]{m, k, old, true})
 		}
 		delete(m, k)
 	}

@@ -22,9 +22,9 @@ func randomEntries(rng *rand.Rand, n int) []*journal.Entry {
 	next := map[[2]any]int64{}
 	for i := range n {
 		if rng.IntN(80) == 0 {
-			again := launch
-			again.Kind = []journal.Kind{journal.Launch, journal.Updated}[rng.IntN(2)]
-			r.Add(again)
+			relaunch := launch
+			relaunch.Kind = []journal.Kind{journal.Launch, journal.Updated}[rng.IntN(2)]
+			r.Add(relaunch)
 			continue
 		}
 		e := journal.Entry{
@@ -78,8 +78,8 @@ func TestBack(t *testing.T) {
 			}
 			want := journal.At(es, to)
 			for name, m := range f.Modules {
-				if w := want.Modules[name]; w == nil || !reflect.DeepEqual(state(m), state(w)) {
-					t.Fatalf("seed %d: at %d it is\n%+v, not\n%+v", seed, to, state(m), state(w))
+				if w := want.Modules[name]; w == nil || !reflect.DeepEqual(visibleState(m), visibleState(w)) {
+					t.Fatalf("seed %d: at %d it is\n%+v, not\n%+v", seed, to, visibleState(m), visibleState(w))
 				}
 			}
 			if f.Last != want.Last || len(f.Modules) != len(want.Modules) {
@@ -94,8 +94,8 @@ func TestBack(t *testing.T) {
 	}
 }
 
-// state returns a module's visible state, treating empty and absent collections alike.
-func state(m *journal.Module) map[string]any {
+// visibleState returns a module's visible state, treating empty and absent collections alike.
+func visibleState(m *journal.Module) map[string]any {
 	out := map[string]any{"failing": append([]journal.Failing{}, m.Failing...), "batches": m.Batches, "rows": m.Rows}
 	for task, hops := range m.Waiting {
 		out["waiting "+string(rune('0'+task))] = append([]*journal.Entry{}, hops...)

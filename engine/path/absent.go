@@ -8,16 +8,15 @@ import "slices"
 
 type build = func(a at, n *Nav, next *chain) (*chain, error)
 
-// nilUnless wraps the navigator builder b to handle a stored structure that does not exist yet. Normally, the navigator
-// then receives nil. If the structure has one of the given shapes, the navigator receives the structure itself, and can
-// create it by writing.
+// nilUnless wraps a navigator builder so that the navigator sees an absent structure as nil. A structure with one of
+// the given shapes is passed through instead, so that the navigator can create it by writing.
 func nilUnless(b build, shapes ...Shape) build {
 	return func(a at, n *Nav, next *chain) (*chain, error) {
 		ch, err := b(a, n, next)
 		if err != nil {
 			return nil, err
 		}
-		seen := func(v any) (any, error) {
+		normalize := func(v any) (any, error) {
 			s, ok := v.(Struct)
 			if !ok || slices.Contains(shapes, s.Shape()) {
 				return v, nil
@@ -27,14 +26,14 @@ func nilUnless(b build, shapes ...Shape) build {
 		}
 		out := &chain{
 			sel: func(e *Env, v any) error {
-				v, err := seen(v)
+				v, err := normalize(v)
 				if err != nil {
 					return err
 				}
 				return ch.sel(e, v)
 			},
 			xf: func(e *Env, v any) (any, bool, error) {
-				v, err := seen(v)
+				v, err := normalize(v)
 				if err != nil {
 					return nil, false, err
 				}
@@ -43,7 +42,7 @@ func nilUnless(b build, shapes ...Shape) build {
 		}
 		if ch.get != nil {
 			out.get = func(e *Env, v any) (any, error) {
-				v, err := seen(v)
+				v, err := normalize(v)
 				if err != nil {
 					return nil, err
 				}

@@ -27,19 +27,18 @@ func (n Nav) withBoundArgs() Nav {
 	return n
 }
 
-// BindArgs returns a copy of p that is prepared for sending to another process. The "local" callback returns true for
-// an argument that cannot be encoded. If a navigator has such an argument, BindArgs combines the navigator's Fn and
-// Args into one closure.
-func BindArgs(p []Nav, local func(arg any) bool) []Nav {
+// BindArgs returns a copy of p that is prepared for sending to another process. isLocal reports whether an argument
+// cannot be encoded. If a navigator has such an argument, its Fn and Args are combined into one closure.
+func BindArgs(p []Nav, isLocal func(arg any) bool) []Nav {
 	p = slices.Clone(p)
 	for i := range p {
 		n := &p[i]
-		if n.Fn != nil && n.Fn.Call != nil && slices.ContainsFunc(n.Args, local) {
+		if n.Fn != nil && n.Fn.Call != nil && slices.ContainsFunc(n.Args, isLocal) {
 			*n = n.withBoundArgs()
 		}
 		n.Paths = slices.Clone(n.Paths)
 		for j, inner := range n.Paths {
-			n.Paths[j] = BindArgs(inner, local)
+			n.Paths[j] = BindArgs(inner, isLocal)
 		}
 	}
 	return p

@@ -22,9 +22,9 @@ var _ Struct = (*draft)(nil)
 // tombstone marks an element that was deleted from a draft.
 var tombstone any = &struct{ name string }{"gone"}
 
-// draftOf returns a version of v that can be changed without affecting v. A draft is cloned, so that no draft is ever
-// the base of another. A plain value is immutable, and is returned as is. A stored structure is wrapped in a new draft;
-// if the structure does not exist, the result is nil.
+// draftOf returns a version of v that can be changed without affecting v. A plain value is immutable, and is returned
+// as is. A stored structure is wrapped in a new draft, or becomes nil if it does not exist. A draft is cloned instead
+// of wrapped, so that drafts never stack.
 func draftOf(v any) (any, error) {
 	if d, ok := v.(*draft); ok {
 		return d.clone()
@@ -228,43 +228,43 @@ func (d *draft) Delete(k any) error {
 
 // Scan implements Struct. It merges the elements of base with the draft's changes, in order.
 func (d *draft) Scan(b Bounds, backward bool, visit func(k, v any) (bool, error)) error {
-	var own []value.Entry
+	var overrides []value.Entry
 	err := scan(d.elems, b, backward, func(k, v any) (bool, error) {
-		own = append(own, value.Entry{K: k, V: v})
+		overrides = append(overrides, value.Entry{K: k, V: v})
 		return true, nil
 	})
 	if err != nil {
 		return err
 	}
 	more := true
-	// step visits the draft's own entries up to and including key k, or all remaining entries if "all" is true. It
-	// reports whether the draft has an entry for k. If so, the caller must skip key k of d.base.
-	step := func(k any, all bool) (at bool, err error) {
-		for len(own) > 0 && more && !at {
+	// visitOverrides visits the draft's entries up to and including key k, or all remaining entries if toEnd is true.
+	// It reports whether the draft overrides k, in which case the caller must skip k in d.base.
+	visitOverrides := func(k any, toEnd bool) (overridden bool, err error) {
+		for len(overrides) > 0 && more && !overridden {
 			c := -1
-			if !all {
-				c = value.Compare(own[0].K, k)
+			if !toEnd {
+				c = value.Compare(overrides[0].K, k)
 			}
-			if backward && !all {
+			if backward && !toEnd {
 				c = -c
 			}
 			if c > 0 {
 				break
 			}
-			e := own[0]
-			own, at = own[1:], c == 0
+			e := overrides[0]
+			overrides, overridden = overrides[1:], c == 0
 			if e.V != tombstone {
 				if more, err = visit(e.K, e.V); err != nil {
-					return at, err
+					return overridden, err
 				}
 			}
 		}
-		return at, nil
+		return overridden, nil
 	}
 	if d.base != nil {
 		err = d.base.Scan(b, backward, func(k, v any) (bool, error) {
-			at, err := step(k, false)
-			if err == nil && more && !at {
+			overridden, err := visitOverrides(k, false)
+			if err == nil && more && !overridden {
 				if v, err = d.adoptElem(k, v); err == nil {
 					more, err = visit(k, v)
 				}
@@ -273,7 +273,7 @@ func (d *draft) Scan(b Bounds, backward bool, visit func(k, v any) (bool, error)
 		})
 	}
 	if err == nil {
-		_, err = step(nil, true)
+		_, err = visitOverrides(nil, true)
 	}
 	return err
 }
@@ -295,27 +295,27 @@ func (d *draft) Clear() error {
 
 // applyToBase applies the draft's changes to its base.
 func (d *draft) applyToBase() error {
-	var without []any
-	var with []value.Entry
+	var deletes []any
+	var puts []value.Entry
 	for k, v := range d.elems.All() {
 		if v == tombstone {
-			without = append(without, k)
+			deletes = append(deletes, k)
 			continue
 		}
 		v, err := relocated(d.base, k, v)
 		if err != nil {
 			return err
 		}
-		with = append(with, value.Entry{K: k, V: v})
+		puts = append(puts, value.Entry{K: k, V: v})
 	}
-	for _, e := range with {
+	for _, e := range puts {
 		if err := keepAt(d.base, e.K, e.V); err != nil {
 			return err
 		}
 	}
 	// Delete in reverse order, so that the remaining list indexes stay valid.
-	for i := len(without) - 1; i >= 0; i-- {
-		if err := d.base.Delete(without[i]); err != nil {
+	for i := len(deletes) - 1; i >= 0; i-- {
+		if err := d.base.Delete(deletes[i]); err != nil {
 			return err
 		}
 	}
@@ -325,11 +325,11 @@ func (d *draft) applyToBase() error {
 // keepAt stores v in s under the key k. If v is itself a draft, keepAt first calls settle to get the value to store.
 func keepAt(s Struct, k, v any) error {
 	if in, ok := v.(*draft); ok {
-		was, _, err := s.Get(k)
+		old, _, err := s.Get(k)
 		if err != nil {
 			return err
 		}
-		if v, err = in.settle(was); err != nil || same(was, v) {
+		if v, err = in.settle(old); err != nil || same(old, v) {
 			return err
 		}
 	}
@@ -339,13 +339,13 @@ func keepAt(s Struct, k, v any) error {
 	return s.Put(k, v)
 }
 
-// settle returns the value to store when a transform replaces the old value v with this draft.
+// settle returns the value to store when a transform replaces old with this draft.
 //
-// If v is the draft's base, settle applies the changes to v and returns v. If there is no base, settle tries to convert
-// the draft to a plain value. Otherwise it returns the draft itself, which the parent structure may reject.
-func (d *draft) settle(v any) (any, error) {
-	if s, ok := v.(Struct); ok && d.base != nil && s.Is(d.base) {
-		return v, d.applyToBase()
+// If old is the draft's base, settle applies the changes to old and returns it. A draft without a base becomes a plain
+// value, if possible. In all other cases, the result is the draft itself, which the parent structure may reject.
+func (d *draft) settle(old any) (any, error) {
+	if s, ok := old.(Struct); ok && d.base != nil && s.Is(d.base) {
+		return old, d.applyToBase()
 	}
 	if d.base == nil {
 		if x, err := d.Value(); err == nil {
@@ -355,12 +355,11 @@ func (d *draft) settle(v any) (any, error) {
 	return d, nil
 }
 
-// dealtTo returns the value to store when a Subselect replaces the old value v with d. If v is a compatible draft, the
-// result may be a draft too. Otherwise the result is a plain value, because v may be inside a plain collection, which
-// cannot hold a draft.
-func (d *draft) dealtTo(v any) (any, error) {
-	if place, ok := v.(*draft); ok && (place.base != nil || d.base == nil) {
-		return d.settle(v)
+// dealtTo returns the value to store when a Subselect replaces old with d. The result can be a draft only if old is one
+// too. Otherwise old may be inside a plain collection, which cannot hold a draft.
+func (d *draft) dealtTo(old any) (any, error) {
+	if place, ok := old.(*draft); ok && (place.base != nil || d.base == nil) {
+		return d.settle(old)
 	}
 	return Contents(d)
 }

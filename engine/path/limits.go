@@ -44,19 +44,19 @@ func lengthOf(p []Nav) int {
 
 // CheckNesting returns an error if a navigator's paths are nested more than MaxNesting levels deep.
 func CheckNesting(n Nav) error {
-	if !deeper(n, MaxNesting) {
+	if !deeperThan(n, MaxNesting) {
 		return nil
 	}
 	return fmt.Errorf("%s: paths are nested more than %d levels deep", Brief([]Nav{n}), MaxNesting)
 }
 
-func deeper(n Nav, levels int) bool {
+func deeperThan(n Nav, levels int) bool {
 	if len(n.Paths) > 0 && levels == 0 {
 		return true
 	}
 	for _, p := range n.Paths {
 		for _, inner := range p {
-			if deeper(inner, levels-1) {
+			if deeperThan(inner, levels-1) {
 				return true
 			}
 		}
@@ -70,7 +70,7 @@ func Brief(p []Nav) string {
 		if value.KindOf(a) == value.KindNone {
 			return a, nil
 		}
-		return quoted(value.Brief(a)), nil
+		return formattedArg(value.Brief(a)), nil
 	})
 	if err != nil {
 		return ""
@@ -78,8 +78,8 @@ func Brief(p []Nav) string {
 	return value.Cut(String(short), maxQuoted)
 }
 
-// quoted is an argument that has already been formatted.
-type quoted string
+// formattedArg is an argument that has already been formatted.
+type formattedArg string
 
 // PathArg prints the argument.
-func (q quoted) PathArg() string { return string(q) }
+func (q formattedArg) PathArg() string { return string(q) }

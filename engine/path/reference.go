@@ -11,7 +11,7 @@ type Declared interface {
 	Reference() value.Reference
 }
 
-func subindexed(s Struct) bool {
+func isSubindexed(s Struct) bool {
 	d, ok := s.(Declared)
 	return ok && d.Subindexed()
 }
@@ -35,7 +35,7 @@ func AsValue(v any) (any, error) {
 	if !ok {
 		return v, nil
 	}
-	if d, ok := s.(*draft); ok && subindexed(d.base) {
+	if d, ok := s.(*draft); ok && isSubindexed(d.base) {
 		if d.elems.Len() > 0 {
 			// The draft has changes that a reference to d.base would miss, so fail. d.Value returns the appropriate
 			// error: a subindexed structure cannot be read as a single value.
@@ -43,10 +43,10 @@ func AsValue(v any) (any, error) {
 		}
 		s = d.base
 	}
-	if !subindexed(s) {
+	if !isSubindexed(s) {
 		return Gather(s, AsValue)
 	}
-	if there, err := s.Present(); err != nil || !there {
+	if exists, err := s.Present(); err != nil || !exists {
 		return nil, err
 	}
 	return s.(Declared).Reference(), nil
@@ -92,16 +92,15 @@ func result(e *Env, v any) (any, error) {
 	return AsValue(v)
 }
 
-// Gather reads s into a plain collection, with each element converted by the given function. It returns nil if s does
-// not exist.
-func Gather(s Struct, of func(elem any) (any, error)) (any, error) {
-	if there, err := s.Present(); err != nil || !there {
+// Gather reads s into a plain collection, applying convert to each element. It returns nil if s does not exist.
+func Gather(s Struct, convert func(elem any) (any, error)) (any, error) {
+	if exists, err := s.Present(); err != nil || !exists {
 		return nil, err
 	}
 	shape := s.Shape()
 	var vs []any
 	err := s.Scan(Bounds{}, false, func(k, v any) (bool, error) {
-		v, err := of(v)
+		v, err := convert(v)
 		if shape != ShapeList {
 			vs = append(vs, k)
 		}
@@ -198,8 +197,8 @@ func Refill(s Struct, v any) (ok bool, err error) {
 	return true, err
 }
 
-// relocated prepares x for assignment to index i of s. If x contains a structure that is stored at another location,
-// relocated returns an in-memory copy of x, because stored structures cannot be moved.
+// relocated prepares x for assignment to index i of s. Stored structures cannot be moved, so if x contains one from
+// another location, the result is an in-memory copy of x.
 //
 // The copy is made only if s is a list that is not subindexed. A subindexed list rejects a structure from another
 // location.
@@ -213,17 +212,16 @@ func relocated(s Struct, i, x any) (any, error) {
 	return Contents(x)
 }
 
-// relocatedAll prepares the values xs to be written to consecutive indexes of s. It calls relocated() on each value, to
-// copy stored structures that are changing position. All copying must precede the first write, which could overwrite
-// one of those structures.
-func relocatedAll(s Struct, from int, xs []any) ([]any, error) {
+// relocatedAll is like relocated, for values that go to consecutive indexes from start. Call it before the first write,
+// which could overwrite a structure that still has to be copied.
+func relocatedAll(s Struct, start int, xs []any) ([]any, error) {
 	if !declaredPlain(s) {
 		return xs, nil
 	}
 	out := make([]any, len(xs))
 	for i, x := range xs {
 		var err error
-		if out[i], err = relocated(s, int64(from+i), x); err != nil {
+		if out[i], err = relocated(s, int64(start+i), x); err != nil {
 			return nil, err
 		}
 	}
@@ -235,8 +233,8 @@ func isInPlace(s Struct, k, x any) (bool, error) {
 	if !containsStruct(x) {
 		return true, nil
 	}
-	was, _, err := s.Get(k)
-	place, ok := was.(Struct)
+	old, _, err := s.Get(k)
+	place, ok := old.(Struct)
 	if err != nil || !ok {
 		return false, err
 	}

@@ -40,8 +40,8 @@ func (s *Steps) visit(i int, v any) {
 	if st.Visited++; st.Visited > maxStepValues {
 		return
 	}
-	left := maxStepBytes
-	v, err := Beginning(v, &left)
+	budget := maxStepBytes
+	v, err := Beginning(v, &budget)
 	if err != nil {
 		// Ignore the error here, because running the path reports it.
 		v = nil
@@ -49,8 +49,8 @@ func (s *Steps) visit(i int, v any) {
 	st.First = append(st.First, v)
 }
 
-// The constant "removed" is recorded in a Step in place of a value that the path has deleted.
-const removed = "removed"
+// removedMarker is recorded in a Step in place of a value that the path has deleted.
+const removedMarker = "removed"
 
 // following() returns the navigator chain to run for this path. If e.Steps is set, it returns an instrumented chain
 // that records each step.
@@ -138,7 +138,7 @@ func recordWrites(i int, terminal *chain) *chain {
 		switch {
 		case err != nil || !hit:
 		case nv == none:
-			e.Steps.visit(i, removed)
+			e.Steps.visit(i, removedMarker)
 		default:
 			e.Steps.visit(i, nv)
 		}

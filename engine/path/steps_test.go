@@ -52,20 +52,20 @@ func TestSteps(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				end = " = " + printed(got)
+				end = " = " + formatValues(got)
 			}
-			var told []string
+			var lines []string
 			for _, s := range steps.All() {
-				told = append(told, strings.TrimSpace(fmt.Sprint(s.Nav, " ", s.Visited, " ", printed(s.First))))
+				lines = append(lines, strings.TrimSpace(fmt.Sprint(s.Nav, " ", s.Visited, " ", formatValues(s.First))))
 			}
-			if got := strings.Join(told, ", ") + end; got != c.want {
+			if got := strings.Join(lines, ", ") + end; got != c.want {
 				t.Errorf("got  %s\nwant %s", got, c.want)
 			}
 		}
 	}
 }
 
-func printed(vs []any) string {
+func formatValues(vs []any) string {
 	out := make([]string, len(vs))
 	for i, v := range vs {
 		out[i] = value.String(v)

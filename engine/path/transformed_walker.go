@@ -10,7 +10,7 @@ func buildTransformed(a at, n *Nav, next *chain) (*chain, error) {
 	if err != nil {
 		return nil, err
 	}
-	change := func(e *Env, v any) (any, error) {
+	transform := func(e *Env, v any) (any, error) {
 		v, err := draftOf(v)
 		if err != nil {
 			return nil, a.err(err)
@@ -33,14 +33,14 @@ func buildTransformed(a at, n *Nav, next *chain) (*chain, error) {
 	}
 	return &chain{
 		sel: func(e *Env, v any) error {
-			v, err := change(e, v)
+			v, err := transform(e, v)
 			if err != nil {
 				return err
 			}
 			return next.sel(e, v)
 		},
 		xf: func(e *Env, v any) (any, bool, error) {
-			nv, err := change(e, v)
+			nv, err := transform(e, v)
 			if err != nil {
 				return nil, false, err
 			}

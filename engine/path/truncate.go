@@ -8,32 +8,32 @@ type Tracker interface {
 	TracksLen() bool
 }
 
-// Beginning truncates v to about *left bytes of printed text, and subtracts the bytes used from *left. Unlike
+// Beginning truncates v to about *budget bytes of printed text, and subtracts the bytes used from *budget. Unlike
 // value.Beginning, it also accepts a stored structure (a Struct).
-func Beginning(v any, left *int) (any, error) {
+func Beginning(v any, budget *int) (any, error) {
 	s, stored := v.(Struct)
 	if !stored {
-		return value.Beginning(value.Recordable(v), left), nil
+		return value.Beginning(value.Recordable(v), budget), nil
 	}
-	*left--
-	if there, err := s.Present(); err != nil || !there {
+	*budget--
+	if exists, err := s.Present(); err != nil || !exists {
 		return nil, err
 	}
-	e, whole := value.Excerpt{Left: left}, true
+	e, complete := value.Excerpt{Left: budget}, true
 	err := s.Scan(Bounds{}, false, func(k, v any) (more bool, err error) {
 		val := func() (part any) {
-			part, err = Beginning(v, left)
+			part, err = Beginning(v, budget)
 			return part
 		}
 		switch s.Shape() {
 		case ShapeSet:
-			whole = e.Entry(k, nil)
+			complete = e.Entry(k, nil)
 		case ShapeList:
-			whole = e.Element(val)
+			complete = e.Element(val)
 		default:
-			whole = e.Entry(k, val)
+			complete = e.Entry(k, val)
 		}
-		return whole, err
+		return complete, err
 	})
 	if err != nil {
 		return nil, err
@@ -47,7 +47,7 @@ func Beginning(v any, left *int) (any, error) {
 	default:
 		part = e.Map()
 	}
-	if whole {
+	if complete {
 		return part, nil
 	}
 	if t, ok := s.(Tracker); !ok || !t.TracksLen() {

@@ -10,10 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 )
 
-// tinyCache limits the cache of decoded rows to the given number of bytes, so that most reads use the cache of encoded
-// rows.
-func (s *state) tinyCache(decoded int) {
-	s.p.Share(new(pstate.NewBudget(0, decoded, pstate.NewEncodedCache(1<<20))))
+// tinyCache limits the cache of decoded rows to maxBytes, so that most reads use the cache of encoded rows.
+func (s *state) tinyCache(maxBytes int) {
+	s.p.Share(new(pstate.NewBudget(0, maxBytes, pstate.NewEncodedCache(1<<20))))
 }
 
 func (s *state) change(ns ...nav) {

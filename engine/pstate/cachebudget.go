@@ -9,15 +9,14 @@ import (
 // Budget is the memory limit that several partitions share for their row caches. It is not synchronized, so these
 // partitions must not be used concurrently.
 type Budget struct {
-	bytes, shared, own int
-	encoded            *EncodedCache
+	bytes, limit, own int
+	encoded           *EncodedCache
 }
 
-// NewBudget returns a memory budget for cached rows. The first argument limits the total bytes of all partitions. The
-// second is how many bytes each partition may cache even when the total limit is reached. Evicted rows move to the
-// given EncodedCache, which may be nil.
-func NewBudget(shared, own int, encoded *EncodedCache) Budget {
-	return Budget{shared: shared, own: own, encoded: encoded}
+// NewBudget returns a memory budget for cached rows. All partitions together may cache limit bytes, but each may always
+// cache minPerPartition bytes. Evicted rows move to the encoded cache, which may be nil.
+func NewBudget(limit, minPerPartition int, encoded *EncodedCache) Budget {
+	return Budget{limit: limit, own: minPerPartition, encoded: encoded}
 }
 
 // add updates the cache's memory accounting for the row w. sign is 1 when the row enters the cache, and -1 when it
@@ -28,7 +27,7 @@ func (r *rows) add(w *row, sign int) {
 	r.budget.bytes += n
 }
 
-func (r *rows) full() bool { return r.bytes > r.budget.own && r.budget.bytes > r.budget.shared }
+func (r *rows) full() bool { return r.bytes > r.budget.own && r.budget.bytes > r.budget.limit }
 
 // decodedSize estimates the memory use of v in bytes, given the length of its encoding. The overhead of the decoded
 // form is capped at 32 bytes per encoded byte.

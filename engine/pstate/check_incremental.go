@@ -17,75 +17,75 @@ type edit struct {
 // changed elements.
 var smallElems = 32
 
-// onlyEdited is a fast check that the new value v matches the schema s. It examines only the parts of v that the
-// running transform changed. The other parts were validated when they were written. The "at" argument lists the keys
-// that lead to v.
+// onlyEdited is a fast check that the new value v matches the schema s. It examines only the parts that the running
+// transform changed, because the rest was validated earlier. keys is the location of v in the PState.
 //
 // A true result means that v is valid. A false result is inconclusive.
-func (p *Partition) onlyEdited(s *Schema, v any, at []any) bool {
-	return p.mig == nil && s.checkEdited(steps{nav: p.doing.nav}, p.doing.args, v, at, false)
+func (p *Partition) onlyEdited(s *Schema, v any, keys []any) bool {
+	return p.mig == nil && s.checkEdited(steps{nav: p.doing.nav}, p.doing.args, v, keys, false)
 }
 
 // checkEdited checks the parts of v that the transform path t has changed. A true result means that they match the
-// schema, and false is inconclusive. The fork argument is true if t is one branch of a MultiPath.
-func (s *Schema) checkEdited(t steps, args []any, v any, at []any, fork bool) bool {
-	// "made" becomes true if a NilToVal navigator may have inserted an unvalidated default value.
-	made := false
+// schema, and false is inconclusive.
+func (s *Schema) checkEdited(t steps, args []any, v any, keys []any, inMultiPath bool) bool {
+	// uncheckedDefault is set once a NilToVal may have inserted a value that has not been validated.
+	uncheckedDefault := false
 	for {
 		switch k, isKey := t.key(); {
 		case t.end():
 			return false
-		case isKey && len(at) > 0: // this key is part of the path to v
-			if made {
+		case isKey && len(keys) > 0: // this key is part of the path to v
+			if uncheckedDefault {
 				return false
 			}
-			if !value.Equal(filled(k, args), at[0]) {
-				// This path does not lead to v. If it is one branch of a MultiPath (fork is true), another branch wrote
-				// v, so there is nothing to check here.
-				return fork
+			if !value.Equal(filled(k, args), keys[0]) {
+				// This path does not lead to v. In a MultiPath, that means another branch wrote v, so there is nothing
+				// to check here.
+				return inMultiPath
 			}
-			at = at[1:]
+			keys = keys[1:]
 		case isKey:
-			in, e, known := s.elementAt(v, filled(k, args))
-			if made || !known {
+			schema, e, allowed := s.elementAt(v, filled(k, args))
+			if uncheckedDefault || !allowed {
 				return false
 			}
-			if in == nil { // the element was removed
+			if schema == nil { // the element was removed
 				return true
 			}
-			s, v = in, e
+			s, v = schema, e
 		case t.stays():
-			made = made || t.nav[0].Name == "NilToVal" && (len(at) > 0 || s.check(filled(t.nav[0].Args[0], args)) != nil)
-		case t.nav[0].Name == "MultiPath" && len(t.nav) == 1 && !made:
-			return !slices.ContainsFunc(t.nav[0].Paths, func(way []path.Nav) bool {
-				return !s.checkEdited(steps{nav: way}, args, v, at, true)
+			uncheckedDefault = uncheckedDefault ||
+				t.nav[0].Name == "NilToVal" && (len(keys) > 0 || s.check(filled(t.nav[0].Args[0], args)) != nil)
+		case t.nav[0].Name == "MultiPath" && len(t.nav) == 1 && !uncheckedDefault:
+			return !slices.ContainsFunc(t.nav[0].Paths, func(branch []path.Nav) bool {
+				return !s.checkEdited(steps{nav: branch}, args, v, keys, true)
 			})
-		case len(at) > 0, made && t.nav[0].Name != "Term" && t.nav[0].Name != "TermVal":
+		case len(keys) > 0, uncheckedDefault && t.nav[0].Name != "Term" && t.nav[0].Name != "TermVal":
 			return false
 		default:
-			return s.checkPathEnd(v, t.nav, args, fork)
+			return s.checkPathEnd(v, t.nav, args, inMultiPath)
 		}
 		t.next()
 	}
 }
 
-// elementAt looks up the key k in v. It returns the element's schema and the element. That schema is nil if the element
-// does not exist. The "known" result reports whether the schema s allows k as a key of v.
-func (s *Schema) elementAt(v, k any) (in *Schema, e any, known bool) {
+// elementAt returns the element of v at key k, and the element's schema. The schema is nil if the element does not
+// exist. allowed reports whether s permits the key.
+func (s *Schema) elementAt(v, k any) (schema *Schema, elem any, allowed bool) {
 	switch v := v.(type) {
 	case *value.Map:
 		switch s.Kind {
 		case MapSchema:
-			in = s.Elem
-			known = s.Key.checkKey(k) == nil
+			schema = s.Elem
+			allowed = s.Key.checkKey(k) == nil
 		case FixedSchema:
-			in = s.field(k)
-			known = in != nil
+			schema = s.field(k)
+			allowed = schema != nil
 		}
 		if e, has := v.Get(k); has {
-			return in, e, known
+			return schema, e, allowed
 		}
-		return nil, nil, known
+		return nil, nil, allowed
 	case *value.List:
 		if i, ok := k.(int64); ok && s.Kind == ListSchema && i >= 0 && i < int64(v.Len()) {
 			return s.Elem, v.At(int(i)), true
@@ -94,9 +94,9 @@ func (s *Schema) elementAt(v, k any) (in *Schema, e any, known bool) {
 	return nil, nil, false
 }
 
-// checkPathEnd reports whether the data written by nav is known to match the schema. nav holds the last navigators of a
-// transform path. These navigators have either replaced all of v, or added or removed one element.
-func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, fork bool) bool {
+// checkPathEnd reports whether the data written by nav, the tail of a transform path, is known to match the schema. It
+// handles tails that replace all of v, or that add or remove one element.
+func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, inMultiPath bool) bool {
 	switch nav[0].Name {
 	case "None":
 		return true
@@ -112,8 +112,9 @@ func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, fork bool) bool
 	l, _ := v.(*value.List)
 	switch end := nav[1]; nav[0].Name {
 	case "NoneElem":
-		_, is := v.(*value.Set)
-		return is && s.Kind == SetSchema && end.Name == "TermVal" && s.Elem.checkKey(filled(end.Args[0], args)) == nil
+		_, isSet := v.(*value.Set)
+		return isSet && s.Kind == SetSchema && end.Name == "TermVal" &&
+			s.Elem.checkKey(filled(end.Args[0], args)) == nil
 	case "SetElem":
 		return end.Name == "None"
 	case "AfterElem", "BeforeElem":
@@ -122,7 +123,7 @@ func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, fork bool) bool
 			return false
 		case end.Name == "TermVal":
 			return s.Elem.check(filled(end.Args[0], args)) == nil
-		case end.Name != "Term" || fork: // in a MultiPath, another branch may also have added an element
+		case end.Name != "Term" || inMultiPath: // in a MultiPath, another branch may also have added an element
 			return false
 		case nav[0].Name == "AfterElem":
 			return s.Elem.check(l.At(l.Len()-1)) == nil

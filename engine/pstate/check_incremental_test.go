@@ -23,7 +23,7 @@ func TestOnlyEdited(t *testing.T) {
 		"mixed": of(ListSchema, Fixed(map[string]*Schema{"n": long, "m": of(MapSchema, of(SetSchema, text))})),
 	}))
 	keys := rapid.SampledFrom([]any{"a", "b", "n", int64(0), int64(1)})
-	taken, refused := 0, 0
+	accepted, rejected := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		db, err := storage.Open(storage.Options{})
 		if err != nil {
@@ -81,11 +81,11 @@ func TestOnlyEdited(t *testing.T) {
 				t.Fatalf("%s in %s: all of it says %v, what has changed %v", path.String(nav), value.String(want), plain, stored)
 			}
 			if stored != nil {
-				refused++
+				rejected++
 				p.Abort()
 				continue
 			}
-			taken++
+			accepted++
 			b := db.NewBatch()
 			p.Flush(b)
 			if err := db.Apply(b); err != nil {
@@ -95,8 +95,8 @@ func TestOnlyEdited(t *testing.T) {
 			want = next
 		}
 	})
-	if taken < 20 || refused < 20 {
-		t.Errorf("%d transforms were taken and %d refused: that says little", taken, refused)
+	if accepted < 20 || rejected < 20 {
+		t.Errorf("%d transforms were taken and %d refused: that says little", accepted, rejected)
 	}
 }
 

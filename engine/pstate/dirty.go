@@ -5,33 +5,32 @@ import (
 	"strings"
 )
 
-// dirtyRows holds the rows that the running batch has changed. A row is first added to "recent", which is unsorted. It
-// moves to the tree only when a scan needs the rows in key order. Most batches therefore sort their rows just once, at
-// the end.
+// dirtyRows holds the rows that the running batch has changed. New rows go into an unsorted slice, and move to the tree
+// only when a scan needs them in key order. Most batches therefore sort their rows just once, at the end.
 type dirtyRows struct {
-	tree   tree[*row]
-	recent []*row // rows not yet added to the tree
+	tree     tree[*row]
+	unsorted []*row // rows not yet added to the tree
 }
 
-func (d *dirtyRows) len() int { return d.tree.Len() + len(d.recent) }
+func (d *dirtyRows) len() int { return d.tree.Len() + len(d.unsorted) }
 
 // add adds a row that was not dirty.
-func (d *dirtyRows) add(w *row) { d.recent = append(d.recent, w) }
+func (d *dirtyRows) add(w *row) { d.unsorted = append(d.unsorted, w) }
 
 // replace stores w in place of the dirty row with the same key.
 func (d *dirtyRows) replace(w *row) {
-	d.ordered().change()
+	d.ordered().beforeWrite()
 	d.tree.Set(w.key, w)
 }
 
 // ordered returns all rows as a tree.
 func (d *dirtyRows) ordered() *tree[*row] {
-	if len(d.recent) > 0 {
-		d.tree.change()
-		for _, w := range d.recent {
+	if len(d.unsorted) > 0 {
+		d.tree.beforeWrite()
+		for _, w := range d.unsorted {
 			d.tree.Set(w.key, w)
 		}
-		d.forgetRecent()
+		d.clearUnsorted()
 	}
 	return &d.tree
 }
@@ -41,7 +40,7 @@ func (d *dirtyRows) sort() {
 	if d.tree.Len() > 0 {
 		d.ordered()
 	}
-	slices.SortFunc(d.recent, func(a, b *row) int { return strings.Compare(a.key, b.key) })
+	slices.SortFunc(d.unsorted, func(a, b *row) int { return strings.Compare(a.key, b.key) })
 }
 
 func (d *dirtyRows) all(yield func(*row) bool) {
@@ -50,19 +49,19 @@ func (d *dirtyRows) all(yield func(*row) bool) {
 		more = yield(w)
 		return more
 	})
-	for i := 0; more && i < len(d.recent); i++ {
-		more = yield(d.recent[i])
+	for i := 0; more && i < len(d.unsorted); i++ {
+		more = yield(d.unsorted[i])
 	}
 }
 
 func (d *dirtyRows) clear() {
 	d.tree.Clear()
-	d.forgetRecent()
+	d.clearUnsorted()
 }
 
-func (d *dirtyRows) forgetRecent() {
-	clear(d.recent)
-	if d.recent = d.recent[:0]; cap(d.recent) > 1024 {
-		d.recent = nil
+func (d *dirtyRows) clearUnsorted() {
+	clear(d.unsorted)
+	if d.unsorted = d.unsorted[:0]; cap(d.unsorted) > 1024 {
+		d.unsorted = nil
 	}
 }

@@ -90,9 +90,9 @@ func (s *cacheShard) find(key []byte, h uint64) (slot *uint64, val []byte, ok bo
 	return slot, nil, false
 }
 
-// get appends the value of a key to buf. The "recent" result is true if the entry is in the newer half of the ring
-// buffer. An older entry will soon be overwritten, unless the caller stores it again with put.
-func (c *EncodedCache) get(buf, key []byte) (_ []byte, ok, recent bool) {
+// get appends the value of a key to buf. isRecent is true if the entry is in the newer half of the ring buffer. An
+// older entry will soon be overwritten, unless the caller stores it again with put.
+func (c *EncodedCache) get(buf, key []byte) (_ []byte, ok, isRecent bool) {
 	s, h := c.lock(key)
 	defer s.mu.Unlock()
 	slot, val, ok := s.find(key, h)
@@ -152,15 +152,14 @@ func (r *rows) loadEncoded(w *row) (ok bool, err error) {
 	return ok, err
 }
 
-// largestEncoded is the size limit for moving a row to the EncodedCache. It is compared with the row's decoded size, in
-// bytes.
-const largestEncoded = 128 << 10
+// maxEncodedRow is the decoded size, in bytes, of the largest row that may move to the EncodedCache.
+const maxEncodedRow = 128 << 10
 
 // evict removes a clean row from the cache of decoded rows. If the row has been read (w.wanted), it moves to the
 // EncodedCache. Rows that were only written, as in a bulk load, are dropped so that they do not displace useful rows.
 func (r *rows) evict(w *row) {
 	c := r.budget.encoded
-	if c != nil && !w.encoded && w.wanted && w.size <= largestEncoded {
+	if c != nil && !w.encoded && w.wanted && w.size <= maxEncodedRow {
 		if r.namespace == 0 {
 			r.namespace = c.namespaces.Add(1)
 		}

@@ -16,11 +16,11 @@ type Entry struct {
 	InSet bool
 }
 
-// Entries returns a page of committed entries, ordered by path, and reports whether more remain.
+// Entries returns a page of committed entries, ordered by path, and reports whether more may remain.
 //
-// "after" is the path of the previous page's last entry, or empty for the first page. "most" limits the number of
-// entries, and "bytes" limits their encoded size.
-func (p *Partition) Entries(after []any, most, bytes int) (entries []Entry, more bool, err error) {
+// lastPath is the path of the previous page's last entry, or empty for the first page. The page ends when it reaches
+// maxEntries entries or maxBytes of encoded data.
+func (p *Partition) Entries(lastPath []any, maxEntries, maxBytes int) (entries []Entry, more bool, err error) {
 	root, err := p.root(Committed)
 	if err != nil || root == nil {
 		return nil, false, err
@@ -29,19 +29,19 @@ func (p *Partition) Entries(after []any, most, bytes int) (entries []Entry, more
 	if !stored {
 		return []Entry{{Value: root}}, false, nil
 	}
-	page := entryPage{most: most, bytes: bytes}
-	err = page.read(top, nil, after)
+	page := entryPage{maxEntries: maxEntries, bytesLeft: maxBytes}
+	err = page.read(top, nil, lastPath)
 	return page.entries, page.full(), err
 }
 
 type entryPage struct {
-	entries     []Entry
-	most, bytes int
-	buf         []byte
+	entries               []Entry
+	maxEntries, bytesLeft int
+	buf                   []byte
 }
 
 func (g *entryPage) full() bool {
-	return len(g.entries) > 0 && (len(g.entries) >= g.most || g.bytes <= 0)
+	return len(g.entries) > 0 && (len(g.entries) >= g.maxEntries || g.bytesLeft <= 0)
 }
 
 func (g *entryPage) add(e Entry) {
@@ -49,35 +49,35 @@ func (g *entryPage) add(e Entry) {
 	for _, k := range e.Path {
 		g.buf = value.Encode(g.buf, k)
 	}
-	g.entries, g.bytes = append(g.entries, e), g.bytes-len(g.buf)
+	g.entries, g.bytesLeft = append(g.entries, e), g.bytesLeft-len(g.buf)
 }
 
-// read adds the entries of the structure s to the page. "at" is the path to s. "after" is the path at which the
+// read adds the entries of the structure s to the page. prefix is the path to s. lastPath is the path at which the
 // previous page ended, relative to s.
-func (g *entryPage) read(s path.Struct, at, after []any) error {
+func (g *entryPage) read(s path.Struct, prefix, lastPath []any) error {
 	var from path.Bounds
-	if len(after) > 0 {
-		from = path.Bounds{Lo: after[0], HasLo: true, LoOpen: len(after) == 1}
+	if len(lastPath) > 0 {
+		from = path.Bounds{Lo: lastPath[0], HasLo: true, LoOpen: len(lastPath) == 1}
 	}
 	empty := true
 	err := s.Scan(from, false, func(k, v any) (more bool, err error) {
 		empty = false
-		here := append(slices.Clip(at), k)
+		keys := append(slices.Clip(prefix), k)
 		inner, stored := v.(path.Struct)
 		switch {
 		case s.Shape() == path.ShapeSet:
-			g.add(Entry{Path: here, InSet: true})
+			g.add(Entry{Path: keys, InSet: true})
 		case !stored:
-			g.add(Entry{Path: here, Value: v})
-		case len(after) > 1 && value.Compare(k, after[0]) == 0:
-			err = g.read(inner, here, after[1:])
+			g.add(Entry{Path: keys, Value: v})
+		case len(lastPath) > 1 && value.Compare(k, lastPath[0]) == 0:
+			err = g.read(inner, keys, lastPath[1:])
 		default:
-			err = g.read(inner, here, nil)
+			err = g.read(inner, keys, nil)
 		}
 		return err == nil && !g.full(), err
 	})
-	if err == nil && empty && len(at) > 0 && len(after) == 0 {
-		g.add(Entry{Path: at, Value: emptyValues[s.Shape()]})
+	if err == nil && empty && len(prefix) > 0 && len(lastPath) == 0 {
+		g.add(Entry{Path: prefix, Value: emptyValues[s.Shape()]})
 	}
 	return err
 }

@@ -15,7 +15,7 @@ const maxGaps = 4096
 
 // recordGap records that a view has no rows in the range g.
 func (r *rows) recordGap(g span, v View) {
-	r.reads.Dead += g.worth
+	r.reads.Dead += g.savedSteps
 	if v == Committed || r.dirty.len() == 0 && len(r.gone) == 0 {
 		r.gaps[0].addGap(g)
 	}
@@ -23,14 +23,14 @@ func (r *rows) recordGap(g span, v View) {
 	if v == Pending {
 		return
 	}
-	var there []string
+	var liveKeys []string
 	r.dirty.ordered().Ascend(g.lo, func(k string, w *row) bool {
 		if k < g.hi && w.has {
-			there = append(there, k)
+			liveKeys = append(liveKeys, k)
 		}
 		return k < g.hi
 	})
-	for _, k := range there {
+	for _, k := range liveKeys {
 		r.gaps[1].cut(k)
 	}
 }
@@ -42,26 +42,25 @@ func (t *spans) addGap(g span) {
 	t.add(g)
 }
 
-// chargeSeek reduces g.worth for one seek past the gap g, and drops the gap at 0. Gaps must expire in this way because
-// a compaction may have removed their dead entries, which makes seeking pointless.
+// chargeSeek deducts the cost of one seek from g.savedSteps, and drops the gap when nothing is left. Gaps must expire
+// because a compaction may have removed their dead entries, which makes seeking pointless.
 func (r *rows) chargeSeek(g *span) {
-	if g.worth -= longGap / 2; g.worth > 0 {
+	if g.savedSteps -= longGap / 2; g.savedSteps > 0 {
 		return
 	}
 	for i := range r.gaps {
 		if t := &r.gaps[i]; t.Len() > 0 {
-			t.change()
+			t.beforeWrite()
 			t.Delete(g.lo)
 		}
 	}
 }
 
-// settleGaps ends a batch's changes to the known empty key ranges (gaps). It commits the changes if keep is true, and
-// otherwise rolls them back.
-func (r *rows) settleGaps(keep bool) {
+// settleGaps commits or rolls back a batch's changes to the gaps (key ranges known to be empty).
+func (r *rows) settleGaps(commit bool) {
 	r.writes++
 	from, to := &r.gaps[0], &r.gaps[1]
-	if keep {
+	if commit {
 		from, to = to, from
 	}
 	if from.Len()+to.Len() > 0 {
@@ -77,9 +76,9 @@ const maxPointDeletes = 1000
 // erase adds deletions to b for every key range that has been cleared (r.gone).
 func (r *rows) erase(b *storage.Batch) {
 	for _, g := range r.gone {
-		keys, all := r.smallRangeKeys(g)
-		if !all {
-			r.erased.large = true
+		keys, ok := r.smallRangeKeys(g)
+		if !ok {
+			r.erased.usedRangeDelete = true
 			b.DeleteRange(r.stored(nil, g.lo), r.stored(nil, g.hi))
 			continue
 		}
@@ -94,16 +93,16 @@ func (r *rows) erase(b *storage.Batch) {
 
 // erased lists the rows that a flush deleted because their range was cleared.
 type erased struct {
-	keys  []string
-	large bool // the flush also used range deletions
+	keys            []string
+	usedRangeDelete bool
 }
 
-// settleErased resets r.erased at the end of a batch. If the batch was committed (keep is true), it also removes the
-// erased rows from the caches. Rows that the batch wrote again stay cached.
-func (r *rows) settleErased(keep bool) {
+// settleErased resets r.erased at the end of a batch. If the batch was committed, it also removes the erased rows from
+// the caches. Rows that the batch wrote again stay cached.
+func (r *rows) settleErased(committed bool) {
 	e := r.erased
 	r.erased = erased{}
-	if !keep {
+	if !committed {
 		return
 	}
 	for _, k := range e.keys {
@@ -112,7 +111,7 @@ func (r *rows) settleErased(keep bool) {
 			r.forget(w)
 		}
 	}
-	if !e.large {
+	if !e.usedRangeDelete {
 		return
 	}
 	r.namespace = 0
@@ -123,9 +122,9 @@ func (r *rows) settleErased(keep bool) {
 	}
 }
 
-// smallRangeKeys returns the keys of the committed rows in a range. The second result is false if the range has too
-// many rows or a read fails.
-func (r *rows) smallRangeKeys(g span) (keys []string, all bool) {
+// smallRangeKeys returns the keys of the committed rows in a range. ok is false if the range has too many rows or a
+// read fails.
+func (r *rows) smallRangeKeys(g span) (keys []string, ok bool) {
 	s, err := r.newScan(g.lo, g.hi, false, Committed)
 	if err != nil {
 		return nil, false

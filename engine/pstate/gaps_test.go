@@ -7,13 +7,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 )
 
-// dead returns the number of deleted or overwritten entries that scans have skipped.
-func (s *state) dead() int { return s.p.Reads().Dead }
+// deadEntries returns the number of deleted or overwritten entries that scans have skipped.
+func (s *state) deadEntries() int { return s.p.Reads().Dead }
 
 // TestQueue checks that finding the head of a queue stays cheap as elements are removed: scans step over each deleted
 // entry at most a few times. This must hold in every view of the PState, and also if one batch removes many elements.
 func TestQueue(t *testing.T) {
-	for name, each := range map[string]int{"a batch each": 1, "one batch": 20000} {
+	for name, batchSize := range map[string]int{"a batch each": 1, "one batch": 20000} {
 		s := open(t, mapOf(str, sub(mapOf(long, long))))
 		next := 0
 		push := func() { s.must(n("Key", "q", next), n("TermVal", next)); next++ }
@@ -23,7 +23,7 @@ func TestQueue(t *testing.T) {
 		for i := range 10000 {
 			push()
 			s.must(n("Key", "q", i), n("None"))
-			if (i+1)%each == 0 {
+			if (i+1)%batchSize == 0 {
 				s.commit()
 			}
 			first := s.sel(pstate.Pending, n("Key", "q"), n("First"), n("First"))
@@ -36,7 +36,7 @@ func TestQueue(t *testing.T) {
 		if got := s.sel(pstate.Committed, n("Key", "q"), n("First")); got != "[[10000 10000]]" {
 			t.Error(name, got)
 		}
-		if got := s.dead(); got > 30000 {
+		if got := s.deadEntries(); got > 30000 {
 			t.Errorf("%s: %d dead entries on the way to the first element, for 10,000 deleted", name, got)
 		}
 	}
@@ -66,13 +66,13 @@ func TestGapsInTheMiddle(t *testing.T) {
 		{"from the middle", p(n("Key", "m"), n("SortedMapRangeFrom", 3000, path.RangeOptions{Max: int64(8)}))},
 	} {
 		first := s.sel(pstate.Committed, c.path...)
-		was := s.dead()
+		before := s.deadEntries()
 		for range 10 {
 			if got := s.sel(pstate.Committed, c.path...); got != first {
 				t.Errorf("%s: %s, then %s", c.name, first, got)
 			}
 		}
-		if got := s.dead() - was; got > 0 {
+		if got := s.deadEntries() - before; got > 0 {
 			t.Errorf("%s: %d dead entries", c.name, got)
 		}
 	}

@@ -8,13 +8,12 @@ import "slices"
 
 // tail tracks the last key of a collection, so that inserts after that key can skip the existence check.
 //
-// A tail is correct only if coll.resize has seen every insert. Every insert also writes the collection's size row, so
-// that row reveals missed inserts. The tail is dropped if the size row is evicted from the cache, rolled back, or
-// written outside coll.resize.
+// A tail is correct only if coll.resize has seen every insert. It is therefore tied to the collection's size row, which
+// every insert writes. The tail is dropped if that row is evicted, rolled back, or written outside coll.resize.
 type tail struct {
-	// The last field holds a row key. At first, this is the key of the latest insert. After tailRun inserts in
-	// ascending order, it is an upper bound on all keys of the collection.
-	last []byte
+	// lastKey starts as the row key of the latest insert. After tailRun inserts in ascending order, it is an upper
+	// bound on all row keys of the collection.
+	lastKey []byte
 	// run counts the consecutive inserts with ascending keys.
 	run int
 }
@@ -47,7 +46,7 @@ func (c *coll) exists(k any, key []byte) (bool, error) {
 			t := r.tails[string(c.p.key)]
 			n, _, err := c.size()
 			if i, _ := k.(int64); err != nil || n == 0 || c.pl.s.Kind == ListSchema && i >= n ||
-				t != nil && t.run == tailRun && string(key) > string(t.last) {
+				t != nil && t.run == tailRun && string(key) > string(t.lastKey) {
 				return false, err
 			}
 		}
@@ -56,9 +55,9 @@ func (c *coll) exists(k any, key []byte) (bool, error) {
 	return ok, err
 }
 
-// resize adjusts the collection's stored size. Call it with by = 1 before inserting an element, or with by = -1 before
+// resize adjusts the collection's stored size. Call it with a delta of 1 before inserting an element, or -1 before
 // deleting one. key is the element's row key.
-func (c *coll) resize(key []byte, by int64) error {
+func (c *coll) resize(key []byte, delta int64) error {
 	n, _, err := c.size()
 	if err != nil {
 		return err
@@ -66,14 +65,14 @@ func (c *coll) resize(key []byte, by int64) error {
 	r := rowsOf(c.p)
 	c.p.key = c.sizeKey(c.p.key[:0])
 	t := r.tails[string(c.p.key)]
-	r.put(c.p.key, n+by)
+	r.put(c.p.key, n+delta)
 	if n < tailRun || r.meter != nil || c.p.mig != nil || c.pl.s.Kind == ListSchema {
 		return nil
 	}
 	if t == nil {
 		t = &tail{}
 	}
-	if by > 0 {
+	if delta > 0 {
 		if err := c.updateTail(t, key); err != nil {
 			return err
 		}
@@ -87,9 +86,9 @@ func (c *coll) resize(key []byte, by int64) error {
 
 // updateTail is called for each insert into the collection. It updates t, which tracks the collection's last key.
 func (c *coll) updateTail(t *tail, key []byte) error {
-	ascending := string(key) > string(t.last)
+	ascending := string(key) > string(t.lastKey)
 	if ascending || t.run < tailRun {
-		t.last = append(t.last[:0], key...)
+		t.lastKey = append(t.lastKey[:0], key...)
 	}
 	switch {
 	case t.run == tailRun:
@@ -98,7 +97,7 @@ func (c *coll) updateTail(t *tail, key []byte) error {
 	default:
 		if t.run++; t.run == tailRun {
 			return rowsOf(c.p).scan(string(key), above(key[:2+len(c.key)]), true, Pending, func(k string, _ any) (bool, error) {
-				t.last = []byte(k)
+				t.lastKey = []byte(k)
 				return false, nil
 			})
 		}

@@ -54,21 +54,21 @@ var anyKey = rapid.Custom(func(t *rapid.T) any {
 
 // readWhole reads a stored structure as a single value.
 var readWhole = &path.Func{Name: "whole", Stored: true, Call1: func(_ *path.Env, v any) (any, error) {
-	return allIn(v)
+	return readAll(v)
 }}
 
-func allIn(v any) (any, error) {
+func readAll(v any) (any, error) {
 	s, ok := v.(path.Struct)
 	if !ok {
 		return v, nil
 	}
-	if there, err := s.Present(); err != nil || !there {
+	if exists, err := s.Present(); err != nil || !exists {
 		return nil, err
 	}
 	var es []value.Entry
 	var keys []any
 	err := s.Scan(path.Bounds{}, false, func(k, e any) (bool, error) {
-		in, err := allIn(e)
+		in, err := readAll(e)
 		es, keys = append(es, value.Entry{K: k, V: in}), append(keys, k)
 		return true, err
 	})

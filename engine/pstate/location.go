@@ -42,8 +42,8 @@ func putBack(s path.Struct, k, v any) (done bool, err error) {
 	if !isStruct && value.ReferenceIn(v) == nil {
 		return false, nil
 	}
-	was, _, err := s.Get(k)
-	old, ok := was.(path.Struct)
+	current, _, err := s.Get(k)
+	old, ok := current.(path.Struct)
 	switch {
 	case err != nil || !ok:
 		return false, err

@@ -25,9 +25,9 @@ func (e PreviewElem) Unmarked() bool {
 	return e.Cut && value.Equal(e.Key, value.Unmarked(e.Key)) && value.Equal(e.Value, value.Unmarked(e.Value))
 }
 
-// Preview returns the first few elements of the partition's committed data. Its arguments limit the number of elements,
-// and the approximate printed size of each element in bytes. The cost does not depend on the partition's size.
-func (p *Partition) Preview(most, room int) (g Preview, err error) {
+// Preview returns up to maxElems elements from the start of the partition's committed data. Each is truncated to about
+// maxBytes of printed text. The cost does not depend on the partition's size.
+func (p *Partition) Preview(maxElems, maxBytes int) (g Preview, err error) {
 	root, err := p.root(Committed)
 	if err != nil {
 		return g, err
@@ -35,17 +35,17 @@ func (p *Partition) Preview(most, room int) (g Preview, err error) {
 	top, stored := root.(path.Struct)
 	if !stored {
 		if root != nil {
-			left := room
+			left := maxBytes
 			g.Elems = []PreviewElem{{Value: value.Beginning(root, &left), Cut: left <= 0}}
 		}
 		return g, nil
 	}
 	err = top.Scan(path.Bounds{}, false, func(k, v any) (bool, error) {
-		if len(g.Elems) >= most {
+		if len(g.Elems) >= maxElems {
 			g.More = true
 			return false, nil
 		}
-		left := room
+		left := maxBytes
 		e := PreviewElem{Key: value.Beginning(k, &left)}
 		var err error
 		e.Value, err = path.Beginning(v, &left)

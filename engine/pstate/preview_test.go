@@ -10,9 +10,9 @@ import (
 )
 
 // preview formats a partition's preview, with ~ after each truncated element.
-func preview(t *testing.T, p *pstate.Partition, most, room int) string {
+func preview(t *testing.T, p *pstate.Partition, maxElems, maxBytes int) string {
 	t.Helper()
-	g, err := p.Preview(most, room)
+	g, err := p.Preview(maxElems, maxBytes)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,11 +15,13 @@ func TestPreviewShowsWholeEntries(t *testing.T) {
 	}
 	ids.commit()
 	credits.commit()
-	for room := 35; room < 44; room++ {
-		if got, want := preview(t, ids.p, 5, room+10), `"k": #{"r1a2ae70696d-10-100" "r1a2ae70696d-10-101" … 8 more} ~`; got != want {
+	for maxBytes := 35; maxBytes < 44; maxBytes++ {
+		want := `"k": #{"r1a2ae70696d-10-100" "r1a2ae70696d-10-101" … 8 more} ~`
+		if got := preview(t, ids.p, 5, maxBytes+10); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
-		if got, want := preview(t, credits.p, 5, room+15), `"k": {"r1a2ae70696d-10-100": {"times": 1} … 9 more} ~`; got != want {
+		want = `"k": {"r1a2ae70696d-10-100": {"times": 1} … 9 more} ~`
+		if got := preview(t, credits.p, 5, maxBytes+15); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}

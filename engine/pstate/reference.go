@@ -13,7 +13,7 @@ import (
 type reference struct {
 	p    *Partition
 	view View
-	at   []any // the keys that lead to the structure
+	keys []any // the keys that lead to the structure
 	loc  spot
 }
 
@@ -23,9 +23,9 @@ var (
 	_ value.Reference = (*reference)(nil)
 )
 
-// refer returns a reference to the structure stored at loc. Reads through the reference use the view v. The second
-// argument lists the keys that lead to the structure.
-func (p *Partition) refer(v View, at []any, loc spot) *reference {
+// newReference returns a reference to the structure that keys lead to, which is stored at loc. Reads through the
+// reference use the view v.
+func (p *Partition) newReference(v View, keys []any, loc spot) *reference {
 	// Once the batch's writes are visible to readers (see Show), use the Committed view, which now includes them. The
 	// reference may outlive the batch, and the Pending view would then expose a later batch's uncommitted writes.
 	if p.shown {
@@ -34,7 +34,7 @@ func (p *Partition) refer(v View, at []any, loc spot) *reference {
 	if p.source != nil {
 		p = p.source
 	}
-	return &reference{p, v, at, loc}
+	return &reference{p, v, keys, loc}
 }
 
 // subindexed reports whether the structure at this place is subindexed, and therefore cannot be read as a single value.
@@ -52,10 +52,10 @@ func (u *unmoved) Subindexed() bool { return u.q.subindexed() }
 func (r *reference) Subindexed() bool { return r.loc.pl.subindexed() }
 
 // Reference implements path.Declared.
-func (c *coll) Reference() value.Reference { return c.p.refer(c.view, c.where(), c.spot()) }
+func (c *coll) Reference() value.Reference { return c.p.newReference(c.view, c.where(), c.spot()) }
 
 // Reference implements path.Declared.
-func (u *unmoved) Reference() value.Reference { return u.c.p.refer(u.c.view, u.at, u.spot()) }
+func (u *unmoved) Reference() value.Reference { return u.c.p.newReference(u.c.view, u.at, u.spot()) }
 
 // Reference implements path.Declared.
 func (r *reference) Reference() value.Reference { return r }
@@ -64,25 +64,25 @@ func (r *reference) spot() spot { return r.loc }
 
 // Target implements value.Reference.
 func (r *reference) Target() string {
-	if len(r.at) == 0 {
+	if len(r.keys) == 0 {
 		return "top-level map of " + r.p.name
 	}
-	return fmt.Sprintf("subindexed %s %s in %s", kindName(r.loc.pl.s.Kind), keysString(r.at), r.p.name)
+	return fmt.Sprintf("subindexed %s %s in %s", kindName(r.loc.pl.s.Kind), keysString(r.keys), r.p.name)
 }
 
 // String prints the reference without reading the structure.
 func (r *reference) String() string { return "<" + r.Target() + ">" }
 
 // Location implements value.Reference.
-func (r *reference) Location() *value.List { return value.NewList(r.p.name).Append(r.at...) }
+func (r *reference) Location() *value.List { return value.NewList(r.p.name).Append(r.keys...) }
 
 // Unreadable implements value.Reference.
-func (r *reference) Unreadable() error { return r.p.unreadable(r.loc.pl, r.at) }
+func (r *reference) Unreadable() error { return r.p.unreadable(r.loc.pl, r.keys) }
 
-// resolve looks up the referenced structure by following the keys in r.at.
+// resolve looks up the referenced structure by following r.keys.
 func (r *reference) resolve() (path.Struct, error) {
 	s := path.Struct(r.p.tops[r.p.as(r.view).index()])
-	for _, k := range r.at {
+	for _, k := range r.keys {
 		v, _, err := s.Get(k)
 		if err != nil {
 			return nil, err
@@ -99,7 +99,7 @@ func (r *reference) resolve() (path.Struct, error) {
 // is read-only too.
 func (r *reference) elem(k, v any) any {
 	if in, ok := v.(interface{ spot() spot }); ok {
-		return &reference{r.p, r.view, append(slices.Clip(r.at), k), in.spot()}
+		return &reference{r.p, r.view, append(slices.Clip(r.keys), k), in.spot()}
 	}
 	return v
 }
@@ -166,5 +166,5 @@ func (r *reference) Clear() error { return r.readOnly() }
 
 func (r *reference) readOnly() error {
 	return fmt.Errorf("the structure %s in %s cannot be changed through a reference: use LocalTransform with a path "+
-		"from the top of the PState", keysString(r.at), r.p.name)
+		"from the top of the PState", keysString(r.keys), r.p.name)
 }

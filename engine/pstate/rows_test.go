@@ -12,9 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestRowsAreAMap checks that the type "rows" behaves like a plain map. It applies the same random writes, deletes,
-// clears and commits to both. The committed view, the pending view and their snapshots must match the map. The test
-// makes enough changes to create gaps (see gaps.go).
+// TestRowsAreAMap applies the same random writes, deletes, clears and commits to a partition's rows and to a plain map.
+// The committed view, the pending view and their snapshots must match the map. The test makes enough changes to create
+// gaps (see gaps.go).
 func TestRowsAreAMap(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		db, err := storage.Open(storage.Options{MemTable: 1 << 20})
@@ -30,24 +30,25 @@ func TestRowsAreAMap(t *testing.T) {
 				rt.Fatal(err)
 			}
 		}
-		const most = 300
+		const numKeys = 300
 		key := func(i int) string { return fmt.Sprintf("\x00\x00%03d", i) }
 		model := [2]map[string]any{{}, {}}
 		type frozen struct {
 			rows *rows
 			snap *storage.Snapshot
-			was  map[string]any
+			want map[string]any
 			view View
 		}
 		var old []frozen
-		in := func(label string) (from, to int) {
-			from = rapid.IntRange(0, most).Draw(rt, label)
-			return from, min(most, from+rapid.SampledFrom([]int{1, 5, 60, most}).Draw(rt, "n"))
+		drawRange := func(label string) (from, to int) {
+			from = rapid.IntRange(0, numKeys).Draw(rt, label)
+			return from, min(numKeys, from+rapid.SampledFrom([]int{1, 5, 60, numKeys}).Draw(rt, "n"))
 		}
 		check := func(r *rows, m map[string]any, v View) {
 			rt.Helper()
-			from, to := in("from")
-			backward, limit := rapid.Bool().Draw(rt, "backward"), rapid.SampledFrom([]int{1, 3, most}).Draw(rt, "limit")
+			from, to := drawRange("from")
+			backward := rapid.Bool().Draw(rt, "backward")
+			limit := rapid.SampledFrom([]int{1, 3, numKeys}).Draw(rt, "limit")
 			var want, got []string
 			for _, k := range slices.Sorted(maps.Keys(m)) {
 				if k >= key(from) && k < key(to) {
@@ -65,35 +66,35 @@ func TestRowsAreAMap(t *testing.T) {
 			if !slices.Equal(got, want) {
 				rt.Fatalf("%d to %d, backward %v, view %v:\n got %q\nwant %q", from, to, backward, v, got, want)
 			}
-			for n, to := in("get"); n < to; n++ {
+			for n, to := drawRange("get"); n < to; n++ {
 				k := key(n)
 				val, ok, err := r.get([]byte(k), v)
 				must(err)
-				if x, there := m[k]; ok != there || val != x {
-					rt.Fatalf("%q, view %v: got %v %v, want %v %v", k, v, val, ok, x, there)
+				if x, exists := m[k]; ok != exists || val != x {
+					rt.Fatalf("%q, view %v: got %v %v, want %v %v", k, v, val, ok, x, exists)
 				}
 			}
 		}
 		for i := range rapid.IntRange(1, 40).Draw(rt, "steps") {
 			switch rapid.IntRange(0, 8).Draw(rt, "step") {
 			case 0, 1:
-				for n, to := in("put"); n < to; n++ {
+				for n, to := drawRange("put"); n < to; n++ {
 					r.put([]byte(key(n)), int64(i))
 					model[1][key(n)] = int64(i)
 				}
 			case 2:
-				for n, to := in("delete"); n < to; n++ {
+				for n, to := drawRange("delete"); n < to; n++ {
 					r.del([]byte(key(n)))
 					delete(model[1], key(n))
 				}
 			case 3:
-				from, to := in("clear")
+				from, to := drawRange("clear")
 				r.clear(key(from), key(to))
 				for ; from < to; from++ {
 					delete(model[1], key(from))
 				}
 			case 4: // a row that is written again and again
-				k := rapid.IntRange(0, most-1).Draw(rt, "hot")
+				k := rapid.IntRange(0, numKeys-1).Draw(rt, "hot")
 				for range 50 {
 					r.put([]byte(key(k)), int64(i))
 					commit(must, db, r)
@@ -116,7 +117,7 @@ func TestRowsAreAMap(t *testing.T) {
 				check(r, model[v.index()], v)
 			}
 			for _, f := range old {
-				check(f.rows, f.was, f.view)
+				check(f.rows, f.want, f.view)
 			}
 		}
 		for _, f := range old {

@@ -27,7 +27,7 @@ type scan struct {
 	dirty        btree.Map[string, *row]
 	pending      btree.MapIter[string, *row]
 	pendingValid bool // the iterator over pending rows is valid
-	gone         spansView
+	cleared      spansView
 
 	gaps       spansView
 	gap        *span // the next gap in scan order, cached until it is passed
@@ -85,7 +85,7 @@ func (r *rows) newScan(lo, hi string, backward bool, v View) (*scan, error) {
 		}
 	}
 	if v == Pending && (r.dirty.len() > 0 || r.hidden.Len() > 0) {
-		s.dirty, s.gone = r.dirty.ordered().view(), r.hidden.view()
+		s.dirty, s.cleared = r.dirty.ordered().view(), r.hidden.view()
 		s.pending = s.dirty.Iter()
 		s.seekPending(s.start())
 	}
@@ -130,7 +130,7 @@ func (s *scan) next() (key string, val any, ok bool, err error) {
 			s.stepPending()
 			continue
 		}
-		if g := around(&s.gone, s.key); g != nil {
+		if g := around(&s.cleared, s.key); g != nil {
 			dead++
 			if s.backward {
 				s.seek(g.lo)
@@ -240,22 +240,22 @@ func (s *scan) nextGap(from string) *span {
 // step advances the storage iterator to the next row.
 func (s *scan) step() {
 	g := s.nextGap(s.key)
-	var limited bool
+	var atGap bool
 	switch {
 	case g == nil && s.backward:
 		s.valid = s.it.Prev()
 	case g == nil:
 		s.valid = s.it.Next()
 	case s.backward:
-		s.valid, limited = s.it.PrevTo(s.r.stored(nil, g.hi))
+		s.valid, atGap = s.it.PrevTo(s.r.stored(nil, g.hi))
 	case len(g.lo) == len(s.key)+1 && g.lo == keyAfter(s.key):
 		// The gap starts directly after the current row. Seek past the gap now, because NextTo would first step over
 		// all older versions of that row.
-		limited = true
+		atGap = true
 	default:
-		s.valid, limited = s.it.NextTo(s.r.stored(nil, g.lo))
+		s.valid, atGap = s.it.NextTo(s.r.stored(nil, g.lo))
 	}
-	s.afterMove(g, limited)
+	s.afterMove(g, atGap)
 }
 
 // seek moves the storage iterator to the first row at or after the given key. In a backward scan, it moves to the last
@@ -271,19 +271,19 @@ func (s *scan) seek(to string) {
 	} else if g != nil {
 		limit = s.r.stored(nil, g.lo)
 	}
-	var limited bool
+	var atGap bool
 	if s.backward {
-		s.valid, limited = s.it.SeekLTTo(s.r.stored(nil, to), limit)
+		s.valid, atGap = s.it.SeekLTTo(s.r.stored(nil, to), limit)
 	} else {
-		s.valid, limited = s.it.SeekGETo(s.r.stored(nil, to), limit)
+		s.valid, atGap = s.it.SeekGETo(s.r.stored(nil, to), limit)
 	}
-	s.afterMove(g, limited)
+	s.afterMove(g, atGap)
 }
 
-// afterMove updates the scan after the storage iterator has moved. If limited is true, the iterator has stopped at the
-// gap g, and afterMove seeks past the gap. Otherwise it loads the current key.
-func (s *scan) afterMove(g *span, limited bool) {
-	if limited {
+// afterMove updates the scan after the storage iterator has moved. If the iterator has stopped at the gap g, afterMove
+// seeks past the gap. Otherwise it loads the current key.
+func (s *scan) afterMove(g *span, atGap bool) {
+	if atGap {
 		s.valid = false
 		s.r.chargeSeek(g)
 		switch {
@@ -300,16 +300,16 @@ func (s *scan) afterMove(g *span, limited bool) {
 	}
 }
 
-// seekBefore tries to move to the last row before a gap, given the gap's lower bound. It reports whether it succeeded.
+// seekBefore tries to move to the last row before gapStart, and reports whether it succeeded.
 //
-// This is a shortcut for a gap that starts directly after a key k, that is, at keyAfter(k). A forward seek to k then
-// finds the row. A backward seek would be slower, because it steps over all older versions of the row.
-func (s *scan) seekBefore(gap string) bool {
-	k := gap[:len(gap)-1]
-	if keyAfter(k) != gap || k < s.lo {
+// It works only if the gap directly follows a key k, so that a forward seek to k finds the row. A backward seek would
+// be slower, because it steps over all older versions of the row.
+func (s *scan) seekBefore(gapStart string) bool {
+	k := gapStart[:len(gapStart)-1]
+	if keyAfter(k) != gapStart || k < s.lo {
 		return false
 	}
-	if s.valid, _ = s.it.SeekGETo(s.r.stored(nil, k), s.r.stored(nil, gap)); s.valid {
+	if s.valid, _ = s.it.SeekGETo(s.r.stored(nil, k), s.r.stored(nil, gapStart)); s.valid {
 		s.afterMove(nil, false)
 	}
 	return s.valid

@@ -14,8 +14,8 @@ func (t *tree[V]) view() btree.Map[string, V] {
 	return t.Map
 }
 
-// change must be called before every modification of the tree. It protects existing snapshots from the modification.
-func (t *tree[V]) change() {
+// beforeWrite must be called before every modification of the tree, so that existing snapshots are not affected.
+func (t *tree[V]) beforeWrite() {
 	if t.viewed {
 		t.Copy() // makes the tree copy nodes before modifying them
 		t.viewed = false
@@ -43,9 +43,9 @@ func ceil[V any](m *btree.Map[string, V], k string) (key string, v V, ok bool) {
 // span is a range of keys.
 type span struct {
 	lo, hi string
-	// The worth field is the number of steps that an iterator saves by seeking past the span. It is set only for the
-	// gaps that gaps.go tracks.
-	worth int
+	// savedSteps is the number of steps that an iterator saves by seeking past the span. It is set only for gaps (see
+	// gaps.go).
+	savedSteps int
 }
 
 // keyAfter returns the smallest key that is greater than k.
@@ -69,7 +69,7 @@ func around(m *spansView, k string) *span {
 
 // add inserts a range and merges it with overlapping and adjacent spans.
 func (t *spans) add(n span) {
-	t.change()
+	t.beforeWrite()
 	if _, s, ok := floor(&t.Map, n.lo); ok && s.hi >= n.lo {
 		n.lo = s.lo
 	}
@@ -78,7 +78,7 @@ func (t *spans) add(n span) {
 		if !ok || s.lo > n.hi {
 			break
 		}
-		n.hi, n.worth = max(n.hi, s.hi), max(n.worth, s.worth)
+		n.hi, n.savedSteps = max(n.hi, s.hi), max(n.savedSteps, s.savedSteps)
 		t.Delete(s.lo)
 	}
 	t.Set(n.lo, &n)
@@ -90,13 +90,13 @@ func (t *spans) cut(k string) {
 	if s == nil {
 		return
 	}
-	t.change()
+	t.beforeWrite()
 	t.Delete(s.lo)
 	if s.lo < k {
-		t.Set(s.lo, &span{s.lo, k, s.worth})
+		t.Set(s.lo, &span{s.lo, k, s.savedSteps})
 	}
 	if next := keyAfter(k); next < s.hi {
-		t.Set(next, &span{next, s.hi, s.worth})
+		t.Set(next, &span{next, s.hi, s.savedSteps})
 	}
 }
 

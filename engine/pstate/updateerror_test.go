@@ -29,8 +29,8 @@ func TestUpdateErrorsAreShort(t *testing.T) {
 		}
 		return d
 	}
-	evolve := func(was, now *Schema) error {
-		_, err := define(now).Evolve(define(was).Shape(), true)
+	evolve := func(old, updated *Schema) error {
+		_, err := define(updated).Evolve(define(old).Shape(), true)
 		return err
 	}
 	// Change the value type of 200 keys from string to long.

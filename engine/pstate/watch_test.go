@@ -64,13 +64,13 @@ func TestWatchOnRange(t *testing.T) {
 	}
 	s.commit()
 	got := s.watch(n("Key", "m"), n("SortedMapRange", 100, 1900))
-	was := s.p.Reads().Rows
+	before := s.p.Reads().Rows
 	for _, i := range []int{5, 100, 500, 1899, 1900, 5000} {
 		s.must(n("Key", "m", i), n("TermVal", -1))
 		s.must(n("Key", "m", i+1), n("None"))
 		s.commit()
 	}
-	if n := s.p.Reads().Rows - was; n > 0 {
+	if n := s.p.Reads().Rows - before; n > 0 {
 		t.Errorf("%d rows were read again", n)
 	}
 	if want := s.sel(false, n("Key", "m"), n("SortedMapRange", 100, 1900)); value.String(value.NewList(*got)) != want {

@@ -10,18 +10,18 @@ import (
 
 // partOf holds a range navigator, such as SortedMapRange, that ends a watched path. After a write, the watch need not
 // reread the whole range. It only checks whether the written keys are in the range.
-type partOf struct{ take *path.Compiled }
+type partOf struct{ nav *path.Compiled }
 
 // apply returns the part of the collection elems that the navigator selects.
 func (t *partOf) apply(elems any) (part any) {
-	if t.take.Select(&path.Env{}, elems, func(v any) error { part = v; return nil }) != nil {
+	if t.nav.Select(&path.Env{}, elems, func(v any) error { part = v; return nil }) != nil {
 		return nil
 	}
 	return part
 }
 
-// partFor compiles nav, the end of a watched path, if nav is a single key-range navigator without a Max option.
-// Otherwise, it returns nil.
+// partFor compiles nav, the end of a watched path. It returns nil unless nav is a single key-range navigator without a
+// Max option.
 func partFor(nav []path.Nav) *partOf {
 	if len(nav) != 1 || nav[0].Range.Max != nil {
 		return nil
@@ -46,8 +46,8 @@ type noted struct {
 	many bool
 }
 
-// maxNotedRows is the most written rows that a watch tracks individually. Package diff has the same threshold: a diff
-// with up to this many changes always lists each change.
+// maxNotedRows is the maximum number of written rows that are tracked individually for watches. It matches the number
+// of changes that package diff always lists individually.
 const maxNotedRows = 8
 
 func (n *noted) note(k string) {
@@ -78,7 +78,7 @@ func (p *Partition) partChanged(w *Watch) (v any, d diff.Diff, changed, ok bool)
 	}
 	prefix := string(append([]byte{inRows, byte(c.pl.node)}, c.key...))
 	var olds, news []value.Entry
-	had := func(k any) (any, bool) {
+	oldElem := func(k any) (any, bool) {
 		switch now := w.now.(type) {
 		case *value.Map:
 			return now.Get(k)
@@ -95,14 +95,14 @@ func (p *Partition) partChanged(w *Watch) (v any, d diff.Diff, changed, ok bool)
 		if err != nil {
 			return nil, d, false, false
 		}
-		if x, there := had(k); there {
+		if x, existed := oldElem(k); existed {
 			olds = append(olds, value.Entry{K: k, V: x})
 		}
-		x, there, err := c.Get(k)
+		x, exists, err := c.Get(k)
 		if _, deep := x.(path.Struct); deep || err != nil {
 			return nil, d, false, false
 		}
-		if there {
+		if exists {
 			news = append(news, value.Entry{K: k, V: x})
 		}
 	}

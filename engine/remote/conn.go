@@ -22,13 +22,13 @@ type Conn struct {
 	send    func(b []byte) error
 	deliver func(m task.Message)
 
-	mu    sync.Mutex
-	last  uint64
-	calls map[uint64]call
+	mu         sync.Mutex
+	lastCallID uint64
+	calls      map[uint64]call
 	// peerWatches maps the IDs of the peer's watches to their tasks.
 	peerWatches map[uint64]int
 	closeErr    error
-	quiet       bool
+	peerIdle    bool
 
 	// sendMu is read-locked during a send. It is write-locked while c.held or c.closeErr changes, and while Lost
 	// removes the pending calls.
@@ -41,9 +41,9 @@ type Conn struct {
 
 // call is a request that is awaiting a reply.
 type call struct {
-	to task.Reply
-	// "watch" is the ID of a task.Watch request, which gets many replies. It is 0 for a request with a single reply.
-	watch uint64
+	reply task.Reply
+	// watchID is the ID of a task.Watch request, which gets many replies. It is 0 for a request with a single reply.
+	watchID uint64
 }
 
 // Frame types. The type is the first byte of a frame.
@@ -72,10 +72,10 @@ func NewConn(p *task.Program, send func(b []byte) error, deliver func(m task.Mes
 
 // NumberCallsFrom makes the call IDs start after n. A restarted worker uses it to avoid the IDs of its previous
 // process. Otherwise, a late answer to an old call could match a new call.
-func (c *Conn) NumberCallsFrom(n uint64) { c.last = n }
+func (c *Conn) NumberCallsFrom(n uint64) { c.lastCallID = n }
 
-// nameOf returns the wire name of a function in a path. Only built-in functions can be sent.
-func nameOf(f *path.Func) (string, error) {
+// funcName returns the wire name of a function in a path. Only built-in functions can be sent.
+func funcName(f *path.Func) (string, error) {
 	if dataflow.BuiltinFunc(f.Name) != nil {
 		return f.Name, nil
 	}
@@ -83,7 +83,7 @@ func nameOf(f *path.Func) (string, error) {
 		"functions from package ops, or select the values and process them in the client", f.Name)
 }
 
-func named(name string) (*path.Func, error) {
+func lookupFunc(name string) (*path.Func, error) {
 	if f := dataflow.BuiltinFunc(name); f != nil {
 		return f, nil
 	}
@@ -123,7 +123,7 @@ func (c *Conn) trySend(m task.Message, reply task.Reply) error {
 	if u, ok := m.(*task.Unwatch); ok && !u.Resync {
 		c.dropWatchCalls(u.ID)
 	}
-	b, err := task.EncodeMessage(b, c.prog, m, nameOf)
+	b, err := task.EncodeMessage(b, c.prog, m, funcName)
 	if err == nil {
 		err = c.send(b)
 	}
@@ -137,15 +137,15 @@ func (c *Conn) trySend(m task.Message, reply task.Reply) error {
 
 // registerCall registers a pending call and returns its ID.
 func (c *Conn) registerCall(m task.Message, reply task.Reply) (id uint64) {
-	w := call{to: reply}
+	w := call{reply: reply}
 	if m, ok := m.(*task.Watch); ok {
-		w.watch = m.ID
+		w.watchID = m.ID
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.last++
-	c.calls[c.last] = w
-	return c.last
+	c.lastCallID++
+	c.calls[c.lastCallID] = w
+	return c.lastCallID
 }
 
 // dropWatchCalls removes the pending calls of a canceled watch.
@@ -153,23 +153,22 @@ func (c *Conn) dropWatchCalls(watch uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for id, w := range c.calls {
-		if w.watch == watch {
+		if w.watchID == watch {
 			delete(c.calls, id)
 		}
 	}
 }
 
-// deliverReply delivers a reply to its call, if the call is still pending. A watch expects more replies, so it stays
-// pending unless the "last" argument is true.
-func (c *Conn) deliverReply(id uint64, v any, err error, last bool) {
+// deliverReply delivers a reply to its call, if the call is still pending. A watch stays pending until its last reply.
+func (c *Conn) deliverReply(id uint64, v any, err error, isLast bool) {
 	c.mu.Lock()
 	w := c.calls[id]
-	if last || w.watch == 0 {
+	if isLast || w.watchID == 0 {
 		delete(c.calls, id)
 	}
 	c.mu.Unlock()
-	if w.to != nil {
-		w.to.Answer(v, err)
+	if w.reply != nil {
+		w.reply.Answer(v, err)
 	}
 }
 
@@ -180,7 +179,7 @@ func (c *Conn) Quiet() { _ = c.send([]byte{frameQuiet}) } // if the send fails, 
 func (c *Conn) IsQuiet() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.quiet || c.closeErr != nil
+	return c.peerIdle || c.closeErr != nil
 }
 
 // Hold asks the peer, a client, to stop sending. The Held channel is closed when the client
@@ -195,7 +194,7 @@ func (c *Conn) handleControl(kind byte) error {
 	switch kind {
 	case frameQuiet:
 		c.mu.Lock()
-		c.quiet = true
+		c.peerIdle = true
 		c.mu.Unlock()
 	case frameHold:
 		c.sendMu.Lock()
@@ -247,7 +246,7 @@ func (c *Conn) Receive(b []byte) error {
 		if kind == frameRequest {
 			reply = &remoteReply{c, id}
 		}
-		m, err := task.DecodeMessage(b, c.prog, reply, named)
+		m, err := task.DecodeMessage(b, c.prog, reply, lookupFunc)
 		if err != nil {
 			if reply != nil {
 				reply.Answer(nil, err)
@@ -283,34 +282,34 @@ func (c *Conn) trackWatch(m task.Message) bool {
 
 // Gone closes the Conn permanently because the peer has exited. As with Lost, pending calls fail with the given error
 // and the peer's watches are canceled.
-func (c *Conn) Gone(why error) {
+func (c *Conn) Gone(cause error) {
 	c.sendMu.Lock()
 	c.mu.Lock()
-	c.closeErr = why
+	c.closeErr = cause
 	c.mu.Unlock()
 	c.sendMu.Unlock()
 	c.markPeerStopped()
-	c.Lost(why)
+	c.Lost(cause)
 }
 
 // Lost handles the exit of the peer, but leaves the Conn open for a replacement process. Pending calls fail with the
 // given error, and the peer's watches are canceled.
-func (c *Conn) Lost(why error) {
+func (c *Conn) Lost(cause error) {
 	c.sendMu.Lock()
 	c.mu.Lock()
-	calls, feeds := c.calls, c.peerWatches
+	calls, watches := c.calls, c.peerWatches
 	c.calls, c.peerWatches = map[uint64]call{}, map[uint64]int{}
 	c.mu.Unlock()
 	c.sendMu.Unlock()
-	for _, id := range sorted(calls) {
-		calls[id].to.Answer(nil, why)
+	for _, id := range sortedIDs(calls) {
+		calls[id].reply.Answer(nil, cause)
 	}
-	for _, id := range sorted(feeds) {
-		c.deliver(&task.Unwatch{Task: feeds[id], ID: id})
+	for _, id := range sortedIDs(watches) {
+		c.deliver(&task.Unwatch{Task: watches[id], ID: id})
 	}
 }
 
-func sorted[V any](m map[uint64]V) []uint64 {
+func sortedIDs[V any](m map[uint64]V) []uint64 {
 	var ids []uint64
 	for id := range m {
 		ids = append(ids, id)
@@ -328,12 +327,12 @@ type remoteReply struct {
 // Answer implements task.Reply.
 func (r *remoteReply) Answer(v any, err error) {
 	b := binary.AppendUvarint([]byte{frameReply}, r.id)
-	out, bad := task.EncodeAnswer(b, v, err)
-	if bad == nil {
-		bad = r.c.send(out)
+	out, sendErr := task.EncodeAnswer(b, v, err)
+	if sendErr == nil {
+		sendErr = r.c.send(out)
 	}
-	if bad != nil {
-		out, _ = task.EncodeAnswer(b, nil, bad)
+	if sendErr != nil {
+		out, _ = task.EncodeAnswer(b, nil, sendErr)
 		_ = r.c.send(out) // if this fails too, the peer has disconnected
 	}
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// pair returns the two ends of a connection between a client and a worker. The worker's incoming messages are appended
-// to *got.
-func pair(t *testing.T) (client, worker *Conn, got *[]task.Message) {
+// connPair returns the two ends of a connection between a client and a worker. The worker's incoming messages are
+// appended to *got.
+func connPair(t *testing.T) (client, worker *Conn, got *[]task.Message) {
 	t.Helper()
 	p := &task.Program{
 		Name: "M", Tasks: 4, Threads: 2, Depots: []task.Depot{{Definition: &depot.Definition{Name: "*d"}}},
@@ -41,7 +41,7 @@ func (f *recordingReply) Answer(v any, err error) {
 	f.vs = append(f.vs, v)
 }
 
-func whole(t *testing.T, fn *path.Func) *path.Compiled {
+func allPath(t *testing.T, fn *path.Func) *path.Compiled {
 	t.Helper()
 	nav := []path.Nav{{Name: "All"}}
 	if fn != nil {
@@ -55,7 +55,7 @@ func whole(t *testing.T, fn *path.Func) *path.Compiled {
 }
 
 func TestAnswersComeBack(t *testing.T) {
-	client, _, got := pair(t)
+	client, _, got := connPair(t)
 	a, b := &recordingReply{}, &recordingReply{}
 	client.Send(&task.Info{Task: 1, Reply: a})
 	client.Send(&task.Info{Task: 2, Reply: b})
@@ -68,9 +68,9 @@ func TestAnswersComeBack(t *testing.T) {
 
 // TestWatchesEndWithTheirClient checks that a watch receives replies until its client disconnects or sends Unwatch.
 func TestWatchesEndWithTheirClient(t *testing.T) {
-	client, worker, got := pair(t)
+	client, worker, got := connPair(t)
 	f := &recordingReply{}
-	client.Send(&task.Watch{Task: 3, Path: whole(t, nil), ID: 7, Feed: f})
+	client.Send(&task.Watch{Task: 3, Path: allPath(t, nil), ID: 7, Feed: f})
 	feed := task.ReplyOf((*got)[0])
 	for n := range int64(3) {
 		feed.Answer(task.Update{N: n, Diff: diff.Diff{Kind: diff.KindResync, Value: n}}, nil)
@@ -89,7 +89,7 @@ func TestWatchesEndWithTheirClient(t *testing.T) {
 }
 
 func TestGoneAnswersWhoWaits(t *testing.T) {
-	client, _, _ := pair(t)
+	client, _, _ := connPair(t)
 	before, after := &recordingReply{}, &recordingReply{}
 	client.Send(&task.Info{Task: 1, Reply: before})
 	client.Gone(task.ErrLost)
@@ -100,16 +100,16 @@ func TestGoneAnswersWhoWaits(t *testing.T) {
 }
 
 func TestGoFunctionsStayHere(t *testing.T) {
-	client, _, got := pair(t)
+	client, _, got := connPair(t)
 	f := &recordingReply{}
-	client.Send(&task.Select{Path: whole(t, &path.Func{Name: "mine"}), Reply: f})
+	client.Send(&task.Select{Path: allPath(t, &path.Func{Name: "mine"}), Reply: f})
 	if f.err == nil || !strings.Contains(f.err.Error(), "mine, which exists only in this program") || len(*got) != 0 || len(client.calls) != 0 {
 		t.Errorf("got %v, and the worker %v", f.err, *got)
 	}
 }
 
 func TestMalformed(t *testing.T) {
-	client, _, got := pair(t)
+	client, _, got := connPair(t)
 	for _, b := range []string{"", "\x00", "\x01", "\x01junk", "\x02", "\x02\x05junk", "\x03", "\x03\x05junk", "\x09\x01"} {
 		worker := NewConn(client.prog, func([]byte) error { return nil }, func(m task.Message) { *got = append(*got, m) })
 		if err := worker.Receive([]byte(b)); err == nil {

@@ -8,28 +8,26 @@ import (
 // heartbeat responses, because later messages carry the same information. This is safe because Raft tolerates lost
 // messages.
 
-// answerEvery is how often an idle follower answers heartbeats, in milliseconds. It must be well below the interval in
-// which a leader checks its quorum.
-const answerEvery = 250
+// heartbeatRespInterval is how often an idle follower answers heartbeats, in milliseconds. It must be well below the
+// interval in which a leader checks its quorum.
+const heartbeatRespInterval = 250
 
 type coalescing struct {
-	// The probing flag keeps shouldOmit from dropping a probe. A probe is an empty append with which the leader checks
-	// whether a follower lacks entries. Raft sends probes while it handles a heartbeat response or a rejection, so the
-	// flag is set during that time.
+	// probing is set while the leader handles a heartbeat response or a rejection. An empty append that Raft sends then
+	// is a probe for missing entries, and must not be omitted.
 	probing bool
 	// redundantHeartbeat is set while a follower handles a heartbeat that it need not answer.
 	redundantHeartbeat bool
-	// answerAt is the time at which the follower's next heartbeat response is due.
-	answerAt int64
+	// nextRespAt is the time at which the follower's next heartbeat response is due.
+	nextRespAt int64
 }
 
-// classify inspects a message before Raft handles it, and sets the flags n.probing and n.redundantHeartbeat. The flags
-// help decide which of Raft's responses can be omitted. After the responses have been sent, classify(nil) clears both
-// flags.
+// classify sets the flags that shouldOmit uses to filter Raft's responses to m. Call it before Raft handles m, and
+// again with nil afterwards to clear the flags.
 func (n *Node) classify(m *pb.Message) {
 	n.probing = m.GetType() == pb.MsgHeartbeatResp || m.GetReject()
-	n.redundantHeartbeat = m.GetType() == pb.MsgHeartbeat && len(m.GetContext()) == 0 && n.now < n.answerAt &&
-		m.GetTerm() == n.hard.term && m.GetFrom() == n.leader && m.GetCommit() == n.last
+	n.redundantHeartbeat = m.GetType() == pb.MsgHeartbeat && len(m.GetContext()) == 0 && n.now < n.nextRespAt &&
+		m.GetTerm() == n.hard.term && m.GetFrom() == n.leader && m.GetCommit() == n.lastIndex
 }
 
 // shouldOmit reports whether an outgoing message is redundant and should not be sent.
@@ -46,7 +44,7 @@ func (n *Node) shouldOmit(m *pb.Message) bool {
 		if n.redundantHeartbeat && len(m.GetContext()) == 0 {
 			return true
 		}
-		n.answerAt = n.now + answerEvery
+		n.nextRespAt = n.now + heartbeatRespInterval
 	}
 	return false
 }

@@ -14,8 +14,7 @@ func (g *group) roles() (leader, a, b uint64) {
 	return leader, leader%3 + 1, (leader+1)%3 + 1
 }
 
-// startInDoubt starts a replica that is "in doubt" (see doubt.go), as if the last write to its store had been only
-// partially written.
+// startInDoubt starts a replica as if the last write to its store were incomplete (see doubt.go).
 func (g *group) startInDoubt(id uint64) {
 	g.start(id)
 	g.nodes[id].doubt = doubt{true, map[uint64]voteRequest{}}
@@ -45,7 +44,7 @@ func TestReplicaInDoubtWaitsForTheOtherCopy(t *testing.T) {
 		leader, a, b := g.loseAckedWrites()
 		g.startInDoubt(a)
 		g.start(b)
-		if g.pass(5000); g.leader() != nil {
+		if g.advance(5000); g.leader() != nil {
 			t.Fatalf("seed %d: replica %d leads without the acknowledged writes", seed, g.leader().id)
 		}
 		g.verify()
@@ -53,7 +52,7 @@ func TestReplicaInDoubtWaitsForTheOtherCopy(t *testing.T) {
 			t.Errorf("seed %d: replica %d leads, but only %d had all writes", seed, g.leader().id, leader)
 		}
 
-		g.pass(500) // wait for a heartbeat, which confirms that the replica's log is complete
+		g.advance(500) // wait for a heartbeat, which confirms that the replica's log is complete
 		g.stop(leader)
 		g.commit(10)
 	}
@@ -120,13 +119,13 @@ func TestConfirmationSurvivesShrinking(t *testing.T) {
 	for seed := range uint64(3) {
 		g := newGroup(t, seed, 2)
 		l := g.settle()
-		g.want(l.id)
-		asked, confirmed := 0, 0
+		g.setMembers(l.id)
+		requested, confirmed := 0, 0
 		g.runUntil("the group shrinks", func() bool {
-			asked++
+			requested++
 			l.Confirm(g.now, l.Leading(), func() { confirmed++ })
 			return l.Status().Settled == g.members.Generation
 		})
-		g.runUntil("all reads are confirmed", func() bool { return confirmed == asked })
+		g.runUntil("all reads are confirmed", func() bool { return confirmed == requested })
 	}
 }

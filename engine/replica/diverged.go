@@ -24,8 +24,8 @@ func (n *Node) checkAgreement(m *pb.Message) {
 			n.checkEntry(e.GetIndex(), e.GetTerm())
 		}
 	case pb.MsgSnap:
-		at := m.GetSnapshot().GetMetadata()
-		n.checkEntry(at.GetIndex(), at.GetTerm())
+		meta := m.GetSnapshot().GetMetadata()
+		n.checkEntry(meta.GetIndex(), meta.GetTerm())
 	}
 }
 

@@ -45,8 +45,7 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 	case pb.MsgPreVote, pb.MsgVote:
 		c := voteRequest{position{m.GetIndex(), m.GetLogTerm()}, m.GetTerm()}
 		n.voteRequests[m.GetFrom()] = c
-		// Do not withhold a vote request from Raft if its term is outdated. Raft must reject such a request, so that
-		// the candidate learns the current term.
+		// Pass a request with an outdated term to Raft, whose rejection tells the candidate the current term.
 		return c.term >= n.hard.term && !n.isMostUpToDate(c)
 	// A pre-vote response means that this replica is the candidate. After winning the pre-vote, it would vote for
 	// itself, so its own log must also pass isMostUpToDate.
@@ -65,23 +64,21 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 func (n *Node) isMostUpToDate(c voteRequest) bool {
 	conf := n.members.conf
 	for _, id := range slices.Concat(conf.GetVoters(), conf.GetVotersOutgoing()) {
-		other, heard := n.voteRequests[id]
-		if id != n.id && (!heard || c.last.compare(other.last) < 0 || c.term < other.term) {
+		other, ok := n.voteRequests[id]
+		if id != n.id && (!ok || c.last.compare(other.last) < 0 || c.term < other.term) {
 			return false
 		}
 	}
 	return true
 }
 
-// resolveDoubt clears n.inDoubt once it is certain that the replica has not lost any committed entries. It is called
-// after Raft has handled a message.
+// resolveDoubt clears n.inDoubt once the replica is certain to have all committed entries. It is called after Raft has
+// handled a message, and requires two conditions.
 //
-// There are two conditions. The first is that the replica is the leader, or has accepted a heartbeat of the current
-// term. The heartbeat proves that no acknowledged, committed entry is missing: it names the last such entry, and Raft
-// stops a replica that lacks that entry.
+// First, the replica leads, or has accepted a heartbeat of the current term. A heartbeat names the last committed entry
+// that the replica has acknowledged. If that entry were missing, Raft would have stopped the replica.
 //
-// The second condition is that the replica has applied an entry of the current term. That proves that the replica also
-// has all committed entries of earlier terms.
+// Second, the replica has applied an entry of the current term, so it also has all committed entries of earlier terms.
 func (n *Node) resolveDoubt(m *pb.Message) {
 	confirmed := m.GetType() == pb.MsgHeartbeat && m.GetTerm() == n.hard.term || n.leadingTerm != 0
 	if n.inDoubt && confirmed && n.applied.term == n.hard.term {

@@ -17,9 +17,10 @@ func (n *Node) followers() []Follower {
 		if id == n.id {
 			return
 		}
-		at, heard := n.contact[id]
+		lastContact, ok := n.lastContact[id]
 		f := Follower{
-			ID: id, Voter: kind == raft.ProgressTypePeer, Match: p.Match, Active: heard && n.now-at < activeFor,
+			ID: id, Voter: kind == raft.ProgressTypePeer, Match: p.Match,
+			Active:   ok && n.now-lastContact < activeWindow,
 			Snapshot: p.State == tracker.StateSnapshot,
 		}
 		f.Current = f.Active && p.State == tracker.StateReplicate && p.Match >= n.recentCommit[0]
@@ -34,7 +35,7 @@ func (n *Node) slowestFollower() uint64 {
 	index := uint64(math.MaxUint64)
 	for _, f := range n.followers() {
 		if f.Active {
-			index = min(index, max(f.Match, n.snapshotAt[f.ID]))
+			index = min(index, max(f.Match, n.snapshotIndex[f.ID]))
 		}
 	}
 	return index

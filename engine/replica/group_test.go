@@ -72,7 +72,7 @@ func newGroup(t *testing.T, seed uint64, size int) *group {
 	for range size {
 		ids = append(ids, g.add())
 	}
-	g.want(ids...)
+	g.setMembers(ids...)
 	return g
 }
 
@@ -122,7 +122,7 @@ func (g *group) stop(id uint64) {
 }
 
 // crash crashes a replica. The given percentage of its unsynced data survives.
-func (g *group) crash(id uint64, keep int) {
+func (g *group) crash(id uint64, keepPercent int) {
 	m := g.nodes[id]
 	if m.Node == nil {
 		return
@@ -132,12 +132,12 @@ func (g *group) crash(id uint64, keep int) {
 			j.Run()
 		}
 	}
-	disk := m.disk.Crash(keep, rand.New(rand.NewPCG(g.rng.Uint64(), 0)))
+	disk := m.disk.Crash(keepPercent, rand.New(rand.NewPCG(g.rng.Uint64(), 0)))
 	g.stop(id)
 	m.disk = disk
 }
 
-func (g *group) want(ids ...uint64) {
+func (g *group) setMembers(ids ...uint64) {
 	g.members = Members{g.members.Generation + 1, ids}
 	for _, id := range g.ids() {
 		if m := g.nodes[id]; m.Node != nil {
@@ -203,17 +203,17 @@ func (g *group) run(id uint64, m *member) {
 	}
 }
 
-func (g *group) pass(millis int) {
+func (g *group) advance(millis int) {
 	for range millis {
 		g.step()
 	}
 }
 
 // runUntil runs the simulation until a condition holds, and returns the elapsed simulated time.
-func (g *group) runUntil(what string, holds func() bool) int64 {
+func (g *group) runUntil(what string, cond func() bool) int64 {
 	g.t.Helper()
 	began := g.now
-	for !holds() {
+	for !cond() {
 		if g.step(); g.now-began > 120_000 {
 			for _, id := range g.ids() {
 				if m := g.nodes[id]; m.Node != nil {
@@ -243,7 +243,9 @@ func (g *group) settle() *member {
 	g.runUntil("the group settles", func() bool {
 		l := g.leader()
 		return l != nil && l.Status().Settled == g.members.Generation &&
-			!slices.ContainsFunc(g.members.IDs, func(id uint64) bool { return g.nodes[id].applied.index != l.last })
+			!slices.ContainsFunc(g.members.IDs, func(id uint64) bool {
+				return g.nodes[id].applied.index != l.lastIndex
+			})
 	})
 	return g.leader()
 }
@@ -280,16 +282,16 @@ func (g *group) commit(size int) {
 	})
 }
 
-// read checks for stale reads. It looks for the last acknowledged write on replica m, and then asks a quorum to confirm
-// that m is the leader. If the quorum confirms, the write must have been found.
-func (g *group) read(m *member) {
+// checkRead detects stale reads. It looks for the last acknowledged write on replica m, and then asks a quorum to
+// confirm that m is the leader. If the quorum confirms, the write must have been found.
+func (g *group) checkRead(m *member) {
 	if len(g.acked) == 0 {
 		return
 	}
 	n := g.acked[len(g.acked)-1]
-	saw := g.has(m, lastKey(n))
+	found := g.has(m, lastKey(n))
 	m.Confirm(g.now, m.Leading(), func() {
-		if !saw {
+		if !found {
 			g.t.Errorf("replica %d confirmed a read that missed write %d", m.id, n)
 		}
 	})

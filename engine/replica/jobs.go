@@ -47,10 +47,10 @@ type lanes struct {
 	// clearTorn is set if the store's torn-write marker should be removed, because the replica's log has turned out to
 	// be complete (see doubt.go).
 	clearTorn bool
-	// "parts" collects the data of a batch that spans several log entries, until the last entry is applied. partsTerm
-	// is the term of those entries.
-	parts     []byte
-	partsTerm uint64
+	// partialBatch collects the data of a batch that spans several log entries, until the last entry is applied.
+	// partialTerm is the term of those entries.
+	partialBatch []byte
+	partialTerm  uint64
 }
 
 // logWrite is Raft's request to write to the log. hard is Raft's term, vote and commit index at the time of the
@@ -69,13 +69,13 @@ type committedEntry struct {
 func (n *Node) queueAppend(m *pb.Message) {
 	if !raft.IsEmptySnap(m.GetSnapshot()) {
 		n.installing, n.incoming = n.incoming, nil
-		n.members, n.last = n.installing.state.membership, n.installing.state.index
+		n.members, n.lastIndex = n.installing.state.membership, n.installing.state.index
 		n.tail = Tail{m.GetSnapshot().GetMetadata().GetTerm()}
 	}
 	if es := m.GetEntries(); len(es) > 0 {
 		last := es[len(es)-1].GetIndex()
 		n.tail = n.tailAfter(last, es)
-		n.last = last
+		n.lastIndex = last
 	}
 	n.appends = append(n.appends, logWrite{m, n.hard})
 }
@@ -146,7 +146,7 @@ func (n *Node) logJob() *Job {
 	n.appends = slices.Clone(n.appends[count:])
 
 	db, stored, hard := n.cfg.DB, n.storedHard, writes[count-1].hard
-	before, last, truncated := n.log.base, n.log.last(), n.truncatePending
+	base, last, truncated := n.log.base, n.log.last(), n.truncatePending
 	var snapshot *incomingSnapshot
 	if !raft.IsEmptySnap(writes[0].GetSnapshot()) {
 		snapshot, last, truncated = n.installing, n.installing.state.index, false
@@ -163,7 +163,7 @@ func (n *Node) logJob() *Job {
 	if needed || snapshot != nil {
 		n.storedHard, n.truncatePending = hard, false
 	}
-	n.writeBegins(size)
+	n.startWriteTimer(size)
 
 	run := func() error {
 		b := db.NewBatch()
@@ -182,8 +182,8 @@ func (n *Node) logJob() *Job {
 			return nil
 		}
 		if truncated {
-			b.DeleteRange(entryKey(0), entryKey(before.index+1))
-			b.Set(storage.LogPrefix(), numbers(nil, before.index, before.term))
+			b.DeleteRange(entryKey(0), entryKey(base.index+1))
+			b.Set(storage.LogPrefix(), appendNumbers(nil, base.index, base.term))
 		}
 		var buf []byte
 		for _, w := range writes {
@@ -201,7 +201,7 @@ func (n *Node) logJob() *Job {
 	return &Job{lane: LogLane, run: run, done: func() {
 		if snapshot != nil {
 			*n.log = logStore{db: db, base: snapshot.state.position}
-			n.applied, n.parts, n.installing, n.truncatePending = snapshot.state, nil, nil, false
+			n.applied, n.partialBatch, n.installing, n.truncatePending = snapshot.state, nil, nil, false
 		}
 		for _, w := range writes {
 			if es := w.GetEntries(); len(es) > 0 {
@@ -221,7 +221,7 @@ func (n *Node) logJob() *Job {
 // middle of a proposal.
 func (n *Node) applyJob() *Job {
 	db, entries, responses := n.cfg.DB, n.commits, n.applyResponses
-	state, parts, partsTerm := n.applied, n.parts, n.partsTerm
+	state, parts, partsTerm := n.applied, n.partialBatch, n.partialTerm
 	clearTorn, observe := n.clearTorn, n.cfg.Observe
 	n.commits, n.applyResponses, n.clearTorn = nil, nil, false
 	var terms []uint64 // the term of each proposal that this job completes
@@ -283,7 +283,7 @@ func (n *Node) applyJob() *Job {
 		return write()
 	}
 	return &Job{lane: ApplyLane, run: run, done: func() {
-		n.applied, n.parts, n.partsTerm = state, parts, partsTerm
+		n.applied, n.partialBatch, n.partialTerm = state, parts, partsTerm
 		n.unappliedChanges -= changes
 		for _, term := range terms {
 			n.proposalApplied(term)

@@ -15,15 +15,15 @@ type leadership struct {
 	leadingTerm, lastLedTerm uint64
 	// proposals holds the "done" callback of each Propose call whose batch has not been applied yet, in log order.
 	proposals []func()
-	// These fields hold the pending callbacks of Node.Confirm. Those in "confirming" wait for the current ReadIndex
-	// request, whose ID is n.round. Those in "unconfirmed" wait for the next request.
-	confirming, unconfirmed []func()
-	round                   uint64
-	roundBegan              int64
+	// These are the pending callbacks of Node.Confirm. The in-flight ones wait for the current ReadIndex request,
+	// readID. The queued ones wait for the next request.
+	inFlightConfirms, queuedConfirms []func()
+	readID                           uint64
+	readSentAt                       int64
 
 	wanted Members
-	// changedAt is the log index of the last membership change that this replica proposed.
-	changedAt uint64
+	// confChangeIndex is the log index of the last membership change that this replica proposed.
+	confChangeIndex uint64
 }
 
 // Leading returns the term in which this replica may serve as the leader, or 0.
@@ -44,7 +44,7 @@ func (n *Node) updateLeading() {
 }
 
 func (n *Node) stopLeading() {
-	n.leadingTerm, n.proposals, n.confirming, n.unconfirmed, n.changedAt = 0, nil, nil, nil, 0
+	n.leadingTerm, n.proposals, n.inFlightConfirms, n.queuedConfirms, n.confChangeIndex = 0, nil, nil, nil, 0
 }
 
 // The data of a log entry consists of the format byte, one of the following marker bytes, and a part of an encoded
@@ -97,9 +97,8 @@ func (n *Node) Propose(now int64, term uint64, p Proposal, done func()) {
 	})
 }
 
-// proposalApplied is called after a batch of the given term has been applied. If this replica is the leader of that
-// term, the method runs the batch's callback. That callback is first in n.proposals, because batches are applied in the
-// order in which they were proposed.
+// proposalApplied runs the callback of a batch that has just been applied, if this replica leads in the batch's term.
+// Batches are applied in the order in which they were proposed, so the callback is the first in n.proposals.
 func (n *Node) proposalApplied(term uint64) {
 	if term == n.leadingTerm {
 		done := n.proposals[0]
@@ -114,44 +113,44 @@ func (n *Node) proposalApplied(term uint64) {
 func (n *Node) Confirm(now int64, term uint64, done func()) {
 	n.runAndDrain(now, func() {
 		if term == n.leadingTerm && term != 0 {
-			n.unconfirmed = append(n.unconfirmed, done)
-			n.nextRound()
+			n.queuedConfirms = append(n.queuedConfirms, done)
+			n.maybeSendReadIndex()
 		}
 	})
 }
 
-func (n *Node) nextRound() {
-	if len(n.confirming) == 0 && len(n.unconfirmed) > 0 {
-		n.confirming, n.unconfirmed = n.unconfirmed, nil
-		n.beginRound()
+func (n *Node) maybeSendReadIndex() {
+	if len(n.inFlightConfirms) == 0 && len(n.queuedConfirms) > 0 {
+		n.inFlightConfirms, n.queuedConfirms = n.queuedConfirms, nil
+		n.sendReadIndex()
 	}
 }
 
-func (n *Node) beginRound() {
-	n.round, n.roundBegan = n.round+1, n.now
-	n.raw.ReadIndex(numbers(nil, n.round))
+func (n *Node) sendReadIndex() {
+	n.readID, n.readSentAt = n.readID+1, n.now
+	n.raw.ReadIndex(appendNumbers(nil, n.readID))
 }
 
-// retryRound resends a ReadIndex request that has timed out. Raft can drop such a request, for example when the group
-// shrinks to one voter.
+// retryReadIndex resends a ReadIndex request that has timed out. Raft can drop such a request, for example when the
+// group shrinks to one voter.
 //
 // The timeout is long enough that only dropped requests are resent. If the followers are merely slow to respond, the
 // leader steps down before the timeout expires.
-func (n *Node) retryRound() {
-	if len(n.confirming) > 0 && n.now-n.roundBegan > 2*quorumCheck {
-		n.beginRound()
+func (n *Node) retryReadIndex() {
+	if len(n.inFlightConfirms) > 0 && n.now-n.readSentAt > 2*quorumCheckInterval {
+		n.sendReadIndex()
 	}
 }
 
-func (n *Node) confirmed(round []byte) {
-	if !bytes.Equal(round, numbers(nil, n.round)) {
+func (n *Node) finishReadIndex(id []byte) {
+	if !bytes.Equal(id, appendNumbers(nil, n.readID)) {
 		return
 	}
-	for _, done := range n.confirming {
+	for _, done := range n.inFlightConfirms {
 		done()
 	}
-	n.confirming = nil
-	n.nextRound()
+	n.inFlightConfirms = nil
+	n.maybeSendReadIndex()
 }
 
 // HandOver ends the replica's leadership and asks the voter with the given ID to take over. If the ID is 0, it asks the

@@ -43,7 +43,7 @@ func entryKey(index uint64) []byte { return binary.BigEndian.AppendUint64(storag
 func entrySize(e *pb.Entry) int { return len(e.GetData()) + entryOverhead }
 
 func encodeEntry(b []byte, e *pb.Entry) []byte {
-	return append(numbers(b, e.GetTerm(), uint64(e.GetType())), e.GetData()...)
+	return append(appendNumbers(b, e.GetTerm(), uint64(e.GetType())), e.GetData()...)
 }
 
 // openLog indexes the stored log.
@@ -114,10 +114,10 @@ func (l *logStore) trimCache(applied uint64) {
 	}
 }
 
-// truncate removes the oldest entries from l until the log is at most size bytes long. Entries with a log index above
-// limit are always kept. The store is not changed.
-func (l *logStore) truncate(size int64, limit uint64) {
-	for l.size > size && l.base.index < limit {
+// truncate removes the oldest entries from l until the log fits in maxBytes, but removes none after maxIndex. The store
+// is not changed.
+func (l *logStore) truncate(maxBytes int64, maxIndex uint64) {
+	for l.size > maxBytes && l.base.index < maxIndex {
 		l.base = position{l.base.index + 1, l.entries[0].term}
 		l.size -= int64(l.entries[0].size)
 		l.entries = l.entries[1:]

@@ -30,7 +30,7 @@ func (n *Node) SetMembers(now int64, m Members) {
 // n.wanted must be set and up to date, and no other change may be in progress.
 func (n *Node) canChangeMembers() bool {
 	return n.leadingTerm != 0 && len(n.wanted.IDs) > 0 && n.wanted.Generation >= n.members.generation &&
-		len(n.members.conf.GetVotersOutgoing()) == 0 && n.unappliedChanges == 0 && n.applied.index >= n.changedAt
+		len(n.members.conf.GetVotersOutgoing()) == 0 && n.unappliedChanges == 0 && n.applied.index >= n.confChangeIndex
 }
 
 func (n *Node) changeMembers() {
@@ -41,9 +41,10 @@ func (n *Node) changeMembers() {
 	if len(changes) == 0 {
 		return
 	}
-	if n.raw.ProposeConfChange(&pb.ConfChangeV2{Changes: changes, Context: numbers(nil, n.wanted.Generation)}) == nil {
+	change := &pb.ConfChangeV2{Changes: changes, Context: appendNumbers(nil, n.wanted.Generation)}
+	if n.raw.ProposeConfChange(change) == nil {
 		n.drain()
-		n.changedAt = n.last
+		n.confChangeIndex = n.lastIndex
 	}
 }
 

@@ -27,8 +27,8 @@ type Config struct {
 	KeepLog int64
 	// PartSize is the maximum size of an entry's data, and the size of a snapshot's chunks. The default is 1 MB.
 	PartSize int
-	// Coalesce roughly halves the number of messages. Heartbeats are then less frequent, and followers learn of a commit
-	// up to one heartbeat later. The simulator leaves it off, so that the stepper shows each commit at once.
+	// Coalesce roughly halves the number of messages. Heartbeats are then less frequent, and followers learn of a
+	// commit up to one heartbeat later. The simulator leaves it off, so that the stepper shows each commit at once.
 	Coalesce bool
 	// Observe is an optional callback. It is called after a proposal with Proposal.Observed has been applied, and
 	// before the next proposal is applied. It is not called for proposals that arrive in a snapshot.
@@ -45,12 +45,12 @@ type Node struct {
 	err error
 
 	// These fields mirror Raft's state, as of the last raft.Ready that was processed.
-	role    raft.StateType
-	leader  uint64
-	hard    hardState
-	last    uint64 // the last log index, including entries that are not stored yet
-	tail    Tail   // the terms of the last few log entries
-	members membership
+	role      raft.StateType
+	leader    uint64
+	hard      hardState
+	lastIndex uint64 // includes entries that are not stored yet
+	tail      Tail   // the terms of the last few log entries
+	members   membership
 
 	// storedHard is the Raft hard state (term, vote and commit index) that was last written to disk.
 	storedHard hardState
@@ -99,7 +99,7 @@ func Open(cfg Config, now int64) (*Node, error) {
 		raw, err := raft.NewRawNode(&raft.Config{
 			ID: n.id, Storage: raftStorage{n.log, n}, Applied: n.applied.index,
 			Logger:       logger{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}},
-			ElectionTick: int(quorumCheck / n.heartbeat()), HeartbeatTick: 1, CheckQuorum: true, PreVote: true,
+			ElectionTick: int(quorumCheckInterval / n.heartbeat()), HeartbeatTick: 1, CheckQuorum: true, PreVote: true,
 			MaxSizePerMsg: uint64(cfg.PartSize), MaxCommittedSizePerReady: 8 * uint64(cfg.PartSize),
 			MaxInflightMsgs: 256, MaxInflightBytes: 8 * uint64(cfg.PartSize),
 			AsyncStorageWrites: true, DisableProposalForwarding: true, StepDownOnRemoval: true,
@@ -131,13 +131,13 @@ func (n *Node) load() (err error) {
 	if n.log, err = openLog(db); err != nil {
 		return err
 	}
-	n.hard, n.last, n.members = n.storedHard, n.log.last(), n.applied.membership
-	n.tail = n.tailAfter(n.last, nil)
+	n.hard, n.lastIndex, n.members = n.storedHard, n.log.last(), n.applied.membership
+	n.tail = n.tailAfter(n.lastIndex, nil)
 	// Raise the commit index to the applied index. The stored commit index can be stale, because it is written only
 	// along with other changes.
 	n.hard.commit = max(n.hard.commit, n.applied.index)
-	if n.hard.commit > n.last {
-		return errMissing(n.last + 1)
+	if n.hard.commit > n.lastIndex {
+		return errMissing(n.lastIndex + 1)
 	}
 	return nil
 }
@@ -173,7 +173,7 @@ func (n *Node) Step(now int64, data []byte) error {
 			return ErrMalformed
 		}
 		if kind == chunkAck {
-			n.runAndDrain(now, func() { n.chunkAcked(c) })
+			n.runAndDrain(now, func() { n.handleChunkAck(c) })
 		} else {
 			n.runAndDrain(now, func() { n.receiveChunk(c) })
 		}
@@ -230,12 +230,12 @@ func (n *Node) runAndDrain(now int64, f func()) {
 
 func (n *Node) drain() {
 	for n.raw.HasReady() {
-		n.handle(n.raw.Ready())
+		n.handleReady(n.raw.Ready())
 	}
 	n.updateLeading()
 }
 
-func (n *Node) handle(rd raft.Ready) {
+func (n *Node) handleReady(rd raft.Ready) {
 	if s := rd.SoftState; s != nil {
 		n.role, n.leader = s.RaftState, s.Lead
 	}
@@ -256,7 +256,7 @@ func (n *Node) handle(rd raft.Ready) {
 		}
 	}
 	for _, r := range rd.ReadStates {
-		n.confirmed(r.RequestCtx)
+		n.finishReadIndex(r.RequestCtx)
 	}
 }
 

@@ -17,9 +17,9 @@ var (
 	firstSeed = flag.Uint64("first-seed", 1, "seed of the first run")
 )
 
-// torment runs a workload under random faults. The "unsynced" arguments are percentages. Each crash picks one at
-// random, and keeps that much of the data that the replica has not synced to disk.
-func torment(g *group, unsynced ...int) {
+// runWithFaults runs a workload under random faults. Each crash keeps a percentage of the replica's unsynced data,
+// chosen at random from keepPercents.
+func runWithFaults(g *group, keepPercents ...int) {
 	g.loss = 0.02
 	for range 6000 {
 		g.step()
@@ -30,13 +30,13 @@ func torment(g *group, unsynced ...int) {
 		m := g.nodes[id]
 		switch fault := g.rng.IntN(3000); {
 		case fault < 2:
-			g.crash(id, unsynced[g.rng.IntN(len(unsynced))])
+			g.crash(id, keepPercents[g.rng.IntN(len(keepPercents))])
 		case fault < 4:
 			m.isolated = true
 		case fault < 5 && len(g.nodes) < 6:
 			ids := slices.Clone(g.members.IDs)
 			ids[g.rng.IntN(len(ids))] = g.add()
-			g.want(ids...)
+			g.setMembers(ids...)
 		case fault < 35:
 			m.isolated = false
 			g.start(id)
@@ -48,7 +48,7 @@ func torment(g *group, unsynced ...int) {
 		case fault < 400:
 			g.write(m, g.rng.IntN(3000))
 		case fault < 600:
-			g.read(m)
+			g.checkRead(m)
 		}
 	}
 }
@@ -58,7 +58,7 @@ func TestSimRandomFaults(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+uint64(*seeds); seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			g := newGroup(t, seed, 3)
-			torment(g, 0, 50, 100)
+			runWithFaults(g, 0, 50, 100)
 			g.verify()
 			acked, terms, chunks = acked+len(g.acked), terms+len(g.leaders), chunks+g.chunks
 		})
@@ -73,7 +73,7 @@ func TestSeedReproducesRun(t *testing.T) {
 	var traces [2][]byte
 	for i := range traces {
 		g := newGroup(t, 7, 3)
-		torment(g, 0)
+		runWithFaults(g, 0)
 		traces[i] = g.trace.Sum(nil)
 	}
 	if !bytes.Equal(traces[0], traces[1]) {
@@ -119,7 +119,7 @@ func TestIsolatedFollowerDoesNotDisturbLeader(t *testing.T) {
 	g := newGroup(t, 1, 3)
 	term := g.settle().Leading()
 	g.nodes[3].isolated = true
-	g.pass(5000)
+	g.advance(5000)
 	g.verify()
 	if now := g.leader().Leading(); now != term {
 		t.Errorf("the term changed from %d to %d", term, now)
@@ -134,7 +134,7 @@ func TestCatchUp(t *testing.T) {
 		g := newGroup(t, 1, 3)
 		l := g.settle()
 		g.stop(3)
-		g.pass(activeFor)
+		g.advance(activeWindow)
 		for range c.writes {
 			g.commit(100)
 		}
@@ -171,7 +171,7 @@ func TestCoalesceSavesMessages(t *testing.T) {
 			g.commit(10)
 		}
 		busy, g.sent = g.sent, 0
-		g.pass(10_000)
+		g.advance(10_000)
 		idle = g.sent
 		if g.verify(); g.leader().Leading() != term {
 			t.Errorf("coalesce %t: the term changed from %d to %d", coalesce, term, g.leader().Leading())
@@ -210,13 +210,13 @@ func TestReplaceMembers(t *testing.T) {
 	g.commit(10)
 	stale := g.members
 	g.stop(2)
-	g.want(g.add(), g.add(), 3) // replaces the leader and a dead follower
+	g.setMembers(g.add(), g.add(), 3) // replaces the leader and a dead follower
 	l := g.settle()
 	if l.id == 1 {
 		t.Error("the removed replica still leads")
 	}
 	l.SetMembers(g.now, stale)
-	g.pass(1000)
+	g.advance(1000)
 	l.SetMembers(g.now, g.members)
 	if got := l.Status().Settled; got != g.members.Generation {
 		t.Errorf("an outdated list changed the group: %+v", l.Status())
@@ -238,8 +238,8 @@ func TestNewMemberGetsExistingData(t *testing.T) {
 
 func TestDamagedLog(t *testing.T) {
 	for name, lose := range map[string]func(m *member) uint64{
-		"middle": func(m *member) uint64 { return m.last - 1 },
-		"end":    func(m *member) uint64 { return m.last },
+		"middle": func(m *member) uint64 { return m.lastIndex - 1 },
+		"end":    func(m *member) uint64 { return m.lastIndex },
 	} {
 		g := newGroup(t, 1, 3)
 		g.settle()
@@ -290,9 +290,9 @@ func TestReset(t *testing.T) {
 	g.commit(10)
 	g.stop(2)
 	g.stop(3)
-	g.want(1, 2, 3, g.add()) // this membership change reaches the log, but cannot commit
+	g.setMembers(1, 2, 3, g.add()) // this membership change reaches the log, but cannot commit
 	g.runUntil("the leader steps down", func() bool { return survivor.Leading() == 0 })
-	g.want(1, g.add(), g.add())
+	g.setMembers(1, g.add(), g.add())
 	for range 2 { // check that repeating Reset does not remove the new members
 		g.stop(1)
 		db, err := storage.Open(storage.Options{Dir: "/data", Disk: survivor.disk})
@@ -340,7 +340,7 @@ func TestPatientFollowersOutlastSilence(t *testing.T) {
 	}
 	term := l.Leading()
 	g.stop(l.id)
-	if g.pass(patientTimeout - 500); g.leader() != nil {
+	if g.advance(patientTimeout - 500); g.leader() != nil {
 		t.Fatal("patient followers have elected a leader early")
 	}
 	for _, m := range g.nodes {

@@ -11,12 +11,11 @@ import (
 // Reset makes a stopped replica the only voter of its group, after a majority of the group has been lost. Committed
 // entries that this replica has not received are lost. None of the other replicas may ever rejoin.
 //
-// The generation argument must be higher than every earlier Members.Generation. The term argument must be higher than
-// every term that the group has used. Reset does nothing if the store has already reached the given generation, so it
-// is safe to repeat.
-func Reset(db *storage.DB, generation, term uint64) error {
+// newGeneration and newTerm must be higher than any generation and term that the group has used. Reset does nothing if
+// the store has already reached newGeneration, so it is safe to repeat.
+func Reset(db *storage.DB, newGeneration, newTerm uint64) error {
 	n := &Node{cfg: Config{DB: db}}
-	if err := n.load(); err != nil || n.applied.generation >= generation {
+	if err := n.load(); err != nil || n.applied.generation >= newGeneration {
 		return err
 	}
 	if n.applied.index == 0 {
@@ -24,7 +23,7 @@ func Reset(db *storage.DB, generation, term uint64) error {
 	}
 	b := db.NewBatch()
 	defer b.Close()
-	err := n.log.scan(n.applied.index+1, entryKey(n.last+1), func(e *pb.Entry) bool {
+	err := n.log.scan(n.applied.index+1, entryKey(n.lastIndex+1), func(e *pb.Entry) bool {
 		// Replace unapplied membership changes with empty entries, because they would bring the lost members back.
 		if e.GetType() != pb.EntryNormal {
 			b.Set(entryKey(e.GetIndex()), encodeEntry(nil, &pb.Entry{Term: e.Term}))
@@ -34,8 +33,8 @@ func Reset(db *storage.DB, generation, term uint64) error {
 	if err != nil {
 		return err
 	}
-	n.applied.membership = membership{&pb.ConfState{Voters: []uint64{n.id}}, generation}
+	n.applied.membership = membership{&pb.ConfState{Voters: []uint64{n.id}}, newGeneration}
 	b.Set(appliedKey, n.applied.encode())
-	b.Set(voteKey, hardState{term: max(term, n.hard.term+1), commit: n.hard.commit}.encode())
+	b.Set(voteKey, hardState{term: max(newTerm, n.hard.term+1), commit: n.hard.commit}.encode())
 	return db.Apply(b)
 }

@@ -22,8 +22,8 @@ const (
 )
 
 type snapshots struct {
-	transfers  map[uint64]*transfer // running transfers, keyed by follower ID
-	snapshotAt map[uint64]uint64    // the log index of the last snapshot sent to each follower
+	transfers     map[uint64]*transfer // running transfers, keyed by follower ID
+	snapshotIndex map[uint64]uint64    // the log index of the last snapshot sent to each follower
 	// transferID is the sequence number of the latest transfer. It is unique only within a term.
 	transferID uint64
 	// n.incoming is the snapshot that is being received. n.installing is a complete snapshot that Raft has accepted.
@@ -33,27 +33,27 @@ type snapshots struct {
 // chunk is a part of a snapshot. An acknowledgement is a chunk without data.
 type chunk struct {
 	from, term, transfer, seq uint64
-	// The "last" field is a flag (0 or 1) with two meanings. In a data chunk, 1 marks the end of the snapshot. In an
-	// acknowledgement, 1 means that the follower refuses the transfer.
-	last uint64
-	data []byte // an encoded batch with ascending keys
+	// endFlag is 1 if this message ends the transfer, and otherwise 0. In a data chunk, it marks the last chunk. In an
+	// acknowledgement, it means that the follower refuses the transfer.
+	endFlag uint64
+	data    []byte // an encoded batch with ascending keys
 }
 
 func (c chunk) encode(kind byte) []byte {
-	return append(numbers([]byte{format, kind}, c.from, c.term, c.transfer, c.seq, c.last), c.data...)
+	return append(appendNumbers([]byte{format, kind}, c.from, c.term, c.transfer, c.seq, c.endFlag), c.data...)
 }
 
 func decodeChunk(b []byte) (c chunk, ok bool) {
-	c.data, ok = readNumbers(b, &c.from, &c.term, &c.transfer, &c.seq, &c.last)
+	c.data, ok = readNumbers(b, &c.from, &c.term, &c.transfer, &c.seq, &c.endFlag)
 	return c, ok
 }
 
 // transfer is a snapshot that the leader is sending.
 type transfer struct {
-	export           *storage.Export
-	chunk            chunk // the chunk that awaits acknowledgement
-	sentAt, progress int64
-	failed           bool // the export failed because the store is corrupt
+	export             *storage.Export
+	chunk              chunk // the chunk that awaits acknowledgement
+	sentAt, progressAt int64
+	failed             bool // the export failed because the store is corrupt
 }
 
 func (n *Node) startTransfer(m *pb.Message) {
@@ -62,17 +62,17 @@ func (n *Node) startTransfer(m *pb.Message) {
 	export, err := n.cfg.DB.Export()
 	check(wrapReadError(err))
 	if n.transfers == nil {
-		n.transfers, n.snapshotAt = map[uint64]*transfer{}, map[uint64]uint64{}
+		n.transfers, n.snapshotIndex = map[uint64]*transfer{}, map[uint64]uint64{}
 	}
 	n.transferID++
 	n.transfers[to] = &transfer{export: export, chunk: chunk{from: n.id, term: m.GetTerm(), transfer: n.transferID}}
-	n.transfers[to].progress = n.now
+	n.transfers[to].progressAt = n.now
 	// Record the snapshot's log index. The exported data may be at a slightly later index.
-	n.snapshotAt[to] = m.GetSnapshot().GetMetadata().GetIndex()
-	n.nextChunk(to)
+	n.snapshotIndex[to] = m.GetSnapshot().GetMetadata().GetIndex()
+	n.sendNextChunk(to)
 }
 
-func (n *Node) nextChunk(to uint64) {
+func (n *Node) sendNextChunk(to uint64) {
 	t := n.transfers[to]
 	b := storage.NewDetachedBatch()
 	more, err := t.export.Next(func(key, val []byte) bool {
@@ -86,8 +86,8 @@ func (n *Node) nextChunk(to uint64) {
 	}
 	check(err)
 	t.chunk.seq++
-	if t.chunk.data, t.progress = b.Bytes(), n.now; !more {
-		t.chunk.last = 1
+	if t.chunk.data, t.progressAt = b.Bytes(), n.now; !more {
+		t.chunk.endFlag = 1
 	}
 	n.sendChunk(to)
 }
@@ -98,16 +98,16 @@ func (n *Node) sendChunk(to uint64) {
 	n.outbox = append(n.outbox, Message{To: to, Bulk: true, Data: t.chunk.encode(chunkMessage)})
 }
 
-func (n *Node) chunkAcked(ack chunk) {
+func (n *Node) handleChunkAck(ack chunk) {
 	t := n.transfers[ack.from]
 	switch {
 	case t == nil || t.failed || ack.term != t.chunk.term || ack.transfer != t.chunk.transfer || ack.seq != t.chunk.seq:
-	case ack.last == 1:
+	case ack.endFlag == 1:
 		n.reportTransfer(ack.from, raft.SnapshotFailure)
-	case t.chunk.last == 1:
+	case t.chunk.endFlag == 1:
 		n.reportTransfer(ack.from, raft.SnapshotFinish)
 	default:
-		n.nextChunk(ack.from)
+		n.sendNextChunk(ack.from)
 	}
 }
 
@@ -116,8 +116,8 @@ func (n *Node) retryTransfers() {
 		t := n.transfers[to]
 		// Allow extra time for a large chunk. Records are not split, so a chunk is at least as large as its largest
 		// record.
-		extra := int64(len(t.chunk.data)) * 1000 / slowBytes
-		if n.now-t.progress > transferTimeout+extra {
+		extra := int64(len(t.chunk.data)) * 1000 / minBytesPerSecond
+		if n.now-t.progressAt > transferTimeout+extra {
 			n.reportTransfer(to, raft.SnapshotFailure)
 		} else if n.now-t.sentAt > chunkRetry+extra && !t.failed {
 			n.sendChunk(to)
@@ -153,7 +153,7 @@ type incomingSnapshot struct {
 func (n *Node) receiveChunk(c chunk) {
 	ack := chunk{from: n.id, term: c.term, transfer: c.transfer, seq: c.seq}
 	if !n.acceptChunk(c) {
-		ack.last = 1
+		ack.endFlag = 1
 	}
 	n.outbox = append(n.outbox, Message{To: c.from, Data: ack.encode(chunkAck)})
 }
@@ -190,8 +190,8 @@ func (n *Node) acceptChunk(c chunk) bool {
 			check(err)
 		}
 	})
-	if c.last == 1 {
-		check(in.tables.Set(storage.LogPrefix(), numbers(nil, in.state.index, in.state.term)))
+	if c.endFlag == 1 {
+		check(in.tables.Set(storage.LogPrefix(), appendNumbers(nil, in.state.index, in.state.term)))
 		n.step(&pb.Message{
 			Type: pb.MsgSnap.Enum(), From: &c.from, To: new(n.id), Term: &c.term, Snapshot: in.state.snapshot(),
 		})

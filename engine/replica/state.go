@@ -43,7 +43,7 @@ type appliedState struct {
 }
 
 func (a appliedState) encode() []byte {
-	return append(numbers([]byte{format}, a.index, a.term, a.generation), marshal(a.conf)...)
+	return append(appendNumbers([]byte{format}, a.index, a.term, a.generation), marshal(a.conf)...)
 }
 
 // decodeApplied decodes the stored state. An empty value is the state of a replica that has no snapshot yet.
@@ -70,11 +70,11 @@ func errFormat(found byte) error {
 // hardState is what Raft requires a replica to remember besides its log.
 type hardState struct{ term, vote, commit uint64 }
 
-func (h hardState) encode() []byte { return numbers(nil, h.term, h.vote, h.commit) }
+func (h hardState) encode() []byte { return appendNumbers(nil, h.term, h.vote, h.commit) }
 
-// bootstrapAt is the log position at which a new group starts. The store may hold data that predates the log, so every
-// member that joins later needs a snapshot. Starting above index 0 makes the log look truncated, which forces Raft to
-// send that snapshot.
+// bootstrapAt is the log position at which a new group starts. It is above 0 so that the log looks truncated, which
+// forces Raft to send a snapshot to every member that joins later. Those members need one, because the store may hold
+// data that predates the log.
 var bootstrapAt = position{index: 10, term: 1}
 
 // Init prepares db as the store of the replica with the given ID, which must not be 0.
@@ -84,10 +84,10 @@ var bootstrapAt = position{index: 10, term: 1}
 func Init(db *storage.DB, id uint64, voters []uint64) error {
 	b := db.NewBatch()
 	defer b.Close()
-	b.Set(idKey, numbers(nil, id))
+	b.Set(idKey, appendNumbers(nil, id))
 	if len(voters) > 0 {
 		b.Set(appliedKey, appliedState{bootstrapAt, membership{conf: &pb.ConfState{Voters: voters}}}.encode())
-		b.Set(storage.LogPrefix(), numbers(nil, bootstrapAt.index, bootstrapAt.term))
+		b.Set(storage.LogPrefix(), appendNumbers(nil, bootstrapAt.index, bootstrapAt.term))
 		b.Set(voteKey, hardState{term: bootstrapAt.term, commit: bootstrapAt.index}.encode())
 	}
 	return db.Apply(b)
@@ -136,7 +136,7 @@ func wrapDamaged(err error) error {
 	return fmt.Errorf("%w: %w", ErrDamaged, err)
 }
 
-func numbers(b []byte, ns ...uint64) []byte {
+func appendNumbers(b []byte, ns ...uint64) []byte {
 	for _, n := range ns {
 		b = binary.AppendUvarint(b, n)
 	}

@@ -36,8 +36,8 @@ type Status struct {
 	// Settled is the Generation of the last SetMembers request, once the group consists of exactly the requested
 	// voters. Until then it is 0.
 	Settled uint64
-	// Unwanted is true if this leader is no longer wanted in the group, so the caller should call HandOver. It is set
-	// once all members requested with SetMembers are voters, if this leader is not among them.
+	// Unwanted is true if the caller should call HandOver: the members requested with SetMembers are all voters, and
+	// this leader is not one of them.
 	Unwanted bool
 }
 
@@ -60,7 +60,7 @@ func (n *Node) Leader() uint64 { return n.leader }
 func (n *Node) Status() Status {
 	s := Status{
 		ID: n.id, Role: RoleLearner, Term: n.hard.term, Vote: n.hard.vote, Leader: n.leader,
-		Last: n.last, Commit: n.hard.commit, Applied: n.applied.index, Tail: n.tail,
+		Last: n.lastIndex, Commit: n.hard.commit, Applied: n.applied.index, Tail: n.tail,
 	}
 	conf := n.members.conf
 	switch {
@@ -71,8 +71,8 @@ func (n *Node) Status() Status {
 	case slices.Contains(conf.GetVoters(), n.id) || slices.Contains(conf.GetVotersOutgoing(), n.id):
 		s.Role = RoleFollower
 	}
-	missing := func(id uint64) bool { return !slices.Contains(conf.GetVoters(), id) }
-	if n.canChangeMembers() && !slices.ContainsFunc(n.wanted.IDs, missing) {
+	notVoter := func(id uint64) bool { return !slices.Contains(conf.GetVoters(), id) }
+	if n.canChangeMembers() && !slices.ContainsFunc(n.wanted.IDs, notVoter) {
 		s.Unwanted = !slices.Contains(n.wanted.IDs, n.id)
 		if len(conf.GetVoters()) == len(n.wanted.IDs) && len(conf.GetLearners()) == 0 {
 			s.Settled = n.wanted.Generation

@@ -5,16 +5,15 @@ import pb "go.etcd.io/raft/v3/raftpb"
 // Tail holds the terms of the last entries of a log, newest first. A term is 0 if the log does not have that entry.
 type Tail [3]uint64
 
-// tailAfter returns the Tail that the log will have once the entries in es are appended. The "last" argument is the
-// log's last index after that append. Terms are read from memory where possible, because the newest entries may not be
-// on disk yet.
-func (n *Node) tailAfter(last uint64, es []*pb.Entry) (tail Tail) {
-	for back := range min(uint64(len(tail)), last) {
-		switch index := last - back; {
+// tailAfter returns the Tail that the log will have after es is appended, which makes newLast the last index. Terms are
+// read from memory where possible, because the newest entries may not be on disk yet.
+func (n *Node) tailAfter(newLast uint64, es []*pb.Entry) (tail Tail) {
+	for back := range min(uint64(len(tail)), newLast) {
+		switch index := newLast - back; {
 		case back < uint64(len(es)):
 			tail[back] = es[len(es)-1-int(back)].GetTerm()
-		case len(es) > 0 && n.last-index < uint64(len(tail)):
-			tail[back] = n.tail[n.last-index]
+		case len(es) > 0 && n.lastIndex-index < uint64(len(tail)):
+			tail[back] = n.tail[n.lastIndex-index]
 		default:
 			tail[back], _ = n.log.Term(index) // 0 if the entry has been compacted
 		}

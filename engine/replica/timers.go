@@ -13,30 +13,29 @@ import (
 const (
 	// heartbeat is the interval between a leader's ticks. slowHeartbeat is used instead if Config.Coalesce is set.
 	heartbeat, slowHeartbeat = 60, 100
-	// quorumCheck is the interval at which a leader checks that it has heard from a quorum.
-	quorumCheck = 900
+	// quorumCheckInterval is the interval at which a leader checks that it has heard from a quorum.
+	quorumCheckInterval = 900
 	// electionTimeout is how long a follower waits for a message from its leader. After that time, the follower forgets
 	// the leader and will vote for another replica. The follower itself campaigns at a random time between one and two
 	// timeouts.
 	electionTimeout = 300
 	// patientTimeout is the longer election timeout that SetPatient turns on.
 	patientTimeout = 5000
-	// activeFor is how long a follower counts as active after its last message.
-	activeFor = 1000
-	// A preferred replica (see Config.Preferred) campaigns every eagerRetry milliseconds during its first eagerFor
-	// milliseconds.
-	eagerRetry, eagerFor = 50, 1000
+	// activeWindow is how long a follower counts as active after its last message.
+	activeWindow = 1000
+	// A preferred replica (see Config.Preferred) campaigns every eagerInterval, until eagerDuration has passed since it
+	// started.
+	eagerInterval, eagerDuration = 50, 1000
 	// soleVoterDelay replaces the election timeout in a group with one voter.
 	soleVoterDelay = 5
-	// If a timer fires more than lateTimer milliseconds late, the process is assumed to have been paused or starved of
-	// CPU time.
-	lateTimer = 100
-	// A leader resigns if a log write takes longer than slowWrite milliseconds, plus one second per slowBytes bytes
-	// written.
-	slowWrite, slowBytes = 2000, 4 << 20
-	// slowDisk is the limit for timers.diskDelay, which measures how far the leader's disk lags behind the followers'
-	// disks. A leader that reaches the limit hands over to a follower.
-	slowDisk = 3000
+	// If a timer fires more than maxTimerDelay late, the process is assumed to have been paused or starved of CPU time.
+	maxTimerDelay = 100
+	// A leader resigns if a log write takes longer than writeTimeout, plus the time to write the data at
+	// minBytesPerSecond.
+	writeTimeout, minBytesPerSecond = 2000, 4 << 20
+	// maxDiskDelay is how far the leader's disk may lag behind the followers' disks before the leader hands over. See
+	// timers.diskDelay.
+	maxDiskDelay = 3000
 
 	never = math.MaxInt64
 )
@@ -44,29 +43,28 @@ const (
 type timers struct {
 	ticking                      bool // true while the replica runs a leader's timers
 	tickAt, forgetAt, campaignAt int64
-	// resignAt is when the leader resigns if it has not managed to hand over the leadership. writeLimit is the deadline
-	// for the log write in progress.
-	resignAt, writeLimit int64
-	eagerUntil           int64
-	// writeLast is the index of the last entry that is being written to disk. tickLast is the index of the log's last
-	// entry at the previous tick.
-	writeLast, tickLast uint64
+	// resignAt is when the leader resigns if its handover has not succeeded. writeDeadline applies to the log write in
+	// progress.
+	resignAt, writeDeadline int64
+	eagerUntil              int64
+	// These fields hold the log's last index at two moments: the start of the current write, and the previous tick.
+	writeIndex, tickIndex uint64
 	// overtaken is set if the followers' disks were ahead at the previous tick: they had already stored the entries
 	// that the leader was still writing.
 	overtaken bool
 	// diskDelay measures how far the leader's disk lags behind the followers' disks. It grows while the leader is
-	// writing entries that the followers have already stored. See slowDisk.
+	// writing entries that the followers have already stored.
 	diskDelay int64
 	// lostElections counts the elections since the replica last heard from a leader.
 	lostElections int
-	// electionPostponed is set if the election timer fired late and was restarted (see lateTimer). A message from a
+	// electionPostponed is set if the election timer fired late and was restarted (see maxTimerDelay). A message from a
 	// leader clears it.
 	electionPostponed bool
 	retired           bool
 	patient           bool
 
-	// contact maps each member's ID to the time of its last message.
-	contact map[uint64]int64
+	// lastContact maps each member's ID to the time of its last message.
+	lastContact map[uint64]int64
 	// recentCommit holds the commit index at the last few ticks, oldest first.
 	recentCommit [8]uint64
 }
@@ -79,9 +77,9 @@ func (n *Node) heartbeat() int64 {
 }
 
 func (n *Node) startTimers() {
-	n.contact = map[uint64]int64{}
+	n.lastContact = map[uint64]int64{}
 	if n.cfg.Preferred {
-		n.eagerUntil = n.now + eagerFor
+		n.eagerUntil = n.now + eagerDuration
 	}
 	n.resetElectionTimer()
 }
@@ -93,7 +91,7 @@ func (n *Node) resetElectionTimer() {
 	case len(voters) == 1 && voters[0] == n.id && len(conf.GetVotersOutgoing()) == 0:
 		n.campaignAt = n.now + soleVoterDelay
 	case n.now < n.eagerUntil:
-		n.campaignAt = n.now + eagerRetry
+		n.campaignAt = n.now + eagerInterval
 	case n.patient:
 		n.campaignAt = n.now + patientTimeout + n.cfg.Rand.Int64N(electionTimeout)
 	default:
@@ -103,13 +101,13 @@ func (n *Node) resetElectionTimer() {
 	}
 }
 
-// updateTimers resets the timers when this replica becomes the leader (leads is true) or stops being the leader.
-func (n *Node) updateTimers(leads bool) {
-	if leads == n.ticking {
+// updateTimers resets the timers when this replica becomes the leader or stops being the leader.
+func (n *Node) updateTimers(isLeader bool) {
+	if isLeader == n.ticking {
 		return
 	}
-	n.ticking, n.resignAt, n.eagerUntil, n.lostElections = leads, never, 0, 0
-	if !leads {
+	n.ticking, n.resignAt, n.eagerUntil, n.lostElections = isLeader, never, 0, 0
+	if !isLeader {
 		n.resetElectionTimer()
 		return
 	}
@@ -121,7 +119,7 @@ func (n *Node) updateTimers(leads bool) {
 
 // noteContact updates the timers for a message that is about to be handled.
 func (n *Node) noteContact(m *pb.Message) {
-	n.contact[m.GetFrom()] = n.now
+	n.lastContact[m.GetFrom()] = n.now
 	switch t := m.GetType(); {
 	case t == pb.MsgApp || t == pb.MsgHeartbeat || t == pb.MsgSnap:
 		if m.GetTerm() >= n.hard.term {
@@ -137,24 +135,25 @@ func (n *Node) noteContact(m *pb.Message) {
 	}
 }
 
-func (n *Node) writeBegins(size int) {
-	n.writeLimit, n.writeLast, n.overtaken = n.now+slowWrite+int64(size)*1000/slowBytes, n.last, false
+func (n *Node) startWriteTimer(size int) {
+	n.writeDeadline = n.now + writeTimeout + int64(size)*1000/minBytesPerSecond
+	n.writeIndex, n.overtaken = n.lastIndex, false
 }
 
 // slowerThanFollowers reports whether the leader's disk has been persistently slower than those of its followers. The
 // leader calls it at each tick, and each call updates the measurement in n.diskDelay.
 func (n *Node) slowerThanFollowers() bool {
-	overtaken := n.running[LogLane] && n.hard.commit >= n.writeLast
+	overtaken := n.running[LogLane] && n.hard.commit >= n.writeIndex
 	switch {
-	case n.hard.commit < n.tickLast: // the followers are slow too
+	case n.hard.commit < n.tickIndex: // the followers are slow too
 		n.diskDelay -= 2 * n.heartbeat()
 	case overtaken && n.overtaken:
 		n.diskDelay += n.heartbeat()
 	default:
 		n.diskDelay -= n.heartbeat() / 4
 	}
-	n.diskDelay, n.overtaken, n.tickLast = max(0, n.diskDelay), overtaken, n.last
-	return n.diskDelay >= slowDisk
+	n.diskDelay, n.overtaken, n.tickIndex = max(0, n.diskDelay), overtaken, n.lastIndex
+	return n.diskDelay >= maxDiskDelay
 }
 
 // Retire stops the replica from running for leader. The replica still votes and stores entries.
@@ -198,7 +197,7 @@ func (n *Node) Tick(now int64) {
 func (n *Node) tickLeader() {
 	n.tickAt = n.now + n.heartbeat()
 	// Resign if a log write hangs. The followers would never replace this leader, because it still sends heartbeats.
-	hung := n.running[LogLane] && n.now > n.writeLimit && n.successor() != 0
+	hung := n.running[LogLane] && n.now > n.writeDeadline && n.successor() != 0
 	if hung || n.now >= n.resignAt {
 		n.resign()
 		return
@@ -211,12 +210,12 @@ func (n *Node) tickLeader() {
 	n.raw.Tick()
 	n.drain()
 	n.retryTransfers()
-	n.retryRound()
+	n.retryReadIndex()
 	n.changeMembers()
 }
 
 func (n *Node) tickFollower(due int64) {
-	if n.now-due > lateTimer && !n.electionPostponed && n.leader != 0 {
+	if n.now-due > maxTimerDelay && !n.electionPostponed && n.leader != 0 {
 		// The timer fired late, so this process was probably paused. Postpone the election once, because messages from
 		// the leader may still be unread.
 		n.electionPostponed = true

@@ -80,9 +80,9 @@ func generate() (err error) {
 	if *binary, err = filepath.Abs(*binary); err != nil {
 		return err
 	}
-	r.demo()
-	r.cost()
-	r.cluster()
+	r.recordDemo()
+	r.recordCost()
+	r.recordCluster()
 	if err := context.Cause(r.ctx); err != nil {
 		return err
 	}

@@ -25,9 +25,9 @@ func (r *recorder) save(id string, text []byte) string {
 	return files[0]
 }
 
-// demo records the animation demo.svg. In it, the user saves a wrong answer, saves the solution, and then steps
+// recordDemo records the animation demo.svg. In it, the user saves a wrong answer, saves the solution, and then steps
 // backward in the stepper.
-func (r *recorder) demo() {
+func (r *recorder) recordDemo() {
 	e := exercises.All().Find("first-module")
 	t := r.open(e.ID, 116, 32)
 	defer t.close()
@@ -44,8 +44,8 @@ func (r *recorder) demo() {
 	r.pictures["demo.svg"] = t.svg("Saving an answer, reading the verdict and stepping backward")
 }
 
-// cost() takes a screenshot of the cost report for an answer that is correct but wasteful.
-func (r *recorder) cost() {
+// recordCost takes a screenshot of the cost report for an answer that is correct but wasteful.
+func (r *recorder) recordCost() {
 	e := exercises.All().Find("cart-total")
 	t := r.open(e.ID, 104, 37)
 	defer t.close()
@@ -54,8 +54,8 @@ func (r *recorder) cost() {
 	r.pictures["cost.svg"] = t.svg("The cost report of a wasteful answer")
 }
 
-// load is the source code of a load generator. The program appends to the Guestbook module until it is killed.
-const load = `package main
+// loadGenerator is the source of a program that appends to the Guestbook module until it is killed.
+const loadGenerator = `package main
 
 import (
 	"context"
@@ -83,15 +83,15 @@ func Main(ctx context.Context) error {
 }
 `
 
-// cluster() takes two screenshots of a replicated module under load. One shows the web UI, and the other shows the
+// recordCluster takes two screenshots of a replicated module under load. One shows the web UI, and the other shows the
 // Cluster pane after a node is killed.
-func (r *recorder) cluster() {
+func (r *recorder) recordCluster() {
 	defer r.run(r.command(context.WithoutCancel(r.ctx), "cluster", "down"))
 	site := regexp.MustCompile(`http://\S+`).FindString(r.run(r.command(r.ctx, "cluster", "up")))
 	e := exercises.All().Find("first-module")
 	r.run(r.command(r.ctx, "deploy", "--action", "launch", "--source", r.save(e.ID, e.Solution),
 		"--tasks", "8", "--threads", "4", "--workers", "3", "--replication-factor", "3"))
-	r.ok(os.WriteFile(filepath.Join(r.home, "load.go"), []byte(load), 0o644))
+	r.ok(os.WriteFile(filepath.Join(r.home, "load.go"), []byte(loadGenerator), 0o644))
 	client := r.command(r.ctx, "run", "--timeout", "10m", "load.go")
 	if !r.ok(client.Start()) {
 		return
@@ -100,13 +100,13 @@ func (r *recorder) cluster() {
 	t := r.open(e.ID, 110, 28)
 	defer t.close()
 	t.press("7").await(`[▂-█]{6} [1-9]\S*/s`)
-	r.webUI(site + "/modules/Guestbook")
+	r.recordWebUI(site + "/modules/Guestbook")
 	r.run(r.command(r.ctx, "cluster", "kill", "node3"))
 	t.await("replacing node3").await("✗ node3").await("under-replicated").capture(0, "")
 	r.pictures["failover.svg"] = t.svg("A failover after a node was killed")
 }
 
-func (r *recorder) webUI(url string) {
+func (r *recorder) recordWebUI(url string) {
 	ctx, cancel := context.WithTimeout(r.ctx, 2*time.Minute)
 	defer cancel()
 	ctx, cancel = chromedp.NewExecAllocator(ctx,

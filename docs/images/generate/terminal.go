@@ -63,11 +63,11 @@ func interrupt(cmd *exec.Cmd) {
 }
 
 // awaitStable waits for a screen that satisfies a condition and is the same in two consecutive polls.
-func (t *terminal) awaitStable(what string, holds func(screen string) bool) *terminal {
+func (t *terminal) awaitStable(what string, cond func(screen string) bool) *terminal {
 	last := ""
 	for end := time.Now().Add(time.Minute); t.ctx.Err() == nil; time.Sleep(200 * time.Millisecond) {
 		screen := t.screen.String()
-		if screen == last && holds(screen) {
+		if screen == last && cond(screen) {
 			break
 		}
 		if last = screen; time.Now().After(end) {

@@ -19,23 +19,23 @@ import (
 type Checker struct {
 	*workshop.Course
 	// Report is called with each problem.
-	Report func(wrong string)
+	Report func(problem string)
 	// Failed is set when a problem has been reported.
 	Failed bool
 }
 
-func (d *Checker) report(wrong string) {
+func (d *Checker) report(problem string) {
 	d.Failed = true
-	d.Report(wrong)
+	d.Report(problem)
 }
 
 // CheckTexts reports problems in the lessons and tasks, and in the references between them.
 func (d *Checker) CheckTexts() error {
-	wrong, err := exercises.Proofread(d.Files, tui.TooWide)
+	problems, err := exercises.Proofread(d.Files, tui.TooWide)
 	for _, flaw := range d.Flaws {
 		d.report(flaw.Error())
 	}
-	for _, l := range append(wrong, d.Catalog.Loose(d.Chapters)...) {
+	for _, l := range append(problems, d.Catalog.Loose(d.Chapters)...) {
 		d.report(l)
 	}
 	return err
@@ -43,7 +43,7 @@ func (d *Checker) CheckTexts() error {
 
 // Gradable filters ids down to the exercises that can be graded. An empty ids means the whole course. Gradable reports
 // a problem for each broken exercise and each unreadable answer file.
-func (d *Checker) Gradable(ids []string) (whole []string) {
+func (d *Checker) Gradable(ids []string) (gradable []string) {
 	for _, e := range d.Catalog.Exercises {
 		if len(ids) > 0 && !slices.Contains(ids, e.ID) {
 			continue
@@ -61,12 +61,12 @@ func (d *Checker) Gradable(ids []string) (whole []string) {
 		solution, grader := program.CodeMistakes(e)
 		for _, m := range solution {
 			d.report(fmt.Sprintf("%s: %s; exercise %s is skipped until this error is "+
-				"fixed", d.place(e, "solution.go", m.At), m.Text, e.ID))
+				"fixed", d.authorPosition(e, "solution.go", m.At), m.Text, e.ID))
 		}
 		for _, m := range grader {
 			name, _, _ := strings.Cut(m.At, ":")
 			d.report(fmt.Sprintf("%s: %s; exercise %s cannot be graded until this error is "+
-				"fixed", d.place(e, name, m.At), m.Text, e.ID))
+				"fixed", d.authorPosition(e, name, m.At), m.Text, e.ID))
 		}
 		if len(solution) > 0 {
 			d.clearDependentStarts(e)
@@ -76,14 +76,14 @@ func (d *Checker) Gradable(ids []string) (whole []string) {
 			d.report(err.Error())
 		}
 		if len(grader) == 0 {
-			whole = append(whole, e.ID)
+			gradable = append(gradable, e.ID)
 		}
 	}
-	return whole
+	return gradable
 }
 
-// clearDependentStarts finds the exercises whose start file is the solution of the given broken exercise. It clears
-// those start files, so that they are not checked.
+// clearDependentStarts clears every start file that is a copy of the broken exercise's solution, so that the copies are
+// not checked.
 func (d *Checker) clearDependentStarts(broken *exercises.Exercise) {
 	for _, e := range d.Catalog.Exercises {
 		if e.Continues == broken.ID && bytes.Equal(e.Start, broken.Solution) {
@@ -92,10 +92,10 @@ func (d *Checker) clearDependentStarts(broken *exercises.Exercise) {
 	}
 }
 
-// place() converts a position in the learner's copy of a Go file to a position in the course author's copy. The
-// author's copy has one extra line at the top. The file is looked up first in the exercise's directory, and then in the
-// chapter's directory, which holds shared grader files.
-func (d *Checker) place(e *exercises.Exercise, file, at string) string {
+// authorPosition converts a position in the learner's copy of a Go file to the position in the author's copy, which may
+// have an extra line at the top. It looks for the file in the exercise's directory, and then among the chapter's shared
+// grader files.
+func (d *Checker) authorPosition(e *exercises.Exercise, file, at string) string {
 	_, at, _ = strings.Cut(at, ":")
 	line, col, _ := strings.Cut(at, ":")
 	for _, name := range []string{path.Join(e.Dir, file), path.Join(path.Dir(e.Dir), file)} {
@@ -121,7 +121,7 @@ func (d *Checker) Position(r exercises.ProofResult, at string) string {
 	if r.File == "start" && !exists(d.Files, path.Join(e.Dir, file)) {
 		e, file = d.Catalog.Find(e.Continues), "solution.go"
 	}
-	return d.place(e, file, at)
+	return d.authorPosition(e, file, at)
 }
 
 func exists(files fs.FS, name string) bool {

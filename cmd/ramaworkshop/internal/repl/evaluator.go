@@ -25,19 +25,19 @@ type evaluator struct {
 }
 
 const (
-	// stepWord is the prompt command that opens the stepper on the user's most recent call.
-	stepWord = "step"
-	// exitWord exits the prompt, as does "quit".
-	exitWord = "exit"
-	// helpWord shows help for the prompt, or for the term that follows it.
-	helpWord   = "help"
-	promptHelp = "Enter Go or DSL code. The value of an expression is printed.\nPackages do not need to be " +
+	// stepCommand opens the stepper on the user's most recent call.
+	stepCommand = "step"
+	// exitCommand exits the prompt, as does "quit".
+	exitCommand = "exit"
+	// helpCommand shows help for the prompt, or for the term that follows it.
+	helpCommand = "help"
+	promptHelp  = "Enter Go or DSL code. The value of an expression is printed.\nPackages do not need to be " +
 		"imported.\nThe variable c is a cluster, and ctx is a context.\nEnter \"help WORD\" to look up a term or a name, " +
 		`as in "help HashPartition".`
 )
 
-// unknownWord returns the message for a term that has no help.
-func unknownWord(word string) string {
+// noHelpMessage returns the message for a term that has no help.
+func noHelpMessage(word string) string {
 	var words []string
 	for _, t := range lessons.Terms() {
 		words = append(words, t.Word)
@@ -49,9 +49,9 @@ func unknownWord(word string) string {
 	return s + "."
 }
 
-// reread reloads the session's source files, and returns the resulting errors and notes. It returns nil if the files
-// have not changed.
-func (t *evaluator) reread(ctx context.Context) (*program.Answer, error) {
+// reloadFiles reloads the session's source files, and returns the resulting errors and notes. It returns nil if the
+// files have not changed.
+func (t *evaluator) reloadFiles(ctx context.Context) (*program.Answer, error) {
 	if t.Reload == nil {
 		return nil, nil
 	}
@@ -65,18 +65,18 @@ func (t *evaluator) reread(ctx context.Context) (*program.Answer, error) {
 		return nil, err
 	}
 	name := files[0].Name
-	var said []string
+	var notes []string
 	switch {
 	case len(a.Mistakes) > 0:
-		said = append(said, name+" was saved with an error. The declarations from the last version that loaded are still "+
-			"in effect.")
+		notes = append(notes, name+" was saved with an error. The declarations from the last version that loaded "+
+			"are still in effect.")
 	case len(a.Changed) > 0:
-		said = append(said, "Reloaded from "+name+": "+strings.Join(a.Changed, ", ")+".")
+		notes = append(notes, "Reloaded from "+name+": "+strings.Join(a.Changed, ", ")+".")
 	}
 	if len(a.Removed) > 0 && len(a.Mistakes) == 0 {
-		said = append(said, "Removed from "+name+": "+strings.Join(a.Removed, ", ")+".")
+		notes = append(notes, "Removed from "+name+": "+strings.Join(a.Removed, ", ")+".")
 	}
-	a.Notes = append(said, a.Notes...)
+	a.Notes = append(notes, a.Notes...)
 	return a, nil
 }
 
@@ -86,15 +86,16 @@ func (t *evaluator) declares(name string) bool {
 	return slices.ContainsFunc(list, func(c interp.Candidate) bool { return c.Name == name && c.Package == "" })
 }
 
-// wordIn returns the prompt command (step, help or exit) that the input invokes. It returns "" if the input is Go code.
-func (t *evaluator) wordIn(text string) string {
+// parseCommand returns the prompt command (step, help or exit) that the input invokes. It returns "" if the input is Go
+// code.
+func (t *evaluator) parseCommand(text string) string {
 	word, rest, _ := strings.Cut(strings.TrimSpace(text), " ")
 	switch word {
-	case exitWord, "quit", stepWord:
+	case exitCommand, "quit", stepCommand:
 		if rest != "" {
 			return ""
 		}
-	case helpWord:
+	case helpCommand:
 		if strings.ContainsAny(rest, "=(+/;\n") {
 			return ""
 		}
@@ -105,24 +106,24 @@ func (t *evaluator) wordIn(text string) string {
 		return ""
 	}
 	if word == "quit" {
-		return exitWord
+		return exitCommand
 	}
 	return word
 }
 
-// complete returns the completions for the word at the given offset in text, with their DSL documentation. The first
-// result is the offset at which that word starts.
-func (t *evaluator) complete(text string, at int) (from int, out []tui.Completion) {
-	from, list := t.session.Complete(text, at)
+// complete returns the start offset of the word at the cursor, and the completions for that word. Completions of DSL
+// names include their documentation.
+func (t *evaluator) complete(text string, cursor int) (start int, out []tui.Completion) {
+	start, list := t.session.Complete(text, cursor)
 	for _, c := range list {
 		out = append(out, tui.Completion{Name: c.Name, Shape: c.Shape, About: workshop.About(c.Package, c.Of, c.Name)})
 	}
-	return from, out
+	return start, out
 }
 
-// steps returns the options for opening the stepper on the user's last call. If there is nothing to step through, the
-// string result explains why.
-func (t *evaluator) steps() (o tui.StepOptions, why string, err error) {
+// stepOptions returns the options for opening the stepper on the user's last call. If there is nothing to step through,
+// it returns a reason to show to the user.
+func (t *evaluator) stepOptions() (o tui.StepOptions, reason string, err error) {
 	s, err := t.session.Steps()
 	if err != nil {
 		return o, "", err

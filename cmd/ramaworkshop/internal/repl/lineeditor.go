@@ -20,11 +20,11 @@ func (r *repl) loadHistory() []string {
 
 // prompt runs the interactive loop. Ctrl+C interrupts the code that is running, but does not end the loop.
 func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
-	keys, back, err := r.term.Interrupts(ctx, true)
+	keys, restore, err := r.term.Interrupts(ctx, true)
 	if err != nil {
 		return err
 	}
-	defer back()
+	defer restore()
 	fmt.Fprintln(r.out, "Press Tab to complete a name, Ctrl+C to interrupt, or Ctrl+D to exit.\nEnter \"step\" to step "+
 		"through the last call.")
 	last := ""
@@ -39,7 +39,7 @@ func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
 		if text == "" {
 			continue
 		}
-		if word := r.wordIn(text); word == exitWord {
+		if word := r.parseCommand(text); word == exitCommand {
 			return nil
 		} else if word != "" {
 			if err := r.runCommand(ctx, word, text, nil); err != nil {

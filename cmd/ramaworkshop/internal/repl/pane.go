@@ -14,15 +14,15 @@ import (
 // console is the prompt pane of the terminal UI.
 type console struct {
 	evaluator
-	say  func(tui.Said)
-	last string
+	output    func(tui.Said)
+	lastInput string
 }
 
 // OpenConsole starts a prompt for a pane of the terminal UI. It returns the prompt and the input history. options.Files
 // must not be empty. If a file has an error, the prompt starts without any files, and loads them once the error is
 // fixed.
-func OpenConsole(ctx context.Context, options Options, say func(tui.Said)) (tui.Console, []string, error) {
-	c := &console{evaluator: evaluator{Options: options}, say: say}
+func OpenConsole(ctx context.Context, options Options, output func(tui.Said)) (tui.Console, []string, error) {
+	c := &console{evaluator: evaluator{Options: options}, output: output}
 	o := program.SessionOptions{Stdout: c, Stderr: c, Files: c.Files, Show: c.show, Cluster: c.Cluster}
 	var err error
 	var a *program.Answer
@@ -31,7 +31,7 @@ func OpenConsole(ctx context.Context, options Options, say func(tui.Said)) (tui.
 	}
 	name := c.Files[0].Name
 	if c.session == nil {
-		c.tell(a)
+		c.printMessages(a)
 		c.note(name + " has an error. Its declarations will be loaded when you fix the error and save the file.")
 		o.Files = nil
 		if c.session, a, err = program.NewSession(ctx, o); err != nil {
@@ -40,7 +40,7 @@ func OpenConsole(ctx context.Context, options Options, say func(tui.Said)) (tui.
 	} else {
 		c.greet(name, o.Cluster != "")
 	}
-	c.tell(a)
+	c.printMessages(a)
 	typed, err := c.History.Texts()
 	if err != nil {
 		c.note("Could not read the input history: " + err.Error())
@@ -79,30 +79,30 @@ func (c *console) greet(file string, cluster bool) {
 
 // Write sends the program's output to the pane.
 func (c *console) Write(b []byte) (int, error) {
-	c.say(tui.Said{Kind: tui.SaidPrinted, Text: string(b)})
+	c.output(tui.Said{Kind: tui.SaidPrinted, Text: string(b)})
 	return len(b), nil
 }
 
-func (c *console) note(text string) { c.say(tui.Said{Kind: tui.SaidNote, Text: text}) }
+func (c *console) note(text string) { c.output(tui.Said{Kind: tui.SaidNote, Text: text}) }
 
 func (c *console) show(v program.Shown) {
 	if v.Value != nil {
 		if x, err := value.Decode(v.Value); err == nil {
-			c.say(tui.Said{Kind: tui.SaidValue, Value: x})
+			c.output(tui.Said{Kind: tui.SaidValue, Value: x})
 			return
 		}
 	}
 	for _, m := range v.Errors {
-		c.say(tui.Said{Kind: tui.SaidWrong, Text: c.formatMistake(m)})
+		c.output(tui.Said{Kind: tui.SaidWrong, Text: c.formatMistake(m)})
 	}
 	if len(v.Errors) == 0 {
-		c.say(tui.Said{Kind: tui.SaidResult, Text: v.Text})
+		c.output(tui.Said{Kind: tui.SaidResult, Text: v.Text})
 	}
 }
 
-func (c *console) tell(a *program.Answer) {
+func (c *console) printMessages(a *program.Answer) {
 	for _, l := range c.formatProblems(a) {
-		c.say(tui.Said{Kind: tui.SaidWrong, Text: l})
+		c.output(tui.Said{Kind: tui.SaidWrong, Text: l})
 	}
 	for _, n := range a.Notes {
 		c.note(n)
@@ -111,28 +111,28 @@ func (c *console) tell(a *program.Answer) {
 
 // Run implements tui.Console.
 func (c *console) Run(ctx context.Context, text string) error {
-	if text != c.last {
+	if text != c.lastInput {
 		if err := c.History.Add(text); err != nil {
 			c.note("Could not save the input history: " + err.Error())
 			c.History = workshop.Typed{}
 		}
 	}
-	c.last = text
-	switch c.wordIn(text) {
-	case helpWord:
-		_, of, _ := strings.Cut(text, " ")
-		if of = strings.TrimSpace(of); of == "" {
+	c.lastInput = text
+	switch c.parseCommand(text) {
+	case helpCommand:
+		_, topic, _ := strings.Cut(text, " ")
+		if topic = strings.TrimSpace(topic); topic == "" {
 			c.note(promptHelp)
-		} else if about := c.Help(of); about != "" {
+		} else if about := c.Help(topic); about != "" {
 			c.note(about)
 		} else {
-			c.note(unknownWord(of))
+			c.note(noHelpMessage(topic))
 		}
 		return nil
-	case stepWord:
+	case stepCommand:
 		c.note("Press ctrl+s to step through the last call.")
 		return nil
-	case exitWord:
+	case exitCommand:
 		c.note("Press esc to close the prompt.")
 		return nil
 	}
@@ -141,16 +141,16 @@ func (c *console) Run(ctx context.Context, text string) error {
 	}
 	a, err := c.session.Run(ctx, text)
 	if err == nil {
-		c.tell(a)
+		c.printMessages(a)
 	}
 	return err
 }
 
 // Reread implements tui.Console.
 func (c *console) Reread(ctx context.Context) error {
-	a, err := c.reread(ctx)
+	a, err := c.reloadFiles(ctx)
 	if a != nil {
-		c.tell(a)
+		c.printMessages(a)
 	}
 	return err
 }
@@ -159,7 +159,7 @@ func (c *console) Reread(ctx context.Context) error {
 func (c *console) Complete(text string, at int) (int, []tui.Completion) { return c.complete(text, at) }
 
 // Steps implements tui.Console.
-func (c *console) Steps() (tui.StepOptions, string, error) { return c.steps() }
+func (c *console) Steps() (tui.StepOptions, string, error) { return c.stepOptions() }
 
 // Close implements tui.Console.
 func (c *console) Close() error { return c.session.Close() }

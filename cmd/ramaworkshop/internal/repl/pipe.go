@@ -17,16 +17,16 @@ import (
 // runLines evaluates input line by line, without line editing. It continues after an error. If the input is not a
 // terminal and any line has failed, it returns ErrFailed at the end.
 func (r *repl) runLines(ctx context.Context, in io.Reader) error {
-	asked := r.isInteractive(in)
-	keys, back, err := r.term.Interrupts(ctx, asked)
+	interactive := r.isInteractive(in)
+	keys, restore, err := r.term.Interrupts(ctx, interactive)
 	if err != nil {
 		return err
 	}
-	defer back()
-	wrong, text := false, ""
-	come := readLines(in)
+	defer restore()
+	failed, text := false, ""
+	lines := readLines(in)
 	for {
-		if asked {
+		if interactive {
 			fmt.Fprint(r.out, map[bool]string{true: "> ", false: ". "}[text == ""])
 		}
 		var l line
@@ -37,7 +37,7 @@ func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 			text = ""
 			fmt.Fprintln(r.out)
 			continue
-		case next, more := <-come:
+		case next, more := <-lines:
 			// Treat a closed channel as EOF. The stepper shares this channel, so it may already have consumed the line
 			// that carried io.EOF.
 			if l = next; !more {
@@ -47,14 +47,14 @@ func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 		if text += l.text; l.err != nil && l.err != io.EOF {
 			return l.err
 		}
-		r.out.open = false
-		if word := r.wordIn(text); word == exitWord {
+		r.out.midLine = false
+		if word := r.parseCommand(text); word == exitCommand {
 			break
 		} else if word != "" {
-			if err := r.runCommand(ctx, word, text, come); err != nil {
+			if err := r.runCommand(ctx, word, text, lines); err != nil {
 				return err
 			}
-			if word == stepWord && !asked {
+			if word == stepCommand && !interactive {
 				fmt.Fprintln(r.out) // end the line of the stepper's prompt
 			}
 			text = ""
@@ -64,13 +64,13 @@ func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 			if err != nil {
 				return err
 			}
-			wrong, text = wrong || !ok, ""
+			failed, text = failed || !ok, ""
 		}
 		if l.err == io.EOF {
 			break
 		}
 	}
-	if wrong && !asked {
+	if failed && !interactive {
 		return ErrFailed
 	}
 	return nil

@@ -38,8 +38,8 @@ type Terminal struct {
 	Escape func(io.Writer) io.Writer
 	// Plain disables line editing and styles.
 	Plain bool
-	// Interrupts is a function that starts catching Ctrl+C. Each press is sent on the keys channel, until the caller
-	// calls restore. If the interactive argument is false, keys is nil.
+	// Interrupts starts catching Ctrl+C. Each press is sent on keys until the caller calls restore. If interactive is
+	// false, keys is nil.
 	Interrupts func(ctx context.Context, interactive bool) (keys chan os.Signal, restore func(), err error)
 }
 
@@ -58,21 +58,21 @@ type repl struct {
 // lineWriter tracks whether the output ends with a newline, so that the prompt can start on a new
 // line.
 type lineWriter struct {
-	w    io.Writer
-	open bool
+	w       io.Writer
+	midLine bool
 }
 
 // Write implements io.Writer.
 func (l *lineWriter) Write(b []byte) (int, error) {
 	if len(b) > 0 {
-		l.open = b[len(b)-1] != '\n'
+		l.midLine = b[len(b)-1] != '\n'
 	}
 	return l.w.Write(b)
 }
 
-// end writes a newline if the last line is unterminated.
-func (l *lineWriter) end() {
-	if l.open {
+// endLine writes a newline if the last line is unterminated.
+func (l *lineWriter) endLine() {
+	if l.midLine {
 		fmt.Fprintln(l)
 	}
 }
@@ -123,7 +123,7 @@ func (r *repl) runInterruptible(ctx context.Context, keys <-chan os.Signal, text
 
 // runInput runs an input and reports whether it succeeded.
 func (r *repl) runInput(ctx context.Context, text string) (ok bool, err error) {
-	if a, err := r.reread(ctx); err != nil {
+	if a, err := r.reloadFiles(ctx); err != nil {
 		return false, err
 	} else if a != nil {
 		r.printMessages(a)
@@ -132,14 +132,14 @@ func (r *repl) runInput(ctx context.Context, text string) (ok bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	r.out.end()
+	r.out.endLine()
 	r.printMessages(a)
 	return len(a.Mistakes) == 0, nil
 }
 
 // show prints a value.
 func (r *repl) show(v program.Shown) {
-	r.out.end()
+	r.out.endLine()
 	if v.Value != nil {
 		if x, err := value.Decode(v.Value); err == nil {
 			// Ignore the error, because the prompt exits anyway if it cannot write its output.
@@ -165,27 +165,27 @@ func (r *repl) printMessages(a *program.Answer) {
 // runCommand runs a prompt command such as step or help. If lines is not nil, the stepper reads its commands from that
 // channel.
 func (r *repl) runCommand(ctx context.Context, word, text string, lines <-chan line) error {
-	if word == stepWord {
+	if word == stepCommand {
 		return r.step(ctx, lines)
 	}
-	_, of, _ := strings.Cut(strings.TrimSpace(text), " ")
-	if of = strings.TrimSpace(of); of == "" {
+	_, topic, _ := strings.Cut(strings.TrimSpace(text), " ")
+	if topic = strings.TrimSpace(topic); topic == "" {
 		_, err := fmt.Fprintln(r.out, promptHelp+"\nEnter \"step\" to step through the last call, or \"exit\" to quit.")
 		return err
 	}
-	if about := r.Help(of); about != "" {
+	if about := r.Help(topic); about != "" {
 		return tui.PrintMarkdown(r.out, about, r.term.Plain)
 	}
-	_, err := fmt.Fprintln(r.out, unknownWord(of))
+	_, err := fmt.Fprintln(r.out, noHelpMessage(topic))
 	return err
 }
 
 // step opens the stepper on the journal of the latest input. If lines is not nil, the stepper reads its commands from
 // that channel.
 func (r *repl) step(ctx context.Context, lines <-chan line) error {
-	o, why, err := r.steps()
-	if err != nil || why != "" {
-		fmt.Fprintln(r.out, why)
+	o, reason, err := r.stepOptions()
+	if err != nil || reason != "" {
+		fmt.Fprintln(r.out, reason)
 		return err
 	}
 	if o.Plain = r.term.Plain || lines != nil; lines != nil {
