@@ -17,14 +17,14 @@ import (
 //go:embed skeleton
 var skeleton embed.FS
 
-var numbered = regexp.MustCompile(`^\d+-[a-z0-9]+(-[a-z0-9]+)*$`)
+var numberedName = regexp.MustCompile(`^\d+-[a-z0-9]+(-[a-z0-9]+)*$`)
 
 // New creates a working template exercise in dir, and returns the files that it wrote. dir has the form
 // COURSE/01-chapter/01-exercise. New also creates the exercise's chapter and lesson, if they are missing.
 func New(dir string) ([]string, error) {
 	dir = filepath.Clean(dir)
 	for _, name := range []string{filepath.Base(dir), filepath.Base(filepath.Dir(dir))} {
-		if !numbered.MatchString(name) {
+		if !numberedName.MatchString(name) {
 			return nil, fmt.Errorf("invalid name %q: use COURSE/01-CHAPTER/01-EXERCISE, where the chapter and the exercise "+
 				"each have a sequence number and a lowercase name, as in my-course/01-basics/01-count-words", name)
 		}
@@ -35,7 +35,7 @@ func New(dir string) ([]string, error) {
 	if err := checkIDUnused(dir); err != nil {
 		return nil, err
 	}
-	var wrote []string
+	var written []string
 	chapter := filepath.Dir(dir)
 	for _, f := range []struct{ from, to, named string }{
 		{"chapter.md", filepath.Join(chapter, "chapter.md"), chapter},
@@ -51,20 +51,20 @@ func New(dir string) ([]string, error) {
 		}
 		text, err := skeleton.ReadFile("skeleton/" + f.from)
 		if err != nil {
-			return wrote, err
+			return written, err
 		}
 		id := lessons.Name(filepath.Base(f.named))
 		title := strings.ReplaceAll(strings.ToUpper(id[:1])+id[1:], "-", " ")
 		text = []byte(strings.NewReplacer("TITLE", title, "ID", id).Replace(string(text)))
 		if err := os.MkdirAll(filepath.Dir(f.to), 0o755); err != nil {
-			return wrote, err
+			return written, err
 		}
 		if err := os.WriteFile(f.to, text, 0o644); err != nil {
-			return wrote, err
+			return written, err
 		}
-		wrote = append(wrote, f.to)
+		written = append(written, f.to)
 	}
-	return wrote, nil
+	return written, nil
 }
 
 // HasTemplateStart reports whether the exercise's start file is still the unedited template that [New] created.

@@ -20,17 +20,16 @@ func (e *CompileError) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// of() returns the compiler errors to show to the learner. It keeps the errors in main.go and in the learner's other
-// files, which the argument lists.
+// The "of" method returns the compiler errors to show to the learner: those in main.go and in otherFiles.
 //
 // The grader is compiled with the learner's code. An error in the grader therefore means that the learner has omitted
 // or changed a declaration. Such errors are shown at the top of main.go, but only if the learner's files have no
 // errors.
-func (e *CompileError) of(beside []File) []dataflow.Mistake {
+func (e *CompileError) of(otherFiles []File) []dataflow.Mistake {
 	var own, missing []dataflow.Mistake
 	for _, m := range e.Mistakes {
 		file, _, _ := strings.Cut(m.At, ":")
-		if file == "main.go" || slices.ContainsFunc(beside, func(f File) bool { return f.Name == file }) {
+		if file == "main.go" || slices.ContainsFunc(otherFiles, func(f File) bool { return f.Name == file }) {
 			own = append(own, m)
 			continue
 		}

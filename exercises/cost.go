@@ -89,7 +89,7 @@ func (e *Exercise) measure(ctx context.Context, g Grader, file []byte, o Options
 }
 
 func (e *Exercise) referenceCost(
-	ctx context.Context, g Grader, measuring *Exercise, limit time.Duration,
+	ctx context.Context, g Grader, measurement *Exercise, timeout time.Duration,
 ) (*cost.Report, error) {
 	r := e.reference
 	if r == nil { // e has no cache, because it was not loaded by a Catalog
@@ -98,7 +98,7 @@ func (e *Exercise) referenceCost(
 	r.Lock()
 	defer r.Unlock()
 	if r.report == nil {
-		v, err := g.Grade(ctx, measuring, e.Solution, Options{Timeout: limit})
+		v, err := g.Grade(ctx, measurement, e.Solution, Options{Timeout: timeout})
 		if err != nil {
 			return nil, err
 		}

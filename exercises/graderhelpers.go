@@ -20,15 +20,16 @@ func (e *Exercise) Helpers() []File {
 // because they may refer to types that only other exercises declare.
 func needed(grader []byte, helpers []File) []File {
 	uses, _ := namesIn(grader)
-	in := make([]bool, len(helpers))
+	included := make([]bool, len(helpers))
 	for more := true; more; {
 		more = false
 		for i, h := range helpers {
 			used, declares := namesIn(h.Text)
-			if in[i] || len(declares) > 0 && !slices.ContainsFunc(declares, func(name string) bool { return uses[name] }) {
+			if included[i] ||
+				len(declares) > 0 && !slices.ContainsFunc(declares, func(name string) bool { return uses[name] }) {
 				continue
 			}
-			in[i], more = true, true
+			included[i], more = true, true
 			for name := range used {
 				uses[name] = true
 			}
@@ -36,7 +37,7 @@ func needed(grader []byte, helpers []File) []File {
 	}
 	var out []File
 	for i, h := range helpers {
-		if in[i] {
+		if included[i] {
 			out = append(out, h)
 		}
 	}

@@ -40,23 +40,23 @@ func (e *Exercise) readText(text string) error {
 		}
 		return s[from:]
 	}
-	shown := headings(d.Text)
+	parsedHeadings := headings(d.Text)
 	// Find the hint headings in the original text too. Only the original has the <!-- for: ... --> comments that tie
 	// hints to checks. Parsing has removed them from d.Text.
-	var written [][]int
+	var rawHeadings [][]int
 	if strings.Contains(text, "<!--") {
-		written = headings(text)
+		rawHeadings = headings(text)
 	}
-	e.Task = strings.TrimSpace(section(d.Text, shown, -1, 0))
-	for i, at := range shown {
-		hint := strings.TrimSpace(section(d.Text, shown, i, at[1]))
+	e.Task = strings.TrimSpace(section(d.Text, parsedHeadings, -1, 0))
+	for i, at := range parsedHeadings {
+		hint := strings.TrimSpace(section(d.Text, parsedHeadings, i, at[1]))
 		if hint == "" {
 			continue
 		}
 		var targets []string
-		if i < len(written) {
+		if i < len(rawHeadings) {
 			// Ignore the error about a missing title, because a hint has no title.
-			part, _ := lessons.ParseDocument(section(text, written, i, written[i][0]))
+			part, _ := lessons.ParseDocument(section(text, rawHeadings, i, rawHeadings[i][0]))
 			targets = part.Directive("for")
 		}
 		e.Hints, e.hintTargets = append(e.Hints, hint), append(e.hintTargets, targets)
@@ -64,9 +64,9 @@ func (e *Exercise) readText(text string) error {
 	return err
 }
 
-// NextHint returns the index of the next hint to show, or -1 if none is left. Its arguments are the indexes of the
-// hints already shown, and the checks of the latest verdict. Hints for a failing check come first, and hints for a
-// passing check come last. Otherwise, hints keep their order in exercise.md.
+// NextHint returns the index of the next hint to show, or -1 if none is left. seen lists the hints already shown, and
+// checks comes from the latest verdict. Hints for a failing check come first, and hints for a passing check come last.
+// Otherwise, hints keep their order in exercise.md.
 func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
 	rank := func(i int) int {
 		switch {
@@ -102,14 +102,13 @@ func matchesCheck(target string, c grade.Check) bool {
 	return target == c.Code || ok && !unicode.IsLetter(next) && !unicode.IsDigit(next)
 }
 
-// CheckHints returns an error if a hint refers to an unknown check name or finding code. The argument is the list of
-// checks from grading the solution. Names and codes in the grader's source or in the exercise's wrong answers are also
-// valid.
-func (e *Exercise) CheckHints(checks []grade.Check) error {
+// CheckHints returns an error if a hint refers to an unknown check name or finding code. A name or code is known if it
+// occurs in solutionChecks, in the grader's source, or in one of the exercise's wrong answers.
+func (e *Exercise) CheckHints(solutionChecks []grade.Check) error {
 	if len(slices.Concat(e.hintTargets...)) == 0 {
 		return nil
 	}
-	known := slices.Concat(checks, declaredChecks(e.Grader))
+	known := slices.Concat(solutionChecks, declaredChecks(e.Grader))
 	for _, h := range e.Helpers() {
 		known = append(known, declaredChecks(h.Text)...)
 	}
@@ -131,8 +130,8 @@ func (e *Exercise) CheckHints(checks []grade.Check) error {
 				all = append(all, cmp.Or(c.Name, c.Code), cmp.Or(c.Code, c.Name))
 			}
 			advice := "use a finding code, or the first words of a check's name"
-			if like := near.Name(target, all); like != "" {
-				advice = fmt.Sprintf("did you mean %q?", like)
+			if suggestion := near.Name(target, all); suggestion != "" {
+				advice = fmt.Sprintf("did you mean %q?", suggestion)
 			}
 			return fmt.Errorf("%s/exercise.md: hint %d is for %q, but the grader has no such check or finding code; %s",
 				e.Dir, i+1, target, advice)

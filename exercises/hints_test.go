@@ -46,8 +46,8 @@ func TestProofreadChecksOnlyVisibleText(t *testing.T) {
 	}
 }
 
-// exerciseWithHints returns an exercise with a general hint, hints for two steps, and a final hint. The lastTarget
-// argument says what the final hint is for, such as a finding code.
+// exerciseWithHints returns an exercise with a general hint, hints for two steps, and a final hint. lastTarget is the
+// check name or finding code that the final hint applies to.
 func exerciseWithHints(t *testing.T, lastTarget string) *exercises.Exercise {
 	t.Helper()
 	c, err := exercises.Load(folder(map[string]string{

@@ -15,9 +15,9 @@ import (
 // there is nothing to instrument.
 //
 // If the result does not compile, the caller should report the errors of the original files.
-func Instrument(own, grader []File) (editedOwn, extendedGrader []File, ok bool) {
+func Instrument(learner, grader []File) (editedLearner, extendedGrader []File, ok bool) {
 	in := &instrumenter{fset: token.NewFileSet(), grader: grader}
-	for _, f := range own {
+	for _, f := range learner {
 		p, err := parser.ParseFile(in.fset, f.Name, f.Text, 0)
 		if err != nil {
 			return nil, nil, false
@@ -26,13 +26,14 @@ func Instrument(own, grader []File) (editedOwn, extendedGrader []File, ok bool) 
 	}
 	for i, f := range in.files {
 		edits := in.instrumentFile(f)
-		editedOwn, ok = append(editedOwn, File{own[i].Name, applyEdits(own[i].Text, edits)}), ok || len(edits) > 0
+		editedLearner = append(editedLearner, File{learner[i].Name, applyEdits(learner[i].Text, edits)})
+		ok = ok || len(edits) > 0
 	}
 	hooks := File{
-		unused("hooks.go", slices.Concat(own, grader)),
+		unused("hooks.go", slices.Concat(learner, grader)),
 		fmt.Appendf(nil, hooksFile, in.files[0].Name.Name, strings.Join(in.calls, "\n")),
 	}
-	return editedOwn, append(slices.Clip(grader), hooks), ok || len(in.calls) > 0
+	return editedLearner, append(slices.Clip(grader), hooks), ok || len(in.calls) > 0
 }
 
 const (
@@ -50,11 +51,11 @@ func init() {
 )
 
 type instrumenter struct {
-	fset   *token.FileSet
-	files  []*ast.File
-	grader []File
-	calls  []string        // the statements of the generated init function
-	client map[string]bool // caches the results of usedByClient
+	fset        *token.FileSet
+	files       []*ast.File
+	grader      []File
+	calls       []string        // the statements of the generated init function
+	clientNames map[string]bool // caches the results of usedByClient
 }
 
 // hookCallPrefix generates the start of a call of a Hooks method. The text ends after the first argument, which is the
@@ -63,20 +64,20 @@ func (in *instrumenter) hookCallPrefix(method string, n ast.Node) string {
 	return fmt.Sprintf("%s.%s(%q, ", hooksVar, method, in.fset.Position(n.Pos()))
 }
 
-func (in *instrumenter) watch(id *ast.Ident) string {
+func (in *instrumenter) variableHookCall(id *ast.Ident) string {
 	return in.hookCallPrefix("Variable", id) + fmt.Sprintf("%q, &%s)", id.Name, id.Name)
 }
 
 // instrumentFile collects the hook calls for a source file, and returns the edits to apply to that file.
 func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 	add := func(at token.Pos, text string) { edits = append(edits, edit{in.fset.Position(at).Offset, text}) }
-	locals := func(signature *ast.FuncType, body *ast.BlockStmt) {
+	watchLocals := func(signature *ast.FuncType, body *ast.BlockStmt) {
 		if body == nil || !definesModule(signature) {
 			return
 		}
 		for _, s := range body.List {
 			for _, id := range dataVariables(s) {
-				add(s.End(), "; defer "+in.watch(id))
+				add(s.End(), "; defer "+in.variableHookCall(id))
 			}
 		}
 	}
@@ -84,9 +85,9 @@ func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 	for n := range ast.Preorder(f) {
 		switch n := n.(type) {
 		case *ast.FuncDecl:
-			locals(n.Type, n.Body)
+			watchLocals(n.Type, n.Body)
 		case *ast.FuncLit:
-			locals(n.Type, n.Body)
+			watchLocals(n.Type, n.Body)
 		case *ast.CallExpr:
 			switch name := lastName(n.Fun); {
 			case name == "DeclareBoundedSets" && len(n.Args) > 4:
@@ -103,7 +104,7 @@ func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 	for _, d := range f.Decls {
 		for _, id := range dataVariables(d) {
 			if !in.usedByClient(id.Name) {
-				in.calls = append(in.calls, in.watch(id))
+				in.calls = append(in.calls, in.variableHookCall(id))
 			}
 		}
 		// Register the integer constants in d, because one of them may limit how many record IDs the module remembers.
@@ -176,16 +177,16 @@ func evalInt(e ast.Expr, depth int) constant.Value {
 // learner function that the grader calls, such as Main. Variables used there must not be reset when a worker crash is
 // simulated.
 func (in *instrumenter) usedByClient(name string) bool {
-	if in.client != nil {
-		return in.client[name]
+	if in.clientNames != nil {
+		return in.clientNames[name]
 	}
-	in.client = map[string]bool{}
+	in.clientNames = map[string]bool{}
 	var use func(name string)
 	use = func(name string) {
-		if in.client[name] {
+		if in.clientNames[name] {
 			return
 		}
-		in.client[name] = true
+		in.clientNames[name] = true
 		for _, f := range in.files {
 			for _, d := range f.Decls {
 				if fn, ok := d.(*ast.FuncDecl); ok && fn.Name.Name == name {
@@ -205,7 +206,7 @@ func (in *instrumenter) usedByClient(name string) bool {
 			}
 		}
 	}
-	return in.client[name]
+	return in.clientNames[name]
 }
 
 // definesModule reports whether a function takes a parameter, such as *Setup, that is used to define a module.

@@ -11,22 +11,22 @@ import (
 	"strings"
 )
 
-// GraderFor returns the grader's files, with grader.go first. The arguments are the learner's main.go and other files.
-// All files are compiled in one package, so GraderFor renames the grader's declarations and files if their names clash
-// with the learner's.
-func (e *Exercise) GraderFor(file []byte, beside ...File) []File {
+// GraderFor returns the grader's files, with grader.go first. They are compiled in one package with the learner's
+// mainFile and otherFiles, so GraderFor renames any of the grader's declarations and files that clash with the
+// learner's.
+func (e *Exercise) GraderFor(mainFile []byte, otherFiles ...File) []File {
 	files := append([]File{{"grader.go", e.Grader}}, e.Helpers()...)
 	for i := range files {
-		files[i].Name = unused(files[i].Name, beside)
+		files[i].Name = unused(files[i].Name, otherFiles)
 	}
 	fset := token.NewFileSet()
-	// Collect the learner's names. The "own" set holds the package-level declarations, and the "taken" set holds those
-	// plus the names of imported packages.
-	taken, own := map[string]bool{}, map[string]bool{}
-	for _, f := range append([]File{{"main.go", file}}, beside...) {
+	// Collect the names that the learner has declared at package level. The taken set also includes the names of
+	// imported packages.
+	taken, declared := map[string]bool{}, map[string]bool{}
+	for _, f := range append([]File{{"main.go", mainFile}}, otherFiles...) {
 		p, _ := parser.ParseFile(fset, f.Name, f.Text, 0) // syntax errors are reported elsewhere
 		for name := range declaredNames(p) {
-			taken[name], own[name] = true, true
+			taken[name], declared[name] = true, true
 		}
 		for name := range importsByName(p) {
 			taken[name] = true
@@ -44,7 +44,7 @@ func (e *Exercise) GraderFor(file []byte, beside ...File) []File {
 			clash = clash || taken[name]
 		}
 		for name := range importsByName(p) {
-			clash = clash || own[name]
+			clash = clash || declared[name]
 		}
 	}
 	if !clash {

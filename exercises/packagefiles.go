@@ -26,11 +26,11 @@ func Beside(path string) ([]File, error) {
 	if err != nil {
 		return nil, err
 	}
-	read := map[string][]byte{}
+	contents := map[string][]byte{}
 	rules := build.Default
 	rules.OpenFile = func(path string) (io.ReadCloser, error) {
 		text, err := textfile.ReadFile(path)
-		read[filepath.Base(path)] = text
+		contents[filepath.Base(path)] = text
 		return io.NopCloser(bytes.NewReader(text)), err
 	}
 	var out []File
@@ -44,13 +44,13 @@ func Beside(path string) ([]File, error) {
 		if err != nil {
 			return nil, fmt.Errorf("cannot read %s, which is part of the program: %w", name, err)
 		}
-		if !belongs || packageOf(read[name]) == "documentation" {
+		if !belongs || packageOf(contents[name]) == "documentation" {
 			continue
 		}
-		if size += len(read[name]); size > textfile.MaxFile {
+		if size += len(contents[name]); size > textfile.MaxFile {
 			return nil, &textfile.TooLargeError{Path: dir, Size: int64(size)}
 		}
-		out = append(out, File{name, read[name]})
+		out = append(out, File{name, contents[name]})
 	}
 	return out, nil
 }
@@ -70,16 +70,16 @@ func packageOf(text []byte) string {
 	return f.Name.Name
 }
 
-// Strangers checks that the files in the "beside" list are in the same package as the learner's file. It returns a
-// Mistake for each file that is not. The first two arguments are the name and text of the learner's file.
-func Strangers(own string, text []byte, beside []File) []dataflow.Mistake {
-	want := packageOf(text)
+// Strangers returns a Mistake for each file in others whose package differs from that of the learner's main file.
+func Strangers(mainName string, mainText []byte, others []File) []dataflow.Mistake {
+	want := packageOf(mainText)
 	var out []dataflow.Mistake
-	for _, f := range beside {
-		if is := packageOf(f.Text); is != "" && want != "" && is != want {
+	for _, f := range others {
+		if got := packageOf(f.Text); got != "" && want != "" && got != want {
 			out = append(out, dataflow.Mistake{At: f.Name + ":1:1", Text: fmt.Sprintf(
 				"%s is in package %s, but %s is in package %s: all Go files in a directory must be in the same package; write "+
-					`"package %s" in both, or move %s to its own directory`, f.Name, is, own, want, want, f.Name)})
+					`"package %s" in both, or move %s to its own directory`,
+				f.Name, got, mainName, want, want, f.Name)})
 		}
 	}
 	return out

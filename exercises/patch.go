@@ -8,23 +8,22 @@ import (
 	"unicode"
 )
 
-// changed() applies a unified diff to the solution, and returns the patched text. Each hunk is located by searching for
+// changed applies a unified diff to the solution, and returns the patched text. Each hunk is located by searching for
 // its old lines, which must occur exactly once in the solution. The diff's line numbers are ignored, as is any text
 // before the first "@@" line.
 //
-// The solution argument lacks the build tag with which the file solution.go starts. The diff was made against that
-// file, so its context lines may include the tag. The tag is therefore added before the diff is applied, and removed
-// afterward.
-func changed(solution, changes string) (string, error) {
+// The solution is passed without its build tag, but the diff's context lines may include that tag. The tag is therefore
+// added before the diff is applied, and removed afterward.
+func changed(solution, diff string) (string, error) {
 	solution = buildTag + "\n\n" + solution
 	old := strings.Split(solution, "\n")
 	var out []string
 	at := 0
-	_, changes, some := strings.Cut("\n"+strings.TrimSuffix(changes, "\n"), "\n@@")
-	if !some {
+	_, diff, hasHunks := strings.Cut("\n"+strings.TrimSuffix(diff, "\n"), "\n@@")
+	if !hasHunks {
 		return "", errors.New(`the diff has no hunks: add the output of "diff -u solution.go answer.go"`)
 	}
-	for n, c := range strings.Split(changes, "\n@@") {
+	for n, c := range strings.Split(diff, "\n@@") {
 		from, to, err := splitHunk(c)
 		if err != nil {
 			return "", fmt.Errorf("hunk %d: %w", n+1, err)
@@ -68,10 +67,10 @@ func trimLineEnds(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// indexLines returns the index at which the second slice first occurs within lines, or -1.
-func indexLines(lines, some []string) int {
-	for i := range len(lines) - len(some) + 1 {
-		if slices.Equal(lines[i:i+len(some)], some) {
+// indexLines returns the index at which sub first occurs within lines, or -1.
+func indexLines(lines, sub []string) int {
+	for i := range len(lines) - len(sub) + 1 {
+		if slices.Equal(lines[i:i+len(sub)], sub) {
 			return i
 		}
 	}
@@ -80,9 +79,9 @@ func indexLines(lines, some []string) int {
 
 // splitHunk returns the old and new lines of a hunk of a unified diff. The input starts with the rest of the @@ header
 // line, which is skipped.
-func splitHunk(change string) (from, to []string, err error) {
-	_, change, _ = strings.Cut(change, "\n")
-	for line := range strings.SplitSeq(change, "\n") {
+func splitHunk(hunk string) (from, to []string, err error) {
+	_, hunk, _ = strings.Cut(hunk, "\n")
+	for line := range strings.SplitSeq(hunk, "\n") {
 		sign, text := " ", ""
 		// Treat an empty line as context, because an editor may have removed its leading space.
 		if strings.TrimSpace(line) != "" || strings.HasPrefix(line, " ") {

@@ -15,8 +15,8 @@ import (
 )
 
 // Proofread returns the problems in a course's texts, with their positions: likely misspellings, broken links and
-// references, and overlong lines. The "wide" argument is a function that finds the overlong lines of a text.
-func Proofread(files fs.FS, wide func(text string) []string) ([]string, error) {
+// references, and the lines that findLongLines reports.
+func Proofread(files fs.FS, findLongLines func(text string) []string) ([]string, error) {
 	p := &proofreader{files: files, names: map[string]bool{}}
 	if err := p.read(); err != nil {
 		return nil, err
@@ -30,21 +30,21 @@ func Proofread(files fs.FS, wide func(text string) []string) ([]string, error) {
 		t.text = blankRanges(t.text, lessons.Comments(t.text))
 		p.checkLinks(t)
 		p.checkFences(t)
-		for _, l := range wide(t.text) {
+		for _, l := range findLongLines(t.text) {
 			l = strings.TrimSpace(l)
 			p.addProblem(t, max(0, strings.Index(t.text, l)), "this line is wider than the screen: %.60s…", l)
 		}
 	}
-	return p.found, nil
+	return p.problems, nil
 }
 
 // proofreader is the state of Proofread.
 type proofreader struct {
-	files fs.FS
-	texts []courseText
-	names map[string]bool // the names of the chapters, lessons and exercises
-	words spelling.Checker
-	found []string
+	files    fs.FS
+	texts    []courseText
+	names    map[string]bool // the names of the chapters, lessons and exercises
+	words    spelling.Checker
+	problems []string
 }
 
 type courseText struct{ name, text string }
@@ -86,18 +86,21 @@ func (p *proofreader) checkEncoding(t courseText) {
 // addProblem records a problem at an offset in a text.
 func (p *proofreader) addProblem(t courseText, at int, format string, args ...any) {
 	line := strings.Count(t.text[:at], "\n") + 1
-	p.found = append(p.found, fmt.Sprintf("%s:%d: %s", t.name, line, fmt.Sprintf(format, args...)))
+	p.problems = append(p.problems, fmt.Sprintf("%s:%d: %s", t.name, line, fmt.Sprintf(format, args...)))
 }
 
 var (
-	fence    = regexp.MustCompile("(?m)^```")
-	noProse  = regexp.MustCompile("(?s)```.*?(?:```|$)|`[^`\n]*`|<!--.*?-->|\\]\\([^)\n]*\\)|https?://\\S+|&\\w+;")
-	linkTo   = regexp.MustCompile(`\[[^\]\n]*\]\(\s*([^)\s]+)[^)\n]*\)`)
-	typeThis = regexp.MustCompile(`ramaworkshop (?:lesson|hint|solution|reset|skip|check) ([a-z0-9]+(?:-[a-z0-9]+)*)`)
+	fence        = regexp.MustCompile("(?m)^```")
+	nonProse     = regexp.MustCompile("(?s)```.*?(?:```|$)|`[^`\n]*`|<!--.*?-->|\\]\\([^)\n]*\\)|https?://\\S+|&\\w+;")
+	markdownLink = regexp.MustCompile(`\[[^\]\n]*\]\(\s*([^)\s]+)[^)\n]*\)`)
+	commandRef   = regexp.MustCompile(
+		`ramaworkshop (?:lesson|hint|solution|reset|skip|check) ([a-z0-9]+(?:-[a-z0-9]+)*)`)
 )
 
 // maskNonProse replaces everything except prose with spaces, so that offsets are preserved.
-func maskNonProse(text string) string { return blankRanges(text, noProse.FindAllStringIndex(text, -1)) }
+func maskNonProse(text string) string {
+	return blankRanges(text, nonProse.FindAllStringIndex(text, -1))
+}
 
 // blankRanges overwrites ranges of a text with spaces. It keeps line breaks.
 func blankRanges(text string, ranges [][]int) string {
@@ -114,7 +117,7 @@ func blankRanges(text string, ranges [][]int) string {
 
 // checkLinks reports broken links within the course. External links are not checked.
 func (p *proofreader) checkLinks(t courseText) {
-	for _, m := range linkTo.FindAllStringSubmatchIndex(t.text, -1) {
+	for _, m := range markdownLink.FindAllStringSubmatchIndex(t.text, -1) {
 		to := t.text[m[2]:m[3]]
 		if u, err := url.Parse(to); err == nil && u.Scheme != "" {
 			if u.Host == "" && strings.HasPrefix(u.Scheme, "http") {
@@ -131,7 +134,7 @@ func (p *proofreader) checkLinks(t courseText) {
 			p.addProblem(t, m[0], "broken link %s%s", to, p.suggestName(name))
 		}
 	}
-	for _, m := range typeThis.FindAllStringSubmatchIndex(t.text, -1) {
+	for _, m := range commandRef.FindAllStringSubmatchIndex(t.text, -1) {
 		if name := t.text[m[2]:m[3]]; !p.names[name] {
 			p.addProblem(t, m[0], "%q does not refer to a lesson or exercise in this course%s",
 				t.text[m[0]:m[1]], p.suggestName(name))
@@ -160,8 +163,8 @@ func (p *proofreader) suggestName(name string) string {
 	for n := range p.names {
 		names = append(names, n)
 	}
-	if like := near.Name(name, names); like != "" {
-		return fmt.Sprintf("; did you mean %q?", like)
+	if suggestion := near.Name(name, names); suggestion != "" {
+		return fmt.Sprintf("; did you mean %q?", suggestion)
 	}
 	return ""
 }

@@ -22,7 +22,7 @@ func TestProofread(t *testing.T) {
 		"01-a/02-second/exercise.md": {Data: []byte("# Second\n\nType `ramaworkshop hint second`. Recieve it.\n")},
 		"01-a/pic.txt":               {Data: []byte("x")},
 	}
-	wide := func(text string) (out []string) {
+	findLongLines := func(text string) (out []string) {
 		for _, l := range strings.Split(text, "\n") {
 			if len(l) > 85 {
 				out = append(out, "  "+l)
@@ -30,7 +30,7 @@ func TestProofread(t *testing.T) {
 		}
 		return out
 	}
-	got, err := exercises.Proofread(files, wide)
+	got, err := exercises.Proofread(files, findLongLines)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,13 +65,13 @@ func TestProofreadWorkshop(t *testing.T) {
 			t.Error(f)
 		}
 	}
-	right, _ := os.ReadFile("../lessons/content/01-overview/chapter.md")
-	long := regexp.MustCompile(`\b[a-z]{8,}\b`).FindAllString(string(right), -1)
-	wrong := ""
+	original, _ := os.ReadFile("../lessons/content/01-overview/chapter.md")
+	long := regexp.MustCompile(`\b[a-z]{8,}\b`).FindAllString(string(original), -1)
+	misspelled := ""
 	for _, w := range long {
-		wrong += "A " + w[:3] + w[4:] + " is here.\n"
+		misspelled += "A " + w[:3] + w[4:] + " is here.\n"
 	}
-	files := fstest.MapFS{"01-a/chapter.md": {Data: []byte("# Basics\n\n" + wrong)}}
+	files := fstest.MapFS{"01-a/chapter.md": {Data: []byte("# Basics\n\n" + misspelled)}}
 	found, err = exercises.Proofread(files, func(string) []string { return nil })
 	if err != nil || len(found) == 0 || len(found)*10 < len(long)*6 {
 		t.Errorf("of %d wrong words %d are found: %v %v", len(long), len(found), found, err)

@@ -21,7 +21,7 @@ const jargon = `async autoscaling backend boolean codec config cron dataflow ded
 // built-in glossary, and the author's [WordsFile].
 func (p *proofreader) extendDictionary() error {
 	for _, t := range p.texts {
-		for _, code := range noProse.FindAllString(t.text, -1) {
+		for _, code := range nonProse.FindAllString(t.text, -1) {
 			p.words.Know(code)
 		}
 		p.words.Names(maskNonProse(t.text))

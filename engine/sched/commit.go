@@ -7,15 +7,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// commitTurn ends one turn of a task thread by committing the turn's writes, b. It passes the turn's answers to the out
-// callback, and returns the messages to send.
+// commitTurn ends one turn of a task thread by committing the turn's writes, b. It calls reply with each of the turn's
+// answers, and returns the messages to send.
 //
 // On a replicated store, the turn may have read stale data, because another replica may have become the leader. A
 // successful commit proves that this replica still leads. If the batch is empty, commitTurn instead asks a quorum for
 // that proof before any result leaves the process.
-func commitTurn(env *task.Env, th *task.Thread, b *storage.Batch, out func(task.Reply, any, error)) []task.Message {
+func commitTurn(env *task.Env, th *task.Thread, b *storage.Batch, reply func(task.Reply, any, error)) []task.Message {
 	if !b.Empty() || !env.DB.Replicated() {
-		return th.Finish(env.DB.Apply(b), out)
+		return th.Finish(env.DB.Apply(b), reply)
 	}
 	type answer struct {
 		to  task.Reply
@@ -30,9 +30,9 @@ func commitTurn(env *task.Env, th *task.Thread, b *storage.Batch, out func(task.
 	confirmed := env.DB.Confirm() == nil
 	for _, a := range answers {
 		if confirmed {
-			out(a.to, a.v, a.err)
+			reply(a.to, a.v, a.err)
 		} else {
-			out(a.to, nil, task.ErrCrashed)
+			reply(a.to, nil, task.ErrCrashed)
 		}
 	}
 	if confirmed {

@@ -41,8 +41,8 @@ const (
 	PartitionFollower FaultKind = "partition follower"
 )
 
-// chosenRecords is the maximum number of records that a Rerun fault reprocesses if Fault.Records is not set.
-const chosenRecords = 3
+// maxAutoRerun is the maximum number of records that a Rerun fault reprocesses if Fault.Records is not set.
+const maxAutoRerun = 3
 
 var replicaFaults = []FaultKind{CrashLeader, PartitionLeader, PartitionFollower}
 

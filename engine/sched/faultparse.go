@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-const faultWords = `"stop", "lose", "double", "delay" or "rerun" for random faults, or a specific fault such as ` +
+const faultSyntaxHelp = `"stop", "lose", "double", "delay" or "rerun" for random faults, or a specific fault such as ` +
 	`"stop task 3 after write 2" or "lose hop 5"; separate multiple faults with semicolons`
 
 // ParseFaults parses a semicolon-separated list of faults.
@@ -30,7 +30,7 @@ func ParseFaults(text string) ([]Fault, error) {
 		out = append(out, f)
 	}
 	if len(out) == 0 {
-		return nil, fmt.Errorf("no fault specified: use %s", faultWords)
+		return nil, fmt.Errorf("no fault specified: use %s", faultSyntaxHelp)
 	}
 	return out, nil
 }
@@ -42,13 +42,13 @@ func parseFault(text string) (Fault, error) {
 	if len(rest) > 0 && FaultKind(words[0]+" "+rest[0]).NeedsReplicas() {
 		f.Kind, rest, ofTask = FaultKind(words[0]+" "+rest[0]), rest[1:], "of task"
 	}
-	number := func(name string, from int) (int, bool) {
+	parseNumber := func(name string, minimum int) (int, bool) {
 		before := strings.Fields(name)
 		if len(rest) <= len(before) || strings.Join(rest[:len(before)], " ") != name {
 			return 0, false
 		}
 		n, err := strconv.Atoi(rest[len(before)])
-		if err != nil || n < from {
+		if err != nil || n < minimum {
 			return 0, false
 		}
 		rest = rest[len(before)+1:]
@@ -64,15 +64,15 @@ func parseFault(text string) (Fault, error) {
 	}
 	switch f.Kind {
 	case Stop, Rerun, CrashLeader, PartitionLeader, PartitionFollower:
-		if t, ok := number(ofTask, 0); ok {
+		if t, ok := parseNumber(ofTask, 0); ok {
 			f.Task = t
 		}
-		f.N, _ = number("after write", 1)
+		f.N, _ = parseNumber("after write", 1)
 		if f.Kind == Rerun && f.N > 0 {
 			f.Records = max(f.Records, 1)
 		}
 	case Lose, Double, Delay:
-		f.N, _ = number("hop", 1)
+		f.N, _ = parseNumber("hop", 1)
 	default:
 		rest = words
 	}
@@ -85,9 +85,9 @@ func parseFault(text string) (Fault, error) {
 // suggestFault suggests a correction for an invalid fault. rest holds the words that could not be
 // parsed.
 func suggestFault(text string, rest []string) string {
-	if apart := strings.NewReplacer(",", ";", " and ", ";").Replace(text); apart != text {
-		if several, err := ParseFaults(apart); err == nil {
-			return fmt.Sprintf("separate faults with semicolons, as in %q", FaultWords(several))
+	if separated := strings.NewReplacer(",", ";", " and ", ";").Replace(text); separated != text {
+		if faults, err := ParseFaults(separated); err == nil {
+			return fmt.Sprintf("separate faults with semicolons, as in %q", FaultWords(faults))
 		}
 	}
 	if len(rest) > 1 {
@@ -104,7 +104,7 @@ func suggestFault(text string, rest []string) string {
 		return `for a replicated module, use "crash leader", "partition leader" or "partition follower", optionally ` +
 			`followed by a position such as "of task 3 after write 2"`
 	}
-	return "use " + faultWords
+	return "use " + faultSyntaxHelp
 }
 
 // maxListedFaults is how many faults a message lists. A long run can inject thousands.
@@ -118,14 +118,14 @@ func FaultSummary(faults []Fault) string {
 	return fmt.Sprintf("%s and %d more", FaultWords(faults[:maxListedFaults]), len(faults)-maxListedFaults)
 }
 
-// ReproducingFaults returns the faults to print in a command that reproduces a run. Normally it returns the first list,
-// which holds exact faults such as "lose hop 5". If that list is too long, it returns the faults that the user
-// requested, such as "lose". With the same seed, either list reproduces the run.
-func ReproducingFaults(needed, requested []Fault) []Fault {
-	if len(needed) > max(maxListedFaults, len(requested)) {
+// ReproducingFaults returns the faults to print in a command that reproduces a run. It returns the exact faults, such
+// as "lose hop 5", unless there are too many. In that case it returns the requested faults, such as "lose". With the
+// same seed, either list reproduces the run.
+func ReproducingFaults(exact, requested []Fault) []Fault {
+	if len(exact) > max(maxListedFaults, len(requested)) {
 		return requested
 	}
-	return needed
+	return exact
 }
 
 // FaultWords formats faults in the syntax that ParseFaults accepts.

@@ -37,17 +37,17 @@ type Plan struct {
 	// The Told callback, if not nil, is called for each opportunity to inject a fault.
 	Told func(c Chance)
 
-	mu       sync.Mutex
-	faults   []Fault
-	happened []Fault
-	once     []Fault // duplicated messages that were processed only once
-	heard    int     // number of faults that Plan.news has already returned
-	rng      *rand.Rand
-	stops    int         // number of random draws for crashes and partitions
-	writes   map[int]int // number of writes of each task
-	hops     int
-	tasks    int  // task count of the largest module
-	replicas bool // true once a replicated module has been launched
+	mu           sync.Mutex
+	faults       []Fault
+	injected     []Fault
+	deduplicated []Fault // Double faults whose duplicate message was discarded
+	reported     int     // number of faults that Plan.news has already returned
+	rng          *rand.Rand
+	crashDraws   int         // number of random draws for crashes and partitions
+	writes       map[int]int // number of writes of each task
+	hops         int
+	maxTasks     int  // task count of the largest module
+	replicated   bool // true once a replicated module has been launched
 
 	log      siteLog
 	appends  int // number of turns that wrote to a depot
@@ -70,10 +70,10 @@ func (p *Plan) Appends() int {
 	return p.appends
 }
 
-func (p *Plan) sawReplicas() {
+func (p *Plan) markReplicated() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.replicas = true
+	p.replicated = true
 }
 
 // NewPlan returns a Plan that injects the given faults. The seed determines where random faults occur.
@@ -93,7 +93,7 @@ func (p *Plan) Add(faults []Fault) {
 func (p *Plan) Happened() []Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.happened
+	return p.injected
 }
 
 // TakenOnce returns the injected Double faults whose duplicate message was discarded. Microbatches and queries discard
@@ -101,17 +101,16 @@ func (p *Plan) Happened() []Fault {
 func (p *Plan) TakenOnce() []Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.once
+	return p.deduplicated
 }
 
-// takesOnce records that the receiver of a duplicated message discards the duplicate. It adds the fault that caused the
-// duplicate, the latest Double, to p.once.
+// takesOnce records that the receiver discards the duplicate message of the latest Double fault.
 func (p *Plan) takesOnce() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, f := range slices.Backward(p.happened) {
+	for _, f := range slices.Backward(p.injected) {
 		if f.Kind == Double {
-			p.once = append(p.once, f)
+			p.deduplicated = append(p.deduplicated, f)
 			return
 		}
 	}
@@ -121,8 +120,8 @@ func (p *Plan) takesOnce() {
 func (p *Plan) news() []Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	out := p.happened[p.heard:]
-	p.heard = len(p.happened)
+	out := p.injected[p.reported:]
+	p.reported = len(p.injected)
 	return out
 }
 
@@ -137,14 +136,14 @@ func (p *Plan) Missed(faults []Fault) error {
 			errs = append(errs, fmt.Errorf("%d more faults were not injected", len(missed)-i))
 			break
 		}
-		if f.Kind.NeedsReplicas() && !p.replicas {
+		if f.Kind.NeedsReplicas() && !p.replicated {
 			errs = append(errs, fmt.Errorf("fault %q was not injected: no module is replicated (launch one with "+
 				"ReplicationFactor: 3)", f))
 			continue
 		}
-		if f.Task >= p.tasks && p.tasks > 0 {
+		if f.Task >= p.maxTasks && p.maxTasks > 0 {
 			errs = append(errs, fmt.Errorf("fault %q was not injected: its task does not exist (the highest task number is "+
-				"%d)", f, p.tasks-1))
+				"%d)", f, p.maxTasks-1))
 			continue
 		}
 		if f.Kind == Rerun && p.writeCount(f.Task) >= f.N {
@@ -170,9 +169,10 @@ func (p *Plan) Missed(faults []Fault) error {
 
 func (p *Plan) missed(faults []Fault) []Fault {
 	return slices.DeleteFunc(slices.Clone(faults), func(f Fault) bool {
-		return f.N == 0 && (p.replicas || !f.Kind.NeedsReplicas()) || slices.ContainsFunc(p.happened, func(h Fault) bool {
-			return h.Kind == f.Kind && h.N == f.N && (f.Task == AnyTask || h.Task == f.Task)
-		})
+		return f.N == 0 && (p.replicated || !f.Kind.NeedsReplicas()) ||
+			slices.ContainsFunc(p.injected, func(h Fault) bool {
+				return h.Kind == f.Kind && h.N == f.N && (f.Task == AnyTask || h.Task == f.Task)
+			})
 	})
 }
 
@@ -181,44 +181,44 @@ func (p *Plan) writeCount(task int) int {
 	if task != AnyTask {
 		return p.writes[task]
 	}
-	most := 0
+	highest := 0
 	for _, n := range p.writes {
-		most = max(most, n)
+		highest = max(highest, n)
 	}
-	return most
+	return highest
 }
 
-// wrote() is called after a turn of thread th, with the turn's storage batch b. It counts one write for each task that
-// has changes in b, and returns the faults to inject after these writes.
+// wrote counts one write for each task that has changes in b, the batch of th's latest turn. It returns the faults to
+// inject after these writes.
 //
-// taskCount is the module's number of tasks. c is a template for the Chance of each write.
-func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, c Chance) (faults []Fault) {
+// taskCount is the module's number of tasks. The Chance of each write starts as a copy of template.
+func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, template Chance) (faults []Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.tasks = max(p.tasks, taskCount)
-	var wrote []int
+	p.maxTasks = max(p.maxTasks, taskCount)
+	var writers []int
 	appended := false
 	b.Each(func(key, _ []byte, _ bool) {
 		_, t, space, ok := storage.TaskOf(key)
 		appended = appended || ok && space == storage.SpaceDepot
-		if ok && !slices.Contains(wrote, t) && slices.Contains(dataSpaces, space) {
-			wrote = append(wrote, t)
+		if ok && !slices.Contains(writers, t) && slices.Contains(dataSpaces, space) {
+			writers = append(writers, t)
 		}
 	})
 	if appended {
 		p.appends++
 	}
-	slices.Sort(wrote)
+	slices.Sort(writers)
 	var chances []Chance
-	for _, t := range wrote {
+	for _, t := range writers {
 		p.writes[t]++
-		if c.Task, c.N, c.Records = t, p.writes[t], th.Rerunnable(t); p.Told != nil {
-			p.Told(c)
+		if template.Task, template.N, template.Records = t, p.writes[t], th.Rerunnable(t); p.Told != nil {
+			p.Told(template)
 		}
-		chances = append(chances, c)
+		chances = append(chances, template)
 		for _, kind := range [...]FaultKind{Rerun, Stop, CrashLeader, PartitionLeader, PartitionFollower} {
-			if c.Allows(kind) && p.tryInject(kind, t, c.N) {
-				faults = append(faults, p.happened[len(p.happened)-1])
+			if template.Allows(kind) && p.tryInject(kind, t, template.N) {
+				faults = append(faults, p.injected[len(p.injected)-1])
 			}
 		}
 	}
@@ -238,9 +238,9 @@ func (p *Plan) tryInject(kind FaultKind, task, n int) bool {
 		}
 		if f.N == n || f.N == 0 && p.rng.Float64() < p.probability(kind) {
 			if kind == Rerun && f.Records == 0 {
-				f.Records = 1 + p.rng.IntN(chosenRecords)
+				f.Records = 1 + p.rng.IntN(maxAutoRerun)
 			}
-			p.happened = append(p.happened, Fault{kind, task, n, f.Records})
+			p.injected = append(p.injected, Fault{kind, task, n, f.Records})
 			return true
 		}
 	}
@@ -252,8 +252,8 @@ func (p *Plan) tryInject(kind FaultKind, task, n int) bool {
 func (p *Plan) probability(kind FaultKind) float64 {
 	switch kind {
 	case Stop, CrashLeader, PartitionLeader, PartitionFollower:
-		p.stops++
-		return 1 / (20 + float64(p.stops)/5)
+		p.crashDraws++
+		return 1 / (20 + float64(p.crashDraws)/5)
 	case Lose:
 		return 0.03
 	case Double, Rerun:
@@ -262,9 +262,9 @@ func (p *Plan) probability(kind FaultKind) float64 {
 	return 0.2
 }
 
-// hop counts a hop, and decides which faults to inject into it. It takes the hop's journal entry and destination task.
-// It returns the number of times to deliver the message, and the delay.
-func (p *Plan) hop(entry int64, to int) (times int, late int64) {
+// hop counts a hop to task dest, and decides which faults to inject into it. It returns how many copies of the message
+// to deliver, and their delay. entry is the number of the hop's journal entry.
+func (p *Plan) hop(entry int64, dest int) (copies int, delay int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.hops++
@@ -272,16 +272,16 @@ func (p *Plan) hop(entry int64, to int) (times int, late int64) {
 	if p.Told != nil {
 		p.Told(c)
 	}
-	times = 1
+	copies = 1
 	if p.tryInject(Delay, AnyTask, p.hops) {
-		late = 1 + p.rng.Int64N(2000)
+		delay = 1 + p.rng.Int64N(2000)
 	}
 	if p.tryInject(Double, AnyTask, p.hops) {
-		times = 2
+		copies = 2
 	}
 	if p.tryInject(Lose, AnyTask, p.hops) {
-		times = 0
+		copies = 0
 	}
-	p.addSites(to, c)
-	return times, late
+	p.addSites(dest, c)
+	return copies, delay
 }

@@ -147,11 +147,11 @@ func (s Search) Validate() error {
 	return nil
 }
 
-// pendingPlacements is a group of queued runs. The faults field holds the faults of an earlier run that passed. Each
-// queued run injects the same faults, plus one element of sites.
+// pendingPlacements is a group of queued runs. Each run injects the base faults, with which an earlier run passed, plus
+// one element of sites.
 type pendingPlacements struct {
-	faults []Fault
-	sites  []site
+	base  []Fault
+	sites []site
 }
 
 // Run performs the search. It stops early if it finds a counterexample or ctx is done. The callback must run the
@@ -171,13 +171,13 @@ func (s Search) Run(ctx context.Context, run func(t *Trial) error) SearchResult 
 		return r.SearchResult
 	}
 	r.maxTurns = spareTurns + turnFactor*root.turns.Load()
-	for depth := 1; depth <= s.Depth && r.found > 0; depth++ {
+	for depth := 1; depth <= s.Depth && r.nextTotal > 0; depth++ {
 		families := r.next
-		r.Passed, r.Placements = append(r.Passed, 0), append(r.Placements, r.found)
-		r.next, r.found = nil, 0
+		r.Passed, r.Placements = append(r.Passed, 0), append(r.Placements, r.nextTotal)
+		r.next, r.nextTotal = nil, 0
 		for _, f := range families {
 			for _, at := range f.sites {
-				if r.try(append(slices.Clip(f.faults), at.Fault), &at) == nil {
+				if r.try(append(slices.Clip(f.base), at.Fault), &at) == nil {
 					return r.SearchResult
 				}
 			}
@@ -194,27 +194,26 @@ func (s Search) Run(ctx context.Context, run func(t *Trial) error) SearchResult 
 type searcher struct {
 	Search
 	SearchResult
-	ctx      context.Context
-	run      func(t *Trial) error
-	maxTurns int64
-	next     []pendingPlacements // the queued runs with one more fault; limited by MaxRuns
-	found    int                 // the number of possible runs with one more fault
-	runsLeft int                 // the number of runs that can still be queued
+	ctx       context.Context
+	run       func(t *Trial) error
+	maxTurns  int64
+	next      []pendingPlacements // the queued runs with one more fault; limited by MaxRuns
+	nextTotal int                 // the number of possible runs with one more fault
+	runsLeft  int                 // the number of runs that can still be queued
 }
 
-// try runs the program with the given faults. The second argument is the site of the last fault, or nil in the search's
-// first run.
+// try runs the program with the given faults. lastSite is the site of the last fault, or nil in the search's first run.
 //
 // If the run fails, try sets the search's result and returns nil. If the run passes, try queues the runs with one more
 // fault and returns the run's plan.
-func (r *searcher) try(faults []Fault, last *site) *Plan {
+func (r *searcher) try(faults []Fault, lastSite *site) *Plan {
 	r.SearchResult.Faults = faults
-	plan, err := r.once(faults, false)
+	plan, err := r.runOnce(faults, false)
 	if r.ctx.Err() != nil {
 		r.Err = context.Cause(r.ctx)
 		return nil
 	}
-	later, same := plan.sitesAfter(last)
+	later, same := plan.sitesAfter(lastSite)
 	switch {
 	case !same:
 		r.Verdict, r.Err = NotDeterministic, errDiverged
@@ -226,7 +225,7 @@ func (r *searcher) try(faults []Fault, last *site) *Plan {
 	depth := len(r.Passed) - 1
 	r.Passed[depth]++
 	if depth < r.Depth {
-		r.found += len(later)
+		r.nextTotal += len(later)
 		if later = later[:min(len(later), r.runsLeft)]; len(later) > 0 {
 			r.next = append(r.next, pendingPlacements{faults, slices.Clone(later)})
 			r.runsLeft -= len(later)
@@ -237,17 +236,17 @@ func (r *searcher) try(faults []Fault, last *site) *Plan {
 
 // confirm repeats a run that failed with err, to check that the failure is reproducible, and sets the search's verdict.
 func (r *searcher) confirm(faults []Fault, err error) {
-	switch _, again := r.once(faults, true); {
+	switch _, repeatErr := r.runOnce(faults, true); {
 	case r.ctx.Err() != nil:
 		r.Verdict, r.Err = Counterexample, err
-	case again == nil:
+	case repeatErr == nil:
 		r.Verdict, r.Err = NotDeterministic, fmt.Errorf("a run passed when it was repeated, after failing with: %w", err)
 	default:
-		r.Verdict, r.Err = Counterexample, again
+		r.Verdict, r.Err = Counterexample, repeatErr
 	}
 }
 
-func (r *searcher) once(faults []Fault, repeat bool) (*Plan, error) {
+func (r *searcher) runOnce(faults []Fault, repeat bool) (*Plan, error) {
 	t := &Trial{Faults: faults, Repeat: repeat, Covered: r.Coverage, search: &r.Search, maxTurns: r.maxTurns}
 	if r.ctx.Err() != nil {
 		return nil, nil

@@ -10,52 +10,52 @@ import (
 
 // lastStats holds the Stats that a thread reported last.
 type lastStats struct {
-	mu    sync.Mutex
-	last  task.Stats
-	asked chan struct{} // closed on the next report; nil if no request is pending
+	mu      sync.Mutex
+	last    task.Stats
+	pending chan struct{} // closed on the next report; nil if no request is pending
 }
 
 func (t *lastStats) report(s task.Stats) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.last = s
-	close(t.asked)
-	t.asked = nil
+	close(t.pending)
+	t.pending = nil
 }
 
-// ask requests the thread's Stats, and returns a channel that is closed when they have arrived. At most one request is
-// pending, however long the thread is blocked.
-func (w *threadLoop) ask() <-chan struct{} {
+// requestStats requests the thread's Stats, and returns a channel that is closed when they have arrived. At most one
+// request is pending, however long the thread is blocked.
+func (w *threadLoop) requestStats() <-chan struct{} {
 	t := &w.stats
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.asked == nil {
-		t.asked = make(chan struct{})
+	if t.pending == nil {
+		t.pending = make(chan struct{})
 		defer w.push(&task.Measure{Task: w.th.ID, Report: t.report})
 	}
-	return t.asked
+	return t.pending
 }
 
-// Stats implements Pool. It does not wait for a thread whose turn has already lasted longer than the given duration.
-func (g *realPool) Stats(within time.Duration) []task.Stats {
-	var asked []<-chan struct{}
+// Stats implements Pool. It does not wait for a thread whose turn has already lasted longer than timeout.
+func (g *realPool) Stats(timeout time.Duration) []task.Stats {
+	var pending []<-chan struct{}
 	for _, w := range g.here {
-		asked = append(asked, w.ask())
+		pending = append(pending, w.requestStats())
 	}
 	out := make([]task.Stats, len(g.here))
-	ctx, cancel := context.WithTimeout(context.Background(), within)
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	for i, w := range g.here {
-		over := ctx.Done()
-		if w.th.TurnDuration() > within {
-			over = expired
+		deadline := ctx.Done()
+		if w.th.TurnDuration() > timeout {
+			deadline = expired
 		}
 		late := false
 		select {
-		case <-asked[i]:
-		case <-over:
+		case <-pending[i]:
+		case <-deadline:
 			select {
-			case <-asked[i]:
+			case <-pending[i]:
 			default:
 				late = true
 			}
@@ -81,14 +81,14 @@ var expired = func() chan struct{} {
 	return c
 }()
 
-// addRunningTurn adds the turn in progress to t, the thread's last reported Stats. It is used when a long turn keeps
-// the thread from reporting fresh Stats.
-func (w *threadLoop) addRunningTurn(t *task.Stats) {
-	if t.Storing, t.For = w.isCommitting(), w.th.TurnDuration(); t.Storing {
-		t.Stored.Sum += t.For
+// addRunningTurn adds the turn in progress to the thread's last reported stats. It is used when a long turn keeps the
+// thread from reporting fresh ones.
+func (w *threadLoop) addRunningTurn(stats *task.Stats) {
+	if stats.Storing, stats.For = w.isCommitting(), w.th.TurnDuration(); stats.Storing {
+		stats.Stored.Sum += stats.For
 		return
 	}
-	t.Ran.Sum += t.For
+	stats.Ran.Sum += stats.For
 	doing := w.th.Busy()
-	t.Doing = &doing
+	stats.Doing = &doing
 }

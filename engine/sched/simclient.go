@@ -14,9 +14,9 @@ import (
 // simClient sends a program's requests to the leaders of a replicated module, and retries those that a failover
 // interrupts. Each append carries an ID, so that a retry does not store the record twice.
 type simClient struct {
-	g    *simPool
-	ids  depot.AppendID // the client's ID and the sequence number of its last append
-	open []*simCall     // unanswered requests, oldest first
+	g       *simPool
+	lastID  depot.AppendID // the client's ID and the sequence number of its last append
+	pending []*simCall     // unanswered requests, oldest first
 }
 
 // simCall is a request that has no answer yet.
@@ -25,7 +25,7 @@ type simCall struct {
 	m      task.Message
 	// append is the Append message in this request. It is nil for other kinds of request.
 	append *task.Append
-	to     task.Reply
+	reply  task.Reply
 	// attempt is the current attempt; answers to earlier attempts are ignored. It is nil while the call waits for a
 	// leader.
 	attempt  *simAttempt
@@ -63,7 +63,7 @@ func (c *simClient) send(m task.Message) {
 	if _, abandoned := reply.(*simAttempt); abandoned {
 		return
 	}
-	// Send m without retries if it is a watch or expects no reply. A watch still survives a failover, because moveTo
+	// Send m without retries if it is a watch or expects no reply. A watch still survives a failover, because resendTo
 	// registers it with the new leader.
 	if _, watch := reply.(*simWatch); watch || reply == nil {
 		if t := c.g.workerOf(m.Dest()).current; t != nil {
@@ -71,17 +71,17 @@ func (c *simClient) send(m task.Message) {
 		}
 		return
 	}
-	call := &simCall{client: c, m: m, to: task.ReplyOf(m)}
+	call := &simCall{client: c, m: m, reply: task.ReplyOf(m)}
 	if route, ok := m.(*task.Route); ok {
 		m = route.Message
 	}
 	if a, ok := m.(*task.Append); ok && a.By == "" {
 		if call.append = a; a.ID.Client == 0 {
-			c.ids.Seq++
-			a.ID = c.ids
+			c.lastID.Seq++
+			a.ID = c.lastID
 		}
 	}
-	c.open = append(c.open, call)
+	c.pending = append(c.pending, call)
 	call.send()
 }
 
@@ -93,8 +93,8 @@ func (c *simCall) send() {
 		return
 	}
 	if c.append != nil {
-		oldest := slices.IndexFunc(c.client.open, func(o *simCall) bool { return o.append != nil })
-		c.append.ID.Floor = c.client.open[oldest].append.ID.Seq
+		oldest := slices.IndexFunc(c.client.pending, func(o *simCall) bool { return o.append != nil })
+		c.append.ID.Floor = c.client.pending[oldest].append.ID.Seq
 	} else if c.attempts == 0 && !g.sim.Ordered && !task.Stores(c.m) {
 		// Sometimes read from a deposed leader, to simulate a client that has not learned of the failover.
 		for _, r := range w.replicas {
@@ -130,23 +130,23 @@ func isInterrupted(err error) bool {
 }
 
 func (c *simCall) retriable() bool {
-	return (c.append != nil || !task.Stores(c.m)) && c.attempts < maxAttempts && !task.Abandoned(c.to)
+	return (c.append != nil || !task.Stores(c.m)) && c.attempts < maxAttempts && !task.Abandoned(c.reply)
 }
 
 func (c *simCall) finish(v any, err error) {
 	c.attempt = nil
-	if i := slices.Index(c.client.open, c); i == 0 {
-		c.client.open = c.client.open[1:]
+	if i := slices.Index(c.client.pending, c); i == 0 {
+		c.client.pending = c.client.pending[1:]
 	} else {
-		c.client.open = slices.Delete(c.client.open, i, i+1)
+		c.client.pending = slices.Delete(c.client.pending, i, i+1)
 	}
-	c.to.Answer(v, err)
+	c.reply.Answer(v, err)
 }
 
-// moveTo sends a worker's unanswered requests and its watches to the worker's new leader, whose term is t.
-func (c *simClient) moveTo(t *simTerm) {
+// resendTo sends a worker's unanswered requests and its watches to the worker's new leader, whose term is t.
+func (c *simClient) resendTo(t *simTerm) {
 	g, w := c.g, t.replica.w
-	calls := slices.DeleteFunc(slices.Clone(c.open), func(o *simCall) bool { return g.workerOf(o.m.Dest()) != w })
+	calls := slices.DeleteFunc(slices.Clone(c.pending), func(o *simCall) bool { return g.workerOf(o.m.Dest()) != w })
 	if len(calls) > 0 {
 		t.replica.journal(journal.Entry{Why: journal.ReplicaReceives, Vals: []any{int64(len(calls))}})
 	}
@@ -168,14 +168,14 @@ func (c *simClient) moveTo(t *simTerm) {
 	}
 }
 
-// handOver gives up the client's unanswered requests. It abandons their current attempts, and passes each request to
-// the callback, oldest first.
-func (c *simClient) handOver(rest func(m task.Message)) {
-	open := c.open
-	c.open = nil
+// handOver removes the client's unanswered requests and passes each to forward, oldest first. Their current attempts
+// are abandoned.
+func (c *simClient) handOver(forward func(m task.Message)) {
+	open := c.pending
+	c.pending = nil
 	for _, call := range open {
 		call.attempt = nil
-		task.Redirect(call.m, func(task.Reply) task.Reply { return call.to })
-		rest(call.m)
+		task.Redirect(call.m, func(task.Reply) task.Reply { return call.reply })
+		forward(call.m)
 	}
 }

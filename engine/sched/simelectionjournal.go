@@ -48,39 +48,39 @@ func (r *simReplica) journal(e journal.Entry) {
 	}
 }
 
-// journalChange adds journal entries for the differences between the replica's earlier status and its current status.
-func (r *simReplica) journalChange(was replica.Status) {
-	g, is := r.w.g, &r.status
+// journalChange adds journal entries for the changes in the replica's status since prev.
+func (r *simReplica) journalChange(prev replica.Status) {
+	g, cur := r.w.g, &r.status
 	if g.env.Journal == nil {
 		return
 	}
 	step := func(why string, vals ...any) { r.journal(journal.Entry{Why: why, Vals: vals}) }
-	if was.Role == replica.RoleLeader && is.Role != replica.RoleLeader {
-		step(journal.ReplicaStepsDown, int64(was.Term))
+	if prev.Role == replica.RoleLeader && cur.Role != replica.RoleLeader {
+		step(journal.ReplicaStepsDown, int64(prev.Term))
 	}
-	switch candidate := is.Role == replica.RoleCandidate; {
-	case is.Role == replica.RoleLeader && was.Role != replica.RoleLeader:
+	switch candidate := cur.Role == replica.RoleCandidate; {
+	case cur.Role == replica.RoleLeader && prev.Role != replica.RoleLeader:
 		step(journal.ReplicaWins)
-	case candidate && is.Term > was.Term:
+	case candidate && cur.Term > prev.Term:
 		r.preVoting = false
 		step(journal.ReplicaCampaigns)
-	case candidate && was.Role != replica.RoleCandidate:
+	case candidate && prev.Role != replica.RoleCandidate:
 		r.preVoting = true
 		step(journal.ReplicaTimesOut)
-	case is.Vote != 0 && (is.Vote != was.Vote || is.Term > was.Term):
+	case cur.Vote != 0 && (cur.Vote != prev.Vote || cur.Term > prev.Term):
 		step(journal.ReplicaVotes)
-	case is.Role == replica.RoleFollower && is.Leader != 0 && (is.Term != r.followedTerm || was.Role != is.Role):
-		r.followedTerm = is.Term
-		step(journal.ReplicaFollows, int64(is.Leader))
-	case is.Term > was.Term && was.Role != replica.RoleLeader:
+	case cur.Role == replica.RoleFollower && cur.Leader != 0 && (cur.Term != r.followedTerm || prev.Role != cur.Role):
+		r.followedTerm = cur.Term
+		step(journal.ReplicaFollows, int64(cur.Leader))
+	case cur.Term > prev.Term && prev.Role != replica.RoleLeader:
 		step(journal.ReplicaSeesTerm)
 	}
-	if t := r.w.current; r.lagging && t != nil && is.Term == t.n && is.Commit >= t.replica.status.Commit {
+	if t := r.w.current; r.lagging && t != nil && cur.Term == t.number && cur.Commit >= t.replica.status.Commit {
 		if r.lagging = false; t.replica != r {
 			step(journal.ReplicaCatchesUp)
 		}
 	}
-	if (is.Last != was.Last || is.Commit != was.Commit || is.Tail != was.Tail) && !g.repl.starting {
+	if (cur.Last != prev.Last || cur.Commit != prev.Commit || cur.Tail != prev.Tail) && !g.repl.starting {
 		g.env.Journal.NoteReplicas(r.state())
 	}
 }

@@ -73,7 +73,7 @@ func (t *simTerm) inject(faults []Fault) {
 			r.partition()
 		case f.Kind == PartitionFollower:
 			r.follower().partition()
-		case !t.over:
+		case !t.ended:
 			r.crash()
 		}
 	}

@@ -14,9 +14,8 @@ import (
 // When worker A first hears from a new term of worker B, A commits that term number to A's log. Only then does A accept
 // the message. From then on, every leader of A drops messages from B's earlier terms.
 
-// fence holds the newest known Raft term of another worker, in order to drop messages from that worker's deposed
-// leaders. A new term is first proposed to the local Raft log, and then committed. Messages from terms below the
-// committed one are dropped.
+// fence holds the newest known Raft term of another worker. A new term is first proposed to the local Raft log, and
+// then committed. Messages from terms below the committed one come from deposed leaders, and are dropped.
 type fence struct {
 	committed, proposed uint64
 	// journaledTerm is the latest term for which the journal has reported that messages were dropped.
@@ -50,49 +49,50 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	// The sender is the destination worker itself, or one of its clients. No fence or network partition can block such
 	// a message.
 	case from != nil && from.replica.w == w:
-		if to = from; to.over {
+		if to = from; to.ended {
 			crashed(m)
 			return nil
 		}
 	case to == nil, from != nil && (from.replica.partitioned() || to.replica.partitioned() || !to.ensureFence(from)):
 		g.repl.blocked = append(g.repl.blocked, blockedMessage{l, m})
 		return nil
-	case from != nil && to.fencesOut(from):
+	case from != nil && to.isFenced(from):
 		crashed(m)
 		return nil
 	}
 	return to.threads[g.env.Program.ThreadOf(m.Dest())]
 }
 
-// ensureFence reports whether the leader t may accept messages from another worker's leader. It may once its log has
-// committed the sender's Raft term (from.n) or a later one. If t has not seen that term before, ensureFence proposes a
-// log entry for it.
-func (t *simTerm) ensureFence(from *simTerm) bool {
-	sender := from.replica.w
+// ensureFence reports whether the leader t has committed a fence for senderTerm or a later term. Until then, t must not
+// accept that sender's messages. If senderTerm is new, ensureFence proposes the fence to Raft.
+func (t *simTerm) ensureFence(senderTerm *simTerm) bool {
+	sender := senderTerm.replica.w
 	f := &t.fences[sender.id]
-	if from.n > f.proposed {
-		f.proposed = from.n
+	if senderTerm.number > f.proposed {
+		f.proposed = senderTerm.number
 		b := storage.NewDetachedBatch()
-		storeNumber(b, fenceKey(sender.id), from.n)
+		storeNumber(b, fenceKey(sender.id), senderTerm.number)
 		t.propose(proposal{}, b.Bytes(), t.deferCall(func() {
-			f.committed = from.n
+			f.committed = senderTerm.number
 			sender.g.unblock()
 		}))
 	}
-	return from.n <= f.committed
+	return senderTerm.number <= f.committed
 }
 
-// fencesOut reports whether the leader t must drop a sender's messages, because the sender is a deposed leader. That is
-// the case if t has committed a newer term for the sender's worker than from.n.
-func (t *simTerm) fencesOut(from *simTerm) bool {
-	sender := from.replica.w
+// isFenced reports whether the leader t must drop the messages of senderTerm, because t has committed a newer term for
+// the sender's worker.
+func (t *simTerm) isFenced(senderTerm *simTerm) bool {
+	sender := senderTerm.replica.w
 	f := &t.fences[sender.id]
-	if from.n >= f.committed || sender.g.sim.Disabled.Fence {
+	if senderTerm.number >= f.committed || sender.g.sim.Disabled.Fence {
 		return false
 	}
-	if sender.g.sim.had.Fenced++; f.journaledTerm != from.n {
-		f.journaledTerm = from.n
-		t.replica.journal(journal.Entry{Why: journal.ReplicaFences, Vals: []any{int64(sender.id), int64(from.n)}})
+	if sender.g.sim.had.Fenced++; f.journaledTerm != senderTerm.number {
+		f.journaledTerm = senderTerm.number
+		t.replica.journal(journal.Entry{
+			Why: journal.ReplicaFences, Vals: []any{int64(sender.id), int64(senderTerm.number)},
+		})
 	}
 	return true
 }

@@ -29,8 +29,8 @@ type simWorker struct {
 	current *simTerm
 	// lastTerm is the highest Raft term in which a replica has taken over as the leader.
 	lastTerm uint64
-	// unsettled lists the writes that were proposed to Raft during lastTerm, and whose outcome is still unknown.
-	unsettled []proposal
+	// pending lists the writes that were proposed to Raft during lastTerm, and whose outcome is still unknown.
+	pending []proposal
 	// lastProposal is the sequence number of the last write that was proposed to Raft.
 	lastProposal uint64
 }
@@ -89,7 +89,7 @@ func (r *simReplica) openStore() (err error) {
 	return err
 }
 
-// start starts the replica from its disk. If "preferred" is true, the replica runs for leader before the others do.
+// start starts the replica from its disk. A preferred replica starts an election before the others do.
 func (r *simReplica) start(preferred bool) (err error) {
 	if err := r.openStore(); err != nil {
 		return err
@@ -117,8 +117,8 @@ func (r *simReplica) stop() {
 	r.w.events = slices.DeleteFunc(r.w.events, func(e replicaEvent) bool { return e.to == r })
 }
 
-// leading() returns the Raft term in which the replica may serve as the leader, or 0 if it may not serve.
-func (r *simReplica) leading() uint64 {
+// leaderTerm returns the Raft term in which the replica may serve as the leader, or 0 if it may not serve.
+func (r *simReplica) leaderTerm() uint64 {
 	if r.node == nil {
 		return 0
 	}
@@ -127,18 +127,18 @@ func (r *simReplica) leading() uint64 {
 
 func (r *simReplica) partitioned() bool { return r.healAt != 0 }
 
-// collect schedules the messages and disk jobs that r.node has produced.
-func (r *simReplica) collect() {
+// scheduleOutput schedules the messages and disk jobs that r.node has produced.
+func (r *simReplica) scheduleOutput() {
 	w, s := r.w, r.w.g.sim
 	if err := r.node.Err(); err != nil {
 		panic("a simulated replica has failed: " + err.Error())
 	}
 	for _, m := range r.node.Outbox() {
 		e := replicaEvent{from: r, to: w.replicas[m.To-1], data: m.Data}
-		if r.partitioned() || w.happens(s.Faults.Drop) {
+		if r.partitioned() || w.drawFault(s.Faults.Drop) {
 			continue
 		}
-		if w.schedule(e); w.happens(s.Faults.Duplicate) {
+		if w.schedule(e); w.drawFault(s.Faults.Duplicate) {
 			w.schedule(e)
 		}
 	}
@@ -152,7 +152,7 @@ func (r *simReplica) collect() {
 	r.journalChange(before)
 }
 
-func (w *simWorker) happens(p float64) bool { return !w.g.repl.suspendFaults && w.g.sim.happens(p) }
+func (w *simWorker) drawFault(p float64) bool { return !w.g.repl.suspendFaults && w.g.sim.happens(p) }
 
 // maxReplicaDelay caps the random delay (Faults.MaxDelay) of a replica's messages and disk jobs, in milliseconds.
 // Delays near the election timeout would cause constant elections.
@@ -160,7 +160,7 @@ const maxReplicaDelay = 20
 
 func (w *simWorker) schedule(e replicaEvent) {
 	s := w.g.sim
-	if e.at = w.now; w.happens(s.Faults.Delay) {
+	if e.at = w.now; w.drawFault(s.Faults.Delay) {
 		e.at += 1 + s.rng.Int64N(max(1, min(s.Faults.MaxDelay, maxReplicaDelay)))
 	}
 	w.events = append(w.events, e)
@@ -176,7 +176,7 @@ func (w *simWorker) quiet() bool {
 	last := t.replica.status.Last
 	return !slices.ContainsFunc(w.replicas, func(r *simReplica) bool {
 		s := &r.status
-		return r.node == nil || r.partitioned() || s.Term != t.n || s.Leader != t.replica.id || s.Last != last ||
+		return r.node == nil || r.partitioned() || s.Term != t.number || s.Leader != t.replica.id || s.Last != last ||
 			s.Applied != last
 	})
 }
@@ -217,10 +217,10 @@ func (w *simWorker) step() bool {
 		case e.job != nil:
 			e.job.Run()
 			r.node.Finish(w.now, e.job)
-			r.collect()
+			r.scheduleOutput()
 		case r.node != nil && !r.partitioned() && !e.from.partitioned():
 			mustRestart(r.node.Step(w.now, e.data))
-			r.collect()
+			r.scheduleOutput()
 		}
 		return true
 	}
@@ -238,7 +238,7 @@ func (w *simWorker) step() bool {
 			r.journal(journal.Entry{Why: journal.ReplicaRestarts})
 		default:
 			r.node.Tick(w.now)
-			r.collect()
+			r.scheduleOutput()
 		}
 		return true
 	}
@@ -284,11 +284,11 @@ func (w *simWorker) runDeferred() error {
 			f()
 		}
 		for _, r := range w.replicas {
-			if r.term != nil && r.term.n != r.leading() {
+			if r.term != nil && r.term.number != r.leaderTerm() {
 				r.term.end()
 			}
 		}
-		i := slices.IndexFunc(w.replicas, func(r *simReplica) bool { return r.leading() > w.lastTerm })
+		i := slices.IndexFunc(w.replicas, func(r *simReplica) bool { return r.leaderTerm() > w.lastTerm })
 		if i < 0 {
 			return nil
 		}
@@ -298,8 +298,7 @@ func (w *simWorker) runDeferred() error {
 	}
 }
 
-// settle runs the group until it is idle.
-func (w *simWorker) settle() error {
+func (w *simWorker) runUntilIdle() error {
 	for !w.quiet() {
 		w.forceStep()
 		if err := w.runDeferred(); err != nil {

@@ -21,12 +21,12 @@ func (s *Sim) HoldAt(millis int64) {
 	s.pass(millis)
 }
 
-// Release unfreezes the clock after HoldAt. Timers again fire whenever the simulation is idle. The given function
-// supplies the time of day.
-func (s *Sim) Release(wall func() int64) {
+// Release unfreezes the clock after HoldAt. Timers again fire whenever the simulation is idle. From then on, the time
+// of day is read from wallClock.
+func (s *Sim) Release(wallClock func() int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.hold, s.wall = false, wall
+	s.hold, s.wall = false, wallClock
 	s.readWall()
 }
 
@@ -55,17 +55,17 @@ const (
 )
 
 // catchUp lets the microbatch topologies process their backlog, so that a polling program sees the results. It has an
-// effect only after HoldAt or Release. If the recovering flag is set, it also skips the delays that follow a failure.
-// It returns false if it gives up after lastTurns turns.
-func (s *Sim) catchUp(ctx context.Context, recovering bool) bool {
+// effect only after HoldAt or Release. If skipRecovery is set, it also skips the delays that follow a failure. It
+// returns false if it reaches the turn limit.
+func (s *Sim) catchUp(ctx context.Context, skipRecovery bool) bool {
 	// inCall > 0 means that this is a nested client call, made from a topology's Async function. Leave the catching up
 	// to the outermost call.
 	if !s.hold && s.wall == nil || s.inCall > 0 || !s.hasMicrobatches() {
 		return true
 	}
 	stalls := stallLimit{max: catchUpStalls}
-	for range lastTurns {
-		if s.ended || ctx.Err() != nil || !s.turn() && !s.skipWaits(&stalls, recovering) {
+	for range maxDrainTurns {
+		if s.ended || ctx.Err() != nil || !s.turn() && !s.skipWaits(&stalls, skipRecovery) {
 			return true
 		}
 	}
@@ -75,13 +75,13 @@ func (s *Sim) catchUp(ctx context.Context, recovering bool) bool {
 // skipWaits fires the timers of microbatch topologies early, without moving the clock. It is called when no thread has
 // work, and reports whether there was anything to skip.
 //
-// If the recovering flag is set, skipWaits also skips the delays that follow a failure: elections, late messages, retry
-// backoffs, and the timeout after a lost message.
-func (s *Sim) skipWaits(stalls *stallLimit, recovering bool) bool {
-	if recovering && s.skipReplicaWaits() {
+// If skipRecovery is set, it also skips the delays that follow a failure: elections, late messages, retry backoffs, and
+// the timeout after a lost message.
+func (s *Sim) skipWaits(stalls *stallLimit, skipRecovery bool) bool {
+	if skipRecovery && s.skipReplicaWaits() {
 		return true
 	}
-	if recovering && len(s.late.h) > 0 {
+	if skipRecovery && len(s.late.h) > 0 {
 		s.arrive(s.late.h[0].at)
 		return true
 	}
@@ -96,9 +96,9 @@ func (s *Sim) skipWaits(stalls *stallLimit, recovering bool) bool {
 		return false
 	}
 	stalls.used++
-	timeOut, skipped := recovering && s.mayHaveLostMessage(), false
+	timeOut, skipped := skipRecovery && s.mayHaveLostMessage(), false
 	for th := range s.threads {
-		if th.SkipMicrobatchWaits(recovering, timeOut) {
+		if th.SkipMicrobatchWaits(skipRecovery, timeOut) {
 			skipped = true
 		}
 	}

@@ -19,7 +19,7 @@ func (t *simThread) oldest() uint64 {
 func (t *simThread) take() []task.Message {
 	s := t.g.sim
 	n := 1
-	if total := t.waiting(); !s.Ordered && total > 1 {
+	if total := t.inboxLen(); !s.Ordered && total > 1 {
 		n += s.rng.IntN(total)
 	}
 	var out []task.Message
@@ -47,7 +47,7 @@ func (t *simThread) take() []task.Message {
 	return out
 }
 
-func (t *simThread) waiting() int {
+func (t *simThread) inboxLen() int {
 	n := 0
 	for _, q := range t.queues {
 		n += len(q)

@@ -10,12 +10,12 @@ import (
 // order of the turns does not change.
 type inspector struct {
 	*simPool
-	until time.Time
+	deadline time.Time
 }
 
 // Send implements task.Sender.
 func (a *inspector) Send(m task.Message) {
-	a.sim.betweenTurns(a.until, func() {
+	a.sim.betweenTurns(a.deadline, func() {
 		if a.over {
 			task.Refuse(m, task.ErrClosed)
 			return
@@ -32,15 +32,15 @@ func (a *inspector) Send(m task.Message) {
 }
 
 // Inspector implements Pool.
-func (g *simPool) Inspector(until time.Time) task.Sender { return &inspector{g, until} }
+func (g *simPool) Inspector(deadline time.Time) task.Sender { return &inspector{g, deadline} }
 
 // Busy implements Pool. It returns nil, because a simulation can be inspected only between turns.
 func (g *simPool) Busy(time.Duration) []task.Busy { return nil }
 
 // Stats implements Pool. It waits for the simulator to finish its current turn, and returns nil if that wait times out.
-func (g *simPool) Stats(within time.Duration) []task.Stats {
+func (g *simPool) Stats(timeout time.Duration) []task.Stats {
 	var out []task.Stats
-	g.sim.betweenTurns(time.Now().Add(within), func() {
+	g.sim.betweenTurns(time.Now().Add(timeout), func() {
 		for _, t := range g.threads {
 			if !g.over && (t.term == nil || t.term == t.term.replica.w.current) {
 				out = append(out, t.th.Stats())
@@ -52,11 +52,11 @@ func (g *simPool) Stats(within time.Duration) []task.Stats {
 
 // betweenTurns calls f while no simulated thread is running a turn. If the current turn does not end by the deadline, f
 // is not called.
-func (s *Sim) betweenTurns(until time.Time, f func()) {
-	over := time.NewTimer(time.Until(until))
-	defer over.Stop()
-	idle := time.NewTicker(time.Millisecond)
-	defer idle.Stop()
+func (s *Sim) betweenTurns(deadline time.Time, f func()) {
+	timeout := time.NewTimer(time.Until(deadline))
+	defer timeout.Stop()
+	poll := time.NewTicker(time.Millisecond)
+	defer poll.Stop()
 	done := make(chan struct{})
 	for {
 		if s.mu.TryLock() {
@@ -68,15 +68,15 @@ func (s *Sim) betweenTurns(until time.Time, f func()) {
 		case s.looks <- func() { f(); close(done) }: // hand f to the goroutine that is running the simulation
 			<-done
 			return
-		case <-idle.C:
-		case <-over.C:
+		case <-poll.C:
+		case <-timeout.C:
 			return
 		}
 	}
 }
 
-// shows() runs one function that is waiting in s.looks, if there is any. Other goroutines submit these functions
-// through betweenTurns. The caller must hold s.mu.
+// shows runs one function that another goroutine has submitted through betweenTurns, if there is any. The caller must
+// hold s.mu.
 func (s *Sim) shows() {
 	select {
 	case f := <-s.looks:

@@ -74,7 +74,7 @@ func (s *Sim) StartReplicated(env *task.Env, r Replication) (Pool, error) {
 func (g *simPool) startReplicas(r Replication) error {
 	repl, env := g.repl, g.env
 	if old, ok := r.Previous.(*simPool); ok {
-		repl.workers, repl.client.ids = old.repl.workers, old.repl.client.ids
+		repl.workers, repl.client.lastID = old.repl.workers, old.repl.client.lastID
 	} else if err := g.createGroups(r); err != nil {
 		return err
 	}
@@ -87,7 +87,7 @@ func (g *simPool) startReplicas(r Replication) error {
 			}
 		}
 		before = append(before, w.states()...)
-		if err := w.settle(); err != nil {
+		if err := w.runUntilIdle(); err != nil {
 			return err
 		}
 	}
@@ -112,7 +112,7 @@ func (g *simPool) startReplicas(r Replication) error {
 	env.Estate.Settle()
 	env.Estate, repl.suspendFaults = nil, false
 	if p := g.sim.Plan; p != nil {
-		p.sawReplicas()
+		p.markReplicated()
 	}
 	return nil
 }
@@ -120,7 +120,7 @@ func (g *simPool) startReplicas(r Replication) error {
 // createGroups creates the replicas of every worker. Each replica starts with a copy of its worker's data from the
 // cluster's store.
 func (g *simPool) createGroups(r Replication) (err error) {
-	if g.repl.client.ids, err = newClientIDs(g.env.DB); err != nil {
+	if g.repl.client.lastID, err = newClientIDs(g.env.DB); err != nil {
 		return err
 	}
 	data := make([]*storage.Batch, r.Workers)
@@ -170,7 +170,7 @@ func (g *simPool) recovering() bool {
 func (g *simPool) settleReplicas() {
 	for g.recovering() {
 		for _, w := range g.repl.workers {
-			mustRestart(w.settle())
+			mustRestart(w.runUntilIdle())
 		}
 	}
 }
@@ -190,9 +190,9 @@ func (g *simPool) stopReplicas() {
 // replicaBurst is the maximum number of replica steps that the simulation runs before a task thread gets another turn.
 const replicaBurst = 12
 
-// stepReplicas runs replica steps that are due: messages, disk jobs and timers. It runs all of them if the flag is set,
-// and otherwise a random number. It reports whether any step ran.
-func (s *Sim) stepReplicas(all bool) (stepped bool) {
+// stepReplicas runs replica steps that are due: messages, disk jobs and timers. Unless runAll is set, it stops after a
+// random number of steps. It reports whether any step ran.
+func (s *Sim) stepReplicas(runAll bool) (stepped bool) {
 	var due []*simWorker
 	for left := -1; left != 0; left-- {
 		due = due[:0]
@@ -206,7 +206,7 @@ func (s *Sim) stepReplicas(all bool) (stepped bool) {
 		if len(due) == 0 {
 			break
 		}
-		if !all && !stepped {
+		if !runAll && !stepped {
 			left = 1 + s.rng.IntN(replicaBurst)
 		}
 		w := due[0]

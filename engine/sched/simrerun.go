@@ -28,7 +28,7 @@ func (s *Sim) finishRerun() {
 	if !s.reran || s.inCall > 0 {
 		return
 	}
-	for n := 0; n < lastTurns && !s.ended && s.turn(); n++ {
+	for n := 0; n < maxDrainTurns && !s.ended && s.turn(); n++ {
 	}
 	s.reran = false
 }

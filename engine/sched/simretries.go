@@ -28,8 +28,8 @@ func (p *Plan) Overtime() Overtime {
 func (s *Sim) Finish() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	until := s.now + lastMillis
-	for n := 0; n < lastTurns && !s.ended && (s.turn() || s.now < until && s.awaitReplicas()); n++ {
+	deadline := s.now + maxDrainMillis
+	for n := 0; n < maxDrainTurns && !s.ended && (s.turn() || s.now < deadline && s.awaitReplicas()); n++ {
 	}
 	if !s.InjectedFault() || s.gaveUp || s.ended {
 		return
@@ -58,26 +58,26 @@ func (s *Sim) AwaitRetries() bool {
 		return s.awaitRetries()
 	}
 	stalls := stallLimit{max: waitStalls}
-	for n := 0; n < lastTurns && !s.ended && (s.turn() || s.skipWaits(&stalls, true)); n++ {
+	for n := 0; n < maxDrainTurns && !s.ended && (s.turn() || s.skipWaits(&stalls, true)); n++ {
 	}
-	return !s.pending()
+	return !s.hasPendingWork()
 }
 
 func (s *Sim) awaitRetries() bool {
-	until, faults := s.now+lastMillis, s.faultCount()
-	for n := 0; n < lastTurns && !s.ended; n++ {
+	deadline, faults := s.now+maxDrainMillis, s.faultCount()
+	for n := 0; n < maxDrainTurns && !s.ended; n++ {
 		if s.turn() {
 			continue
 		}
 		if now := s.faultCount(); now > faults {
-			until, faults = s.now+lastMillis, now
+			deadline, faults = s.now+maxDrainMillis, now
 		}
-		if !s.pending() {
+		if !s.hasPendingWork() {
 			return true
 		}
 		at, ok := s.nextTimer()
-		if !ok || at > until {
-			s.pass(until)
+		if !ok || at > deadline {
+			s.pass(deadline)
 			break
 		}
 		s.pass(max(s.now, at))
@@ -92,8 +92,8 @@ func (s *Sim) faultCount() int {
 	return len(s.Plan.Happened())
 }
 
-// pending reports whether a message is delayed, a worker is failing over, or a topology has records to process.
-func (s *Sim) pending() bool {
+// hasPendingWork reports whether a message is delayed, a worker is failing over, or a topology has records to process.
+func (s *Sim) hasPendingWork() bool {
 	for th := range s.threads {
 		if th.HasUnprocessed() || th.HasPendingMicrobatch() {
 			return true

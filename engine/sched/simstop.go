@@ -13,12 +13,12 @@ func (s *Sim) goesOn() bool {
 	return s.Plan != nil && (!s.Ordered || s.InjectedFault())
 }
 
-// lastTurns limits the turns that Stop spends on in-flight messages, so that an endless chain of
+// maxDrainTurns limits the turns that Stop spends on in-flight messages, so that an endless chain of
 // events cannot block it.
-const lastTurns = 100_000
+const maxDrainTurns = 100_000
 
-// lastMillis limits the wait for pending retries after the program has ended, in simulated milliseconds.
-const lastMillis = 180_000
+// maxDrainMillis limits the wait for pending retries after the program has ended, in simulated milliseconds.
+const maxDrainMillis = 180_000
 
 // hasUnprocessed reports whether a stream topology still has records to process.
 func (g *simPool) hasUnprocessed() bool {
@@ -31,20 +31,20 @@ func (g *simPool) hasUnprocessed() bool {
 }
 
 // Stop implements Pool. It first processes the in-flight messages.
-func (g *simPool) Stop(why error) error {
+func (g *simPool) Stop(reason error) error {
 	g.sim.mu.Lock()
 	defer g.sim.mu.Unlock()
-	return g.end(why, func(m task.Message) { task.Refuse(m, why) }, func(th *task.Thread) { th.Abort(why) })
+	return g.end(reason, func(m task.Message) { task.Refuse(m, reason) }, func(th *task.Thread) { th.Abort(reason) })
 }
 
 // end shuts the pool down after processing the in-flight messages. It calls onUnhandled for each message that remains,
 // and beforeClose for each thread. The caller must hold the simulation's lock.
-func (g *simPool) end(why error, onUnhandled func(m task.Message), beforeClose func(th *task.Thread)) error {
-	s, until := g.sim, g.sim.now+lastMillis
+func (g *simPool) end(reason error, onUnhandled func(m task.Message), beforeClose func(th *task.Thread)) error {
+	s, until := g.sim, g.sim.now+maxDrainMillis
 	if g.repl != nil {
 		g.repl.suspendFaults = true
 	}
-	for n := 0; n < lastTurns && !s.ended; n++ {
+	for n := 0; n < maxDrainTurns && !s.ended; n++ {
 		if s.turn() || g.recovering() && s.now < until && s.awaitReplicas() {
 			continue
 		}
@@ -53,7 +53,7 @@ func (g *simPool) end(why error, onUnhandled func(m task.Message), beforeClose f
 		}
 	}
 	g.settleReplicas()
-	if g.over, g.stopped = true, why; g.repl != nil {
+	if g.over, g.stopped = true, reason; g.repl != nil {
 		defer g.stopReplicas()
 		g.repl.client.handOver(onUnhandled)
 	}

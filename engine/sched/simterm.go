@@ -17,17 +17,17 @@ import (
 // task.Transport for its threads.
 type simTerm struct {
 	replica *simReplica
-	n       uint64
+	number  uint64
 	env     *task.Env
 	threads map[int]*simThread
 	fences  []fence // indexed by the ID of the sending worker
 	waiting int     // the number of threads that wait for a quorum
-	over    bool
+	ended   bool
 }
 
 // proposal is a batch that a leader has appended to its log.
 type proposal struct {
-	n uint64
+	seq uint64
 	// batch is the encoded batch to copy to the cluster's store after the commit. It is nil if the proposal only
 	// records another worker's term (see simfence.go).
 	batch []byte
@@ -49,17 +49,17 @@ func (r *simReplica) takeOver() error {
 		// Stop recording the previous leader in the journal, because its remaining turns cannot take effect.
 		old.env.Journal = nil
 	}
-	w.current, w.lastTerm = nil, r.leading()
+	w.current, w.lastTerm = nil, r.leaderTerm()
 	if err := r.resolveProposals(); err != nil {
 		return err
 	}
-	t := &simTerm{replica: r, n: w.lastTerm, threads: map[int]*simThread{}}
+	t := &simTerm{replica: r, number: w.lastTerm, threads: map[int]*simThread{}}
 	threads, err := t.open()
 	if err != nil {
 		for _, th := range threads {
 			th.Discard()
 		}
-		if r.leading() != t.n {
+		if r.leaderTerm() != t.number {
 			return nil
 		}
 		return err
@@ -81,18 +81,18 @@ func (r *simReplica) takeOver() error {
 			g.deliver(lane{task.FromClient, to, t}, &task.Broken{Task: to})
 		}
 	}
-	g.repl.client.moveTo(t)
+	g.repl.client.resendTo(t)
 	return nil
 }
 
-// resolveProposals determines which of the previous leader's pending Raft proposals (w.unsettled) were committed. A
-// proposal was committed if the new leader, r, has it in its store.
+// resolveProposals determines which of the previous leader's pending Raft proposals were committed. A proposal was
+// committed if the new leader, r, has it in its store.
 func (r *simReplica) resolveProposals() error {
 	w := r.w
 	last, err := loadNumber(r.db, proposalKey)
-	for _, p := range w.unsettled {
+	for _, p := range w.pending {
 		e := journal.Entry{Why: journal.ReplicaDiscards, Thread: p.thread, Cause: p.firstEntry}
-		if p.n <= last {
+		if p.seq <= last {
 			e.Why = journal.ReplicaKeeps
 		}
 		if p.firstEntry != 0 {
@@ -100,7 +100,7 @@ func (r *simReplica) resolveProposals() error {
 		}
 	}
 	w.copyCommitted(last)
-	w.unsettled = nil
+	w.pending = nil
 	return err
 }
 
@@ -109,12 +109,12 @@ func (t *simTerm) open() (threads []*task.Thread, err error) {
 	w, g := t.replica.w, t.replica.w.g
 	env := *g.env
 	env.DB, env.Spill, env.Transport, env.Opened = t.replica.db.Through(t), t.replica.db, t, nil
-	env.First, env.Seed = t.n<<13, topology.Mix(g.env.Seed+uint64(w.id)<<32+t.n)
+	env.First, env.Seed = t.number<<13, topology.Mix(g.env.Seed+uint64(w.id)<<32+t.number)
 	// The start time must be at least 1, even if the clock is frozen at 0. Threads use a timer to resume their
 	// unfinished records, and a timer set for time 0 never fires.
 	env.Began = max(1, g.sim.now+g.sim.ahead)
 	env.Post = func(m task.Message) {
-		if !t.over && !g.over && !g.sim.ended {
+		if !t.ended && !g.over && !g.sim.ended {
 			g.post(t, task.SenderOf(m), m)
 		}
 	}
@@ -142,7 +142,7 @@ func (t *simTerm) open() (threads []*task.Thread, err error) {
 // end discards the term's threads. Every caller that is waiting for those threads receives ErrCrashed.
 func (t *simTerm) end() {
 	w, g := t.replica.w, t.replica.w.g
-	t.over, t.replica.term, t.env.Journal = true, nil, nil
+	t.ended, t.replica.term, t.env.Journal = true, nil, nil
 	if w.current == t {
 		w.current = nil
 	}
@@ -169,24 +169,24 @@ func (t *simTerm) end() {
 func (t *simTerm) propose(p proposal, batch []byte, done func()) {
 	w, node := t.replica.w, t.replica.node
 	w.lastProposal++
-	if p.n = w.lastProposal; t.n == w.lastTerm {
-		w.unsettled = append(w.unsettled, p)
+	if p.seq = w.lastProposal; t.number == w.lastTerm {
+		w.pending = append(w.pending, p)
 	}
 	b := storage.NewDetachedBatch()
 	mustRestart(b.Add(batch))
-	storeNumber(b, proposalKey, p.n)
-	node.Propose(w.now, t.n, node.Split(b.Bytes()), func() {
-		w.copyCommitted(p.n)
+	storeNumber(b, proposalKey, p.seq)
+	node.Propose(w.now, t.number, node.Split(b.Bytes()), func() {
+		w.copyCommitted(p.seq)
 		done()
 	})
-	t.replica.collect()
+	t.replica.scheduleOutput()
 }
 
-// copyCommitted applies the committed Raft proposals, up to number n, to the cluster's store. It removes them from
-// w.unsettled.
-func (w *simWorker) copyCommitted(n uint64) {
-	for ; len(w.unsettled) > 0 && w.unsettled[0].n <= n; w.unsettled = w.unsettled[1:] {
-		if b := w.unsettled[0].batch; b != nil {
+// copyCommitted applies the pending Raft proposals up to lastSeq to the cluster's store, and removes them from
+// w.pending. Those proposals must be committed.
+func (w *simWorker) copyCommitted(lastSeq uint64) {
+	for ; len(w.pending) > 0 && w.pending[0].seq <= lastSeq; w.pending = w.pending[1:] {
+		if b := w.pending[0].batch; b != nil {
 			_ = applyEncoded(w.g.env.DB, b) // an error stops the store, and every later turn reports it
 		}
 	}
@@ -198,7 +198,7 @@ func (t *simTerm) deferCall(f func()) func() {
 	w := t.replica.w
 	return func() {
 		w.deferred = append(w.deferred, func() {
-			if !t.over {
+			if !t.ended {
 				f()
 			}
 		})
@@ -215,8 +215,8 @@ func (t *simTerm) Commit(batch []byte) error {
 func (t *simTerm) Confirm() error { return t.await(t.confirm) }
 
 func (t *simTerm) confirm(done func()) {
-	t.replica.node.Confirm(t.replica.w.now, t.n, done)
-	t.replica.collect()
+	t.replica.node.Confirm(t.replica.w.now, t.number, done)
+	t.replica.scheduleOutput()
 }
 
 // await starts a request, and runs the term's Raft group until the request is done or the term ends. The rest of the
@@ -226,7 +226,7 @@ func (t *simTerm) await(request func(done func())) error {
 	t.waiting++
 	defer func() { t.waiting-- }()
 	for request(func() { done = true }); !done; t.replica.w.forceStep() {
-		if t.replica.leading() != t.n {
+		if t.replica.leaderTerm() != t.number {
 			return errTermOver
 		}
 	}
@@ -276,8 +276,8 @@ func (t *simThread) finish(err error) (r turnResults) {
 }
 
 // commit starts replicating b, the batch of the thread's turn. Only this thread waits for the quorum; the rest of the
-// simulation continues. The arguments first and last delimit the turn's journal entries.
-func (t *simThread) commit(b *storage.Batch, first, last int64) {
+// simulation continues. firstEntry and lastEntry delimit the turn in the journal.
+func (t *simThread) commit(b *storage.Batch, firstEntry, lastEntry int64) {
 	g, term := t.g, t.term
 	t.waits = true
 	term.waiting++
@@ -293,20 +293,20 @@ func (t *simThread) commit(b *storage.Batch, first, last int64) {
 		return
 	}
 	p := proposal{batch: bytes.Clone(b.Bytes()), thread: t.th.ID}
-	if first <= last {
-		p.firstEntry = first
+	if firstEntry <= lastEntry {
+		p.firstEntry = firstEntry
 	}
 	t.committing = true
 	term.propose(p, p.batch, term.deferCall(func() {
 		var reruns, faults []Fault
 		if plan := g.sim.Plan; plan != nil {
-			turn := Chance{From: first, To: last, Replicated: true}
+			turn := Chance{From: firstEntry, To: lastEntry, Replicated: true}
 			reruns, faults = splitReruns(plan.wrote(t.th, b, g.env.Program.Tasks, turn))
 		}
 		b.Reset()
 		t.results = t.finish(g.env.DB.Err())
 		t.rerun(reruns)
-		if term.inject(faults); !term.over {
+		if term.inject(faults); !term.ended {
 			t.release()
 		}
 	}))

@@ -13,7 +13,7 @@ import (
 type simWatch struct {
 	g     *simPool
 	watch task.Watch // watch.Feed points to this simWatch
-	to    task.Reply
+	reply task.Reply
 	lost  bool // the watch was lost in a crash
 	// replaced is set when the watch has been registered with a new leader.
 	replaced bool
@@ -31,16 +31,16 @@ func (w *simWatch) Answer(v any, err error) {
 	if err != nil {
 		delete(w.g.watches, w.watch.ID)
 	}
-	w.to.Answer(v, err)
+	w.reply.Answer(v, err)
 }
 
 // trackWatch records the start or the end of a watch. It returns the message to send in place of m.
 func (g *simPool) trackWatch(m task.Message) task.Message {
 	switch m := m.(type) {
 	case *task.Watch:
-		w := &simWatch{g: g, watch: *m, to: m.Feed}
+		w := &simWatch{g: g, watch: *m, reply: m.Feed}
 		if old, ok := m.Feed.(*simWatch); ok { // unwrap a watch that was tracked before a module update
-			w.to = old.to
+			w.reply = old.reply
 		}
 		w.watch.Feed = w
 		g.watches[m.ID] = w

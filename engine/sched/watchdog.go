@@ -16,9 +16,9 @@ const stuck = 10 * time.Second
 // process can stop such a function.
 var ErrEndless = errors.New("a Go function in dataflow has not returned")
 
-// lookForStuck prints one warning for each turn that has run too long (see the stuck constant). It then schedules its
-// next check for the earliest time at which another warning could be due. The checks continue during shutdown, until
-// all threads have stopped.
+// lookForStuck prints one warning for each turn that has run too long. It then schedules its next check for the
+// earliest time at which another warning could be due. The checks continue during shutdown, until all threads have
+// stopped.
 func (g *realPool) lookForStuck() {
 	alive, next := false, stuck
 	for _, w := range g.here {
@@ -35,12 +35,12 @@ func (g *realPool) lookForStuck() {
 		}
 		if warn && g.env.Print != nil {
 			busy := w.th.Busy()
-			do := "Run slow functions with Async. If the function calls the cluster, read with Select instead"
+			advice := "Run slow functions with Async. If the function calls the cluster, read with Select instead"
 			if busy.Migrating != "" {
-				do = "Fix the function and update the module; the migration resumes if its ID is unchanged"
+				advice = "Fix the function and update the module; the migration resumes if its ID is unchanged"
 			}
 			g.env.Print(fmt.Sprintf("module %s: dataflow has been running for more than %v and is blocking its task "+
-				"thread (%v). %s\n", g.env.Program.Name, stuck, busy, do))
+				"thread (%v). %s\n", g.env.Program.Name, stuck, busy, advice))
 		}
 	}
 	if alive {
@@ -48,31 +48,31 @@ func (g *realPool) lookForStuck() {
 	}
 }
 
-// Busy describes the events that have blocked their threads for longer than the given duration. To find them, it waits
-// up to that duration for the current turns to end.
-func (g *realPool) Busy(within time.Duration) []task.Busy {
-	held := map[*threadLoop]int{} // each thread's current turn
+// Busy describes the events that have blocked their threads for longer than threshold. To find them, it waits up to
+// that long for the current turns to end.
+func (g *realPool) Busy(threshold time.Duration) []task.Busy {
+	turns := map[*threadLoop]int{} // each thread's current turn
 	for _, w := range g.here {
-		if turn := w.turn(); turn > 0 {
-			held[w] = turn
+		if turn := w.currentTurn(); turn > 0 {
+			turns[w] = turn
 		}
 	}
-	end := time.Now().Add(within)
-	young := func() bool { // reports whether any turn is still within the time limit
-		for w := range held {
-			if w.th.TurnDuration() <= within {
+	deadline := time.Now().Add(threshold)
+	anyBelowThreshold := func() bool {
+		for w := range turns {
+			if w.th.TurnDuration() <= threshold {
 				return true
 			}
 		}
 		return false
 	}
-	for pause := time.Millisecond; young() && time.Now().Before(end); pause *= 2 {
-		time.Sleep(min(pause, time.Until(end)))
-		maps.DeleteFunc(held, func(w *threadLoop, turn int) bool { return w.turn() != turn })
+	for pause := time.Millisecond; anyBelowThreshold() && time.Now().Before(deadline); pause *= 2 {
+		time.Sleep(min(pause, time.Until(deadline)))
+		maps.DeleteFunc(turns, func(w *threadLoop, turn int) bool { return w.currentTurn() != turn })
 	}
 	var out []task.Busy
 	for _, w := range g.here {
-		if held[w] > 0 && !w.isCommitting() {
+		if turns[w] > 0 && !w.isCommitting() {
 			out = append(out, w.th.Busy())
 		}
 	}
@@ -82,8 +82,8 @@ func (g *realPool) Busy(within time.Duration) []task.Busy {
 // isCommitting reports whether the turn has finished its dataflow and is waiting for storage.
 func (w *threadLoop) isCommitting() bool { return w.fate.Load() == counts }
 
-// turn returns the number of the thread's current turn, or 0 if no turn is running.
-func (w *threadLoop) turn() int {
+// currentTurn returns the number of the thread's current turn, or 0 if no turn is running.
+func (w *threadLoop) currentTurn() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.waiting || w.emptied {

@@ -11,13 +11,13 @@ import (
 
 // answerKind is the codec for one type of answer.
 type answerKind struct {
-	is     func(v any) bool
-	fields func(w *wire, v *any)
+	matches func(v any) bool
+	fields  func(w *wire, v *any)
 }
 
 func answerOf[T any](fields func(w *wire, v *T)) answerKind {
 	return answerKind{
-		is: func(v any) bool { _, ok := v.(T); return ok },
+		matches: func(v any) bool { _, ok := v.(T); return ok },
 		fields: func(w *wire, v *any) {
 			t, _ := (*v).(T)
 			fields(w, &t)
@@ -29,7 +29,7 @@ func answerOf[T any](fields func(w *wire, v *T)) answerKind {
 // answerKinds lists the types of answers. An encoded answer starts with the index of its type, or
 // with a negative number for an error.
 var answerKinds = [...]answerKind{
-	{is: func(v any) bool { return v == nil }, fields: func(*wire, *any) {}},
+	{matches: func(v any) bool { return v == nil }, fields: func(*wire, *any) {}},
 	answerOf(func(w *wire, v *Acks) {
 		each(w, (*[]Ack)(v), func(in *wire, a *Ack) {
 			in.text(&a.Topology)
@@ -107,7 +107,7 @@ func EncodeAnswer(b []byte, v any, err error) ([]byte, error) {
 	case err != nil:
 		kind = errorAnswer
 	case v != nil:
-		kind = slices.IndexFunc(answerKinds[:], func(k answerKind) bool { return k.is(v) })
+		kind = slices.IndexFunc(answerKinds[:], func(k answerKind) bool { return k.matches(v) })
 		if kind < 0 {
 			return nil, ErrCodec
 		}
@@ -120,36 +120,35 @@ func EncodeAnswer(b []byte, v any, err error) ([]byte, error) {
 	return w.b, w.err
 }
 
-// DecodeAnswer decodes the output of EncodeAnswer. The first error result is the error that the sender encoded. The
-// second is set if b is invalid.
-func DecodeAnswer(b []byte) (v any, answer, malformed error) {
+// DecodeAnswer decodes the output of EncodeAnswer. answerErr is the error that the sender encoded. decodeErr is set if
+// b is invalid.
+func DecodeAnswer(b []byte) (v any, answerErr, decodeErr error) {
 	w := &wire{reads: true, b: b}
 	kind := 0
 	switch integer(w, &kind); {
 	case w.err != nil || kind < errorAnswer || kind >= len(answerKinds):
 		return nil, nil, ErrCodec
 	case kind == errorAnswer:
-		w.error(&answer)
+		w.error(&answerErr)
 	default:
 		answerKinds[kind].fields(w, &v)
 	}
 	if err := w.end(); err != nil {
 		return nil, nil, err
 	}
-	return v, answer, nil
+	return v, answerErr, nil
 }
 
 // remoteError is an error that was decoded from the wire format.
 type remoteError struct {
-	text string
-	// This field lists the errors that this error wraps.
-	is []error
+	text    string
+	wrapped []error
 }
 
 func (e *remoteError) Error() string { return e.text }
 
 // Unwrap lets errors.Is and errors.As match the same errors as in the sending process.
-func (e *remoteError) Unwrap() []error { return e.is }
+func (e *remoteError) Unwrap() []error { return e.wrapped }
 
 // error encodes or decodes an error: its message, the names of the sentinel errors that it wraps,
 // and its Failure.
@@ -191,22 +190,22 @@ func (w *wire) error(err *error) {
 	for _, name := range names {
 		for _, k := range wireErrors { // unknown names from later releases are ignored
 			if name == k.name {
-				out.is = append(out.is, k.err)
+				out.wrapped = append(out.wrapped, k.err)
 			}
 		}
 	}
 	if f != nil {
-		out.is = append(out.is, f)
+		out.wrapped = append(out.wrapped, f)
 	}
 	*err = out
 }
 
 // CopyAnswer returns a copy of an answer, made by encoding and decoding it.
 func CopyAnswer(v any, err error) (any, error) {
-	b, bad := EncodeAnswer(nil, v, err)
-	if bad != nil {
-		return nil, bad
+	b, codecErr := EncodeAnswer(nil, v, err)
+	if codecErr != nil {
+		return nil, codecErr
 	}
-	v, err, bad = DecodeAnswer(b)
-	return v, errors.Join(bad, err)
+	v, err, codecErr = DecodeAnswer(b)
+	return v, errors.Join(codecErr, err)
 }

@@ -31,7 +31,7 @@ func TestAnswersTravel(t *testing.T) {
 		Progressed{Decided: 3, Records: 9, Tries: 1, Why: why, Sources: []SourceProgress{{"*d", "s", 1, 2, 3, 4}}},
 		pstate.Preview{Elems: []pstate.PreviewElem{{Key: "k", Value: int64(3), Cut: true}, {}}, More: true},
 	} {
-		if i >= len(answerKinds) || v != nil && !answerKinds[i].is(v) {
+		if i >= len(answerKinds) || v != nil && !answerKinds[i].matches(v) {
 			t.Errorf("%T is not the type of answer number %d", v, i)
 		}
 		if got, err := CopyAnswer(v, nil); err != nil || !reflect.DeepEqual(got, v) {
@@ -70,9 +70,9 @@ func TestErrorsTravel(t *testing.T) {
 		if errors.Is(got, dataflow.ErrThrown) != errors.Is(err, dataflow.ErrThrown) {
 			t.Errorf("%v: thrown on one side only", err)
 		}
-		var at, came *Stored
-		if errors.As(err, &at) != errors.As(got, &came) || !reflect.DeepEqual(at, came) {
-			t.Errorf("%v: %v came as %v", err, at, came)
+		var wantStored, gotStored *Stored
+		if errors.As(err, &wantStored) != errors.As(got, &gotStored) || !reflect.DeepEqual(wantStored, gotStored) {
+			t.Errorf("%v: %v came as %v", err, wantStored, gotStored)
 		}
 		var f, g *Failure
 		var s, u *pstate.SchemaError
@@ -110,23 +110,23 @@ func FuzzAnswer(f *testing.F) {
 // TestAppendOutcome checks that an append's error shows whether the record was stored, even if the error comes from
 // another process.
 func TestAppendOutcome(t *testing.T) {
-	yes, no, open := [2]bool{true, true}, [2]bool{false, true}, [2]bool{}
+	stored, notStored, unknown := [2]bool{true, true}, [2]bool{false, true}, [2]bool{}
 	for _, c := range []struct {
 		err  error
 		want [2]bool
 	}{
-		{&Failure{Topology: "t", Text: "oh", Cause: CauseThrown}, yes},
-		{&Failure{Topology: "t", Text: "a worker died", Cause: CauseDied}, yes},
-		{fmt.Errorf("%w, but the disk is full", ErrStored), yes},
-		{fmt.Errorf("%w: the disk is full", ErrNotStored), no},
-		{fmt.Errorf("%w: %w", ErrNotStored, &Failure{Text: "the migration fails"}), no},
-		{fmt.Errorf("the disk is full, and %w", storage.ErrUnsure), open},
-		{ErrCrashed, open},
-		{ErrLost, open},
-		{errors.New("only text"), open},
+		{&Failure{Topology: "t", Text: "oh", Cause: CauseThrown}, stored},
+		{&Failure{Topology: "t", Text: "a worker died", Cause: CauseDied}, stored},
+		{fmt.Errorf("%w, but the disk is full", ErrStored), stored},
+		{fmt.Errorf("%w: the disk is full", ErrNotStored), notStored},
+		{fmt.Errorf("%w: %w", ErrNotStored, &Failure{Text: "the migration fails"}), notStored},
+		{fmt.Errorf("the disk is full, and %w", storage.ErrUnsure), unknown},
+		{ErrCrashed, unknown},
+		{ErrLost, unknown},
+		{errors.New("only text"), unknown},
 	} {
-		_, far := CopyAnswer(nil, c.err)
-		for _, err := range []error{c.err, far} {
+		_, remoteErr := CopyAnswer(nil, c.err)
+		for _, err := range []error{c.err, remoteErr} {
 			if kept, known := AppendOutcome(err); [2]bool{kept, known} != c.want {
 				t.Errorf("%v: kept %v, known %v", err, kept, known)
 			}

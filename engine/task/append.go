@@ -16,7 +16,7 @@ func (t *Task) append(m *Append) {
 		th.answer(m.Reply, nil, errNoPartition)
 		return
 	}
-	if m.ID.Client != 0 && t.isRetry(d, m) || !t.admits(d, m) {
+	if m.ID.Client != 0 && t.handleRetry(d, m) || !t.admits(d, m) {
 		return
 	}
 	off := d.Append(th.batch, th.day(), m.Value)
@@ -57,9 +57,9 @@ func (t *Task) append(m *Append) {
 	}
 }
 
-// isRetry reports whether m repeats an earlier append. If it returns true, it has already replied to the client, and
-// the caller must not store the record.
-func (t *Task) isRetry(d *depot.Partition, m *Append) bool {
+// handleRetry reports whether m repeats an earlier append. If so, it takes care of the reply, and the caller must not
+// store the record.
+func (t *Task) handleRetry(d *depot.Partition, m *Append) bool {
 	offset, stored, err := d.Receipt(m.ID)
 	switch {
 	case err != nil:

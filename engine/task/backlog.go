@@ -3,20 +3,19 @@ package task
 // backlog is a queue of the sources that have unread depot records. The topology serves these sources in order whenever
 // it has capacity.
 type backlog struct {
-	queue []int
-	in    map[int]bool
+	queue  []int
+	queued map[int]bool
 }
 
-// behind() adds src to the backlog of sources with unread records. The source stays in the backlog until it has caught
-// up.
+// behind queues src as a source with unread records. The source stays in the backlog until it has caught up.
 func (s *stream) behind(src *source) {
-	if s.backlog.in[src.index] {
+	if s.backlog.queued[src.index] {
 		return
 	}
-	if s.backlog.in == nil {
-		s.backlog.in = map[int]bool{}
+	if s.backlog.queued == nil {
+		s.backlog.queued = map[int]bool{}
 	}
-	s.backlog.in[src.index] = true
+	s.backlog.queued[src.index] = true
 	s.backlog.queue = append(s.backlog.queue, src.index)
 }
 
@@ -27,17 +26,17 @@ func (s *stream) catchUpNext() {
 	if len(b.queue) == 0 {
 		return
 	}
-	for n, room := len(b.queue), s.room(); n > 0 && room > 0; n-- {
+	for n, capacity := len(b.queue), s.room(); n > 0 && capacity > 0; n-- {
 		src := &s.sources[b.queue[0]]
 		b.queue = b.queue[1:]
 		if src.next >= src.depot.Next() {
-			delete(b.in, src.index)
+			delete(b.queued, src.index)
 			continue
 		}
 		b.queue = append(b.queue, src.index)
 		if !src.blocked {
 			s.wake(src.index, s.t.th.now)
-			room--
+			capacity--
 		}
 	}
 }

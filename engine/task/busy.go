@@ -53,8 +53,8 @@ func (d *doing) begin(task int, p *topologyBase, r Root) {
 	d.offset.Store(r.Key.Offset)
 }
 
-// busy decodes the thread's current event, and looks up the names of its topology and depot in p.
-func (d *doing) busy(p *Program) Busy {
+// describe decodes the thread's current event, and looks up the names of its topology and depot in p.
+func (d *doing) describe(p *Program) Busy {
 	w := d.packed.Load()
 	b := Busy{Task: int(w >> 52)}
 	i := int(w>>24&(1<<16-1)) - 1
@@ -96,5 +96,5 @@ func (th *Thread) Busy() Busy {
 			}
 		}
 	}
-	return th.doing.busy(th.env.Program)
+	return th.doing.describe(th.env.Program)
 }

@@ -22,8 +22,8 @@ const CatalogVersion = 5
 // that replicas on an earlier release can read them.
 const StoredCatalogVersion = 4
 
-// EncodeCatalog appends a program's catalog to b. The version argument is the newest format that the reader supports.
-// Values below 1 are treated as 1.
+// EncodeCatalog appends a program's catalog to b. version is the newest format that the reader supports. Versions below
+// 1 are treated as 1.
 func EncodeCatalog(b []byte, p *Program, version int) []byte {
 	version = min(max(version, 1), CatalogVersion)
 	w := &wire{p: p, b: b}

@@ -12,7 +12,7 @@ import (
 
 func TestCatalog(t *testing.T) {
 	byLength := func(v any, n int) (int, any, error) { return len(v.(string)) % n, nil, nil }
-	p := hashing(t)
+	p := hashingProgram(t)
 	p.ID = 7
 	p.Depots = []Depot{
 		{Definition: &depot.Definition{Name: "*random", Disallow: true}},

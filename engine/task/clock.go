@@ -4,9 +4,8 @@ package task
 // provides the times that are stored, displayed and returned to dataflow, and it can jump in either direction. The two
 // are equal when a thread starts.
 
-// SetClock sets the thread's wall clock. The arguments are the same instant on the monotonic clock (now) and on the
-// wall clock (day), in milliseconds.
-func (th *Thread) SetClock(now, day int64) { th.timers.ahead = day - now }
+// SetClock sets the thread's wall clock. Both arguments give the same instant, in milliseconds.
+func (th *Thread) SetClock(monotonic, wall int64) { th.timers.ahead = wall - monotonic }
 
 // day returns the wall-clock time in milliseconds since 1970.
 func (th *Thread) day() int64 { return th.now + th.timers.ahead }
@@ -20,5 +19,4 @@ func (th *Thread) dayAt(at int64) int64 {
 	return at + th.timers.ahead
 }
 
-// nanos is the number of nanoseconds in a millisecond.
-const nanos = 1_000_000
+const nanosPerMilli = 1_000_000

@@ -22,8 +22,9 @@ func (noObjects) Object(string) (o dataflow.Object, ok bool) { return o, false }
 func (noObjects) Tasks() bool                                { return true }
 func (noObjects) Batches() bool                              { return true }
 
-// hashing returns a program with one topology, which partitions each record by the record's hash.
-func hashing(t testing.TB) *Program {
+// hashingProgram returns a program whose dataflow partitions each record by the record's hash. The program has one
+// topology of each kind.
+func hashingProgram(t testing.TB) *Program {
 	t.Helper()
 	u := dataflow.NewUnit()
 	_, err := u.Source("t", "", noObjects{}, dataflow.Bind{Var: "*r"}, []dataflow.Stmt{
@@ -113,7 +114,7 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&Measure{}, "", ""},
 		{&wakeUp{}, "", ""},
 		{&rerunRecords{}, "", ""},
-		{&deadline{}, "", ""},
+		{&streamTimeoutTimer{}, "", ""},
 		{&trimNow{}, "", ""},
 		{&Resume{}, "", ""},
 		{&migrateTimer{}, "", ""},
@@ -129,7 +130,7 @@ func everyKind(t testing.TB, p *Program) []struct {
 }
 
 func TestEveryKindOfMessage(t *testing.T) {
-	p := hashing(t)
+	p := hashingProgram(t)
 	for _, k := range everyKind(t, p) {
 		var does, breaks []string
 		add := func(to *[]string, ok bool, what string) {
@@ -166,7 +167,7 @@ func TestEveryKindOfMessage(t *testing.T) {
 // TestTracedThroughEarlierReleases checks that Root.Traced survives a round trip through a worker of an earlier
 // release. Such a worker sees the flag as the top bit of Root.Start.
 func TestTracedThroughEarlierReleases(t *testing.T) {
-	p := hashing(t)
+	p := hashingProgram(t)
 	b := func(r Root) []byte {
 		b, err := EncodeMessage(nil, p, &Done{Root: r}, nil)
 		if err != nil {
@@ -189,7 +190,7 @@ func TestTracedThroughEarlierReleases(t *testing.T) {
 // TestAppenderTravels checks the encoding of the field Append.after. When a traced event appends a record, this field
 // links to the event's trace. The link must be encoded only if the event ran in another module.
 func TestAppenderTravels(t *testing.T) {
-	p := hashing(t)
+	p := hashingProgram(t)
 	of := trace.Record{Depot: "*theirs", Partition: 3, Offset: 8}
 	for _, after := range []*trace.Link{nil, {Module: "Theirs", Of: 7, Record: of, Span: 1 << 63}, {Record: of, Span: 5}} {
 		b, err := EncodeMessage(nil, p, &Append{Task: 1, Value: "v", By: "DepotAppend", after: after}, nil)
@@ -212,7 +213,7 @@ func TestAppenderTravels(t *testing.T) {
 
 // FuzzMessage checks that decoding arbitrary bytes returns either an error or a message that round-trips.
 func FuzzMessage(f *testing.F) {
-	p := hashing(f)
+	p := hashingProgram(f)
 	name := func(*path.Func) (string, error) { return "Inc", nil }
 	named := func(name string) (*path.Func, error) { return dataflow.BuiltinFunc("Inc"), nil }
 	for _, k := range everyKind(f, p) {
@@ -243,16 +244,16 @@ func FuzzMessage(f *testing.F) {
 			if err != nil {
 				return
 			}
-			once, err := EncodeMessage(nil, p, m, name)
+			encoded, err := EncodeMessage(nil, p, m, name)
 			if err != nil {
 				t.Fatalf("what was decoded does not encode: %v", err)
 			}
-			again, err := DecodeMessage(once, p, nil, named)
+			decoded, err := DecodeMessage(encoded, p, nil, named)
 			if err != nil {
 				t.Fatalf("what was encoded does not decode: %v", err)
 			}
-			if twice, err := EncodeMessage(nil, p, again, name); err != nil || !bytes.Equal(once, twice) {
-				t.Errorf("%x came back as %x, %v", once, twice, err)
+			if reencoded, err := EncodeMessage(nil, p, decoded, name); err != nil || !bytes.Equal(encoded, reencoded) {
+				t.Errorf("%x came back as %x, %v", encoded, reencoded, err)
 			}
 		})
 	})

@@ -22,8 +22,8 @@ type coordinator struct {
 	rounds int
 	// blocks counts the Batches that have started.
 	blocks int
-	// last holds the latest Done message from each task, to detect duplicates.
-	last map[int]*Done
+	// lastDone holds the latest Done message from each task, to detect duplicates.
+	lastDone map[int]*Done
 	// send delivers a message to a task, and result delivers the result of a query.
 	send   func(m Message)
 	result func(v any)
@@ -32,14 +32,14 @@ type coordinator struct {
 // tree tracks the events of one round, to detect when the round ends. Each event's ID is XORed into sum twice: when the
 // event is created, and when it finishes. The sum is therefore 0 when all events have finished.
 type tree struct {
-	sum  uint64
-	over func()
+	sum    uint64
+	onDone func()
 }
 
 // begin resets the coordinator for a new attempt or query.
 func (l *coordinator) begin(root Root) {
 	l.root, l.rounds, l.blocks = root, 0, 0
-	l.trees, l.last = map[int]*tree{}, map[int]*Done{}
+	l.trees, l.lastDone = map[int]*tree{}, map[int]*Done{}
 }
 
 // In microbatches and queries, Root.Key.Source packs two numbers. Its lowest blockShift bits hold the round number. The
@@ -48,12 +48,11 @@ const blockShift = 32
 
 func blockOf(r Root) int { return r.Key.Source >> blockShift }
 
-// round starts tracking a new round. It returns the Root that identifies the round's events, and the tree that tracks
-// them. The block argument is the number of the round's Batch, or 0 outside a Batch. The callback runs when the round
-// ends.
-func (l *coordinator) round(block int, over func()) (Root, *tree) {
+// startRound starts tracking a new round, and calls onDone when the round ends. It returns the Root that identifies the
+// round's events, and the tree that tracks them. block is the number of the round's Batch, or 0 outside a Batch.
+func (l *coordinator) startRound(block int, onDone func()) (Root, *tree) {
 	l.rounds++
-	root, t := l.root, &tree{over: over}
+	root, t := l.root, &tree{onDone: onDone}
 	root.Key.Source = block<<blockShift | l.rounds
 	l.trees[root.Key.Source] = t
 	return root, t
@@ -67,46 +66,46 @@ func (l *coordinator) newRootEvent(t *tree) uint64 {
 	return id
 }
 
-// report handles a Done message, in which a task reports finished events. It updates the tree that those events belong
-// to.
-func (l *coordinator) report(d *Done) {
-	if was := l.last[d.From]; was != nil && was.Root == d.Root && was.Xor == d.Xor { // duplicate
+// handleDone handles a Done message, in which a task reports finished events. It updates the tree that those events
+// belong to.
+func (l *coordinator) handleDone(d *Done) {
+	if prev := l.lastDone[d.From]; prev != nil && prev.Root == d.Root && prev.Xor == d.Xor { // duplicate
 		return
 	}
-	l.last[d.From] = d
+	l.lastDone[d.From] = d
 	t := l.trees[d.Root.Key.Source]
 	if t == nil {
 		return
 	}
 	if t.sum ^= d.Xor; t.sum == 0 {
 		delete(l.trees, d.Root.Key.Source)
-		t.over()
+		t.onDone()
 	}
 }
 
 // runningBatch is a Batch in progress.
 type runningBatch struct {
-	n     int
-	block *dataflow.Block
-	outer []any
-	round int
-	then  func()
+	n      int
+	block  *dataflow.Block
+	outer  []any
+	round  int
+	onDone func()
 }
 
-// batch starts a Batch. The callback runs when the Batch has finished.
-func (l *coordinator) batch(b *dataflow.Block, outer []any, then func()) {
+// startBatch starts a Batch, and calls onDone when it has finished.
+func (l *coordinator) startBatch(b *dataflow.Block, outer []any, onDone func()) {
 	l.blocks++
-	l.startNextRound(&runningBatch{n: l.blocks, block: b, outer: outer, then: then})
+	l.startNextRound(&runningBatch{n: l.blocks, block: b, outer: outer, onDone: onDone})
 }
 
-// startNextRound starts the next round of a Batch, or calls the Batch's callback after the last round.
+// startNextRound starts the next round of a Batch, or calls r.onDone after the last round.
 func (l *coordinator) startNextRound(r *runningBatch) {
 	if r.round == r.block.Rounds() {
-		r.then()
+		r.onDone()
 		return
 	}
 	round := r.round
-	root, tree := l.round(r.n, func() {
+	root, tree := l.startRound(r.n, func() {
 		r.round++
 		l.startNextRound(r)
 	})
@@ -137,9 +136,9 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 		case p == dataflow.AtZero:
 			tasks = append(tasks, 0)
 		// This round needs buffered rows, which exist only on the tasks where the query has run. These are the root
-		// task and the tasks in l.last. l.last is complete, because the earlier rounds have finished.
+		// task and the tasks that have sent a Done. No Done is outstanding, because the earlier rounds have finished.
 		case needsRows && isQuery:
-			tasks = slices.AppendSeq(append(tasks, l.root.Task), maps.Keys(l.last))
+			tasks = slices.AppendSeq(append(tasks, l.root.Task), maps.Keys(l.lastDone))
 		default:
 			for t := range l.t.th.env.Program.Tasks {
 				tasks = append(tasks, t)
@@ -173,7 +172,7 @@ func (h *host) Batch(at dataflow.Pos, b *dataflow.Block, outer []any, m *dataflo
 	page := h.later(at, "Batch", m).page
 	page.Vals = []any{nil}
 	lead := h.lead
-	lead.batch(b, outer, func() { lead.send(page) })
+	lead.startBatch(b, outer, func() { lead.send(page) })
 	return nil
 }
 
@@ -203,7 +202,7 @@ func (f *flow) sendPackets(t *Task, topology string, send func(p *Packet)) {
 		}
 		send(p)
 	}
-	f.packets, f.packed = nil, 0
+	f.packets, f.packedRows = nil, 0
 }
 
 // describe describes the packet's rows and target buffers for the journal.
@@ -232,10 +231,10 @@ func (h *host) journalRows() {
 
 // flow is the temporary state of a microbatch attempt or a query on one task.
 type flow struct {
-	rows    map[int]*dataflow.Rows // buffered rows, keyed by the number of their Batch
-	packets []*Packet              // packets to send at the end of this turn
-	packed  int                    // total number of rows in packets
-	temps   map[uint64]*dataflow.TempState
+	rows       map[int]*dataflow.Rows // buffered rows, keyed by the number of their Batch
+	packets    []*Packet              // packets to send at the end of this turn
+	packedRows int                    // total number of rows in packets
+	temps      map[uint64]*dataflow.TempState
 }
 
 func (f *flow) empty() bool {
@@ -280,14 +279,14 @@ func (f *flow) pack(root Root, from int, b *dataflow.Block, put, task int, row [
 		f.packets = append(f.packets, to)
 	}
 	to.Puts, to.Rows = append(to.Puts, put), append(to.Rows, row)
-	f.packed++
+	f.packedRows++
 }
 
 // maxUnsent limits the number of unsent rows and hops. At the limit, the running event yields if possible, so that the
 // thread can send them.
 const maxUnsent = 10_000
 
-func (h *host) shouldYield() bool { return h.flow.packed+len(h.p.hops) >= maxUnsent }
+func (h *host) shouldYield() bool { return h.flow.packedRows+len(h.p.hops) >= maxUnsent }
 
 // Round is the message that starts a round of a Batch on one task.
 type Round struct {

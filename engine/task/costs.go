@@ -67,15 +67,15 @@ func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env.Cost.Name(s.treeID(root), op)
 }
 
-// startSource starts measuring the cost of one source of a microbatch. The number of records starts at 0, and grows as
+// meterSource starts measuring the cost of one source of a microbatch. The number of records starts at 0, and grows as
 // they are read.
-func (m *microbatch) startSource(root Root, src *Source) {
+func (m *microbatch) meterSource(root Root, src *Source) {
 	env := m.t.th.env
 	env.Cost.Name(m.treeID(root), env.Cost.Start(env.Program.Name, env.Program.Depots[src.Depot].Name+" microbatch", 0))
 }
 
-// startQuery starts measuring the cost of a query. The cost of a nested query is charged to its caller.
-func (q *query) startQuery(root Root, m *Ask) {
+// meterQuery starts measuring the cost of a query. The cost of a nested query is charged to its caller.
+func (q *query) meterQuery(root Root, m *Ask) {
 	env := q.t.th.env
 	op := env.Cost.Claim(callID{env.Program.Name, q.index, m.From})
 	if op == nil {

@@ -23,9 +23,9 @@ var (
 	ErrMigration = depot.ErrMigration
 )
 
-// AppendOutcome interprets the error of a failed append. The first result reports whether the record was stored anyway.
-// The second result is false if the outcome is unknown.
-func AppendOutcome(err error) (kept, known bool) {
+// AppendOutcome reports whether an append that failed with err stored its record anyway. known is false if err does not
+// reveal the outcome.
+func AppendOutcome(err error) (stored, known bool) {
 	switch {
 	// Test ErrNotStored before Failure. If the depot's migration rejects the record, the error matches both.
 	case errors.Is(err, ErrNotStored):
@@ -68,19 +68,20 @@ var ErrClosed = errors.New("the cluster is closed")
 
 // ErrLost is returned if the connection to a worker is lost. The request may or may not have taken
 // effect.
-var ErrLost error = unanswered("the connection was lost before a response arrived; the request may or may not have " +
-	"taken effect")
+var ErrLost error = unansweredError("the connection was lost before a response arrived; " +
+	"the request may or may not have taken effect")
 
 // ErrUnanswered means that a request got no response. Use it with errors.Is to detect both ErrLost and ErrCrashed.
 var ErrUnanswered = errors.New("no response; the request may or may not have taken effect")
 
-type unanswered string
+type unansweredError string
 
-func (u unanswered) Error() string { return string(u) }
+func (u unansweredError) Error() string { return string(u) }
 
 // Is reports whether the target is ErrUnanswered.
-func (unanswered) Is(target error) bool { return target == ErrUnanswered }
+func (unansweredError) Is(target error) bool { return target == ErrUnanswered }
 
 // ErrCrashed is returned if a worker crashes before it responds. An appended record may or may not
 // be in the depot.
-var ErrCrashed error = unanswered("the worker crashed before responding; the request may or may not have taken effect")
+var ErrCrashed error = unansweredError("the worker crashed before responding; " +
+	"the request may or may not have taken effect")

@@ -1,20 +1,19 @@
 package task
 
-// Held counts the depot records in the thread's memory. The first result counts the records that are being processed.
-// The second counts the records fetched from mirrored depots.
-func (th *Thread) Held() (open, kept int) {
+// Held counts the depot records in the thread's memory: those in progress, and those fetched from mirrored depots.
+func (th *Thread) Held() (inProgress, mirrored int) {
 	for _, t := range th.tasks {
 		if t == nil {
 			continue
 		}
 		for _, s := range t.streams {
-			open += s.books.Pending()
+			inProgress += s.books.Pending()
 			for i := range s.sources {
 				if w := s.sources[i].away; w != nil {
-					kept += len(w.kept)
+					mirrored += len(w.kept)
 				}
 			}
 		}
 	}
-	return open, kept
+	return inProgress, mirrored
 }

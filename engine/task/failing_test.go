@@ -24,7 +24,7 @@ func TestFailedAttemptsAreReported(t *testing.T) {
 		"once *in 1/0, microbatch 0, attempt 1, final true",
 		"batched  0/0, microbatch 1, attempt 1, final false", "batched  0/0, microbatch 1, attempt 2, final false",
 	} {
-		w.until("this is reported: "+want, func() bool {
+		w.runUntil("this is reported: "+want, func() bool {
 			return slices.ContainsFunc(w.failed, func(f task.FailedAttempt) bool {
 				return strings.Contains(f.Why.Text, "bad record") && want == fmt.Sprintf(
 					"%s %s %d/%d, microbatch %d, attempt %d, final %v",

@@ -13,8 +13,8 @@ type Future struct {
 	mu sync.Mutex
 	// The done channel is closed when the answer arrives. It is created only if a caller has to wait.
 	done chan struct{}
-	// gaveUp is set when the caller stops waiting.
-	gaveUp atomic.Bool
+	// abandoned is set when the caller stops waiting.
+	abandoned atomic.Bool
 }
 
 // closedChannel is shared by all answered Futures, so that they need not allocate a channel.
@@ -53,10 +53,10 @@ func (f *Future) Done() <-chan struct{} {
 func (f *Future) Result() (any, error) { return f.v, f.err }
 
 // GiveUp records that the caller has stopped waiting.
-func (f *Future) GiveUp() { f.gaveUp.Store(true) }
+func (f *Future) GiveUp() { f.abandoned.Store(true) }
 
 // GivenUp reports whether GiveUp has been called.
-func (f *Future) GivenUp() bool { return f.gaveUp.Load() }
+func (f *Future) GivenUp() bool { return f.abandoned.Load() }
 
 // Abandoned reports whether the sender of a request has stopped waiting for the reply r.
 func Abandoned(r Reply) bool {

@@ -27,12 +27,12 @@ func (e *Env) rowBudget() pstate.Budget {
 		return pstate.NewBudget(pstate.SharedBytes, pstate.OwnBytes, e.Memory.Encoded)
 	}
 	partitions := max(1, e.Program.Layout(1).MaxTasksPerThread()*len(e.Program.PStates))
-	own := min(pstate.OwnBytes, e.Memory.Rows/4/partitions)
-	return pstate.NewBudget(e.Memory.Rows-own*partitions, own, e.Memory.Encoded)
+	reserve := min(pstate.OwnBytes, e.Memory.Rows/4/partitions)
+	return pstate.NewBudget(e.Memory.Rows-reserve*partitions, reserve, e.Memory.Encoded)
 }
 
 // inputBytes returns how many bytes a microbatch takes from one depot partition.
 func (e *Env) inputBytes() int {
-	share := cmp.Or(e.Memory.Input/e.Program.Layout(1).MaxTasksPerThread(), takeBytes)
-	return min(max(share, eachBytes/4), takeBytes)
+	share := cmp.Or(e.Memory.Input/e.Program.Layout(1).MaxTasksPerThread(), maxPartitionBytes)
+	return min(max(share, maxEventBytes/4), maxPartitionBytes)
 }

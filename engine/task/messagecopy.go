@@ -16,9 +16,9 @@ func MayBeLost(p *Program, sender int, m Message) bool {
 	return outside && ReplyOf(m) != nil
 }
 
-// CopyMessage copies m by encoding and decoding it. The copy's recipient sends its answer to the reply argument.
+// CopyMessage copies m by encoding and decoding it. The answer to the copy goes to reply.
 func CopyMessage(p *Program, m Message, reply Reply) (Message, error) {
-	if kept := withReferences(m); kept != nil {
+	if kept := copyWithReferences(m); kept != nil {
 		return kept, nil
 	}
 	var local []*path.Func // functions that cannot be encoded are passed by index

@@ -50,7 +50,7 @@ type microbatch struct {
 	// the runner repeats the request.
 	primeReply Ready
 	// staged tracks the writes that are stored but not yet applied.
-	staged staged
+	staged stagingArea
 	// allApplied is set in the turn that applies the last staged row.
 	//
 	// needsRefresh is set if the PStates' in-memory state lacks the applied writes. This happens if the task restarted
@@ -66,11 +66,11 @@ type microbatch struct {
 
 	flow    flow
 	active  bool
-	failed  *Failure // the first event failure of the attempt
+	failure *Failure // the first event failure of the attempt
 	reports []*Done  // this turn's reports, one per event tree
-	// last holds the ID of the latest event from each task, to detect duplicates.
-	last  map[int]uint64
-	moves moves
+	// lastEventID holds the ID of the latest event from each task, to detect duplicates.
+	lastEventID map[int]uint64
+	moves       moves
 	// traced lists the attempt's traced records, or is nil if there are none.
 	traced *tracedBatch
 }
@@ -83,7 +83,7 @@ var (
 func openMicrobatch(t *Task, index int) (*microbatch, error) {
 	p := t.th.env.Program
 	m := &microbatch{topologyBase: newTopologyBase(t, index, "microbatch"), prog: &p.Microbatches[index-len(p.Streams)]}
-	m.opt, m.last = m.prog.Options, map[int]uint64{}
+	m.opt, m.lastEventID = m.prog.Options, map[int]uint64{}
 	m.staged.prefix = storage.ObjectPrefix(p.ID, t.ID, storage.SpaceStaged, m.Object)
 	done, err := loadDecision(t.th.env.DB, p.ID, m.Object)
 	if err == nil {
@@ -120,8 +120,8 @@ func (m *microbatch) touch() {
 	}
 }
 
-// came is called when a record arrives in a source depot, and notifies the microbatch runner. It also marks the
-// topology as active, so that this turn stores the start offset of any new source.
+// The came method is called when records arrive in a source depot, and notifies the microbatch runner. It also marks
+// the topology as active, so that this turn stores the start offset of any new source.
 func (m *microbatch) came() {
 	m.touch()
 	if !m.notified {
@@ -129,18 +129,18 @@ func (m *microbatch) came() {
 	}
 }
 
-// notifyTimer is a timer that makes a task notify the microbatch runner. If the begun flag is set, the task announces
-// its own startup. Otherwise, the task resends its last notification if the runner has not acknowledged it.
+// notifyTimer is a timer that makes a task notify the microbatch runner. If startup is set, the task announces that it
+// has started. Otherwise, the task resends its last notification if the runner has not acknowledged it.
 type notifyTimer struct {
 	task, topology int
-	begun          bool
+	startup        bool
 }
 
 // Dest implements Message.
 func (m *notifyTimer) Dest() int { return m.task }
 
 func (m *notifyTimer) run(t *Task) {
-	if mb := t.microbatch(m.topology); m.begun || mb.notified && !mb.notifyAcked {
+	if mb := t.microbatch(m.topology); m.startup || mb.notified && !mb.notifyAcked {
 		mb.notifyRunner()
 	}
 }
@@ -171,10 +171,10 @@ func (m *microbatch) hasBacklog() bool {
 // isDuplicate reports whether an event has the same ID as the previous event from the same task. It remembers the ID
 // for the next call.
 func (m *microbatch) isDuplicate(from int, id uint64) bool {
-	if m.last[from] == id {
+	if m.lastEventID[from] == id {
 		return true
 	}
-	m.last[from] = id
+	m.lastEventID[from] = id
 	return false
 }
 
@@ -193,7 +193,7 @@ func (m *microbatch) page(p *Page) {
 // done passes a task's report of finished events to the runner.
 func (m *microbatch) done(d *Done) {
 	m.touch()
-	m.runner.report(d)
+	m.runner.handleDone(d)
 }
 
 // event implements roundTopology.
@@ -248,11 +248,11 @@ func (m *microbatch) emitRecords(e *Each) {
 	})
 }
 
-// body runs the dataflow statements of one of the topology's sources.
-func (m *microbatch) body(b *Body) {
+// runBody runs the dataflow statements of one of the topology's sources.
+func (m *microbatch) runBody(b *Body) {
 	src := &m.shares[b.Source]
 	if m.t.th.env.Cost != nil {
-		m.startSource(b.Root, src.Source)
+		m.meterSource(b.Root, src.Source)
 	}
 	m.run(b.Root, b.ID, b.Cause, src.At, func(x *dataflow.Exec, h *host) error {
 		return src.Program.Run(x, h, dataflow.Handle{Source: b.Source, Depot: m.t.th.env.Program.Depots[src.Depot].Name})
@@ -261,11 +261,11 @@ func (m *microbatch) body(b *Body) {
 
 // run runs an event of the current attempt. It ignores events of other attempts.
 func (m *microbatch) run(root Root, id uint64, cause int64, at dataflow.Pos, f func(*dataflow.Exec, *host) error) {
-	of := root
-	if of.Key.Source = 0; of != m.root || m.step != priming && m.step != working {
+	attemptRoot := root
+	if attemptRoot.Key.Source = 0; attemptRoot != m.root || m.step != priming && m.step != working {
 		return
 	}
-	if m.runner != nil && of != m.runner.root { // the runner has already started another attempt
+	if m.runner != nil && attemptRoot != m.runner.root { // the runner has already started another attempt
 		return
 	}
 	m.touch()
@@ -284,7 +284,7 @@ func (m *microbatch) run(root Root, id uint64, cause int64, at dataflow.Pos, f f
 	if th.env.Cost != nil {
 		h.meter(at)
 	}
-	if m.failed == nil {
+	if m.failure == nil {
 		err := m.injectedFailure()
 		if err == nil {
 			err = f(th.exec, h)
@@ -293,9 +293,9 @@ func (m *microbatch) run(root Root, id uint64, cause int64, at dataflow.Pos, f f
 			err = m.fits()
 		}
 		if err != nil {
-			m.failed = failureOf(m.Name, err)
+			m.failure = failureOf(m.Name, err)
 			m.t.journal(journal.Entry{
-				Kind: journal.Error, Topology: m.Name, Event: h.entry, At: m.failed.At, Text: m.failed.Text,
+				Kind: journal.Error, Topology: m.Name, Event: h.entry, At: m.failure.At, Text: m.failure.Text,
 			})
 		}
 	}
@@ -318,11 +318,11 @@ func (m *microbatch) report(root Root, xor uint64) {
 	for _, d := range m.reports {
 		if d.Root == root {
 			d.Xor ^= xor
-			d.Fail = m.failed
+			d.Fail = m.failure
 			return
 		}
 	}
-	m.reports = append(m.reports, &Done{Root: root, From: m.t.ID, Xor: xor, Fail: m.failed})
+	m.reports = append(m.reports, &Done{Root: root, From: m.t.ID, Xor: xor, Fail: m.failure})
 }
 
 // save stores the task's offset range for each source.

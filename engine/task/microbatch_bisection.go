@@ -14,43 +14,43 @@ import (
 // bisection is the state of the runner's search for a failing record. The search numbers the microbatch's records
 // consecutively: first those of task 0, then those of task 1, and so on.
 type bisection struct {
-	on   bool
-	over bool // the search has finished for this microbatch
-	// These fields hold record numbers. The failing record is known to be in the range [from, to). The current attempt
-	// tests the subrange [from, upto).
-	from, to, upto int64
-	only           string // a description of the record, if the attempt covers exactly one
-	found          string
+	active   bool
+	finished bool // the search has finished for this microbatch
+	// The number of the failing record is known to be in the range [from, to). The current attempt tests the subrange
+	// [from, probeEnd).
+	from, to, probeEnd int64
+	suspect            string // a description of the record, if the attempt covers exactly one
+	culprit            string
 }
 
 // begin starts a search over the given number of records.
 func (h *bisection) begin(records int64) {
-	*h = bisection{on: true, to: records}
-	h.next()
+	*h = bisection{active: true, to: records}
+	h.selectHalf()
 }
 
-// next selects the first half of the remaining range. If one record remains, it selects that record
+// selectHalf selects the first half of the remaining range. If one record remains, it selects that record
 // to confirm the failure.
-func (h *bisection) next() {
-	h.only = ""
-	if h.upto = (h.from + h.to) / 2; h.upto == h.from {
-		h.upto = h.to
+func (h *bisection) selectHalf() {
+	h.suspect = ""
+	if h.probeEnd = (h.from + h.to) / 2; h.probeEnd == h.from {
+		h.probeEnd = h.to
 	}
 }
 
 // recordOutcome narrows the range according to the outcome of an attempt.
 func (h *bisection) recordOutcome(failed bool) {
 	switch {
-	case failed && h.upto-h.from == 1:
-		*h = bisection{over: true, found: h.only}
+	case failed && h.probeEnd-h.from == 1:
+		*h = bisection{finished: true, culprit: h.suspect}
 	case failed:
-		h.to = h.upto
-		h.next()
-	case h.upto == h.to: // every subset passed, so the records fail only in combination
-		*h = bisection{over: true}
+		h.to = h.probeEnd
+		h.selectHalf()
+	case h.probeEnd == h.to: // every subset passed, so the records fail only in combination
+		*h = bisection{finished: true}
 	default:
-		h.from = h.upto
-		h.next()
+		h.from = h.probeEnd
+		h.selectHalf()
 	}
 }
 
@@ -63,16 +63,16 @@ func (h *bisection) setTaskRange(p *Phase, counts []int64) {
 	}
 	p.Part = true
 	p.From = min(max(h.from-base, 0), counts[p.Task])
-	p.To = min(max(h.upto-base, p.From), counts[p.Task])
+	p.To = min(max(h.probeEnd-base, p.From), counts[p.Task])
 }
 
 // maybeBisect starts a search for the failing record if the microbatch's dataflow has failed repeatedly. It does
 // nothing if a journal is being recorded, because the journal already shows the failing record.
 func (r *runner) maybeBisect() {
-	if r.eventFailures >= failuresBeforeReport && r.records > 0 && !r.bisection.on && !r.bisection.over &&
+	if r.eventFailures >= failuresBeforeReport && r.records > 0 && !r.bisection.active && !r.bisection.finished &&
 		r.m.t.th.env.Journal == nil {
 		r.bisection.begin(r.records)
-		r.due = 0
+		r.nextAttemptAt = 0
 		r.schedule(0)
 	}
 }
@@ -80,25 +80,25 @@ func (r *runner) maybeBisect() {
 // endBisectionAttempt records the outcome of a bisection attempt, and schedules the next attempt.
 func (r *runner) endBisectionAttempt(failed bool) {
 	r.bisection.recordOutcome(failed)
-	r.step, r.runIfEmpty, r.due = resting, true, 0
+	r.step, r.runIfEmpty, r.nextAttemptAt = resting, true, 0
 	r.schedule(0)
 }
 
 // withCulprit extends a failure's message with a description of the failing record, if the bisection found one.
-func (r *runner) withCulprit(why *Failure) *Failure {
-	// Add nothing if the message already names the record, or if bisection.found is empty.
-	if strings.Contains(why.Text, r.bisection.found) {
-		return why
+func (r *runner) withCulprit(failure *Failure) *Failure {
+	// Add nothing if the message already names the record, or if no culprit was found.
+	if strings.Contains(failure.Text, r.bisection.culprit) {
+		return failure
 	}
-	out := *why
-	out.Text += "; caused by " + r.bisection.found
+	out := *failure
+	out.Text += "; caused by " + r.bisection.culprit
 	return &out
 }
 
 // narrow limits this task's records to the range [p.From, p.To) during a bisection (the search for a failing record).
 // If exactly one record remains, narrow returns a description of it.
-func (m *microbatch) narrow(p *Phase) (only string) {
-	base, some := int64(0), int64(0)
+func (m *microbatch) narrow(p *Phase) (suspect string) {
+	base, selected := int64(0), int64(0)
 	for i := range m.shares {
 		s := &m.shares[i]
 		if s.bisecting = p.Part; !p.Part {
@@ -108,19 +108,19 @@ func (m *microbatch) narrow(p *Phase) (only string) {
 		if s.depot == nil { // a tick depot has no records
 			continue
 		}
-		from, to := s.records(p.Root.Key.Offset)
+		from, to := s.offsetRange(p.Root.Key.Offset)
 		s.first = min(max(from+p.From-base, from), to)
 		s.end = min(max(from+p.To-base, s.first), to)
 		base += to - from
 		if n := s.end - s.first; n > 0 {
-			some += n
-			only = m.describe(s, s.first)
+			selected += n
+			suspect = m.describe(s, s.first)
 		}
 	}
-	if some != 1 {
+	if selected != 1 {
 		return ""
 	}
-	return only
+	return suspect
 }
 
 // describe identifies a record for an error message, by its position and the start of its value.

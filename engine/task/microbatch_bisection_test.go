@@ -13,16 +13,16 @@ func TestBisection(t *testing.T) {
 		for bad := int64(-1); bad < n; bad++ {
 			h := bisection{}
 			attempts := 0
-			for h.begin(n); h.on; attempts++ {
-				h.only = fmt.Sprint(h.from)
-				h.recordOutcome(bad >= h.from && bad < h.upto)
+			for h.begin(n); h.active; attempts++ {
+				h.suspect = fmt.Sprint(h.from)
+				h.recordOutcome(bad >= h.from && bad < h.probeEnd)
 			}
 			want := fmt.Sprint(bad)
 			if bad < 0 {
 				want = ""
 			}
-			if h.found != want || !h.over || attempts > bits.Len64(uint64(n))+1 {
-				t.Fatalf("of %d records %d fails: found %q in %d attempts", n, bad, h.found, attempts)
+			if h.culprit != want || !h.finished || attempts > bits.Len64(uint64(n))+1 {
+				t.Fatalf("of %d records %d fails: found %q in %d attempts", n, bad, h.culprit, attempts)
 			}
 		}
 	}
@@ -30,14 +30,14 @@ func TestBisection(t *testing.T) {
 
 // TestBisectionParts checks that the tasks' ranges together cover each record of an attempt exactly once.
 func TestBisectionParts(t *testing.T) {
-	has := []int64{3, 0, 5, 1}
+	counts := []int64{3, 0, 5, 1}
 	for from := range int64(9) {
 		for upto := from; upto <= 9; upto++ {
-			h, sum := bisection{from: from, upto: upto}, int64(0)
-			for task := range has {
+			h, sum := bisection{from: from, probeEnd: upto}, int64(0)
+			for task := range counts {
 				p := &Phase{Task: task}
-				h.setTaskRange(p, has)
-				if !p.Part || p.From < 0 || p.To < p.From || p.To > has[task] {
+				h.setTaskRange(p, counts)
+				if !p.Part || p.From < 0 || p.To < p.From || p.To > counts[task] {
 					t.Fatalf("task %d has %+v", task, p)
 				}
 				sum += p.To - p.From

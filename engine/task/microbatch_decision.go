@@ -40,6 +40,6 @@ func (r *runner) store() {
 	th := r.m.t.th
 	th.batch.Set(decisionKey(th.env.Program.ID, r.m.Object),
 		value.Encode(nil, value.NewList(r.ID, r.Version, r.Records, r.Paused)))
-	r.stored = true
+	r.decisionWritten = true
 	r.m.touch()
 }

@@ -4,15 +4,15 @@ import (
 	"fmt"
 )
 
-// takeBytes limits how much a microbatch reads from each depot partition, and eachBytes how much a single event reads.
-// At least one record is always read, even if it exceeds the limit.
+// maxPartitionBytes limits how much a microbatch reads from each depot partition, and maxEventBytes how much a single
+// event reads. At least one record is always read, even if it exceeds the limit.
 const (
-	takeBytes = 16 << 20
-	eachBytes = 1 << 20
+	maxPartitionBytes = 16 << 20
+	maxEventBytes     = 1 << 20
 )
 
-// eachRecords is the maximum number of depot records that a microbatch reads in one event.
-const eachRecords = 1_000
+// maxEventRecords is the maximum number of depot records that a microbatch reads in one event.
+const maxEventRecords = 1_000
 
 // MostChanged is the maximum number of PState rows that a microbatch can change on one task. The limit exists because
 // changed rows stay in memory until the commit. Tests lower it.

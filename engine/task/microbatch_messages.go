@@ -115,7 +115,7 @@ type SourceProgress struct {
 // Dest implements Message.
 func (m *Phase) Dest() int { return m.Task }
 
-func (m *Phase) run(t *Task)                   { t.microbatch(m.Root.Topology).phase(m) }
+func (m *Phase) run(t *Task)                   { t.microbatch(m.Root.Topology).runPhase(m) }
 func (m *Phase) from() int                     { return m.Root.Task }
 func (m *Phase) breaks(outside, far bool) bool { return outside || far }
 
@@ -153,7 +153,7 @@ func (m *Ready) fields(w *wire) {
 // Dest implements Message.
 func (m *Body) Dest() int { return m.Root.Task }
 
-func (m *Body) run(t *Task) { t.microbatch(m.Root.Topology).body(m) }
+func (m *Body) run(t *Task) { t.microbatch(m.Root.Topology).runBody(m) }
 func (m *Body) from() int   { return m.Root.Task }
 func (m *Body) root() Root  { return m.Root }
 
@@ -222,11 +222,11 @@ func (m *Progress) fields(w *wire) {
 	w.long(&m.Over)
 }
 
-func (m *microbatch) progress(over int64) Progressed {
+func (m *microbatch) progress(lastCommitted int64) Progressed {
 	var p Progressed
 	if r := m.runner; r != nil {
-		over = r.ID
-		p = Progressed{Decided: r.ID, Records: r.Records, Paused: r.Paused, Tries: r.tries, Why: r.why}
+		lastCommitted = r.ID
+		p = Progressed{Decided: r.ID, Records: r.Records, Paused: r.Paused, Tries: r.tries, Why: r.lastFailure}
 	}
 	for i := range m.shares {
 		s := &m.shares[i]
@@ -235,7 +235,7 @@ func (m *microbatch) progress(over int64) Progressed {
 		}
 		at := SourceProgress{
 			Depot: m.t.th.env.Program.Depots[s.Depot].Name, Source: s.ID, Partition: s.partition(m.t),
-			Next: max(s.next(max(m.over, over)), s.depot.Start()), End: s.depot.End(),
+			Next: max(s.next(max(m.over, lastCommitted)), s.depot.Start()), End: s.depot.End(),
 		}
 		if at.Next < at.End {
 			if rs, err := s.depot.Records(at.Next, at.Next+1); err == nil && len(rs) > 0 {

@@ -13,16 +13,16 @@ import (
 type mirrorReader struct {
 	partition int
 	next      int64 // the offset of the next record to fetch
-	kept      []depot.Record
-	asking    bool
+	buffered  []depot.Record
+	fetching  bool
 	// readErr is set if the record at the next offset is unreadable.
 	readErr *Failure
 }
 
 // Start implements recordSource.
 func (f *mirrorReader) Start() int64 {
-	if len(f.kept) > 0 {
-		return f.kept[0].Offset
+	if len(f.buffered) > 0 {
+		return f.buffered[0].Offset
 	}
 	return f.next
 }
@@ -41,7 +41,7 @@ func (f *mirrorReader) Next() int64 { return f.End() }
 // Records implements recordSource.
 func (f *mirrorReader) Records(from, to int64) ([]depot.Record, error) {
 	var out []depot.Record
-	for _, r := range f.kept {
+	for _, r := range f.buffered {
 		if r.Offset >= from && r.Offset < to {
 			out = append(out, r)
 		}
@@ -55,14 +55,13 @@ func (f *mirrorReader) Records(from, to int64) ([]depot.Record, error) {
 // Upto implements recordSource.
 func (f *mirrorReader) Upto(_, to int64, _ int) (int64, error) { return to, nil }
 
-// forget drops the records before an offset.
-func (f *mirrorReader) forget(before int64) {
+func (f *mirrorReader) dropBefore(offset int64) {
 	n := 0
-	for n < len(f.kept) && f.kept[n].Offset < before {
+	for n < len(f.buffered) && f.buffered[n].Offset < offset {
 		n++
 	}
-	clear(f.kept[:n])
-	f.kept = f.kept[n:]
+	clear(f.buffered[:n])
+	f.buffered = f.buffered[n:]
 }
 
 // openMirror creates a cursor for each mirror partition that the task reads for source i. The first cursor is stored in
@@ -80,7 +79,7 @@ func (m *microbatch) openMirror(i int, src *Source) error {
 		ok, err := s.load(m.t.th.env.DB)
 		if err == nil && !ok {
 			s.from, err = m.t.farStart(src, partition)
-			s.to, s.changed = s.from, true
+			s.to, s.dirty = s.from, true
 		}
 		if err != nil {
 			return err
@@ -100,30 +99,30 @@ func (m *microbatch) openMirror(i int, src *Source) error {
 func (m *microbatch) pull(n int) {
 	th, s := m.t.th, &m.shares[n]
 	f := s.mirror
-	if s.changed { // store the start offset before the first record arrives
+	if s.dirty { // store the start offset before the first record arrives
 		m.touch()
 	}
-	if f.forget(s.next(m.over)); f.asking {
+	if f.dropBefore(s.next(m.over)); f.fetching {
 		return
 	}
-	if int64(len(f.kept)) >= int64(m.t.options[s.Depot].MaxRecords) || th.retiring {
+	if int64(len(f.buffered)) >= int64(m.t.options[s.Depot].MaxRecords) || th.retiring {
 		th.timers.add(th.now+pullMillis, &pull{m.t.ID, m.index, n})
 		return
 	}
-	f.asking = true
+	f.fetching = true
 	of := th.env.Program.Depots[s.Depot].Mirror
 	th.sends = append(th.sends, &Away{of.Module, of.Object, m.t.ID, &Follow{
 		Task: f.partition, From: f.next, Reply: &pullReply{th.env, m.t.ID, m.index, n, th.start},
 	}})
 }
 
-// pulled() handles the reply to a request for the records of a mirrored depot. It buffers the records.
+// pulled handles the reply to pull, and buffers the records that it contains.
 func (m *microbatch) pulled(p *Pulled) {
 	th, f := m.t.th, m.shares[p.Slot].mirror
 	if p.Start != th.start {
 		return
 	}
-	f.asking = false
+	f.fetching = false
 	if p.Fail != nil {
 		if p.Fail.Cause == CauseUnread {
 			f.readErr = p.Fail
@@ -132,7 +131,7 @@ func (m *microbatch) pulled(p *Pulled) {
 		th.timers.add(th.now+pullMillis, &pull{m.t.ID, m.index, p.Slot})
 		return
 	}
-	f.kept, f.next, f.readErr = append(f.kept, p.Records...), p.Next, nil
+	f.buffered, f.next, f.readErr = append(f.buffered, p.Records...), p.Next, nil
 	m.t.traceFrom(m.shares[p.Slot].Depot, f.partition, p.Traced)
 	if len(p.Records) > 0 {
 		m.came()

@@ -20,7 +20,7 @@ type sourceCursor struct {
 	key      []byte // storage key
 	id       int64
 	from, to int64
-	changed  bool // modified since it was last stored
+	dirty    bool // modified since it was last stored
 	// bisecting is true during the search for a failing record (see bisection). The microbatch then covers only the
 	// offsets [first, end).
 	bisecting  bool
@@ -59,7 +59,7 @@ func (m *microbatch) openCursors() error {
 			ok, err := s.load(t.th.env.DB)
 			if err == nil && !ok {
 				s.from, err = s.Start.resolve(d, &t.options[s.Depot], t.th.day())
-				s.to, s.changed = s.from, true
+				s.to, s.dirty = s.from, true
 			}
 			if err != nil {
 				return err
@@ -88,36 +88,35 @@ func (s *sourceCursor) load(db *storage.DB) (ok bool, err error) {
 }
 
 func (s *sourceCursor) save(b *storage.Batch) {
-	if s.changed {
+	if s.dirty {
 		row := binary.BigEndian.AppendUint64(nil, uint64(s.id))
 		row = binary.BigEndian.AppendUint64(row, uint64(s.from))
 		b.Set(s.key, binary.BigEndian.AppendUint64(row, uint64(s.to)))
-		s.changed = false
+		s.dirty = false
 	}
 }
 
-// next returns the first unprocessed offset. The "done" argument is the ID of the last committed microbatch.
-func (s *sourceCursor) next(done int64) int64 {
-	if s.id <= done {
+// next returns the first unprocessed offset, given the ID of the last committed microbatch.
+func (s *sourceCursor) next(lastCommitted int64) int64 {
+	if s.id <= lastCommitted {
 		return s.to
 	}
 	return s.from
 }
 
-// take assigns new records to the microbatch with the given ID. The "most" argument limits their number, and "bytes"
-// limits their size. For a tick depot, all pending ticks count as one.
-func (s *sourceCursor) take(id int64, most, bytes int) {
+// assign assigns new records to the microbatch with the given ID. For a tick depot, all pending ticks count as one.
+func (s *sourceCursor) assign(id int64, maxRecords, maxBytes int) {
 	switch {
 	case s.id >= id:
 	case s.depot != nil:
 		from := max(s.to, s.depot.Start())
-		to := min(s.depot.End(), from+int64(most))
+		to := min(s.depot.End(), from+int64(maxRecords))
 		// Ignore an error here. The microbatch reports the error later, when it reads the records.
-		if upto, err := s.depot.Upto(from, to, bytes); err == nil {
+		if upto, err := s.depot.Upto(from, to, maxBytes); err == nil {
 			to = upto
 		}
 		if to > from {
-			s.id, s.from, s.to, s.changed = id, from, to, true
+			s.id, s.from, s.to, s.dirty = id, from, to, true
 		}
 	case s.ticks > 0:
 		s.id, s.from, s.to, s.ticks = id, 0, 1, 0
@@ -126,7 +125,7 @@ func (s *sourceCursor) take(id int64, most, bytes int) {
 
 // countRecords returns the number of records in a microbatch, and whether further records are waiting.
 func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
-	from, to := s.records(id)
+	from, to := s.offsetRange(id)
 	records = to - from
 	// Count the fetched records, because trimming of the mirrored depot can leave gaps in the offset range.
 	if s.mirror != nil && records > 0 {
@@ -134,26 +133,26 @@ func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
 		records = int64(len(rs))
 		// If the mirror has stopped fetching, report more records, to force another microbatch. Otherwise this task
 		// might never learn that the current microbatch has committed, and would never free the mirror's full buffer.
-		more = !s.mirror.asking
+		more = !s.mirror.fetching
 	}
 	return records, more || s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()
 }
 
-// read returns the next records of a microbatch, starting at the given offset. The second result is the offset to
-// continue from, or 0 at the end.
-func (s *sourceCursor) read(id, at int64) (rs []depot.Record, next int64, err error) {
-	from, to := s.records(id)
+// read returns a chunk of a microbatch's records, starting at offset. next is the offset to continue from, or 0 at the
+// end.
+func (s *sourceCursor) read(id, offset int64) (rs []depot.Record, next int64, err error) {
+	from, to := s.offsetRange(id)
 	if s.bisecting {
 		from, to = max(from, s.first), min(to, s.end)
 	}
-	if from = max(from, at); from >= to {
+	if from = max(from, offset); from >= to {
 		return nil, 0, nil
 	}
 	if s.depot == nil {
 		return []depot.Record{{}}, 0, nil
 	}
 	end := to
-	if to, err = s.depot.Upto(from, min(to, from+eachRecords), eachBytes); err != nil {
+	if to, err = s.depot.Upto(from, min(to, from+maxEventRecords), maxEventBytes); err != nil {
 		return nil, 0, err
 	}
 	if to < end {
@@ -168,8 +167,8 @@ func (s *sourceCursor) read(id, at int64) (rs []depot.Record, next int64, err er
 	return rs, next, err
 }
 
-// records returns the offset range of a microbatch, excluding trimmed records.
-func (s *sourceCursor) records(id int64) (from, to int64) {
+// offsetRange returns the offset range of a microbatch, excluding trimmed records.
+func (s *sourceCursor) offsetRange(id int64) (from, to int64) {
 	if s.id != id {
 		return s.to, s.to
 	}

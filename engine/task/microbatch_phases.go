@@ -8,9 +8,9 @@ import (
 
 // This file implements a task's side of each phase of a microbatch attempt.
 
-// phase handles the microbatch runner's request to run one phase of an attempt on this task. It ignores requests from
-// older attempts. Repeating a request is harmless.
-func (m *microbatch) phase(p *Phase) {
+// runPhase handles the microbatch runner's request to run one phase of an attempt on this task. It ignores requests
+// from older attempts. Repeating a request is harmless.
+func (m *microbatch) runPhase(p *Phase) {
 	if p.Step == resting {
 		m.notifyAcked = m.notifyAcked || p.Root.Key.Offset == m.notifySeq && p.Root.Start == m.t.th.start
 		return
@@ -29,9 +29,9 @@ func (m *microbatch) phase(p *Phase) {
 	}
 }
 
-// answer reports to the microbatch runner that the task has completed a phase. The message is sent once the thread has
-// committed its current writes.
-func (m *microbatch) answer(p *Phase, r Ready) {
+// sendReady reports to the microbatch runner that the task has completed a phase. The message is sent once the thread
+// has committed its current writes.
+func (m *microbatch) sendReady(p *Phase, r Ready) {
 	r.Root, r.Step, r.From, r.Start = p.Root, p.Step, m.t.ID, m.t.th.start
 	m.t.th.sends = append(m.t.th.sends, &r)
 }
@@ -45,7 +45,7 @@ func (m *microbatch) prime(p *Phase) {
 		m.over = p.Root.Key.Offset - 1
 		m.notified, m.notifyAcked = false, false
 	case m.deferredPrime == nil:
-		m.answer(p, m.primeReply)
+		m.sendReady(p, m.primeReply)
 		return
 	}
 	if m.deferredPrime = nil; !m.hasMirrorRecords(p.Root.Key.Offset) {
@@ -56,7 +56,7 @@ func (m *microbatch) prime(p *Phase) {
 	for i := range m.shares {
 		s := &m.shares[i]
 		if !p.Again {
-			s.take(p.Root.Key.Offset, m.t.options[s.Depot].MaxRecords, m.t.th.env.inputBytes())
+			s.assign(p.Root.Key.Offset, m.t.options[s.Depot].MaxRecords, m.t.th.env.inputBytes())
 		}
 		n, more := s.countRecords(p.Root.Key.Offset)
 		if s.depot == nil {
@@ -70,22 +70,22 @@ func (m *microbatch) prime(p *Phase) {
 	m.moves.now = true
 	m.primeReply = r
 	if m.t.tracing {
-		m.traceBegins(p)
+		m.startSpans(p)
 	}
-	m.answer(p, r)
+	m.sendReady(p, r)
 }
 
 // abandon rolls back this task's writes in the current microbatch attempt.
 func (m *microbatch) abandon() {
 	if m.traced != nil {
 		why := "the attempt was abandoned, and its records are retried in another attempt"
-		if m.failed != nil {
-			why = m.failed.Text
+		if m.failure != nil {
+			why = m.failure.Text
 		}
-		m.traceEnds(why)
+		m.endSpans(why)
 	}
 	if len(m.wrote) > 0 {
-		m.t.journal(journal.Entry{Kind: journal.Discard, Topology: m.Name, Names: m.wroteNames(),
+		m.t.journal(journal.Entry{Kind: journal.Discard, Topology: m.Name, Names: m.writtenPStates(),
 			Text: "the attempt was rolled back; the next attempt starts from the state before this microbatch"})
 	}
 	for _, ref := range m.wrote {
@@ -93,12 +93,12 @@ func (m *microbatch) abandon() {
 	}
 	m.forgetWrites()
 	m.staged.drop(m.t.th.batch)
-	m.failed = nil
+	m.failure = nil
 	m.flow.drop()
-	clear(m.last)
+	clear(m.lastEventID)
 }
 
-func (m *microbatch) wroteNames() []string {
+func (m *microbatch) writtenPStates() []string {
 	var names []string
 	for _, ref := range m.wrote {
 		names = append(names, m.t.pstates[ref].Definition().Name)
@@ -110,7 +110,7 @@ func (m *microbatch) wroteNames() []string {
 // PStates.
 func (m *microbatch) prepare(p *Phase) {
 	if p.Root != m.root {
-		m.answer(p, Ready{Fail: m.restartFailure()})
+		m.sendReady(p, Ready{Fail: m.restartFailure()})
 		return
 	}
 	if m.step != preparing {
@@ -124,10 +124,10 @@ func (m *microbatch) prepare(p *Phase) {
 		// If this task wrote nothing, end its traces now. Such a task skips the applying phase, where traces normally
 		// end.
 		if m.traced != nil && len(m.wrote) == 0 {
-			m.traceEnds("")
+			m.endSpans("")
 		}
 	}
-	m.answer(p, Ready{Wrote: len(m.wrote) > 0})
+	m.sendReady(p, Ready{Wrote: len(m.wrote) > 0})
 }
 
 // restartFailure returns the failure for an attempt whose state was lost in a thread restart.
@@ -141,10 +141,10 @@ func (m *microbatch) apply(p *Phase) {
 	// The task has already applied this attempt, and the runner is repeating its request. Change no state, because the
 	// next attempt may start in this turn.
 	if p.Root == m.root && m.step == resting {
-		m.answer(p, Ready{})
+		m.sendReady(p, Ready{})
 		return
 	}
-	if m.root.Key != p.Root.Key && !(m.staged.any() && m.staged.of == attemptOf(p.Root)) {
+	if m.root.Key != p.Root.Key && !(m.staged.hasRows() && m.staged.attempt == attemptOf(p.Root)) {
 		// The microbatch runner has restarted, and is repeating its last commit. This task has already started a newer
 		// attempt, which the runner has forgotten. Abandon that attempt.
 		m.abandon()
@@ -153,7 +153,7 @@ func (m *microbatch) apply(p *Phase) {
 	if m.step != applying {
 		m.step, m.over = applying, p.Root.Key.Offset
 		if len(m.wrote) > 0 {
-			m.t.journal(journal.Entry{Kind: journal.Commit, Topology: m.Name, Names: m.wroteNames()})
+			m.t.journal(journal.Entry{Kind: journal.Commit, Topology: m.Name, Names: m.writtenPStates()})
 		}
 		for _, ref := range m.wrote {
 			m.t.pstates[ref].Show()
@@ -170,9 +170,9 @@ func (m *microbatch) applyStaged(p *Phase) {
 	}
 	m.touch()
 	th := m.t.th
-	for m.staged.any() {
+	for m.staged.hasRows() {
 		if err := m.staged.applyNext(th.env.DB, th.batch); err != nil {
-			m.answer(p, Ready{Fail: failureOf(m.Name, err)})
+			m.sendReady(p, Ready{Fail: failureOf(m.Name, err)})
 			return
 		}
 		// Normally, stop after one staged row per turn. There is no hurry, because readers see the microbatch's writes
@@ -181,12 +181,12 @@ func (m *microbatch) applyStaged(p *Phase) {
 			break
 		}
 	}
-	if m.staged.any() {
+	if m.staged.hasRows() {
 		th.timers.add(th.now, &applyTimer{p})
 		return
 	}
 	m.allApplied = true
-	m.answer(p, Ready{})
+	m.sendReady(p, Ready{})
 }
 
 // applyTimer schedules the next call of applyStaged, which moves part of a microbatch's writes to the PStates.
@@ -201,7 +201,7 @@ func (m *applyTimer) run(t *Task) { t.microbatch(m.p.Root.Topology).applyStaged(
 func (m *microbatch) finishApply() {
 	m.allApplied, m.step = false, resting
 	if m.traced != nil {
-		m.traceEnds("")
+		m.endSpans("")
 	}
 	if m.needsRefresh {
 		m.needsRefresh = false

@@ -19,18 +19,17 @@ func Recover(env *Env, thread int) (*storage.Batch, error) {
 }
 
 func recoverMicrobatch(db *storage.DB, b *storage.Batch, module uint32, task, object int) error {
-	done, err := loadDecision(db, module, object)
+	committed, err := loadDecision(db, module, object)
 	if err != nil {
 		return err
 	}
-	s := staged{prefix: storage.ObjectPrefix(module, task, storage.SpaceStaged, object)}
-	// Apply the staged rows only if their attempt is known to have committed. That is known in two cases. Either the
-	// attempt equals done.attempt, the commit decision that is stored only on task 0's worker. Or s.first > 0, which
-	// means that some of the rows are already applied.
-	if err := s.load(db); err != nil || s.of != done.attempt && s.first == 0 {
+	s := stagingArea{prefix: storage.ObjectPrefix(module, task, storage.SpaceStaged, object)}
+	// Apply the staged rows only if their attempt is known to have committed. Task 0's worker knows this from its
+	// stored decision. Any worker knows it if some of the rows are already applied (s.first > 0).
+	if err := s.load(db); err != nil || s.attempt != committed.attempt && s.first == 0 {
 		return err
 	}
-	for s.any() {
+	for s.hasRows() {
 		if err := s.applyNext(db, b); err != nil {
 			return err
 		}

@@ -15,11 +15,11 @@ type runner struct {
 	coordinator
 	m *microbatch
 	decision
-	stored bool // the current turn has written the decision field to storage
+	decisionWritten bool // the current turn has stored the decision
 
-	step  attemptPhase
-	tries int      // failed attempts of this microbatch
-	why   *Failure // the latest failure
+	step        attemptPhase
+	tries       int // failed attempts of this microbatch
+	lastFailure *Failure
 	// unreportedFailures counts the attempts in which an event failed, since a failure was last reported to clients
 	// (see failWaiters).
 	unreportedFailures int
@@ -31,9 +31,9 @@ type runner struct {
 	answered []bool
 	// pendingTasks is the number of tasks that have not yet completed the current phase.
 	pendingTasks int
-	// starts[i] identifies the run of task i in which the attempt began (Ready.Start). If the task later reports a
+	// incarnations[i] is the Ready.Start that task i reported when the attempt began. If the task later reports a
 	// different value, it has restarted.
-	starts []uint64
+	incarnations []uint64
 	// wrote[i] is true if task i has writes to apply.
 	wrote []bool
 
@@ -41,38 +41,38 @@ type runner struct {
 	taskRecords []int64 // the number of records on each task
 
 	records        int64 // total records in this microbatch
-	more           bool  // further records are waiting
+	hasBacklog     bool  // further records are waiting
 	runIfEmpty     bool  // run even without records
 	maybeAttempted bool  // the microbatch may have been attempted before
 	recovered      bool  // all tasks have applied the last commit from before the restart
-	began          int64
-	due            int64 // start time of the next attempt, or 0
+	startedAt      int64
+	nextAttemptAt  int64 // 0 if no attempt is scheduled
 	idleAt         int64 // when the timer that starts an empty microbatch fires; 0 if not set
 
 	deadline int64 // the time at which the attempt times out unless it makes progress
-	timed    bool  // the timeout timer is set
+	timerSet bool  // a timer will check the deadline
 
 	entry int64 // the latest journal entry of kind Phase
 
-	waiting []*Processed
-	pausing []*Pause
+	waiters       []*Processed
+	pendingPauses []*Pause
 }
 
 // newRunner returns the runner of a microbatch topology. The runner starts by resending its last commit decision, which
 // some tasks may not have received.
-func newRunner(m *microbatch, done decision) *runner {
+func newRunner(m *microbatch, committed decision) *runner {
 	n := m.t.th.env.Program.Tasks
 	r := &runner{
-		m: m, decision: done, answered: make([]bool, n), starts: make([]uint64, n), wrote: make([]bool, n),
+		m: m, decision: committed, answered: make([]bool, n), incarnations: make([]uint64, n), wrote: make([]bool, n),
 		taskRecords:    make([]int64, n),
-		maybeAttempted: true, recovered: done.ID == 0,
+		maybeAttempted: true, recovered: committed.ID == 0,
 		// Assume that records are waiting, because notifications sent before the restart are lost.
-		more: true,
+		hasBacklog: true,
 	}
 	r.coordinator = coordinator{t: m.t, p: &m.topologyBase,
 		send: func(o Message) { m.t.th.sends = append(m.t.th.sends, o) }}
-	r.coordinator.begin(r.rootOf(done.attempt))
-	if done.ID > 0 {
+	r.coordinator.begin(r.rootOf(committed.attempt))
+	if committed.ID > 0 {
 		for i := range r.wrote {
 			r.wrote[i] = true
 		}
@@ -103,38 +103,38 @@ func (m *runnerTimer) run(t *Task) {
 	r := t.microbatch(m.topology).runner
 	switch {
 	case m.idle:
-		r.idle()
+		r.handleIdleTimer()
 	case m.at == 0:
 		r.checkDeadline()
-	case m.at == r.due:
-		r.due = 0
-		r.begin()
+	case m.at == r.nextAttemptAt:
+		r.nextAttemptAt = 0
+		r.startAttempt()
 	}
 }
 
 // schedule sets the next attempt to start after the given number of milliseconds. It never postpones an attempt that is
 // already scheduled.
-func (r *runner) schedule(wait int64) {
+func (r *runner) schedule(delay int64) {
 	th := r.m.t.th
-	at := max(1, th.now+wait)
-	if r.began > 0 {
-		at = max(at, r.began+r.m.opt.ForceDelay)
+	at := max(1, th.now+delay)
+	if r.startedAt > 0 {
+		at = max(at, r.startedAt+r.m.opt.ForceDelay)
 	}
-	if r.due == 0 || at < r.due {
-		r.due = at
+	if r.nextAttemptAt == 0 || at < r.nextAttemptAt {
+		r.nextAttemptAt = at
 		th.timers.add(at, &runnerTimer{topology: r.m.index, at: at})
 	}
 }
 
-// rest puts the runner in the idle state between attempts. It schedules the next attempt if records are waiting. It
-// also sets the timer that runs an empty microbatch if no records arrive.
-func (r *runner) rest(wait int64) {
+// enterIdle puts the runner in the idle state between attempts. It schedules the next attempt if records are waiting.
+// It also sets the timer that runs an empty microbatch if no records arrive.
+func (r *runner) enterIdle(delay int64) {
 	th := r.m.t.th
 	r.step = resting
 	if r.Paused {
 		r.answerPauses()
-	} else if r.more {
-		r.schedule(wait)
+	} else if r.hasBacklog {
+		r.schedule(delay)
 	}
 	if r.idleAt == 0 {
 		r.idleAt = th.now + r.m.opt.EmptySleep
@@ -142,23 +142,23 @@ func (r *runner) rest(wait int64) {
 	}
 }
 
-// idle starts an empty microbatch once the EmptySleep interval has passed since the last attempt began.
-func (r *runner) idle() {
+// handleIdleTimer starts an empty microbatch once the EmptySleep interval has passed since the last attempt began.
+func (r *runner) handleIdleTimer() {
 	th := r.m.t.th
 	r.idleAt = 0
-	switch at := r.began + r.m.opt.EmptySleep; {
+	switch at := r.startedAt + r.m.opt.EmptySleep; {
 	case r.step != resting: // an attempt is running, and will set this timer again when it ends
 	case at > th.now:
 		r.idleAt = at
 		th.timers.addIdle(at, &runnerTimer{topology: r.m.index, idle: true})
 	default:
 		r.runIfEmpty = true
-		r.begin()
+		r.startAttempt()
 	}
 }
 
-// begin starts an attempt, which either retries the failed microbatch or begins the next one.
-func (r *runner) begin() {
+// startAttempt starts an attempt, which either retries the failed microbatch or begins the next one.
+func (r *runner) startAttempt() {
 	th := r.m.t.th
 	switch {
 	case th.retiring:
@@ -169,8 +169,8 @@ func (r *runner) begin() {
 	case r.step == resting:
 		last := max(r.Version, int64(r.root.Key.Attempt))
 		r.coordinator.begin(r.rootOf(attempt{r.ID + 1, last + 1}))
-		r.records, r.more, r.began = 0, false, th.now
-		clear(r.starts)
+		r.records, r.hasBacklog, r.startedAt = 0, false, th.now
+		clear(r.incarnations)
 		clear(r.wrote)
 		r.startPhase(priming)
 	}
@@ -189,7 +189,7 @@ func (r *runner) startPhase(s attemptPhase) {
 	for t := range r.answered {
 		if s != applying || r.wrote[t] {
 			r.pendingTasks++
-			r.ask(t)
+			r.requestPhase(t)
 		}
 	}
 	r.resetDeadline()
@@ -198,10 +198,10 @@ func (r *runner) startPhase(s attemptPhase) {
 	}
 }
 
-func (r *runner) ask(t int) {
+func (r *runner) requestPhase(t int) {
 	th := r.m.t.th
 	p := &Phase{Task: t, Root: r.root, Step: r.step, Tries: r.tries, Again: r.maybeAttempted}
-	if r.bisection.on && r.step == priming {
+	if r.bisection.active && r.step == priming {
 		r.bisection.setTaskRange(p, r.taskRecords)
 	}
 	th.sends = append(th.sends, p)
@@ -224,14 +224,14 @@ func (r *runner) handleReady(m *Ready) {
 	r.answered[m.From] = true
 	r.pendingTasks--
 	r.resetDeadline()
-	r.more = r.more || m.More
+	r.hasBacklog = r.hasBacklog || m.More
 	switch m.Step {
 	case priming:
-		r.starts[m.From] = m.Start
+		r.incarnations[m.From] = m.Start
 		r.records += m.Records
 		r.taskRecords[m.From] = m.Records
 		if m.Only != "" {
-			r.bisection.only = m.Only
+			r.bisection.suspect = m.Only
 		}
 		r.runIfEmpty = r.runIfEmpty || m.Ticks
 	case preparing:
@@ -248,7 +248,7 @@ func (r *runner) handleReady(m *Ready) {
 				wait = 0
 			}
 			r.maybeAttempted = false
-			r.rest(wait)
+			r.enterIdle(wait)
 			return
 		}
 		r.maybeAttempted = true
@@ -277,44 +277,44 @@ func (r *runner) handleNotification(m *Ready) {
 		}
 	case r.step == applying:
 		if r.wrote[m.From] && !r.answered[m.From] {
-			r.ask(m.From)
+			r.requestPhase(m.From)
 		}
-	case r.starts[m.From] == 0:
-		r.ask(m.From)
-	case r.starts[m.From] != m.Start:
+	case r.incarnations[m.From] == 0:
+		r.requestPhase(m.From)
+	case r.incarnations[m.From] != m.Start:
 		r.failAttempt(r.m.restartFailure())
 		return
 	}
-	r.more = r.more || m.More
+	r.hasBacklog = r.hasBacklog || m.More
 }
 
 // runSources runs the sources sequentially, starting with source n.
 func (r *runner) runSources(n int) {
 	switch {
 	case n < len(r.m.prog.Sources):
-	case r.bisection.on:
+	case r.bisection.active:
 		r.endBisectionAttempt(false)
 		return
 	default:
 		r.startPhase(preparing)
 		return
 	}
-	root, tree := r.round(0, func() { r.runSources(n + 1) })
+	root, tree := r.startRound(0, func() { r.runSources(n + 1) })
 	th := r.m.t.th
 	th.sends = append(th.sends, &Body{Root: root, ID: r.newRootEvent(tree), Source: n, Cause: r.entry})
 }
 
-// report handles a Done message, with which a task reports that events have finished or failed.
-func (r *runner) report(d *Done) {
-	of := d.Root
-	if of.Key.Source = 0; of != r.root || r.step != working {
+// handleDone handles a Done message, with which a task reports that events have finished or failed.
+func (r *runner) handleDone(d *Done) {
+	attemptRoot := d.Root
+	if attemptRoot.Key.Source = 0; attemptRoot != r.root || r.step != working {
 		return
 	}
 	r.resetDeadline()
 	switch {
 	case d.Fail == nil:
-		r.coordinator.report(d)
-	case r.bisection.on:
+		r.coordinator.handleDone(d)
+	case r.bisection.active:
 		r.endBisectionAttempt(true)
 	default:
 		r.failAttempt(r.withCulprit(d.Fail))
@@ -331,7 +331,7 @@ func (r *runner) handleWorkerCrash() {
 	case applying:
 		for t, done := range r.answered {
 			if !done && r.wrote[t] {
-				r.ask(t)
+				r.requestPhase(t)
 			}
 		}
 	default:
@@ -342,21 +342,23 @@ func (r *runner) handleWorkerCrash() {
 }
 
 // failAttempt ends an attempt and schedules a retry with the same records, using exponential backoff.
-func (r *runner) failAttempt(why *Failure) {
+func (r *runner) failAttempt(failure *Failure) {
 	th := r.m.t.th
 	if r.step == applying { // a committed attempt must continue until it is fully applied
 		r.deadline = th.now + firstRetryMillis
 		return
 	}
 	wait := min(int64(lastRetryMillis), firstRetryMillis<<min(r.tries, 10))
-	r.why = why
-	r.reportFailed(why)
+	r.lastFailure = failure
+	r.reportFailed(failure)
 	r.m.did.Failed++
 	r.step = resting
 	r.runIfEmpty = true
-	r.journalPhase(journal.Entry{Why: journal.PhaseFailed, At: why.At, Text: why.Text, Key: th.dayAt(th.now + wait)})
+	r.journalPhase(journal.Entry{
+		Why: journal.PhaseFailed, At: failure.At, Text: failure.Text, Key: th.dayAt(th.now + wait),
+	})
 	r.tries++
-	r.due = 0
+	r.nextAttemptAt = 0
 	r.schedule(wait)
 }
 
@@ -371,29 +373,29 @@ func (r *runner) finish() {
 	if r.recovered {
 		r.journalPhase(journal.Entry{Why: journal.PhaseDone})
 		r.m.did.Records += r.records
-		r.m.did.Took.Add(time.Duration(r.m.t.th.now-r.began) * time.Millisecond)
+		r.m.did.Took.Add(time.Duration(r.m.t.th.now-r.startedAt) * time.Millisecond)
 	}
-	r.tries, r.unreportedFailures, r.eventFailures, r.why = 0, 0, 0, nil
+	r.tries, r.unreportedFailures, r.eventFailures, r.lastFailure = 0, 0, 0, nil
 	r.runIfEmpty, r.maybeAttempted = false, !r.recovered
 	r.bisection = bisection{}
 	r.recovered = true
-	r.waiting = slices.DeleteFunc(r.waiting, func(w *Processed) bool {
+	r.waiters = slices.DeleteFunc(r.waiters, func(w *Processed) bool {
 		if r.Records >= w.N {
 			r.m.t.th.answer(w.Reply, r.Records, nil)
 			return true
 		}
 		return false
 	})
-	r.rest(0)
+	r.enterIdle(0)
 }
 
 // settle is called when a turn's writes are durable. If the turn stored a commit decision, settle starts the applying
 // phase.
 func (r *runner) settle() {
-	if !r.stored {
+	if !r.decisionWritten {
 		return
 	}
-	r.stored = false
+	r.decisionWritten = false
 	if r.step == deciding {
 		r.journalPhase(journal.Entry{Why: journal.PhaseCommits})
 		r.startPhase(applying)

@@ -21,12 +21,13 @@ func (r *runner) countEventFailure() {
 // failWaiters returns the latest failure to all waiting clients.
 func (r *runner) failWaiters() {
 	r.unreportedFailures, r.timeouts = 0, 0
-	why := *r.why
-	why.Text = fmt.Sprintf("microbatch %d has failed %d times and is being retried: %s", r.ID+1, r.tries, why.Text)
-	for _, m := range r.waiting {
-		r.m.t.th.answer(m.Reply, nil, &why)
+	failure := *r.lastFailure
+	failure.Text = fmt.Sprintf("microbatch %d has failed %d times and is being retried: %s",
+		r.ID+1, r.tries, failure.Text)
+	for _, m := range r.waiters {
+		r.m.t.th.answer(m.Reply, nil, &failure)
 	}
-	r.waiting = nil
+	r.waiters = nil
 }
 
 // pause pauses the topology after the current microbatch, or resumes it.
@@ -43,16 +44,16 @@ func (r *runner) pause(m *Pause) {
 	case r.step == resting && r.tries == 0:
 		th.answer(m.Reply, nil, nil)
 	default:
-		r.pausing = append(r.pausing, m)
+		r.pendingPauses = append(r.pendingPauses, m)
 	}
 }
 
 // answerPauses answers the pending Pause requests.
 func (r *runner) answerPauses() {
-	for _, p := range r.pausing {
+	for _, p := range r.pendingPauses {
 		r.m.t.th.answer(p.Reply, nil, nil)
 	}
-	r.pausing = nil
+	r.pendingPauses = nil
 }
 
 // handleProcessed handles a client's request to wait until the topology has processed m.N records.
@@ -62,22 +63,22 @@ func (r *runner) handleProcessed(m *Processed) {
 		return
 	}
 	r.timeouts = 0
-	r.waiting = append(r.waiting, m)
-	if r.eventFailures >= failuresBeforeReport && r.why != nil {
+	r.waiters = append(r.waiters, m)
+	if r.eventFailures >= failuresBeforeReport && r.lastFailure != nil {
 		r.failWaiters()
 	}
-	slices.SortStableFunc(r.waiting, func(a, b *Processed) int { return cmp.Compare(a.N, b.N) })
+	slices.SortStableFunc(r.waiters, func(a, b *Processed) int { return cmp.Compare(a.N, b.N) })
 }
 
 // owed removes and returns the client requests that the runner has not answered yet.
 func (r *runner) owed() []Message {
 	var out []Message
-	for _, w := range r.waiting {
+	for _, w := range r.waiters {
 		out = append(out, w)
 	}
-	for _, p := range r.pausing {
+	for _, p := range r.pendingPauses {
 		out = append(out, p)
 	}
-	r.waiting, r.pausing = nil, nil
+	r.waiters, r.pendingPauses = nil, nil
 	return out
 }

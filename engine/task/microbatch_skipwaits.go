@@ -1,13 +1,13 @@
 package task
 
-// skipWait fires the microbatch runner's next timer now, and reports whether it fired one. If retry is true, this
-// includes the backoff timer after a failure. If timeOut is true, it includes the timeout of a running attempt.
-func (r *runner) skipWait(retry, timeOut bool) bool {
+// skipWait fires the microbatch runner's next timer now, and reports whether it did. It fires a retry's backoff timer
+// only if skipBackoff is set, and a running attempt's timeout only if forceTimeout is set.
+func (r *runner) skipWait(skipBackoff, forceTimeout bool) bool {
 	th := r.m.t.th
 	switch {
-	case r.due != 0 && (retry || r.tries == 0):
-		th.timers.add(th.now, &runnerTimer{topology: r.m.index, at: r.due})
-	case r.step != resting && timeOut:
+	case r.nextAttemptAt != 0 && (skipBackoff || r.tries == 0):
+		th.timers.add(th.now, &runnerTimer{topology: r.m.index, at: r.nextAttemptAt})
+	case r.step != resting && forceTimeout:
 		r.deadline = th.now
 		th.timers.add(th.now, &runnerTimer{topology: r.m.index})
 	default:
@@ -22,10 +22,10 @@ func (m *microbatch) fetchNow() (resumed bool) {
 	th := m.t.th
 	for i := range m.shares {
 		s := &m.shares[i]
-		if s.mirror == nil || s.mirror.asking || s.mirror.readErr != nil {
+		if s.mirror == nil || s.mirror.fetching || s.mirror.readErr != nil {
 			continue
 		}
-		if s.mirror.forget(s.next(m.over)); len(s.mirror.kept) < m.t.options[s.Depot].MaxRecords {
+		if s.mirror.dropBefore(s.next(m.over)); len(s.mirror.buffered) < m.t.options[s.Depot].MaxRecords {
 			th.timers.add(th.now, &pull{m.t.ID, m.index, i})
 			resumed = true
 		}
@@ -47,13 +47,13 @@ func (th *Thread) CommittedMicrobatches() (n int64) {
 // SkipMicrobatchWaits fires the microbatch timers now, so that microbatches can run while a simulation's clock is
 // frozen. It reports whether any timer fired.
 //
-// If retry is true, it also skips retry backoffs. If timeOut is true, it also times out running attempts.
-func (th *Thread) SkipMicrobatchWaits(retry, timeOut bool) (skipped bool) {
+// If skipBackoff is set, failed attempts are retried at once. If forceTimeout is set, running attempts time out.
+func (th *Thread) SkipMicrobatchWaits(skipBackoff, forceTimeout bool) (skipped bool) {
 	for m := range th.microbatches {
 		if m.fetchNow() {
 			skipped = true
 		}
-		if m.runner != nil && m.runner.skipWait(retry, timeOut) {
+		if m.runner != nil && m.runner.skipWait(skipBackoff, forceTimeout) {
 			skipped = true
 		}
 	}
@@ -77,7 +77,7 @@ func (th *Thread) microbatches(yield func(*microbatch) bool) {
 // HasPendingMicrobatch reports whether any microbatch that this thread coordinates is running or scheduled to run.
 func (th *Thread) HasPendingMicrobatch() bool {
 	for m := range th.microbatches {
-		if r := m.runner; r != nil && (r.step != resting || r.due != 0 && !r.Paused) {
+		if r := m.runner; r != nil && (r.step != resting || r.nextAttemptAt != 0 && !r.Paused) {
 			return true
 		}
 	}

@@ -13,9 +13,9 @@ import (
 // A staged row is one key-value pair in storage. Its value holds the ID and version of a microbatch attempt, followed
 // by many of that attempt's writes.
 
-// stagedBytes is the approximate size of a staged row, which packs many of a microbatch's writes. A task applies one
+// stagedRowBytes is the approximate size of a staged row, which packs many of a microbatch's writes. A task applies one
 // such row per turn of its thread.
-const stagedBytes = 1 << 20
+const stagedRowBytes = 1 << 20
 
 // attempt identifies an attempt of a microbatch. ID increases with each commit, and Version with
 // each attempt.
@@ -34,50 +34,50 @@ func readAttempt(b []byte) (a attempt, rest []byte, err error) {
 	return attempt{long(0), long(8)}, b[16:], nil
 }
 
-// staged tracks the storage rows that hold a microbatch's writes until the writes are applied. It covers one topology
-// on one task. The rows have sequence numbers in the range [first, next).
-type staged struct {
+// stagingArea tracks the storage rows that hold a microbatch's writes until the writes are applied. It covers one
+// topology on one task. The rows have sequence numbers in the range [first, next).
+type stagingArea struct {
 	prefix      []byte
 	first, next uint32
-	of          attempt
+	attempt     attempt
 }
 
-func (s *staged) key(n uint32) []byte {
+func (s *stagingArea) key(n uint32) []byte {
 	return binary.BigEndian.AppendUint32(s.prefix[:len(s.prefix):len(s.prefix)], n)
 }
 
-func (s *staged) any() bool { return s.first < s.next }
+func (s *stagingArea) hasRows() bool { return s.first < s.next }
 
 // load initializes s from the staged rows that already exist in db.
-func (s *staged) load(db *storage.DB) error {
+func (s *stagingArea) load(db *storage.DB) error {
 	it, err := db.Iter(s.prefix, storage.After(s.prefix))
 	if err != nil {
 		return err
 	}
 	if it.First() {
 		s.first = binary.BigEndian.Uint32(it.Key()[len(s.prefix):])
-		s.of, _, err = readAttempt(it.Value())
+		s.attempt, _, err = readAttempt(it.Value())
 	}
 	if it.Last() {
 		s.next = binary.BigEndian.Uint32(it.Key()[len(s.prefix):]) + 1
 	}
-	if closed := it.Close(); err == nil {
-		err = closed
+	if closeErr := it.Close(); err == nil {
+		err = closeErr
 	}
 	return err
 }
 
 // stage saves the writes of a microbatch attempt so that applyNext can apply them later. It packs the writes into
-// storage rows, and adds those rows to the "to" batch.
-func (s *staged) stage(of attempt, writes, to *storage.Batch) {
-	s.of, s.first, s.next = of, 0, 0
-	row := of.append(nil)
-	empty := len(row)
-	end := func() {
-		if len(row) > empty {
-			to.Set(s.key(s.next), row)
+// storage rows, and adds those rows to dst.
+func (s *stagingArea) stage(a attempt, writes, dst *storage.Batch) {
+	s.attempt, s.first, s.next = a, 0, 0
+	row := a.append(nil)
+	headerLen := len(row)
+	flushRow := func() {
+		if len(row) > headerLen {
+			dst.Set(s.key(s.next), row)
 			s.next++
-			row = row[:empty]
+			row = row[:headerLen]
 		}
 	}
 	writes.Each(func(key, val []byte, ranged bool) {
@@ -90,11 +90,11 @@ func (s *staged) stage(of attempt, writes, to *storage.Batch) {
 		}
 		row = binary.AppendUvarint(append(row, kind), uint64(len(key)))
 		row = binary.AppendUvarint(append(row, key...), uint64(len(val)))
-		if row = append(row, val...); len(row) >= stagedBytes {
-			end()
+		if row = append(row, val...); len(row) >= stagedRowBytes {
+			flushRow()
 		}
 	})
-	end()
+	flushRow()
 }
 
 const (
@@ -103,8 +103,8 @@ const (
 	stagedRange
 )
 
-// applyNext adds the writes that are packed in the first staged row to the "to" batch, and deletes that row.
-func (s *staged) applyNext(db *storage.DB, to *storage.Batch) error {
+// applyNext unpacks the writes of the first staged row into dst, and deletes that row.
+func (s *stagingArea) applyNext(db *storage.DB, dst *storage.Batch) error {
 	key := s.key(s.first)
 	row, ok, err := db.Get(nil, key)
 	if err != nil {
@@ -113,18 +113,18 @@ func (s *staged) applyNext(db *storage.DB, to *storage.Batch) error {
 	if ok {
 		_, rest, err := readAttempt(row)
 		for err == nil && len(rest) > 0 {
-			rest, err = applyStagedWrite(rest, to)
+			rest, err = applyStagedWrite(rest, dst)
 		}
 		if err != nil {
 			return err
 		}
 	}
-	to.Delete(key)
+	dst.Delete(key)
 	s.first++
 	return nil
 }
 
-func applyStagedWrite(b []byte, to *storage.Batch) (rest []byte, err error) {
+func applyStagedWrite(b []byte, dst *storage.Batch) (rest []byte, err error) {
 	kind, b := b[0], b[1:]
 	var parts [2][]byte
 	for i := range parts {
@@ -136,18 +136,18 @@ func applyStagedWrite(b []byte, to *storage.Batch) (rest []byte, err error) {
 	}
 	switch kind {
 	case stagedSet:
-		to.Set(parts[0], parts[1])
+		dst.Set(parts[0], parts[1])
 	case stagedDelete:
-		to.Delete(parts[0])
+		dst.Delete(parts[0])
 	default:
-		to.DeleteRange(parts[0], parts[1])
+		dst.DeleteRange(parts[0], parts[1])
 	}
 	return b, nil
 }
 
 // drop deletes the staged rows one by one. A range deletion would make Pebble re-sort all range tombstones in its
 // memtable.
-func (s *staged) drop(b *storage.Batch) {
+func (s *stagingArea) drop(b *storage.Batch) {
 	for ; s.first < s.next; s.first++ {
 		b.Delete(s.key(s.first))
 	}

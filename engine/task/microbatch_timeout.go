@@ -9,8 +9,8 @@ import (
 func (r *runner) resetDeadline() {
 	th := r.m.t.th
 	r.deadline = th.now + r.m.opt.Timeout
-	if !r.timed {
-		r.timed = true
+	if !r.timerSet {
+		r.timerSet = true
 		th.timers.add(r.deadline, &runnerTimer{topology: r.m.index})
 	}
 }
@@ -19,18 +19,18 @@ func (r *runner) resetDeadline() {
 // requests. In earlier phases, it fails the attempt.
 func (r *runner) checkDeadline() {
 	th := r.m.t.th
-	r.timed = false
+	r.timerSet = false
 	switch {
 	case r.step == resting:
 		return
 	case r.deadline > th.now:
-		r.timed = true
+		r.timerSet = true
 		th.timers.add(r.deadline, &runnerTimer{topology: r.m.index})
 		return
 	case r.step == applying:
 		for t, done := range r.answered {
 			if !done && r.wrote[t] {
-				r.ask(t)
+				r.requestPhase(t)
 			}
 		}
 		r.resetDeadline()

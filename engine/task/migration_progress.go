@@ -30,13 +30,13 @@ func (m *Migrations) run(t *Task) {
 	p := t.th.env.Program
 	out := []Migrating{}
 	var err error
-	add := func(name string, object int, gen int64, on, global bool) {
+	add := func(name string, object int, gen int64, active, global bool) {
 		if err != nil || global && t.ID != 0 {
 			return
 		}
 		at := Migrating{Object: name, Global: global}
 		at.Moving, err = pstate.ReadMoving(t.th.env.DB, p.ID, t.ID, object, gen)
-		at.Done, at.Err = at.Done || !on, redact.String(at.Err)
+		at.Done, at.Err = at.Done || !active, redact.String(at.Err)
 		out = append(out, at)
 	}
 	for _, d := range p.Depots {
@@ -48,8 +48,8 @@ func (m *Migrations) run(t *Task) {
 		if s.Mirror != nil {
 			continue
 		}
-		if gen, declared, on := s.Migrates(); declared {
-			add(s.Name, s.Object, gen, on, s.Global)
+		if gen, declared, active := s.Migrates(); declared {
+			add(s.Name, s.Object, gen, active, s.Global)
 		}
 	}
 	t.th.answer(m.Reply, out, err)

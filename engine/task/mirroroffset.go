@@ -9,7 +9,7 @@ import (
 
 // MirrorOffset decodes a storage row that records how far a topology has read a mirrored depot. It returns the mirror,
 // the partition, and the offset after the last record read. For any other kind of row, the mirror is nil.
-func (p *Program) MirrorOffset(key, val []byte) (of *Mirror, partition int, offset int64) {
+func (p *Program) MirrorOffset(key, val []byte) (m *Mirror, partition int, offset int64) {
 	_, task, space, _ := storage.TaskOf(key)
 	if space != storage.SpaceProgress || len(val) < 8 {
 		return nil, 0, 0
@@ -20,7 +20,7 @@ func (p *Program) MirrorOffset(key, val []byte) (of *Mirror, partition int, offs
 			if mirror := p.Depots[s.Depot].Mirror; ok && len(rest) == 2 && mirror != nil {
 				// val is a topology's saved progress. Its last 8 bytes hold the highest offset, both for streams (see
 				// appendProgress) and for microbatches (see sourceCursor.save).
-				of, partition = mirror, int(binary.BigEndian.Uint16(rest))
+				m, partition = mirror, int(binary.BigEndian.Uint16(rest))
 				offset = int64(binary.BigEndian.Uint64(val[len(val)-8:]))
 			}
 		}
@@ -31,5 +31,5 @@ func (p *Program) MirrorOffset(key, val []byte) (of *Mirror, partition int, offs
 	for _, m := range p.Microbatches {
 		find(m.Object, m.Sources)
 	}
-	return of, partition, offset
+	return m, partition, offset
 }

@@ -12,15 +12,15 @@ import (
 // PState "$$n".
 var modules = map[string]func(*Setup, *Topologies){
 	// The module "Local" counts each record on the task that stored it.
-	"Local": counting(),
+	"Local": countingModule(),
 	// The module "Hop" moves each record to task 1 and counts it there.
-	"Hop": counting(DirectPartition(1)),
+	"Hop": countingModule(DirectPartition(1)),
 	// The module "Door" fails all records until it receives the record "open".
-	"Door": counting(
+	"Door": countingModule(
 		LocalSelect("$$n", Key("open")).Out("*open"),
 		If(And(ops.NotEq("*k", "open"), ops.IsNil("*open")), Throw("the door is closed"))),
 	// The module "Call" moves to task 1 and calls an Async function that fails for the record "bad".
-	"Call": counting(DirectPartition(1), Async(func(_ context.Context, k string) (string, error) {
+	"Call": countingModule(DirectPartition(1), Async(func(_ context.Context, k string) (string, error) {
 		if k == "bad" {
 			return "", errors.New("refused")
 		}
@@ -46,7 +46,7 @@ var modules = map[string]func(*Setup, *Topologies){
 
 var count = LocalTransform("$$n", Key("*k"), NilToVal(0), Term(ops.Inc))
 
-func counting(before ...Stmt) func(*Setup, *Topologies) {
+func countingModule(before ...Stmt) func(*Setup, *Topologies) {
 	return func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
 		s := topologies.Stream("t")

@@ -27,13 +27,13 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 	return prefix, suffix, err
 }
 
-// SelectOnClient finishes a select whose path was split by Divide. vs holds the values that the task selected with the
-// prefix. SelectOnClient evaluates the suffix (rest) on each of them.
-func (p *Program) SelectOnClient(rest *path.Compiled, vs []any, task int, env ClientEnv) ([]any, error) {
+// SelectOnClient finishes a select whose path was split by Divide. It evaluates suffix on each of vs, the values that
+// the task selected with the prefix.
+func (p *Program) SelectOnClient(suffix *path.Compiled, vs []any, task int, env ClientEnv) ([]any, error) {
 	x := dataflow.NewExec()
 	var out []any
 	err := x.Within(&clientHost{p: p, task: task, env: env}, "", func() (err error) {
-		out, err = goOnFrom(vs, rest, x)
+		out, err = goOnFrom(vs, suffix, x)
 		return err
 	})
 	if err != nil {
@@ -42,11 +42,11 @@ func (p *Program) SelectOnClient(rest *path.Compiled, vs []any, task int, env Cl
 	return out, nil
 }
 
-// goOnFrom evaluates the remaining path on each of the values vs, and concatenates the results.
-func goOnFrom(vs []any, rest *path.Compiled, x *dataflow.Exec) ([]any, error) {
+// goOnFrom evaluates the path suffix on each of the values vs, and concatenates the results.
+func goOnFrom(vs []any, suffix *path.Compiled, x *dataflow.Exec) ([]any, error) {
 	out := []any{}
 	for _, v := range vs {
-		err := rest.Select(&path.Env{Host: x}, v, func(v any) error {
+		err := suffix.Select(&path.Env{Host: x}, v, func(v any) error {
 			out = append(out, v)
 			return nil
 		})

@@ -39,10 +39,10 @@ func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func()
 	var writes []journal.Entry
 	before := h.th.steps.writes
 	h.th.steps.writes = &writes
-	through := false
+	succeeded := false
 	defer func() {
 		e.Steps, h.th.steps.writes = nil, before
-		if len(writes) == 0 && through {
+		if len(writes) == 0 && succeeded {
 			writes = []journal.Entry{{Kind: journal.Unchanged, Object: object, Event: h.entry, At: string(at)}}
 		}
 		for i, w := range writes {
@@ -53,13 +53,13 @@ func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func()
 		}
 	}()
 	err := run()
-	through = err == nil
+	succeeded = err == nil
 	return err
 }
 
-// reading() starts recording a select's navigation steps. Call the returned function when the select has finished. The
-// journal shows the steps with the variables that the select binds.
-func (h *host) reading(e *path.Env) (through func()) {
+// reading starts recording a select's navigation steps. Call finish when the select ends. The journal shows the steps
+// with the variables that the select binds.
+func (h *host) reading(e *path.Env) (finish func()) {
 	steps := h.th.follow(e)
 	if steps == nil {
 		return func() {}

@@ -32,13 +32,13 @@ type query struct {
 	prog *Query
 	opt  QueryOptions
 	// asked holds the unanswered queries that started on this task, keyed by query number.
-	asked map[int64]*originQuery
-	n     int64
-	// flows holds the local state of queries that started on other tasks.
-	flows map[queryKey]*visitingQuery
-	timed bool
-	// last holds the ID of the latest event from each task, to detect duplicates.
-	last map[int]uint64
+	asked      map[int64]*originQuery
+	lastNumber int64
+	// visiting holds the local state of queries that started on other tasks.
+	visiting map[queryKey]*visitingQuery
+	timerSet bool
+	// lastEventID holds the ID of the latest event from each task, to detect duplicates.
+	lastEventID map[int]uint64
 }
 
 var _ roundTopology = (*query)(nil)
@@ -60,39 +60,38 @@ type visitingQuery struct {
 type originQuery struct {
 	coordinator
 	flow
-	m       *Ask
-	began   int64
-	nanos   int64 // start time in nanoseconds, for statistics
-	results int
-	v       any
-	// The threads map holds the Thread.start value of each task that takes part in the query. If a task's value
-	// changes, the task has restarted during the query.
-	threads map[int]uint64
+	m          *Ask
+	began      int64
+	startNanos int64 // for statistics
+	results    int
+	v          any
+	// incarnations holds the Thread.start value of each task that takes part in the query. If a task's value changes,
+	// the task has restarted during the query.
+	incarnations map[int]uint64
 }
 
 func openQuery(t *Task, index int) *query {
 	p := t.th.env.Program
 	q := &query{
 		topologyBase: newTopologyBase(t, index, "query"), prog: p.query(index),
-		asked: map[int64]*originQuery{}, flows: map[queryKey]*visitingQuery{}, last: map[int]uint64{},
+		asked: map[int64]*originQuery{}, visiting: map[queryKey]*visitingQuery{}, lastEventID: map[int]uint64{},
 	}
 	q.opt = q.prog.Options
 	return q
 }
 
-// ask begins a query.
-func (q *query) ask(m *Ask) {
+func (q *query) start(m *Ask) {
 	th := q.t.th
-	q.n++
-	a := &originQuery{m: m, began: th.now, nanos: th.nanos(), threads: map[int]uint64{}}
-	a.coordinator = coordinator{t: q.t, p: &q.topologyBase, send: q.send, result: a.take}
-	a.begin(Root{Task: q.t.ID, Topology: q.index, Key: topology.Key{Offset: q.n}, Start: th.start})
-	q.asked[q.n] = a
+	q.lastNumber++
+	a := &originQuery{m: m, began: th.now, startNanos: th.nanos(), incarnations: map[int]uint64{}}
+	a.coordinator = coordinator{t: q.t, p: &q.topologyBase, send: q.send, result: a.addResult}
+	a.begin(Root{Task: q.t.ID, Topology: q.index, Key: topology.Key{Offset: q.lastNumber}, Start: th.start})
+	q.asked[q.lastNumber] = a
 	q.setTimer()
-	root, tree := a.round(0, func() { q.finish(a) })
+	root, tree := a.startRound(0, func() { q.finish(a) })
 	cause := q.t.journal(journal.Entry{Kind: journal.Ask, Topology: q.Name, Vals: m.Args, Cause: m.Cause})
 	if th.env.Cost != nil {
-		q.startQuery(root, m)
+		q.meterQuery(root, m)
 	}
 	q.event(-1, root, a.newRootEvent(tree), cause, q.prog.Program.At(), func(x *dataflow.Exec, h *host) error {
 		h.arrive(1)
@@ -100,8 +99,7 @@ func (q *query) ask(m *Ask) {
 	})
 }
 
-// take records a result that the query emitted.
-func (a *originQuery) take(v any) { a.results, a.v = a.results+1, v }
+func (a *originQuery) addResult(v any) { a.results, a.v = a.results+1, v }
 
 // finish answers a query after all of its events have finished.
 func (q *query) finish(a *originQuery) {
@@ -124,7 +122,7 @@ func (q *query) answer(a *originQuery, v any, fail *Failure) {
 	e := journal.Entry{Kind: journal.Answer, Topology: q.Name, New: v}
 	if fail == nil {
 		q.did.Records++
-		q.did.Took.Add(time.Duration(q.t.th.nanos() - a.nanos))
+		q.did.Took.Add(time.Duration(q.t.th.nanos() - a.startNanos))
 	} else {
 		q.did.Failed++
 	}
@@ -148,23 +146,23 @@ func (q *query) flowOf(root Root) (*flow, *coordinator) {
 		return nil, nil
 	}
 	key := queryKey{root.Task, root.Key.Offset, root.Start}
-	if l := q.flows[key]; l != nil {
+	if l := q.visiting[key]; l != nil {
 		return &l.flow, nil
 	}
 	return &flow{}, nil
 }
 
-// keep saves f, this task's state for a query, until the query's next event. An empty state is not saved.
-func (q *query) keep(root Root, f *flow) {
+// saveFlow saves f, this task's state for a query, until the query's next event. An empty state is not saved.
+func (q *query) saveFlow(root Root, f *flow) {
 	if root.Task == q.t.ID {
 		return
 	}
 	key := queryKey{root.Task, root.Key.Offset, root.Start}
-	switch l := q.flows[key]; {
+	switch l := q.visiting[key]; {
 	case f.empty():
-		delete(q.flows, key)
+		delete(q.visiting, key)
 	case l == nil:
-		q.flows[key] = &visitingQuery{*f, q.t.th.now}
+		q.visiting[key] = &visitingQuery{*f, q.t.th.now}
 		q.setTimer()
 	}
 }
@@ -175,10 +173,10 @@ func (q *query) event(
 ) {
 	// Check for a duplicate even if the event comes from this task, because a simulation can duplicate any hop.
 	if from >= 0 {
-		if q.last[from] == id {
+		if q.lastEventID[from] == id {
 			return
 		}
-		q.last[from] = id
+		q.lastEventID[from] = id
 	}
 	flow, lead := q.flowOf(root)
 	if flow == nil {
@@ -210,7 +208,7 @@ func (q *query) event(
 		q.did.Hops++
 		q.send(p)
 	})
-	q.keep(root, flow)
+	q.saveFlow(root, flow)
 	hops := q.hops
 	q.hops = nil
 	for _, m := range hops {
@@ -257,12 +255,12 @@ func (q *query) done(d *Done) {
 	case a == nil || d.Root.Start != q.t.th.start:
 	case d.Fail != nil:
 		q.answer(a, nil, d.Fail)
-	case a.threads[d.From] != 0 && a.threads[d.From] != d.Thread:
+	case a.incarnations[d.From] != 0 && a.incarnations[d.From] != d.Thread:
 		q.answer(a, nil, &Failure{Topology: q.Name, Cause: CauseDied, Text: fmt.Sprintf(
 			"the thread of task %d crashed while the query was running: retry the query", d.From)})
 	default:
-		a.threads[d.From] = d.Thread
-		a.report(d)
+		a.incarnations[d.From] = d.Thread
+		a.handleDone(d)
 	}
 }
 
@@ -287,7 +285,7 @@ const AskFrom = FromClient
 // Dest implements Message.
 func (m *Ask) Dest() int { return m.Task }
 
-func (m *Ask) run(t *Task)                   { t.parts[m.Topology].(*query).ask(m) }
+func (m *Ask) run(t *Task)                   { t.parts[m.Topology].(*query).start(m) }
 func (m *Ask) reply() *Reply                 { return &m.Reply }
 func (m *Ask) from() int                     { return m.From }
 func (m *Ask) breaks(outside, _ bool) bool   { return outside }
@@ -322,19 +320,19 @@ func (p *Program) query(i int) *Query { return &p.Queries[i-len(p.Streams)-len(p
 // index.
 func (p *Program) QueryRouted(i int) bool { return p.query(i).Routed }
 
-// QueryTask returns the task on which a query starts. i is the query's topology index. If the query can start on any
-// task, QueryTask calls anyOf(n) to pick one of the n tasks.
-func (p *Program) QueryTask(i int, args []any, anyOf func(n int) int) (int, error) {
+// QueryTask returns the task on which a query starts. i is the query's topology index. If the query can start on any of
+// the n tasks, pick(n) chooses one.
+func (p *Program) QueryTask(i int, args []any, pick func(n int) int) (int, error) {
 	q := p.query(i)
 	if q.Program == nil {
-		return anyOf(p.Tasks), dataflow.CheckInputs(q.Name, q.Inputs, len(args))
+		return pick(p.Tasks), dataflow.CheckInputs(q.Name, q.Inputs, len(args))
 	}
 	if err := dataflow.CheckInputs(q.Name, q.Program.Inputs(), len(args)); err != nil {
 		return 0, err
 	}
 	task, ok, err := q.Program.Start(startHost{p: p}, args)
 	if !ok && err == nil {
-		task = anyOf(p.Tasks)
+		task = pick(p.Tasks)
 	}
 	return task, err
 }

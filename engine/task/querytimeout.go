@@ -58,40 +58,40 @@ func (m *queryTimer) Dest() int { return m.task }
 func (m *queryTimer) run(t *Task) { t.parts[m.topology].(*query).expire() }
 
 func (q *query) setTimer() {
-	if !q.timed {
-		q.timed = true
-		q.t.th.timers.add(q.oldest()+q.opt.Timeout, &queryTimer{q.t.ID, q.index})
+	if !q.timerSet {
+		q.timerSet = true
+		q.t.th.timers.add(q.oldestStart()+q.opt.Timeout, &queryTimer{q.t.ID, q.index})
 	}
 }
 
-// oldest returns the start time of the oldest query that has state on this task.
-func (q *query) oldest() int64 {
+// oldestStart returns the start time of the oldest query that has state on this task.
+func (q *query) oldestStart() int64 {
 	began := q.t.th.now
 	for _, a := range q.asked {
 		began = min(began, a.began)
 	}
-	for _, l := range q.flows {
+	for _, l := range q.visiting {
 		began = min(began, l.began)
 	}
 	return began
 }
 
 func (q *query) expire() {
-	before := q.t.th.now - q.opt.Timeout
-	q.timed = false
+	cutoff := q.t.th.now - q.opt.Timeout
+	q.timerSet = false
 	for _, a := range q.asked {
-		if a.began <= before {
+		if a.began <= cutoff {
 			q.answer(a, nil, &Failure{Topology: q.Name, At: string(q.prog.Program.At()), Cause: CauseTimeout,
 				Text: timeoutText(time.Duration(q.opt.Timeout) * time.Millisecond)})
 		}
 	}
-	for key, l := range q.flows {
-		if l.began <= before {
+	for key, l := range q.visiting {
+		if l.began <= cutoff {
 			l.drop()
-			delete(q.flows, key)
+			delete(q.visiting, key)
 		}
 	}
-	if len(q.asked)+len(q.flows) > 0 {
+	if len(q.asked)+len(q.visiting) > 0 {
 		q.setTimer()
 	}
 }

@@ -15,8 +15,8 @@ const CauseUnread Cause = "unread"
 // unreadOr converts a depot.ReadError to a Failure with CauseUnread. It returns other errors
 // unchanged.
 func unreadOr(err error) error {
-	var hole *depot.ReadError
-	if !errors.As(err, &hole) {
+	var readErr *depot.ReadError
+	if !errors.As(err, &readErr) {
 		return err
 	}
 	return &Failure{Text: err.Error(), Cause: CauseUnread}
@@ -28,11 +28,11 @@ func unreadOr(err error) error {
 // An unreadable record blocks all later records in its partition. Clients that are waiting for those later records
 // receive an error.
 func (s *stream) unread(src *source, offset int64, err error) {
-	why := &Failure{Topology: s.prog.Name, Cause: CauseUnread, Text: fmt.Sprintf("cannot read the record at offset %d; "+
-		"later records in its partition are stored, but they will not be processed until this record becomes readable or "+
-		"is skipped: %v",
+	failure := &Failure{Topology: s.prog.Name, Cause: CauseUnread, Text: fmt.Sprintf(
+		"cannot read the record at offset %d; later records in its partition are stored, but they will not be "+
+			"processed until this record becomes readable or is skipped: %v",
 		offset, err)}
-	f := s.failedAgain(src, offset, why)
+	f := s.failedAgain(src, offset, failure)
 	src.hole = f
 	if src.away != nil {
 		if !f.givenUp {
@@ -45,12 +45,12 @@ func (s *stream) unread(src *source, offset int64, err error) {
 		s.wake(src.index, f.next)
 	}
 	for _, o := range slices.Sorted(maps.Keys(src.owners)) {
-		src.disown(o).done(s.prog.Name, nil, why)
+		src.disown(o).done(s.prog.Name, nil, failure)
 	}
 }
 
-// readAgain is called when the unreadable record (src.hole) has become readable. It removes the record from
-// src.failing.
+// readAgain removes src.hole, the record that was unreadable, from src.failing. It is called once the record has been
+// read.
 func (src *source) readAgain() {
 	if src.hole != nil {
 		delete(src.failing, src.hole.offset)
@@ -80,12 +80,11 @@ func (s *stream) passHoles() {
 	}
 }
 
-// holeAt returns the offset at which a depot read failed. If err is not a depot.ReadError, it falls back to the "at"
-// argument.
-func holeAt(err error, at int64) int64 {
-	var hole *depot.ReadError
-	if errors.As(err, &hole) {
-		return hole.Offset
+// holeAt returns the offset at which a depot read failed, or fallback if err is not a depot.ReadError.
+func holeAt(err error, fallback int64) int64 {
+	var readErr *depot.ReadError
+	if errors.As(err, &readErr) {
+		return readErr.Offset
 	}
-	return at
+	return fallback
 }

@@ -22,7 +22,7 @@ type twoWorkers struct {
 	starts  uint64
 	envs    [2]task.Env
 	threads [2]*task.Thread
-	in      [2][]task.Message
+	inboxes [2][]task.Message
 	failed  []task.FailedAttempt
 }
 
@@ -42,7 +42,7 @@ func onTwoWorkers(t *testing.T, define func(*Setup, *Topologies)) (*twoWorkers, 
 func (*twoWorkers) RealTime() bool        { return false }
 func (*twoWorkers) InjectedFault() bool   { return false }
 func (w *twoWorkers) NowMillis() int64    { return w.now }
-func (w *twoWorkers) Send(m task.Message) { w.in[m.Dest()] = append(w.in[m.Dest()], m) }
+func (w *twoWorkers) Send(m task.Message) { w.inboxes[m.Dest()] = append(w.inboxes[m.Dest()], m) }
 func (w *twoWorkers) Stop(error) error    { return w.envs[1].DB.Close() }
 
 func (w *twoWorkers) Start(env *task.Env) (_ sched.Pool, err error) {
@@ -66,12 +66,12 @@ func (w *twoWorkers) restart(i int) {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	w.threads[i], w.in[i] = th, nil
+	w.threads[i], w.inboxes[i] = th, nil
 }
 
 func (w *twoWorkers) turn(i int) {
-	in := w.in[i]
-	w.in[i] = nil
+	in := w.inboxes[i]
+	w.inboxes[i] = nil
 	err := w.envs[i].DB.Apply(w.threads[i].Run(w.now, in))
 	for _, m := range w.threads[i].Finish(err, task.Reply.Answer) {
 		w.Send(m)
@@ -86,8 +86,8 @@ func (w *twoWorkers) Wait(_ context.Context, f *task.Future) (any, error) {
 	return f.Result()
 }
 
-// until runs both threads until done returns true.
-func (w *twoWorkers) until(what string, done func() bool) {
+// runUntil runs both threads until done returns true.
+func (w *twoWorkers) runUntil(what string, done func() bool) {
 	w.t.Helper()
 	for n := 0; !done(); n++ {
 		if n == 10_000 {
@@ -125,7 +125,7 @@ func TestReadsSurviveRestartDuringLargeMicrobatch(t *testing.T) {
 		return v != nil
 	}
 	w.Send(&task.Append{Task: 0, Value: int64(rows)})
-	w.until("the microbatch is visible", visible)
+	w.runUntil("the microbatch is visible", visible)
 	w.restart(1)
 	if !visible() {
 		t.Error("a row that was visible is missing after the restart")
@@ -134,7 +134,7 @@ func TestReadsSurviveRestartDuringLargeMicrobatch(t *testing.T) {
 	processed := task.NewFuture()
 	w.Send(&task.Append{Task: 0, Value: int64(1)})
 	w.Send(&task.Processed{N: 2, Reply: processed})
-	w.until("the next microbatch is processed", func() bool {
+	w.runUntil("the next microbatch is processed", func() bool {
 		select {
 		case <-processed.Done():
 			return true

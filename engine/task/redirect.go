@@ -45,11 +45,10 @@ func Stores(m Message) bool {
 	return stores
 }
 
-// Redirect passes m's Reply to the given function, and replaces the Reply with the result. It does nothing if m has no
-// Reply.
-func Redirect(m Message, to func(was Reply) Reply) {
+// Redirect sets m's Reply to replace(old), where old is the current Reply. It does nothing if m has no Reply.
+func Redirect(m Message, replace func(old Reply) Reply) {
 	if a, ok := m.(asking); ok && *a.reply() != nil {
-		*a.reply() = to(*a.reply())
+		*a.reply() = replace(*a.reply())
 	}
 }
 
@@ -97,8 +96,8 @@ func (s *stream) await(src *source, offset int64, w *waiting) {
 		if tree.Key.Source == src.index && tree.Key.Offset == offset {
 			// A record can have only one waiting request. If an earlier attempt of the same append is still waiting,
 			// answer it with ErrMoved.
-			if before, _ := tree.Owner.(*waiting); before != nil {
-				before.done(s.prog.Name, nil, ErrMoved)
+			if earlier, _ := tree.Owner.(*waiting); earlier != nil {
+				earlier.done(s.prog.Name, nil, ErrMoved)
 			}
 			tree.Owner = w
 			return

@@ -2,9 +2,10 @@ package task
 
 import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 
-// withReferences returns a shallow copy of m if m holds a value.Reference, and nil otherwise. CopyMessage needs this
-// special case because a Reference cannot be encoded. References occur only in messages that a task sends to itself.
-func withReferences(m Message) Message {
+// copyWithReferences returns a shallow copy of m if m holds a value.Reference, and nil otherwise. CopyMessage needs
+// this special case because a Reference cannot be encoded. References occur only in messages that a task sends to
+// itself.
+func copyWithReferences(m Message) Message {
 	switch m := m.(type) {
 	case *Hop:
 		if m.Frames.CheckPortable() != nil {

@@ -20,9 +20,9 @@ const MaxRerun = 100
 // records again. Ticks and the records of NoRetry sources are not listed, because they run at most once.
 type recentRecords struct {
 	list []recentRecord
-	// rerun is the number of records that a pending Rerun fault will process again, or 0. The rerun starts when the
+	// pending is the number of records that a Rerun fault is waiting to process again, or 0. The rerun starts when the
 	// task has no records in progress.
-	rerun int
+	pending int
 }
 
 type recentRecord struct {
@@ -51,7 +51,7 @@ func (th *Thread) Rerunnable(task int) int {
 // between turns.
 func (th *Thread) Rerun(task, n int) {
 	t := th.tasks[task]
-	t.recent.rerun = max(t.recent.rerun, n)
+	t.recent.pending = max(t.recent.pending, n)
 	t.scheduleRerun()
 }
 
@@ -81,7 +81,7 @@ func (s *stream) excludeFromRerun(src *source, offset int64) {
 }
 
 func (t *Task) rerunDue() bool {
-	return t.recent.rerun > 0 && !slices.ContainsFunc(t.streams, func(s *stream) bool {
+	return t.recent.pending > 0 && !slices.ContainsFunc(t.streams, func(s *stream) bool {
 		return s.books.Pending() > 0 || slices.ContainsFunc(s.sources, func(src source) bool { return len(src.failing) > 0 })
 	})
 }
@@ -99,24 +99,24 @@ func (t *Task) rerun() {
 		return
 	}
 	list := t.recent.list
-	again := slices.Clone(list[max(0, len(list)-t.recent.rerun):])
-	t.recent.rerun = 0
-	slices.SortFunc(again, func(a, b recentRecord) int {
+	records := slices.Clone(list[max(0, len(list)-t.recent.pending):])
+	t.recent.pending = 0
+	slices.SortFunc(records, func(a, b recentRecord) int {
 		return cmp.Or(cmp.Compare(a.stream, b.stream), cmp.Compare(a.source, b.source), cmp.Compare(a.Offset, b.Offset))
 	})
-	for i, r := range again {
+	for i, r := range records {
 		s := t.streams[r.stream]
 		src := &s.sources[r.source]
-		if i == 0 || again[i-1].stream != r.stream || again[i-1].source != r.source {
-			s.moveBack(src, r.Offset)
+		if i == 0 || records[i-1].stream != r.stream || records[i-1].source != r.source {
+			s.rewindProgress(src, r.Offset)
 		}
 		s.begin(r.source, src.epoch, r.Record, nil, 0)
 	}
 }
 
-// moveBack rewinds the source's progress (s.books) to the given offset. The records of a rerun then count as
+// rewindProgress rewinds the source's progress (s.books) to the given offset. The records of a rerun then count as
 // unprocessed, so they are retried after a crash.
-func (s *stream) moveBack(src *source, from int64) {
+func (s *stream) rewindProgress(src *source, from int64) {
 	end, _ := s.books.Progress(src.index)
 	s.books.Rewind(src.index, from)
 	for offset := from; offset < end; offset++ {

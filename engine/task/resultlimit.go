@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	// resultPart is the size in bytes of one part of an encoded result. A result smaller than one part is exempt from
-	// the memory limit.
-	resultPart = 256 << 10
+	// resultPartBytes is the size in bytes of one part of an encoded result. A result smaller than one part is exempt
+	// from the memory limit.
+	resultPartBytes = 256 << 10
 	// resultWaitMillis is how long a select pauses when there is no memory for its next page.
 	resultWaitMillis = 10
 )
@@ -29,9 +29,9 @@ type Results struct {
 	// empty.
 	Raise string
 
-	mu    sync.Mutex
-	large *result // the one result that may exceed the shared budget
-	held  int     // total size of all results except the large one
+	mu          sync.Mutex
+	large       *result // the one result that may exceed the shared budget
+	sharedBytes int     // total size of all results except the large one
 }
 
 // SendParts sends an encoded answer that is split into parts. Joined together, the parts equal the output of
@@ -41,21 +41,21 @@ type SendParts func(parts [][]byte, sent func())
 // Limit caps the memory that is used to answer the request m. It affects only the requests whose answers can be large:
 // scanning selects and depot reads.
 //
-// A large answer bypasses m's Reply and is sent in parts. Calling sender with the Reply must return the function that
-// sends those parts.
-func (p *Results) Limit(m Message, sender func(Reply) SendParts) {
+// A large answer bypasses m's Reply. It is sent in parts, with the function that senderFor returns for that Reply.
+func (p *Results) Limit(m Message, senderFor func(Reply) SendParts) {
 	switch m := m.(type) {
 	case *Route:
-		p.Limit(m.Message, sender)
+		p.Limit(m.Message, senderFor)
 	case *Select:
 		if m.Reply != nil && m.Path.Scans() {
-			m.Reply = &result{pool: p, to: m.Reply, sender: sender, prototype: []any(nil),
-				paging: "select one page at a time, for example with SortedMapRangeFrom(KEY, RangeOptions{Max: 1000})"}
+			m.Reply = &result{pool: p, reply: m.Reply, senderFor: senderFor, prototype: []any(nil),
+				pagingHint: "select one page at a time, for example with " +
+					"SortedMapRangeFrom(KEY, RangeOptions{Max: 1000})"}
 		}
 	case *Read:
 		if m.Reply != nil {
-			m.Reply = &result{pool: p, to: m.Reply, sender: sender, prototype: []depot.Record(nil),
-				paging: "read a shorter range of offsets"}
+			m.Reply = &result{pool: p, reply: m.Reply, senderFor: senderFor, prototype: []depot.Record(nil),
+				pagingHint: "read a shorter range of offsets"}
 		}
 	}
 }
@@ -63,29 +63,29 @@ func (p *Results) Limit(m Message, sender func(Reply) SendParts) {
 // result is a Reply for a large answer. It encodes each element as soon as the element is read, so that memory holds
 // only one copy of the answer.
 type result struct {
-	pool   *Results
-	to     Reply
-	sender func(Reply) SendParts
+	pool      *Results
+	reply     Reply
+	senderFor func(Reply) SendParts
 	// prototype is an empty value of the answer's type.
-	prototype any
-	paging    string
+	prototype  any
+	pagingHint string
 
-	count    int
-	w        wire // the encoder, which holds the bytes that do not yet fill a part
-	parts    [][]byte
-	gathered int // the encoded size of the rows that the path has buffered but not yet returned
-	counted  int // the size charged to the pool
+	count         int
+	w             wire // the encoder, which holds the bytes that do not yet fill a part
+	parts         [][]byte
+	bufferedBytes int // the encoded size of the rows that the path has buffered but not yet returned
+	chargedBytes  int // the size charged to the pool
 }
 
-func (r *result) size() int { return max(r.gathered, len(r.parts)*resultPart+len(r.w.b)) }
+func (r *result) size() int { return max(r.bufferedBytes, len(r.parts)*resultPartBytes+len(r.w.b)) }
 
 // watch installs callbacks on a paginated select, so that r tracks the size of the result while it is being read.
 func (r *result) watch(read *pstate.Paged, p []path.Nav) {
 	// Discard any partial result, because a module update restarts an unfinished select.
 	r.release()
-	r.count, r.gathered, r.parts, r.w.b = 0, 0, nil, nil
-	gathers, keys, values := gathering(p)
-	if !gathers {
+	r.count, r.bufferedBytes, r.parts, r.w.b = 0, 0, nil, nil
+	buffers, keepsKeys, keepsValues := buffersRows(p)
+	if !buffers {
 		read.Selected = func(v any) error {
 			r.count++
 			r.w.value(&v)
@@ -94,23 +94,22 @@ func (r *result) watch(read *pstate.Paged, p []path.Nav) {
 		return
 	}
 	read.Scanned = func(k, v any) error {
-		if keys {
+		if keepsKeys {
 			r.w.value(&k)
 		}
-		if values && value.KindOf(v) != value.KindNone {
+		if keepsValues && value.KindOf(v) != value.KindNone {
 			r.w.value(&v)
 		}
-		r.gathered, r.w.b = r.gathered+len(r.w.b), r.w.b[:0]
+		r.bufferedBytes, r.w.b = r.bufferedBytes+len(r.w.b), r.w.b[:0]
 		return r.updateSize()
 	}
 }
 
-// gathering reports whether a path buffers all of its rows in memory before returning them. Subselect and the range
+// buffersRows reports whether a path buffers all of its rows in memory before returning them. Subselect and the range
 // navigators do so.
 //
-// The second result is true if the path's output is certain to contain the keys of the scanned rows. The third result
-// is the same for their values.
-func gathering(p []path.Nav) (gathers, keys, values bool) {
+// keepsKeys and keepsValues report which parts of each row are certain to appear in the path's output.
+func buffersRows(p []path.Nav) (buffers, keepsKeys, keepsValues bool) {
 	for len(p) > 0 && p[0].Name == "Key" {
 		p = p[1:]
 	}
@@ -123,7 +122,7 @@ func gathering(p []path.Nav) (gathers, keys, values bool) {
 			(inner[n-1].Name == "All" || inner[n-1].Name == "MapVals") {
 			return true, false, true
 		}
-		return gathering(inner)
+		return buffersRows(inner)
 	case !strings.HasPrefix(p[0].Name, "SortedMapRange") && !strings.HasPrefix(p[0].Name, "SortedSetRange"):
 		return false, false, false
 	case len(p) == 1, len(p) == 2 && p[1].Name == "All":
@@ -140,7 +139,7 @@ func (r *result) read(d *depot.Partition, from, to int64) error {
 		return err
 	}
 	for from < to {
-		next, err := d.Upto(from, to, resultPart)
+		next, err := d.Upto(from, to, resultPartBytes)
 		// If Upto fails, read the whole range, so that Read reports the error.
 		if err != nil || next <= from {
 			next = to
@@ -162,10 +161,10 @@ func (r *result) read(d *depot.Partition, from, to int64) error {
 // updateSize accounts for the growth of the result. It moves complete parts from the encoder to r.parts, and charges
 // the new size to r.pool.
 func (r *result) updateSize() error {
-	if len(r.w.b) >= resultPart {
+	if len(r.w.b) >= resultPartBytes {
 		b := r.w.b
-		for ; len(b) >= resultPart; b = b[resultPart:] {
-			r.parts = append(r.parts, slices.Clone(b[:resultPart]))
+		for ; len(b) >= resultPartBytes; b = b[resultPartBytes:] {
+			r.parts = append(r.parts, slices.Clone(b[:resultPartBytes]))
 		}
 		r.w.b = append(r.w.b[:0], b...)
 	}
@@ -173,7 +172,7 @@ func (r *result) updateSize() error {
 	if size > r.pool.Largest {
 		return r.tooLarge()
 	}
-	if size-r.counted >= resultPart {
+	if size-r.chargedBytes >= resultPartBytes {
 		r.pool.count(r, size)
 	}
 	return nil
@@ -181,7 +180,7 @@ func (r *result) updateSize() error {
 
 func (r *result) tooLarge() error {
 	return fmt.Errorf("the result exceeds the worker's limit of %d MB for one response: %s%s", r.pool.Largest>>20,
-		r.paging, r.pool.Raise)
+		r.pagingHint, r.pool.Raise)
 }
 
 // drain encodes the values in vs, and clears each slot so that the value can be garbage-collected. It does the same for
@@ -208,8 +207,8 @@ func (r *result) drain(vs []any, depth int) error {
 // Answer implements Reply. v holds the last elements of the result, which have not been encoded yet. The caller must
 // not use v afterwards.
 func (r *result) Answer(v any, err error) {
-	if err == nil && r.count == 0 && r.counted == 0 {
-		r.to.Answer(v, nil)
+	if err == nil && r.count == 0 && r.chargedBytes == 0 {
+		r.reply.Answer(v, nil)
 		return
 	}
 	if rest, _ := v.([]any); err == nil {
@@ -221,18 +220,18 @@ func (r *result) Answer(v any, err error) {
 	r.parts, r.w.b = nil, nil
 	if err != nil {
 		r.release()
-		r.to.Answer(nil, err)
+		r.reply.Answer(nil, err)
 		return
 	}
 	var head wire
-	kind := slices.IndexFunc(answerKinds[:], func(k answerKind) bool { return k.is(r.prototype) })
+	kind := slices.IndexFunc(answerKinds[:], func(k answerKind) bool { return k.matches(r.prototype) })
 	integer(&head, &kind)
 	head.count(r.count)
-	r.sender(r.to)(slices.Concat([][]byte{head.b}, parts, [][]byte{last}), r.release)
+	r.senderFor(r.reply)(slices.Concat([][]byte{head.b}, parts, [][]byte{last}), r.release)
 }
 
 func (r *result) release() {
-	if r.counted > 0 {
+	if r.chargedBytes > 0 {
 		r.pool.count(r, 0)
 	}
 }
@@ -242,23 +241,23 @@ func (p *Results) count(r *result, size int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.large != r {
-		p.held += size - r.counted
+		p.sharedBytes += size - r.chargedBytes
 	} else if size == 0 {
 		p.large = nil
 	}
-	r.counted = size
+	r.chargedBytes = size
 }
 
 // mayGrow reports whether a select may read its next page.
 func (r *result) mayGrow() bool {
-	if r.counted == 0 {
+	if r.chargedBytes == 0 {
 		return true
 	}
 	p := r.pool
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.held > p.Others && p.large == nil {
-		p.large, p.held = r, p.held-r.counted
+	if p.sharedBytes > p.Others && p.large == nil {
+		p.large, p.sharedBytes = r, p.sharedBytes-r.chargedBytes
 	}
-	return p.held <= p.Others || p.large == r
+	return p.sharedBytes <= p.Others || p.large == r
 }

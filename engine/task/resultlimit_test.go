@@ -5,15 +5,15 @@ import "testing"
 // TestResultsTakeTurns checks how concurrent results share a memory limit. Only one large result may grow at a time. A
 // second large result must wait, and then continue.
 func TestResultsTakeTurns(t *testing.T) {
-	pool := &Results{Largest: 100 * resultPart, Others: 2 * resultPart}
+	pool := &Results{Largest: 100 * resultPartBytes, Others: 2 * resultPartBytes}
 	a, b, small := &result{pool: pool}, &result{pool: pool}, &result{pool: pool}
-	pool.count(a, resultPart)
-	pool.count(b, resultPart)
+	pool.count(a, resultPartBytes)
+	pool.count(b, resultPartBytes)
 	if !a.mayGrow() || !b.mayGrow() || pool.large != nil {
 		t.Error("results that fit together must not wait")
 	}
-	pool.count(a, 3*resultPart)
-	pool.count(b, 3*resultPart)
+	pool.count(a, 3*resultPartBytes)
+	pool.count(b, 3*resultPartBytes)
 	if !a.mayGrow() || b.mayGrow() || !small.mayGrow() {
 		t.Error("only the first large result and small results may grow")
 	}
@@ -22,7 +22,7 @@ func TestResultsTakeTurns(t *testing.T) {
 		t.Error("the second result must grow after the first is sent")
 	}
 	b.release()
-	if pool.held != 0 || pool.large != nil {
-		t.Errorf("%d bytes are still counted", pool.held)
+	if pool.sharedBytes != 0 || pool.large != nil {
+		t.Errorf("%d bytes are still counted", pool.sharedBytes)
 	}
 }

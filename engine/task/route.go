@@ -11,8 +11,8 @@ type Route struct {
 	Key     any // the argument for a PState's key partitioner
 }
 
-// routed is a message that can be wrapped in a Route.
-type routed interface {
+// routable is a message that can be wrapped in a Route.
+type routable interface {
 	asking
 	travelling
 	guide(t *Task, key any) error
@@ -30,7 +30,7 @@ func (m *Route) aim(p *Program, o string) bool {
 func (m *Route) breaks(outside, _ bool) bool { return outside }
 
 func (m *Route) run(t *Task) {
-	g := m.Message.(routed)
+	g := m.Message.(routable)
 	if err := t.th.guard(func() error { return g.guide(t, m.Key) }); err != nil {
 		if Stores(g) {
 			err = fmt.Errorf("%w: %w", ErrNotStored, err)
@@ -50,7 +50,7 @@ func (m *Route) fields(w *wire) {
 	}
 	w.routed = true
 	w.message(&m.Message)
-	if _, ok := m.Message.(routed); !ok {
+	if _, ok := m.Message.(routable); !ok {
 		w.fail(ErrCodec)
 	}
 }

@@ -65,22 +65,22 @@ type script struct {
 	t   *testing.T
 	out strings.Builder
 	now int64
-	g   *scripted // the module launched last
+	g   *scriptPool // the module launched last
 }
 
-// scripted is the sched.Pool of a test script. It holds a module's threads and their inboxes.
-type scripted struct {
+// scriptPool is the sched.Pool of a test script. It holds a module's threads and their inboxes.
+type scriptPool struct {
 	sched.Pool // nil: the scripts use only Send and Stop
 
 	s       *script
 	env     *task.Env
 	threads []*task.Thread
-	in      [][]task.Message
+	inboxes [][]task.Message
 	// quiet makes turns run automatically and without output.
 	quiet bool
 }
 
-func (s *script) say(format string, args ...any) { fmt.Fprintf(&s.out, format+"\n", args...) }
+func (s *script) printf(format string, args ...any) { fmt.Fprintf(&s.out, format+"\n", args...) }
 
 func (s *script) run(c *rama.Cluster, d *datadriven.TestData) {
 	number := func(key string) (n int) {
@@ -104,7 +104,7 @@ func (s *script) run(c *rama.Cluster, d *datadriven.TestData) {
 		if err != nil {
 			d.Fatalf(s.t, "%v", err)
 		}
-		m := &task.Append{Task: number("to"), Value: v, Reply: named{s, name}}
+		m := &task.Append{Task: number("to"), Value: v, Reply: namedReply{s, name}}
 		if d.HasArg("seq") {
 			m.ID = depot.AppendID{Client: 7, Seq: uint64(number("seq")), Floor: uint64(number("floor"))}
 		}
@@ -112,7 +112,7 @@ func (s *script) run(c *rama.Cluster, d *datadriven.TestData) {
 	case "preview":
 		var name string
 		d.ScanArgs(s.t, "as", &name)
-		s.g.Send(&task.Preview{Task: number("of"), Most: 10, Room: 100, Reply: named{s, name}})
+		s.g.Send(&task.Preview{Task: number("of"), Most: 10, Room: 100, Reply: namedReply{s, name}})
 	case "turn":
 		var crash string
 		d.MaybeScanArgs(s.t, "crash", &crash)
@@ -125,7 +125,7 @@ func (s *script) run(c *rama.Cluster, d *datadriven.TestData) {
 		s.now += n
 	case "failing":
 		for i := range s.g.env.Program.Tasks {
-			s.g.Send(&task.Failing{Task: i, Reply: named{s, fmt.Sprint("task ", i)}})
+			s.g.Send(&task.Failing{Task: i, Reply: namedReply{s, fmt.Sprint("task ", i)}})
 		}
 		for i := range s.g.threads {
 			s.g.turn(i, "")
@@ -133,41 +133,42 @@ func (s *script) run(c *rama.Cluster, d *datadriven.TestData) {
 	case "held":
 		for i, th := range s.g.threads {
 			open, kept := th.Held()
-			s.say("thread %d: %d being processed, %d of mirrors", i, open, kept)
+			s.printf("thread %d: %d being processed, %d of mirrors", i, open, kept)
 		}
 	default:
 		d.Fatalf(s.t, "there is no command %s", d.Cmd)
 	}
 }
 
-// named is a task.Reply that prints each answer, labeled with the request's name.
-type named struct {
+// namedReply is a task.Reply that prints each answer, labeled with the request's name.
+type namedReply struct {
 	s    *script
 	name string
 }
 
 // Answer implements task.Reply.
-func (n named) Answer(v any, err error) {
+func (n namedReply) Answer(v any, err error) {
 	var f *task.Failure
 	if errors.As(err, &f) {
 		err = errors.New(f.Text) // omit the source position
 	}
 	if err != nil {
-		n.s.say("answer %s: error: %v", n.name, err)
+		n.s.printf("answer %s: error: %v", n.name, err)
 		return
 	}
 	switch v := v.(type) {
 	case task.Acks:
-		n.s.say("answer %s: %v", n.name, v)
+		n.s.printf("answer %s: %v", n.name, v)
 	case pstate.Preview:
 		s := "nothing"
 		for _, e := range v.Elems {
 			s = value.String(e.Value)
 		}
-		n.s.say("answer %s: %s", n.name, s)
+		n.s.printf("answer %s: %s", n.name, s)
 	case []task.FailingRecord:
 		for _, r := range v {
-			n.s.say("%s: offset %d failed %d times, again at %d: %s", n.name, r.Offset, r.Attempts, r.NextMillis, r.Why.Text)
+			n.s.printf("%s: offset %d failed %d times, again at %d: %s",
+				n.name, r.Offset, r.Attempts, r.NextMillis, r.Why.Text)
 		}
 	}
 }
@@ -194,7 +195,7 @@ func (s *script) Wait(_ context.Context, f *task.Future) (any, error) {
 
 // Start implements sched.Scheduler.
 func (s *script) Start(env *task.Env) (sched.Pool, error) {
-	g := &scripted{s: s, env: env, in: make([][]task.Message, env.Program.Threads)}
+	g := &scriptPool{s: s, env: env, inboxes: make([][]task.Message, env.Program.Threads)}
 	env.Post = g.send
 	env.Began = s.now
 	for i := range env.Program.Threads {
@@ -209,16 +210,16 @@ func (s *script) Start(env *task.Env) (sched.Pool, error) {
 }
 
 // Send implements sched.Pool.
-func (g *scripted) Send(m task.Message) {
+func (g *scriptPool) Send(m task.Message) {
 	i := g.env.Program.ThreadOf(m.Dest())
-	g.in[i] = append(g.in[i], m)
+	g.inboxes[i] = append(g.inboxes[i], m)
 	if g.quiet {
 		g.turn(i, "")
 	}
 }
 
 // Stop implements sched.Pool.
-func (g *scripted) Stop(error) (err error) {
+func (g *scriptPool) Stop(error) (err error) {
 	for _, th := range g.threads {
 		b := th.Close()
 		err = errors.Join(err, g.env.DB.Apply(b))
@@ -229,15 +230,15 @@ func (g *scripted) Stop(error) (err error) {
 
 // turn runs one turn of thread i. If crash is "before" or "after", the thread restarts before or after its batch is
 // stored.
-func (g *scripted) turn(i int, crash string) {
-	th, in := g.threads[i], g.in[i]
-	g.in[i] = nil
+func (g *scriptPool) turn(i int, crash string) {
+	th, in := g.threads[i], g.inboxes[i]
+	g.inboxes[i] = nil
 	b := th.Run(g.s.now, in)
 	if crash == "before" {
 		g.restart(i, b)
 		return
 	}
-	g.tellBatch(b)
+	g.printBatch(b)
 	err := g.env.DB.Apply(b)
 	if crash == "after" {
 		g.restart(i, b)
@@ -249,7 +250,7 @@ func (g *scripted) turn(i int, crash string) {
 }
 
 // restart restarts a crashed thread.
-func (g *scripted) restart(i int, b *storage.Batch) {
+func (g *scriptPool) restart(i int, b *storage.Batch) {
 	b.Close()
 	g.env.Began = g.s.now
 	th, err := sched.OpenThread(g.env, i)
@@ -257,43 +258,43 @@ func (g *scripted) restart(i int, b *storage.Batch) {
 		g.s.t.Fatal(err)
 	}
 	g.threads[i] = th
-	g.s.say("thread %d starts again", i)
+	g.s.printf("thread %d starts again", i)
 }
 
-// say prints a line unless g.quiet is set. All modules but the most recently launched one are quiet.
-func (g *scripted) say(format string, args ...any) {
+// printf prints a line unless g.quiet is set. All modules but the most recently launched one are quiet.
+func (g *scriptPool) printf(format string, args ...any) {
 	if !g.quiet {
-		g.s.say(format, args...)
+		g.s.printf(format, args...)
 	}
 }
 
 // send prints a message and delivers it to its thread.
-func (g *scripted) send(m task.Message) {
+func (g *scriptPool) send(m task.Message) {
 	switch m := m.(type) {
 	case *task.Hop:
-		g.say("send to task %d: go on with the record of task %d", m.Task, m.Root.Task)
+		g.printf("send to task %d: go on with the record of task %d", m.Task, m.Root.Task)
 	case *task.Done:
 		s := "an event is done"
 		if m.Fail != nil {
 			s = "an event failed: " + m.Fail.Text
 		}
-		g.say("send to task %d: %s", m.Dest(), s)
+		g.printf("send to task %d: %s", m.Dest(), s)
 	case *task.Page:
-		g.say("send to task %d: go on with an answer", m.Task)
+		g.printf("send to task %d: go on with an answer", m.Task)
 	case *task.Async:
-		g.say("call a function for task %d", m.Dest())
+		g.printf("call a function for task %d", m.Dest())
 		m.Complete(m.Run(context.Background()))
 		return
 	case *task.Away:
-		g.say("ask module %s for %s", m.Module, m.Object)
+		g.printf("ask module %s for %s", m.Module, m.Object)
 		m.Deliver(g.env, task.Sender.Send)
 		return
 	}
 	g.Send(m)
 }
 
-// tellBatch prints the writes of a batch.
-func (g *scripted) tellBatch(b *storage.Batch) {
+// printBatch prints the writes of a batch.
+func (g *scriptPool) printBatch(b *storage.Batch) {
 	p := g.env.Program
 	names := map[int]string{}
 	for _, d := range p.Depots {
@@ -334,6 +335,6 @@ func (g *scripted) tellBatch(b *storage.Batch) {
 	})
 	slices.Sort(lines)
 	for _, l := range lines {
-		g.say("%s", l)
+		g.printf("%s", l)
 	}
 }

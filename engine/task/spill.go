@@ -27,13 +27,13 @@ func (th *Thread) openSpill() error {
 	b := db.NewBatch()
 	defer b.Close()
 	for id := range p.Layout(1).TasksOf(th.ID) {
-		all := storage.TaskPrefix(p.ID, id, storage.SpaceScratch)
-		it, err := db.Iter(all, storage.After(all))
+		prefix := storage.TaskPrefix(p.ID, id, storage.SpaceScratch)
+		it, err := db.Iter(prefix, storage.After(prefix))
 		if err != nil {
 			return err
 		}
 		if it.First() {
-			b.DeleteRange(all, storage.After(all))
+			b.DeleteRange(prefix, storage.After(prefix))
 		}
 		if err := it.Close(); err != nil {
 			return err
@@ -42,12 +42,14 @@ func (th *Thread) openSpill() error {
 	return db.Apply(b)
 }
 
-func (th *Thread) newSpill(all []byte) func() batch.Disk {
+func (th *Thread) newSpill(prefix []byte) func() batch.Disk {
 	n := uint64(0)
 	return func() batch.Disk {
 		n++
 		return &spill{
-			db: th.env.Spill, prefix: binary.BigEndian.AppendUint64(all[:len(all):len(all)], n), writes: th.env.Spill.NewBatch(),
+			db:     th.env.Spill,
+			prefix: binary.BigEndian.AppendUint64(prefix[:len(prefix):len(prefix)], n),
+			writes: th.env.Spill.NewBatch(),
 		}
 	}
 }
@@ -100,8 +102,8 @@ func (s *spill) Each(from []byte, f func(key, val []byte) (bool, error)) error {
 	for ok := it.First(); ok && err == nil; ok = ok && it.Next() {
 		ok, err = f(it.Key()[len(s.prefix):], it.Value())
 	}
-	if closed := it.Close(); err == nil {
-		err = closed
+	if closeErr := it.Close(); err == nil {
+		err = closeErr
 	}
 	return err
 }

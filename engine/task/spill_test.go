@@ -30,7 +30,7 @@ func TestScratchIsLeftByNobody(t *testing.T) {
 	}
 	defer th.batch.Close()
 	for thread, key := range keys {
-		if _, there, err := db.Get(nil, key); there || err != nil {
+		if _, exists, err := db.Get(nil, key); exists || err != nil {
 			t.Errorf("the rows of thread %d are there still, %v", thread, err)
 		}
 	}

@@ -297,20 +297,20 @@ func (m *microbatch) count(to *TopologyStats, lag func(SourceLag)) {
 			to.Failing++
 		}
 	}
-	over := m.over
+	lastCommitted := m.over
 	// Treat a microbatch in the preparing phase as committed if this task wrote nothing in it. Such a task is not
 	// notified of the commit, because the runner notifies only the tasks that wrote.
 	if m.step == preparing && len(m.wrote) == 0 {
-		over = m.root.Key.Offset
+		lastCommitted = m.root.Key.Offset
 	}
 	for i := range m.shares {
 		s := &m.shares[i]
 		if s.depot == nil {
 			continue
 		}
-		l := SourceLag{Depot: s.Depot, Partition: s.partition(m.t), Behind: max(0, s.depot.End()-s.next(over))}
+		l := SourceLag{Depot: s.Depot, Partition: s.partition(m.t), Behind: max(0, s.depot.End()-s.next(lastCommitted))}
 		if to.Behind += l.Behind; s.mirror != nil {
-			l.Behind, l.Mirror, l.Processed = 0, true, s.next(over)
+			l.Behind, l.Mirror, l.Processed = 0, true, s.next(lastCommitted)
 		}
 		lag(l)
 	}

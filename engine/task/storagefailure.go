@@ -27,17 +27,17 @@ func (th *Thread) refuseAll(msgs []Message) {
 
 // stop fails the current turn and all pending requests after a storage failure. err is the error
 // from Apply.
-func (th *Thread) stop(err error, out func(r Reply, v any, err error)) {
+func (th *Thread) stop(err error, reply func(r Reply, v any, err error)) {
 	if th.stopped = th.env.DB.Err(); th.stopped == nil { // the store itself has not failed, so use the batch's error
 		th.stopped = err
 	}
-	why := th.outcomeErrors(err)
+	errorFor := th.outcomeErrors(err)
 	for i, a := range th.answers {
-		out(a.to, nil, why(a.to, a.v))
+		reply(a.to, nil, errorFor(a.to, a.v))
 		th.answers[i] = answer{}
 	}
 	th.answers = th.answers[:0]
-	th.abortWith(th.stopped, func(r Reply) error { return why(r, Acks{}) })
+	th.abortWith(th.stopped, func(r Reply) error { return errorFor(r, Acks{}) })
 	th.timers = timers{}
 }
 
@@ -55,18 +55,18 @@ func (th *Thread) outcomeErrors(err error) func(r Reply, v any) error {
 			reads[ReplyOf(m)] = true
 		}
 	}
-	written := fmt.Errorf("%w: %w", ErrNotStored, err)
+	writeErr := fmt.Errorf("%w: %w", ErrNotStored, err)
 	if errors.Is(err, storage.ErrUnsure) {
-		written = fmt.Errorf("%w: retrying can create a duplicate", err)
+		writeErr = fmt.Errorf("%w: retrying can create a duplicate", err)
 	}
-	begun := fmt.Errorf("%w, but it may not have been processed: %w", ErrStored, th.stopped)
+	storedErr := fmt.Errorf("%w, but it may not have been processed: %w", ErrStored, th.stopped)
 	return func(r Reply, v any) error {
 		_, appended := v.(Acks)
 		switch {
 		case writes[r]:
-			return written
+			return writeErr
 		case appended && !reads[r]: // the record was stored in an earlier turn
-			return begun
+			return storedErr
 		}
 		return th.stopped
 	}
@@ -77,9 +77,9 @@ func (th *Thread) Abort(err error) {
 	th.abortWith(err, func(Reply) error { return err })
 }
 
-// abortWith fails the thread's pending requests with err. Pending appends are an exception: each fails with the error
-// that the owed callback returns for it.
-func (th *Thread) abortWith(err error, owed func(r Reply) error) {
+// abortWith fails each of the thread's pending appends with the result of appendErr, and all other pending requests
+// with err.
+func (th *Thread) abortWith(err error, appendErr func(r Reply) error) {
 	th.reads.abandon(err)
 	for _, t := range th.tasks {
 		if t == nil {
@@ -98,7 +98,7 @@ func (th *Thread) abortWith(err error, owed func(r Reply) error) {
 		for _, s := range t.streams {
 			for _, w := range s.waiters() {
 				if w.reply != nil {
-					w.reply.Answer(nil, owed(w.reply))
+					w.reply.Answer(nil, appendErr(w.reply))
 					w.reply = nil
 				}
 			}

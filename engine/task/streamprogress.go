@@ -20,9 +20,9 @@ import (
 // saved counts a source's delta rows and the offsets in them. A delta row is an incremental update to the source's
 // stored progress.
 type saved struct {
-	rows    uint64
-	offsets int
-	buf     []byte
+	deltaRows    uint64
+	deltaOffsets int
+	buf          []byte
 }
 
 // saveProgress writes the progress of each source that changed.
@@ -38,18 +38,18 @@ func (s *stream) saveProgress(b *storage.Batch) {
 	s.books.Saved()
 }
 
-// save writes a source's in-memory progress (books) to b. It either calls checkpoint to rewrite the full progress, or
-// adds one row with the offsets completed since the last save.
-func (w *saved) save(b *storage.Batch, key []byte, books *topology.Books, source int, mode Retry) {
-	since, ok := books.Since(source)
-	_, done := books.Progress(source)
-	if !ok || mode == AllAfter || w.offsets+len(since) > len(done) {
-		w.checkpoint(b, key, books, source, mode)
+// save writes a source's progress to b. It either calls checkpoint to rewrite the full progress, or adds a delta row
+// with the offsets completed since the last save.
+func (w *saved) save(b *storage.Batch, key []byte, progress *topology.Books, source int, mode Retry) {
+	since, ok := progress.Since(source)
+	_, done := progress.Progress(source)
+	if !ok || mode == AllAfter || w.deltaOffsets+len(since) > len(done) {
+		w.checkpoint(b, key, progress, source, mode)
 		return
 	}
-	w.rows++
-	w.offsets += len(since)
-	w.buf = binary.BigEndian.AppendUint64(append(w.buf[:0], key...), w.rows)
+	w.deltaRows++
+	w.deltaOffsets += len(since)
+	w.buf = binary.BigEndian.AppendUint64(append(w.buf[:0], key...), w.deltaRows)
 	n := len(w.buf)
 	for _, o := range since {
 		w.buf = binary.BigEndian.AppendUint64(w.buf, uint64(o))
@@ -59,18 +59,18 @@ func (w *saved) save(b *storage.Batch, key []byte, books *topology.Books, source
 
 // checkpoint stores a source's full progress under key. It deletes the incremental updates (delta rows) that save has
 // written.
-func (w *saved) checkpoint(b *storage.Batch, key []byte, books *topology.Books, source int, mode Retry) {
-	for ; w.rows > 0; w.rows-- {
-		w.buf = binary.BigEndian.AppendUint64(append(w.buf[:0], key...), w.rows)
+func (w *saved) checkpoint(b *storage.Batch, key []byte, progress *topology.Books, source int, mode Retry) {
+	for ; w.deltaRows > 0; w.deltaRows-- {
+		w.buf = binary.BigEndian.AppendUint64(append(w.buf[:0], key...), w.deltaRows)
 		b.Delete(w.buf)
 	}
-	w.offsets = 0
-	w.buf = appendProgress(w.buf[:0], books, source, mode)
+	w.deltaOffsets = 0
+	w.buf = appendProgress(w.buf[:0], progress, source, mode)
 	b.Set(key, w.buf)
 }
 
-// load reads a source's stored progress into the given Books. It returns false if no progress is stored.
-func (w *saved) load(db *storage.DB, key []byte, books *topology.Books, source int) (known bool, err error) {
+// load restores a source's progress from db. It returns false if none is stored.
+func (w *saved) load(db *storage.DB, key []byte, progress *topology.Books, source int) (found bool, err error) {
 	v, ok, err := db.Get(nil, key)
 	if err != nil || !ok {
 		return false, err
@@ -79,9 +79,8 @@ func (w *saved) load(db *storage.DB, key []byte, books *topology.Books, source i
 	if err != nil {
 		return false, err
 	}
-	books.Start(source, next, done...)
-	// The stored progress is complete if it has fewer than ManySpans ranges. Only larger progress has incremental
-	// updates (delta rows).
+	progress.Start(source, next, done...)
+	// A checkpoint with fewer than ManySpans ranges is never followed by delta rows, so skip the scan for them.
 	if len(done) < topology.ManySpans {
 		return true, nil
 	}
@@ -90,9 +89,9 @@ func (w *saved) load(db *storage.DB, key []byte, books *topology.Books, source i
 		return false, err
 	}
 	for ok := it.First(); ok; ok = it.Next() {
-		w.rows = binary.BigEndian.Uint64(it.Key()[len(key):])
+		w.deltaRows = binary.BigEndian.Uint64(it.Key()[len(key):])
 		for v := it.Value(); len(v) >= 8; v = v[8:] {
-			books.Complete(source, int64(binary.BigEndian.Uint64(v)))
+			progress.Complete(source, int64(binary.BigEndian.Uint64(v)))
 		}
 	}
 	return true, it.Close()
@@ -100,11 +99,11 @@ func (w *saved) load(db *storage.DB, key []byte, books *topology.Books, source i
 
 // appendProgress appends a source's encoded progress to b: the first unprocessed offset (next), then the processed
 // ranges after it (done).
-func appendProgress(b []byte, books *topology.Books, source int, mode Retry) []byte {
-	next, done := books.Progress(source)
+func appendProgress(b []byte, progress *topology.Books, source int, mode Retry) []byte {
+	next, done := progress.Progress(source)
 	b = binary.BigEndian.AppendUint64(b, uint64(next))
-	// In the retry mode AllAfter, omit the processed ranges (done). That mode retries every record from the offset
-	// "next" onward.
+	// Omit the processed ranges in the retry mode AllAfter, which retries every record from the first unprocessed one
+	// onward.
 	if mode == AllAfter {
 		return b
 	}

@@ -17,7 +17,7 @@ func TestProgressIsStored(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer db.Close()
-	source, beside := uint32(0), 0
+	source, maxDeltaRows := uint32(0), 0
 	rapid.Check(t, func(t *rapid.T) {
 		const records = 120
 		source++
@@ -50,7 +50,7 @@ func TestProgressIsStored(t *testing.T) {
 			if err := db.Apply(b); err != nil {
 				t.Fatal(err)
 			}
-			beside = max(beside, int(w.rows))
+			maxDeltaRows = max(maxDeltaRows, int(w.deltaRows))
 			if rapid.IntRange(0, 5).Draw(t, "restart") != 0 {
 				continue
 			}
@@ -65,7 +65,7 @@ func TestProgressIsStored(t *testing.T) {
 			}
 		}
 	})
-	if beside < 5 {
-		t.Errorf("at most %d rows were beside a whole one", beside)
+	if maxDeltaRows < 5 {
+		t.Errorf("at most %d rows were beside a whole one", maxDeltaRows)
 	}
 }

@@ -21,12 +21,12 @@ func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
 	case full && src.Retry == NoRetry && src.next == r.Offset:
 		src.next++
 		s.books.Complete(src.index, r.Offset)
-		w.refused(s.prog.Name, s.throttled("will be skipped because its source uses NoRetry"))
+		w.refused(s.prog.Name, s.throttledError("will be skipped because its source uses NoRetry"))
 		return
 	case full:
-		w.refused(s.prog.Name, s.throttled("will be processed later"))
+		w.refused(s.prog.Name, s.throttledError("will be processed later"))
 	case w.reply != nil && len(src.owners) >= s.t.options[src.Depot].MaxPending:
-		w.refused(s.prog.Name, s.crowded(len(src.owners)))
+		w.refused(s.prog.Name, s.tooManyAppendsError(len(src.owners)))
 	case w.reply == nil:
 		w.left--
 	default:
@@ -35,18 +35,16 @@ func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
 	s.more(src)
 }
 
-func (s *stream) throttled(then string) *Failure {
+func (s *stream) throttledError(outcome string) *Failure {
 	return &Failure{Topology: s.prog.Name, Cause: CauseThrottled, Text: fmt.Sprintf(
 		"%v: task %d already has %d records in progress; the record was stored and %s",
-		ErrThrottled, s.t.ID, s.books.Pending(), then)}
+		ErrThrottled, s.t.ID, s.books.Pending(), outcome)}
 }
 
-// crowded returns the error that rejects an append because too many appends are waiting on this task. The argument is
-// the number that are waiting.
-func (s *stream) crowded(others int) *Failure {
+func (s *stream) tooManyAppendsError(waiters int) *Failure {
 	return &Failure{Topology: s.prog.Name, Cause: CauseThrottled, Text: fmt.Sprintf(
 		"%v: task %d already has %d waiting appends, the limit set by depot.max.pending.streaming.per.partition; the "+
-			"record was stored and will be processed later", ErrThrottled, s.t.ID, others)}
+			"record was stored and will be processed later", ErrThrottled, s.t.ID, waiters)}
 }
 
 // room returns how many records of the backlog the topology may start processing now.

@@ -39,9 +39,8 @@ type topologyRuntime interface {
 	// the turn.
 	flush(b *storage.Batch)
 	settle(storageErr error)
-	// count adds the topology's counters on this task to the given stats, and passes the lag of each source partition
-	// to the callback.
-	count(to *TopologyStats, lag func(SourceLag))
+	// count adds the topology's counters on this task to stats, and calls onLag for each source partition.
+	count(stats *TopologyStats, onLag func(SourceLag))
 }
 
 // topologyBase is the per-task state that all kinds of topology share. It tracks the topology's PStates, and buffers
@@ -55,8 +54,8 @@ type topologyBase struct {
 	hops  []Message
 	// wrote holds references to the PStates that may have changed.
 	wrote []dataflow.Ref
-	// written[i] is true if the topology's ith PState is already in the slice above.
-	written []bool
+	// isDirty[i] is true if the topology's ith PState is already listed in the wrote field.
+	isDirty []bool
 	did     TopologyStats // counters only, without the backlog
 }
 
@@ -67,7 +66,7 @@ func newTopologyBase(t *Task, index int, kind string) topologyBase {
 		if ps.Owner != index {
 			continue
 		}
-		out.written = append(out.written, false)
+		out.isDirty = append(out.isDirty, false)
 		if t.pstates[i] != nil {
 			out.owned = append(out.owned, t.pstates[i])
 		}
@@ -77,8 +76,8 @@ func newTopologyBase(t *Task, index int, kind string) topologyBase {
 
 // writes marks the PState ref as changed.
 func (p *topologyBase) writes(ref dataflow.Ref) {
-	if n := p.t.th.env.Program.find().nth[ref]; !p.written[n] {
-		p.written[n] = true
+	if n := p.t.th.env.Program.find().nth[ref]; !p.isDirty[n] {
+		p.isDirty[n] = true
 		p.wrote = append(p.wrote, ref)
 	}
 }
@@ -95,7 +94,7 @@ func (p *topologyBase) writesAll() {
 // forgetWrites clears the set of changed PStates.
 func (p *topologyBase) forgetWrites() {
 	for _, ref := range p.wrote {
-		p.written[p.t.th.env.Program.find().nth[ref]] = false
+		p.isDirty[p.t.th.env.Program.find().nth[ref]] = false
 	}
 	p.wrote = p.wrote[:0]
 }

@@ -18,7 +18,7 @@ import (
 type traced struct {
 	of trace.Record
 	trace.Span
-	caused []trace.Span
+	children []trace.Span
 	// writesBefore is the topology's write count when the event started. If the count has grown when the event ends,
 	// the event wrote to a PState.
 	writesBefore int64
@@ -31,12 +31,12 @@ func (th *Thread) stamp() int64 {
 	if th.env.Stamp != nil {
 		return th.env.Stamp()
 	}
-	return th.day() * nanos
+	return th.day() * nanosPerMilli
 }
 
-// trace buffers the span s of a traced record until the current turn ends.
-func (th *Thread) trace(of trace.Record, s trace.Span) *traced {
-	e := &traced{of: of, Span: s}
+// bufferSpan buffers the span s of a traced record until the current turn ends.
+func (th *Thread) bufferSpan(rec trace.Record, s trace.Span) *traced {
+	e := &traced{of: rec, Span: s}
 	th.traced = append(th.traced, e)
 	return e
 }
@@ -50,7 +50,7 @@ func (th *Thread) traceStored(err error) {
 	now := th.stamp()
 	for _, e := range th.traced {
 		if err != nil && e.Failed == "" {
-			e.Failed, e.caused = "commit failed: "+err.Error(), nil
+			e.Failed, e.children = "commit failed: "+err.Error(), nil
 		}
 		switch e.Kind {
 		case trace.Answer:
@@ -58,10 +58,10 @@ func (th *Thread) traceStored(err error) {
 		case trace.Append, trace.Hop:
 			e.Ended = max(e.Began, now)
 		}
-		for i := range e.caused {
-			e.caused[i].Began, e.caused[i].Ended = e.Ended, max(e.Ended, now)
+		for i := range e.children {
+			e.children[i].Began, e.children[i].Ended = e.Ended, max(e.Ended, now)
 		}
-		th.env.Traces.Add(e.of, e.Span, e.caused...)
+		th.env.Traces.Add(e.of, e.Span, e.children...)
 	}
 	clear(th.traced)
 	th.traced = th.traced[:0]
@@ -80,30 +80,30 @@ func (t *Task) recordAt(depot, partition int, offset int64) trace.Record {
 }
 
 // rootSpanID returns the ID of the root span of a record's trace.
-func rootSpanID(of trace.Record) uint64 { return of.Of(0) }
+func rootSpanID(rec trace.Record) uint64 { return rec.Of(0) }
 
 // maxTracedKey is the number of bytes of a key that a span keeps.
 const maxTracedKey = 100
 
 // traceAppend starts the trace of an appended record, if the record is sampled.
 func (t *Task) traceAppend(m *Append, w *waiting) {
-	of := t.recordAt(m.Depot, t.ID, w.offset)
-	if w.traced = m.after != nil || of.Picked(t.options[m.Depot].TraceOneIn); !w.traced {
+	rec := t.recordAt(m.Depot, t.ID, w.offset)
+	if w.traced = m.after != nil || rec.Picked(t.options[m.Depot].TraceOneIn); !w.traced {
 		return
 	}
-	s := trace.Span{ID: rootSpanID(of), Kind: trace.Append, Task: t.ID, Began: t.th.stamp(), Other: m.after}
+	s := trace.Span{ID: rootSpanID(rec), Kind: trace.Append, Task: t.ID, Began: t.th.stamp(), Other: m.after}
 	if m.Key != nil {
-		room := maxTracedKey
-		s.Key = strings.ToValidUTF8(value.String(value.Beginning(m.Key, &room)), "\uFFFD")
+		budget := maxTracedKey
+		s.Key = strings.ToValidUTF8(value.String(value.Beginning(m.Key, &budget)), "\uFFFD")
 	}
-	t.th.env.Traces.Open(of)
-	t.th.trace(of, s)
+	t.th.env.Traces.Open(rec)
+	t.th.bufferSpan(rec, s)
 	// Enable tracing even if this module samples no records, because the trace may have started in another module.
 	t.tracing = true
 	if m.after != nil && m.after.Module == "" {
-		t.th.trace(m.after.Record, trace.Span{
+		t.th.bufferSpan(m.after.Record, trace.Span{
 			ID: trace.HopTo(s.ID), Parent: m.after.Span, Kind: trace.Hop, Task: t.ID, To: t.ID, Why: m.By, Began: s.Began,
-			Other: &trace.Link{Record: of, Span: s.ID},
+			Other: &trace.Link{Record: rec, Span: s.ID},
 		})
 	}
 	if m.Level == AppendAck && m.Reply != nil {
@@ -113,12 +113,12 @@ func (t *Task) traceAppend(m *Append, w *waiting) {
 
 // traceAnswer records the response to an append.
 func (t *Task) traceAnswer(w *waiting, err error) {
-	of := t.recordAt(w.depot, t.ID, w.offset)
-	s := trace.Span{ID: of.Of(1), Parent: rootSpanID(of), Kind: trace.Answer, Task: t.ID}
+	rec := t.recordAt(w.depot, t.ID, w.offset)
+	s := trace.Span{ID: rec.Of(1), Parent: rootSpanID(rec), Kind: trace.Answer, Task: t.ID}
 	if err != nil {
 		s.Failed = redact.String(err.Error())
 	}
-	t.th.trace(of, s)
+	t.th.bufferSpan(rec, s)
 }
 
 // leavesTrace reports whether processing the record at the given offset should be traced. w is the append request that
@@ -130,8 +130,8 @@ func (s *stream) leavesTrace(src *source, offset int64, w *waiting) bool {
 	if src.depot == nil && src.away == nil { // ticks are never traced
 		return false
 	}
-	of := s.t.recordAt(src.Depot, s.partition(src), offset)
-	return of.Picked(s.t.options[src.Depot].TraceOneIn) || w == nil && s.t.th.env.Traces.Has(of)
+	rec := s.t.recordAt(src.Depot, s.partition(src), offset)
+	return rec.Picked(s.t.options[src.Depot].TraceOneIn) || w == nil && s.t.th.env.Traces.Has(rec)
 }
 
 // recordOf returns the record at the root of an event tree, which may be on another task.
@@ -145,131 +145,133 @@ func (s *stream) recordOf(root Root) trace.Record {
 	n -= len(sources)
 	tasks := s.t.th.env.Program.Tasks
 	for _, src := range sources {
-		more := max(0, len(s.t.th.env.Offsets[src.Depot])-1-root.Task) / tasks
-		if n >= 0 && n < more {
+		extra := max(0, len(s.t.th.env.Offsets[src.Depot])-1-root.Task) / tasks
+		if n >= 0 && n < extra {
 			return s.t.recordAt(src.Depot, root.Task+(n+1)*tasks, root.Key.Offset)
 		}
-		n -= more
+		n -= extra
 	}
 	return trace.Record{Partition: root.Task, Offset: root.Key.Offset}
 }
 
 // attemptSpan returns the span for one attempt to process a traced record. The span has no end time yet.
-func attemptSpan(of trace.Record, root Root, topo string, number int, began int64) trace.Span {
-	id := of.Of(topology.Mix(root.Start) ^ uint64(root.Topology)<<32 ^ uint64(root.Key.Attempt))
+func attemptSpan(rec trace.Record, root Root, topo string, number int, began int64) trace.Span {
+	id := rec.Of(topology.Mix(root.Start) ^ uint64(root.Topology)<<32 ^ uint64(root.Key.Attempt))
 	return trace.Span{
-		ID: id, Parent: rootSpanID(of), Kind: trace.Attempt, Task: root.Task, Topology: topo, Number: number, Began: began,
+		ID: id, Parent: rootSpanID(rec), Kind: trace.Attempt, Task: root.Task,
+		Topology: topo, Number: number, Began: began,
 	}
 }
 
 // traceAttempt records the start or the end of one attempt to process a traced record.
-func (s *stream) traceAttempt(tree *topology.Tree, ended bool, why error) {
+func (s *stream) traceAttempt(tree *topology.Tree, ended bool, err error) {
 	root := Root{Task: s.t.ID, Topology: s.index, Key: tree.Key, Start: s.t.th.start}
-	of := s.recordOf(root)
-	span := attemptSpan(of, root, s.Name, tree.Key.Attempt, tree.Traced)
+	rec := s.recordOf(root)
+	span := attemptSpan(rec, root, s.Name, tree.Key.Attempt, tree.Traced)
 	if ended {
 		span.Ended = max(span.Began, s.t.th.stamp())
 	}
-	if why != nil {
-		span.Failed = redact.String(why.Error())
+	if err != nil {
+		span.Failed = redact.String(err.Error())
 	}
-	s.t.th.trace(of, span)
+	s.t.th.bufferSpan(rec, span)
 }
 
 // traceEvent starts the span of an event. The span's parent is the hop that led to the event. A record's first event
 // has no hop, so its parent is the attempt span.
 func (s *stream) traceEvent(root Root, id uint64, first bool, at dataflow.Pos) *traced {
-	of, th := s.recordOf(root), s.t.th
+	rec, th := s.recordOf(root), s.t.th
 	parent := trace.HopTo(id)
 	if first {
-		parent = attemptSpan(of, root, "", 0, 0).ID
+		parent = attemptSpan(rec, root, "", 0, 0).ID
 	}
-	e := th.trace(of, trace.Span{
+	e := th.bufferSpan(rec, trace.Span{
 		ID: id, Parent: parent, Kind: trace.Event, Task: s.t.ID, Topology: s.Name, At: string(at), Began: th.stamp(),
 	})
 	e.p, e.writesBefore = &s.topologyBase, s.did.Writes
 	return e
 }
 
-// ends() finishes the tracing span of an event.
+// ends finishes the tracing span of an event.
 func (e *traced) ends(th *Thread) {
 	e.Ended = max(e.Began, th.stamp())
 	if e.p.did.Writes > e.writesBefore {
-		e.caused = append(e.caused, trace.Span{ID: trace.StoreOf(e.ID), Parent: e.ID, Kind: trace.Store, Task: e.Task})
+		e.children = append(e.children, trace.Span{
+			ID: trace.StoreOf(e.ID), Parent: e.ID, Kind: trace.Store, Task: e.Task,
+		})
 	}
 }
 
 // hop records a hop from this event to the event with the given ID.
 func (e *traced) hop(at dataflow.Pos, why string, to int, id uint64) {
-	e.caused = append(e.caused, trace.Span{
+	e.children = append(e.children, trace.Span{
 		ID: trace.HopTo(id), Parent: e.ID, Kind: trace.Hop, Task: e.Task, To: to, At: string(at), Why: why,
 	})
 }
 
 // traceDropped marks the events of a discarded streaming batch as failed.
-func (s *stream) traceDropped(why *Failure) {
+func (s *stream) traceDropped(failure *Failure) {
 	for _, e := range s.t.th.traced {
 		if e.p != &s.topologyBase {
 			continue
 		}
-		if e.caused = nil; e.Failed == "" {
-			e.Failed = s.besides(why).Text
+		if e.children = nil; e.Failed == "" {
+			e.Failed = s.besides(failure).Text
 		}
 	}
 }
 
 // tracedBatch lists a task's traced records in one microbatch attempt.
 type tracedBatch struct {
-	of     []trace.Record
-	number int
-	began  int64
+	records []trace.Record
+	number  int
+	began   int64
 }
 
-// traceBegins is called when a microbatch attempt begins. It starts a span for each traced record in the microbatch.
-func (m *microbatch) traceBegins(p *Phase) {
+// startSpans is called when a microbatch attempt begins. It starts a span for each traced record in the microbatch.
+func (m *microbatch) startSpans(p *Phase) {
 	b := &tracedBatch{number: p.Tries, began: m.t.th.stamp()}
 	for i := range m.shares {
 		s := &m.shares[i]
 		if s.depot == nil {
 			continue
 		}
-		from, to := s.records(p.Root.Key.Offset)
+		from, to := s.offsetRange(p.Root.Key.Offset)
 		if s.bisecting {
 			from, to = max(from, s.first), min(to, s.end)
 		}
-		of := m.t.recordAt(s.Depot, s.partition(m.t), from)
-		b.of = append(b.of, m.t.th.env.Traces.Within(of.Depot, of.Partition, from, to)...)
+		rec := m.t.recordAt(s.Depot, s.partition(m.t), from)
+		b.records = append(b.records, m.t.th.env.Traces.Within(rec.Depot, rec.Partition, from, to)...)
 		// Records are normally sampled for tracing when they are appended. A mirror's records were appended in another
 		// module, so sample them here.
-		for ; s.mirror != nil && of.Offset < to; of.Offset++ {
-			if of.Picked(m.t.options[s.Depot].TraceOneIn) && !m.t.th.env.Traces.Has(of) {
-				b.of = append(b.of, of)
+		for ; s.mirror != nil && rec.Offset < to; rec.Offset++ {
+			if rec.Picked(m.t.options[s.Depot].TraceOneIn) && !m.t.th.env.Traces.Has(rec) {
+				b.records = append(b.records, rec)
 			}
 		}
 	}
-	if len(b.of) == 0 {
+	if len(b.records) == 0 {
 		return
 	}
 	m.traced = b
-	for _, of := range b.of {
-		m.t.th.trace(of, m.traceSpan(of))
+	for _, rec := range b.records {
+		m.t.th.bufferSpan(rec, m.traceSpan(rec))
 	}
 }
 
-func (m *microbatch) traceSpan(of trace.Record) trace.Span {
-	s := attemptSpan(of, m.root, m.Name, m.traced.number, m.traced.began)
+func (m *microbatch) traceSpan(rec trace.Record) trace.Span {
+	s := attemptSpan(rec, m.root, m.Name, m.traced.number, m.traced.began)
 	s.Task = m.t.ID
 	return s
 }
 
-// traceEnds is called when a microbatch attempt ends. It ends the span of each traced record. The failed argument is
-// the error text, or "" if the attempt succeeded.
-func (m *microbatch) traceEnds(failed string) {
+// endSpans ends the span of each traced record when a microbatch attempt ends. errText is "" if the attempt succeeded.
+func (m *microbatch) endSpans(errText string) {
 	now := m.t.th.stamp()
-	for _, of := range m.traced.of {
-		s := m.traceSpan(of)
-		s.Ended, s.Failed = max(s.Began, now), failed
-		m.t.th.trace(of, s)
+	for _, rec := range m.traced.records {
+		s := m.traceSpan(rec)
+		s.Ended, s.Failed = max(s.Began, now), errText
+		m.t.th.bufferSpan(rec, s)
 	}
 	m.traced = nil
 }

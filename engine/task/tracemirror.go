@@ -18,8 +18,7 @@ import (
 // real offset is unknown, because that module has not stored the record yet.
 const unknownOffset = -1
 
-// leaves() adds a trace span for a record that leaves this module, in an append to another module's depot. It returns
-// the trace link to send with the record.
+// leaves adds a trace span for an append to another module's depot. It returns the trace link to send with the record.
 func (e *traced) leaves(th *Thread, at, why string, to *Mirror, partition int) *trace.Link {
 	th.left++
 	s := trace.Span{
@@ -28,7 +27,7 @@ func (e *traced) leaves(th *Thread, at, why string, to *Mirror, partition int) *
 			Module: to.Module, Record: trace.Record{Depot: to.Object, Partition: partition, Offset: unknownOffset},
 		},
 	}
-	e.caused = append(e.caused, s)
+	e.children = append(e.children, s)
 	p := th.env.Program
 	return &trace.Link{Module: p.Name, Of: p.ID, Record: e.of, Span: s.ID}
 }
@@ -38,17 +37,17 @@ func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 	if !t.tracing {
 		return nil
 	}
-	of := t.recordAt(depot, t.ID, from)
+	rec := t.recordAt(depot, t.ID, from)
 	var out []int64
-	for _, r := range t.th.env.Traces.Within(of.Depot, of.Partition, from, to) {
+	for _, r := range t.th.env.Traces.Within(rec.Depot, rec.Partition, from, to) {
 		out = append(out, r.Offset)
 	}
 	oneIn := t.options[depot].TraceOneIn
 	// Add the older traced records, which Env.Traces has evicted. To find them, repeat the sampling decision for each
 	// offset.
-	for ; oneIn > 0 && of.Offset < to; of.Offset++ {
-		if of.Picked(oneIn) && !slices.Contains(out, of.Offset) {
-			out = append(out, of.Offset)
+	for ; oneIn > 0 && rec.Offset < to; rec.Offset++ {
+		if rec.Picked(oneIn) && !slices.Contains(out, rec.Offset) {
+			out = append(out, rec.Offset)
 		}
 	}
 	slices.Sort(out)
@@ -60,21 +59,21 @@ func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	env := t.th.env
 	for _, offset := range offsets {
-		of := t.recordAt(depot, partition, offset)
-		if env.Traces.Has(of) { // another topology has already fetched the record
+		rec := t.recordAt(depot, partition, offset)
+		if env.Traces.Has(rec) { // another topology has already fetched the record
 			continue
 		}
-		env.Traces.Open(of)
+		env.Traces.Open(rec)
 		t.tracing = true
 		from := env.Program.Depots[depot].Mirror
-		theirs := trace.Record{Depot: from.Object, Partition: partition, Offset: offset}
-		link := &trace.Link{Module: from.Module, Record: theirs, Span: rootSpanID(theirs)}
+		original := trace.Record{Depot: from.Object, Partition: partition, Offset: offset}
+		link := &trace.Link{Module: from.Module, Record: original, Span: rootSpanID(original)}
 		if p, _, err := env.peer(from.Module); err == nil {
 			link.Of = p.ID
 		}
 		now := t.th.stamp()
-		t.th.trace(of, trace.Span{
-			ID: rootSpanID(of), Kind: trace.Pull, Task: t.ID, Began: now, Ended: now, Other: link,
+		t.th.bufferSpan(rec, trace.Span{
+			ID: rootSpanID(rec), Kind: trace.Pull, Task: t.ID, Began: now, Ended: now, Other: link,
 		})
 	}
 }
@@ -83,10 +82,10 @@ func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 // which follows as JSON.
 const linkSeparator = "\x00"
 
-func (w *wire) appender(by *string, after **trace.Link) {
+func (w *wire) appender(by *string, link **trace.Link) {
 	text := *by
-	if !w.reads && *after != nil && (*after).Module != "" {
-		b, err := json.Marshal(*after)
+	if !w.reads && *link != nil && (*link).Module != "" {
+		b, err := json.Marshal(*link)
 		w.fail(err)
 		text += linkSeparator + string(b)
 	}
@@ -94,13 +93,13 @@ func (w *wire) appender(by *string, after **trace.Link) {
 		return
 	}
 	*by = text
-	name, more, ok := strings.Cut(text, linkSeparator)
+	name, linkJSON, ok := strings.Cut(text, linkSeparator)
 	if !ok {
 		return
 	}
 	var l trace.Link
-	if json.Unmarshal([]byte(more), &l) == nil && l.Module != "" {
-		*by, *after = name, &l
+	if json.Unmarshal([]byte(linkJSON), &l) == nil && l.Module != "" {
+		*by, *link = name, &l
 	}
 }
 

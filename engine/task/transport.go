@@ -35,7 +35,7 @@ func (m *Broken) fields(w *wire) { integer(w, &m.Task) }
 func (m *Broken) run(t *Task) {
 	const text = "a worker of the module crashed while the record was being processed"
 	for _, s := range t.streams {
-		s.giveUp(t.th.now, CauseDied, text)
+		s.failRecords(t.th.now, CauseDied, text)
 	}
 	for _, m := range t.batches {
 		if m.runner != nil {

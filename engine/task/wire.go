@@ -142,10 +142,10 @@ func each[T any](w *wire, vs *[]T, fields func(w *wire, v *T)) {
 
 // optional encodes or decodes a pointer that may be nil.
 func optional[T any](w *wire, v **T, fields func(w *wire, v *T)) {
-	some := *v != nil
-	if w.flag(&some); w.reads {
+	present := *v != nil
+	if w.flag(&present); w.reads {
 		*v = nil
-		if some && w.err == nil {
+		if present && w.err == nil {
 			*v = new(T)
 		}
 	}

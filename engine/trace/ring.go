@@ -30,22 +30,22 @@ func (r *Ring) Tell(f func(r Record, s Span)) {
 }
 
 // Open starts a trace for a record, unless the record already has one.
-func (r *Ring) Open(of Record) {
+func (r *Ring) Open(rec Record) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.open(of)
+	r.open(rec)
 }
 
-func (r *Ring) open(of Record) *Trace {
-	if t := r.traces[of]; t != nil {
+func (r *Ring) open(rec Record) *Trace {
+	if t := r.traces[rec]; t != nil {
 		return t
 	}
 	if r.traces == nil {
 		r.traces = map[Record]*Trace{}
 	}
-	t := &Trace{Record: of}
-	r.traces[of] = t
-	r.order = append(r.order, of)
+	t := &Trace{Record: rec}
+	r.traces[rec] = t
+	r.order = append(r.order, rec)
 	r.evict()
 	return t
 }
@@ -61,10 +61,10 @@ func (r *Ring) evict() {
 }
 
 // Has reports whether the ring holds a trace of the record.
-func (r *Ring) Has(of Record) bool {
+func (r *Ring) Has(rec Record) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.traces[of] != nil
+	return r.traces[rec] != nil
 }
 
 // Within returns the traced records of a partition whose offsets are in [from, to).
@@ -72,28 +72,28 @@ func (r *Ring) Within(depot string, partition int, from, to int64) []Record {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var out []Record
-	for _, of := range r.order {
-		if of.Depot == depot && of.Partition == partition && from <= of.Offset && of.Offset < to {
-			out = append(out, of)
+	for _, rec := range r.order {
+		if rec.Depot == depot && rec.Partition == partition && from <= rec.Offset && rec.Offset < to {
+			out = append(out, rec)
 		}
 	}
 	return out
 }
 
-// Add adds the span s and its children (caused) to a record's trace. If the trace has an unfinished span with the same
-// ID, s replaces it.
-func (r *Ring) Add(of Record, s Span, caused ...Span) {
+// Add adds the span s and its children to a record's trace. If the trace has an unfinished span with the same ID, s
+// replaces it.
+func (r *Ring) Add(rec Record, s Span, children ...Span) {
 	r.mu.Lock()
-	t := r.open(of)
-	was := len(t.Spans)
-	ended := t.add(s, caused)
-	r.spans += len(t.Spans) - was
+	t := r.open(rec)
+	oldLen := len(t.Spans)
+	ended := t.add(s, children)
+	r.spans += len(t.Spans) - oldLen
 	r.evict()
-	tell := r.onEnd
+	onEnd := r.onEnd
 	r.mu.Unlock()
 	for _, s := range ended {
-		if tell != nil {
-			tell(of, s)
+		if onEnd != nil {
+			onEnd(rec, s)
 		}
 	}
 }
@@ -102,9 +102,9 @@ func (r *Ring) Add(of Record, s Span, caused ...Span) {
 const unfinishedAttempt = "the attempt did not finish, and another attempt has started"
 
 // add adds s and its child spans to the trace. It returns the spans that this call has completed.
-func (t *Trace) add(s Span, caused []Span) (ended []Span) {
+func (t *Trace) add(s Span, children []Span) (ended []Span) {
 	if len(t.Spans) >= maxSpansPerTrace && s.Kind != Attempt {
-		t.More += 1 + len(caused)
+		t.More += 1 + len(children)
 		return nil
 	}
 	id := s.ID
@@ -112,8 +112,8 @@ func (t *Trace) add(s Span, caused []Span) (ended []Span) {
 		switch old := &t.Spans[i]; {
 		case old.ID == s.ID && old.Ended == 0:
 			*old = s
-			t.Spans = append(t.Spans, caused...)
-			return append([]Span{s}, caused...)
+			t.Spans = append(t.Spans, children...)
+			return append([]Span{s}, children...)
 		case old.ID == s.ID:
 			s.ID, s.Twice = duplicateID(s.ID), true
 		case s.Kind == Attempt && s.Ended == 0 && old.Kind == Attempt && old.Ended == 0 && old.Topology == s.Topology:
@@ -121,7 +121,7 @@ func (t *Trace) add(s Span, caused []Span) (ended []Span) {
 			ended = append(ended, *old)
 		}
 	}
-	for n, s := range append([]Span{s}, caused...) {
+	for n, s := range append([]Span{s}, children...) {
 		if n > 0 && s.Parent == id {
 			s.Parent = t.Spans[len(t.Spans)-n].ID
 			if s.Kind == Store {
@@ -129,7 +129,7 @@ func (t *Trace) add(s Span, caused []Span) (ended []Span) {
 			}
 		}
 		if len(t.Spans) >= maxSpansPerTrace {
-			t.More += 1 + len(caused) - n
+			t.More += 1 + len(children) - n
 			break
 		}
 		t.Spans = append(t.Spans, s)
@@ -146,8 +146,8 @@ func (r *Ring) All() []Trace {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	out := []Trace{}
-	for _, of := range slices.Backward(r.order) {
-		t := *r.traces[of]
+	for _, rec := range slices.Backward(r.order) {
+		t := *r.traces[rec]
 		t.Spans = slices.DeleteFunc(slices.Clone(t.Spans), func(s Span) bool {
 			return s.Kind != Append && s.Kind != Attempt && s.Kind != Answer
 		})
@@ -161,12 +161,12 @@ func (r *Ring) All() []Trace {
 }
 
 // Of returns the trace of a record. If the record is unknown, the trace has no spans.
-func (r *Ring) Of(of Record) Trace {
+func (r *Ring) Of(rec Record) Trace {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	t := r.traces[of]
+	t := r.traces[rec]
 	if t == nil {
-		return Trace{Record: of}
+		return Trace{Record: rec}
 	}
 	out := *t
 	out.Spans = slices.Clone(t.Spans)

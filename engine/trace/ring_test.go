@@ -64,14 +64,14 @@ func TestAttemptsEnd(t *testing.T) {
 	r.Add(of, Span{ID: 1, Kind: Append, Began: 1, Ended: 2})
 	r.Add(of, Span{ID: 2, Parent: 1, Kind: Attempt, Topology: "t", Began: 2})
 	all := r.All()
-	if _, _, goesOn := all[0].Took(); len(all) != 1 || !goesOn || all[0].Failed() != "" {
+	if _, _, inProgress := all[0].Took(); len(all) != 1 || !inProgress || all[0].Failed() != "" {
 		t.Errorf("while it goes on: %+v", all)
 	}
 	r.Add(of, Span{ID: 3, Parent: 1, Kind: Attempt, Topology: "t", Began: 5})
 	r.Add(of, Span{ID: 3, Parent: 1, Kind: Attempt, Topology: "t", Began: 5, Ended: 9, Failed: "no"})
 	got := r.Of(of)
-	if began, ended, goesOn := got.Took(); began != 1 || ended != 9 || goesOn || got.Failed() != "no" {
-		t.Errorf("it took from %d to %d, goes on: %v, failed: %q", began, ended, goesOn, got.Failed())
+	if began, ended, inProgress := got.Took(); began != 1 || ended != 9 || inProgress || got.Failed() != "no" {
+		t.Errorf("it took from %d to %d, goes on: %v, failed: %q", began, ended, inProgress, got.Failed())
 	}
 	if first := got.Spans[1]; first.Ended != 5 || first.Failed != unfinishedAttempt || len(got.Spans) != 3 {
 		t.Errorf("the first attempt is %+v", first)

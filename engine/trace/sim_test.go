@@ -19,9 +19,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// clicks returns a module that counts clicks per page and per country. It also appends each click's page to the depot
-// *pages, which a microbatch topology reads.
-func clicks(t *testing.T) *engine.Module {
+// clicksModule returns a module that counts clicks per page and per country. It also appends each click's page to the
+// depot *pages, which a microbatch topology reads.
+func clicksModule(t *testing.T) *engine.Module {
 	t.Helper()
 	m, err := ramabridge.Module(Module("Clicks", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*clicks", HashBy(ops.First))
@@ -47,9 +47,9 @@ func clicks(t *testing.T) *engine.Module {
 	return m
 }
 
-// run appends ten clicks in a simulation with the given faults, and lets the module process them. oneIn is the sampling
-// option "depot.trace.one.in". The first result holds the traces.
-func run(t *testing.T, seed uint64, oneIn int64, faults sched.Faults) ([]trace.Trace, sched.Had, int64) {
+// runClicks appends ten clicks in a simulation with the given faults, and lets the module process them. It returns the
+// traces, the fault counts and the number of turns. oneIn is the sampling option "depot.trace.one.in".
+func runClicks(t *testing.T, seed uint64, oneIn int64, faults sched.Faults) ([]trace.Trace, sched.Had, int64) {
 	t.Helper()
 	sim := sched.NewSim(seed)
 	sim.Faults = faults
@@ -58,7 +58,7 @@ func run(t *testing.T, seed uint64, oneIn int64, faults sched.Faults) ([]trace.T
 		t.Fatal(err)
 	}
 	defer c.Close()
-	m := clicks(t)
+	m := clicksModule(t)
 	m.Options = append(m.Options, engine.Option{Name: "depot.trace.one.in", Value: oneIn})
 	if err := c.Launch(t.Context(), m, engine.Launch{Tasks: 4, Threads: 4}); err != nil {
 		t.Fatal(err)
@@ -85,13 +85,13 @@ func run(t *testing.T, seed uint64, oneIn int64, faults sched.Faults) ([]trace.T
 }
 
 // formatTrace formats a trace as a tree, with each span's relative start time in milliseconds.
-func formatTrace(of trace.Trace) string {
+func formatTrace(tr trace.Trace) string {
 	var b strings.Builder
-	began, _, _ := of.Took()
-	fmt.Fprintf(&b, "%s %d/%d\n", of.Depot, of.Partition, of.Offset)
-	var under func(parent uint64, depth int)
-	under = func(parent uint64, depth int) {
-		for _, s := range of.Spans {
+	began, _, _ := tr.Took()
+	fmt.Fprintf(&b, "%s %d/%d\n", tr.Depot, tr.Partition, tr.Offset)
+	var writeChildren func(parent uint64, depth int)
+	writeChildren = func(parent uint64, depth int) {
+		for _, s := range tr.Spans {
 			if s.Parent != parent {
 				continue
 			}
@@ -113,17 +113,17 @@ func formatTrace(of trace.Trace) string {
 				fmt.Fprintf(&b, ": %s", s.Failed)
 			}
 			b.WriteByte('\n')
-			under(s.ID, depth+1)
+			writeChildren(s.ID, depth+1)
 		}
 	}
-	under(0, 1)
+	writeChildren(0, 1)
 	return b.String()
 }
 
 // TestTraceAcrossTasks checks that a trace follows a record across topologies and tasks. If an event appends another
 // record, the trace must link to that record.
 func TestTraceAcrossTasks(t *testing.T) {
-	got, _, _ := run(t, 1, 1, sched.Faults{})
+	got, _, _ := runClicks(t, 1, 1, sched.Faults{})
 	var b strings.Builder
 	for _, tr := range got[len(got)-2:] {
 		b.WriteString(formatTrace(tr))
@@ -156,17 +156,17 @@ func TestSimFaults(t *testing.T) {
 	faultCounts := map[string]int{}
 	for seed := uint64(1); seed <= suite.Size[uint64](15, 60); seed++ {
 		faults := sched.Faults{Drop: 0.15, Duplicate: 0.15, Restart: 0.02, Crash: 0.01, Tell: seed%2 == 0}
-		got, had, turns := run(t, seed, 1, faults)
+		got, had, turns := runClicks(t, seed, 1, faults)
 		all = all.Plus(had)
-		if again, _, _ := run(t, seed, 1, faults); !reflect.DeepEqual(got, again) {
+		if again, _, _ := runClicks(t, seed, 1, faults); !reflect.DeepEqual(got, again) {
 			t.Fatalf("seed %d left other traces the second time", seed)
 		}
-		if none, same, n := run(t, seed, 0, faults); len(none) > 0 || same != had || n != turns {
+		if none, same, n := runClicks(t, seed, 0, faults); len(none) > 0 || same != had || n != turns {
 			t.Fatalf("seed %d without traces: %d traces, %+v in %d turns; with them %+v in %d", seed, len(none), same, n, had, turns)
 		}
 		for _, tr := range got {
-			if wrong := findInconsistency(tr, faultCounts); wrong != "" {
-				t.Fatalf("seed %d: %s:\n%s", seed, wrong, formatTrace(tr))
+			if problem := findInconsistency(tr, faultCounts); problem != "" {
+				t.Fatalf("seed %d: %s:\n%s", seed, problem, formatTrace(tr))
 			}
 		}
 	}
@@ -182,15 +182,15 @@ func TestSimFaults(t *testing.T) {
 // shows to faultCounts.
 func findInconsistency(tr trace.Trace, faultCounts map[string]int) string {
 	spans := map[uint64]trace.Span{}
-	led := map[uint64]bool{}
+	hasChildren := map[uint64]bool{}
 	for _, s := range tr.Spans {
 		if _, twice := spans[s.ID]; twice {
 			return fmt.Sprintf("two spans have the ID %x", s.ID)
 		}
 		spans[s.ID] = s
-		led[s.Parent] = true
+		hasChildren[s.Parent] = true
 	}
-	ends := map[string]trace.Span{}
+	lastAttempts := map[string]trace.Span{}
 	for _, s := range tr.Spans {
 		parent, ok := spans[s.Parent]
 		switch {
@@ -204,20 +204,20 @@ func findInconsistency(tr trace.Trace, faultCounts map[string]int) string {
 			return fmt.Sprintf("the %s at %d has no end", s.Kind, s.Began)
 		case s.Twice:
 			faultCounts["twice"]++
-		case s.Kind == trace.Hop && s.Other == nil && !led[s.ID]:
+		case s.Kind == trace.Hop && s.Other == nil && !hasChildren[s.ID]:
 			faultCounts["leads nowhere"]++
 		}
 		if s.Kind != trace.Attempt {
 			continue
 		}
-		if was := ends[s.Topology]; was.Began <= s.Began {
-			if was.Failed != "" {
+		if prev := lastAttempts[s.Topology]; prev.Began <= s.Began {
+			if prev.Failed != "" {
 				faultCounts["retried"]++
 			}
-			ends[s.Topology] = s
+			lastAttempts[s.Topology] = s
 		}
 	}
-	if len(ends) != 1 || tr.Failed() != "" {
+	if len(lastAttempts) != 1 || tr.Failed() != "" {
 		return "it was processed, and the trace does not say so"
 	}
 	return ""

@@ -35,8 +35,8 @@ func (r Record) Picked(oneIn int64) bool {
 	if oneIn <= 1 {
 		return oneIn == 1
 	}
-	some := Record{r.Depot, r.Partition, r.Offset / oneIn}
-	return r.Offset%oneIn == int64(some.Of(0)%uint64(oneIn))
+	block := Record{r.Depot, r.Partition, r.Offset / oneIn}
+	return r.Offset%oneIn == int64(block.Of(0)%uint64(oneIn))
 }
 
 // Kind is the type of work that a Span represents.
@@ -114,15 +114,15 @@ type Trace struct {
 
 // Took returns the earliest start and the latest end of the spans, and whether any span is still in
 // progress.
-func (t *Trace) Took() (began, ended int64, goesOn bool) {
+func (t *Trace) Took() (began, ended int64, inProgress bool) {
 	for i, s := range t.Spans {
 		if i == 0 || s.Began < began {
 			began = s.Began
 		}
 		ended = max(ended, s.Began, s.Ended)
-		goesOn = goesOn || s.Ended == 0
+		inProgress = inProgress || s.Ended == 0
 	}
-	return began, ended, goesOn
+	return began, ended, inProgress
 }
 
 // Failed returns the error message if a topology's latest attempt to process the record has failed. Otherwise it
@@ -130,7 +130,7 @@ func (t *Trace) Took() (began, ended int64, goesOn bool) {
 func (t *Trace) Failed() string {
 	last := map[string]Span{}
 	for _, s := range t.Spans {
-		if was, ok := last[s.Topology]; s.Kind == Attempt && (!ok || s.Began >= was.Began) {
+		if prev, ok := last[s.Topology]; s.Kind == Attempt && (!ok || s.Began >= prev.Began) {
 			last[s.Topology] = s
 		}
 	}

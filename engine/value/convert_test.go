@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-func converted(t *testing.T, v any) any {
+func mustConvert(t *testing.T, v any) any {
 	t.Helper()
 	out, err := value.From(v)
 	if err != nil {
@@ -24,35 +24,35 @@ func converted(t *testing.T, v any) any {
 	return out
 }
 
-// scribble modifies every []byte inside v in place.
-func scribble(v any) {
+// mutateBytes modifies every []byte inside v in place.
+func mutateBytes(v any) {
 	switch v := v.(type) {
 	case []byte:
 		for i := range v {
 			v[i]++
 		}
 	case *value.Record:
-		scribble(v.Map())
+		mutateBytes(v.Map())
 	case *value.Map:
 		for k, e := range v.All() {
-			scribble(k)
-			scribble(e)
+			mutateBytes(k)
+			mutateBytes(e)
 		}
 	case *value.Set:
 		for e := range v.All() {
-			scribble(e)
+			mutateBytes(e)
 		}
 	case *value.List:
-		scribble(v.Elems())
+		mutateBytes(v.Elems())
 	case []any:
 		for _, e := range v {
-			scribble(e)
+			mutateBytes(e)
 		}
 	case value.SetLit:
-		scribble([]any(v))
+		mutateBytes([]any(v))
 	case map[any]any:
 		for _, e := range v {
-			scribble(e)
+			mutateBytes(e)
 		}
 	}
 }
@@ -107,11 +107,11 @@ func TestConversionsShareNoBytes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, c := range []any{value.ToGo(v), value.ToGoAll([]any{v})[0], same.Interface(), converted(t, v)} {
-			if !value.Equal(converted(t, c), v) {
+		for _, c := range []any{value.ToGo(v), value.ToGoAll([]any{v})[0], same.Interface(), mustConvert(t, v)} {
+			if !value.Equal(mustConvert(t, c), v) {
 				t.Errorf("%s: the copy differs: %v", name, c)
 			}
-			scribble(c)
+			mutateBytes(c)
 		}
 		if value.String(v) != before {
 			t.Fatalf("%s: a change to a copy changed the original", name)
@@ -134,7 +134,7 @@ func TestNestedRecountKeepsBytesMark(t *testing.T) {
 			t.Fatal(err)
 		}
 		before := value.String(v)
-		if scribble(value.Detach(v)); value.String(v) != before {
+		if mutateBytes(value.Detach(v)); value.String(v) != before {
 			t.Errorf("%s shares its bytes", before)
 		}
 	}
@@ -144,9 +144,9 @@ func TestRecordAccessorsCopyBytes(t *testing.T) {
 	b := []byte{1}
 	r := value.NewRecord(value.RecordTypeOf("T", "a", "b"), nil, nil).SetAt(0, b)
 	field, _ := r.Field("a")
-	scribble([]any{b, field, r.Get("a"), r.At(0)})
+	mutateBytes([]any{b, field, r.Get("a"), r.At(0)})
 	names := []string{"x"}
-	got := converted(t, r.SetAt(1, names))
+	got := mustConvert(t, r.SetAt(1, names))
 	names[0] = "y"
 	if want := `T{a: 0x01, b: ["x"]}`; value.String(got) != want {
 		t.Errorf("got %s, want %s", value.String(got), want)
@@ -157,7 +157,7 @@ func TestByteTypesRoundTrip(t *testing.T) {
 	type octet byte
 	type blob []byte
 	for _, v := range []any{blob{1, 2}, []octet{1, 2}, [2]byte{1, 2}, [2]octet{1, 2}} {
-		c := converted(t, v)
+		c := mustConvert(t, v)
 		back, err := value.ToType(c, reflect.TypeOf(v))
 		if err != nil || !reflect.DeepEqual(back.Interface(), v) {
 			t.Fatalf("%T: got %v, %v", v, back, err)
@@ -258,7 +258,7 @@ func TestBinaryRoundTrip(t *testing.T) {
 		{holder{[]*filter{{1, []byte{1}}}, map[string]counter{"a": {2}}},
 			`holder{fs: [filter{k: 1, @binary: 0x01}], m: {"a": counter{@binary: 0x02}}}`},
 	} {
-		stored, err := value.Decode(value.Encode(nil, converted(t, c.v)))
+		stored, err := value.Decode(value.Encode(nil, mustConvert(t, c.v)))
 		if err != nil || value.String(stored) != c.want {
 			t.Errorf("got %s, %v; want %s", value.String(stored), err, c.want)
 		}
@@ -274,7 +274,7 @@ func TestBinaryRoundTrip(t *testing.T) {
 
 func TestBinaryRecord(t *testing.T) {
 	f := filter{3, []byte{1}}
-	r := converted(t, f).(*value.Record)
+	r := mustConvert(t, f).(*value.Record)
 	f.bits[0]++
 	var back filter
 	for range 2 {
@@ -290,10 +290,11 @@ func TestBinaryRecord(t *testing.T) {
 		Name string
 	}
 	_, embeddedErr := value.From(stamped{})
+	noMethodErr := value.Into(mustConvert(t, counter{}), &partial{})
 	for want, err := range map[string]error{
 		"[0]: MarshalBinary of type value_test.counter failed: unlucky": marshalErr,
 		"UnmarshalBinary of type value_test.filter failed: too long":    r.SetAt(1, []byte("12345")).As(&back),
-		"the type has no UnmarshalBinary method":                        value.Into(converted(t, counter{}), &partial{}),
+		"the type has no UnmarshalBinary method":                        noMethodErr,
 		".t: a time.Time cannot be used":                                timeErr,
 		".time: a time.Time cannot be used":                             embeddedErr,
 	} {
@@ -312,7 +313,7 @@ func TestBinaryRecordOfEarlierRelease(t *testing.T) {
 	if err := old.As(&f); err != nil || f.K != 3 {
 		t.Errorf("got %+v, %v", f, err)
 	}
-	now, other := converted(t, filter{3, []byte{1}}), converted(t, filter{3, []byte{2}})
+	now, other := mustConvert(t, filter{3, []byte{1}}), mustConvert(t, filter{3, []byte{2}})
 	if !bytes.Equal(value.AppendKey(nil, now), value.AppendKey(nil, old)) || !value.MapOf(old, nil).Has(now) {
 		t.Error("the stored key is not found")
 	}
@@ -355,8 +356,8 @@ func TestUnexportedFieldWarning(t *testing.T) {
 		{promoted{note: "n"}, "type value_test.promoted (embedsFilter, note)"},
 	} {
 		warnings := collectWarnings(t)
-		converted(t, c.v)
-		converted(t, c.v)
+		mustConvert(t, c.v)
+		mustConvert(t, c.v)
 		if got := strings.Join(*warnings, ""); len(*warnings) != min(len(c.want), 1) || !strings.Contains(got, c.want) {
 			t.Errorf("%+v: got %q, want %q", c.v, *warnings, c.want)
 		}
@@ -372,7 +373,7 @@ func (f *frame) area() int { return len(f.Inner) }
 
 func TestRecordsInInterfaces(t *testing.T) {
 	want := map[shape]shape{square{1}: &frame{[]shape{square{2}, nil}}}
-	stored, err := value.Decode(value.Encode(nil, converted(t, want)))
+	stored, err := value.Decode(value.Encode(nil, mustConvert(t, want)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -382,12 +383,12 @@ func TestRecordsInInterfaces(t *testing.T) {
 	}
 	var empty any
 	var stringer fmt.Stringer
-	r := converted(t, square{2})
+	r := mustConvert(t, square{2})
 	if err := errors.Join(value.Into(r, &empty), value.Into(r, &stringer)); err != nil || empty != r || stringer != r {
 		t.Errorf("got %T, %T, %v; want the record", empty, stringer, err)
 	}
 	for want, v := range map[string]any{
-		"type value_test.partial does not implement": converted(t, partial{}),
+		"type value_test.partial does not implement": mustConvert(t, partial{}),
 		"no Go type other.Circle is known":           value.NewRecord(value.RecordTypeOf("other.Circle")),
 		"a Long to Go type value_test.shape":         int64(1),
 	} {

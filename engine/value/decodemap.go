@@ -7,8 +7,8 @@ import (
 	"github.com/tinylib/msgp/msgp"
 )
 
-// readMap interns the keys of maps that have at most rowMax entries. Such small maps are usually rows with named
-// fields, so the same keys recur.
+// rowMax is the size of the largest map whose keys readMap interns. Small maps are usually rows with named fields, so
+// the same keys recur.
 const rowMax = 32
 
 // readMap reads the n entries of a map.
@@ -22,7 +22,7 @@ func readMap(b []byte, n, depth int) (any, []byte, error) {
 		var err error
 		if n <= rowMax && len(b) > 0 && b[0]&^lengthMask == fixstr && int(b[0]&lengthMask) < len(b) {
 			end := 1 + b[0]&lengthMask
-			es[i].K, b = fieldName(b[1:end]), b[end:]
+			es[i].K, b = internFieldName(b[1:end]), b[end:]
 		} else if es[i].K, b, err = readBody(b, depth+1); err != nil {
 			return nil, nil, err
 		}
@@ -37,7 +37,7 @@ func readMap(b []byte, n, depth int) (any, []byte, error) {
 // allocations per key.
 var fieldNames [4096]atomic.Value
 
-func fieldName(name []byte) any {
+func internFieldName(name []byte) any {
 	slot := &fieldNames[xxhash.Sum64(name)%uint64(len(fieldNames))]
 	v := slot.Load()
 	if s, ok := v.(string); !ok || s != string(name) {

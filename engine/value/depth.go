@@ -58,7 +58,7 @@ func levelsAround(levels int, vs []any) int {
 
 // TooDeep reports whether v is nested deeper than MaxDepth. Such a value must not be stored or sent.
 func TooDeep(v any) bool {
-	return levelsOf(v) > MaxDepth && exactLevels(v, map[any]int{}) > MaxDepth
+	return levelsOf(v) > MaxDepth && exactDepth(v, map[any]int{}) > MaxDepth
 }
 
 // Nested checks the depth of the newly built value v, and returns either v or ErrTooDeep. It normally takes constant
@@ -67,7 +67,7 @@ func Nested(v any) (any, error) {
 	if levelsOf(v)&^referenceLevels <= buildDepth {
 		return v, nil
 	}
-	levels := exactLevels(v, map[any]int{})
+	levels := exactDepth(v, map[any]int{})
 	if levels > buildDepth {
 		return nil, ErrTooDeep
 	}
@@ -90,9 +90,9 @@ func Nested(v any) (any, error) {
 	return v, nil
 }
 
-// exactLevels computes the nesting depth of v. seen caches the results, so that a shared collection
+// exactDepth computes the nesting depth of v. seen caches the results, so that a shared collection
 // is visited only once.
-func exactLevels(v any, seen map[any]int) int {
+func exactDepth(v any, seen map[any]int) int {
 	if levelsOf(v) <= 1 {
 		return levelsOf(v)
 	}
@@ -101,7 +101,7 @@ func exactLevels(v any, seen map[any]int) int {
 	}
 	inner := 0
 	add := func(e any) bool {
-		inner = max(inner, exactLevels(e, seen))
+		inner = max(inner, exactDepth(e, seen))
 		return true
 	}
 	switch v := v.(type) {

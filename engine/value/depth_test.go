@@ -37,8 +37,8 @@ func TestNested(t *testing.T) {
 		var v any = "innermost"
 		for i := range value.MaxDepth + 18 {
 			got, err := value.Nested(v)
-			most := value.MaxDepth + 16
-			if i <= most && (err != nil || got != v) || i > most && !errors.Is(err, value.ErrTooDeep) {
+			limit := value.MaxDepth + 16
+			if i <= limit && (err != nil || got != v) || i > limit && !errors.Is(err, value.ErrTooDeep) {
 				t.Fatalf("%s, %d levels: %v", name, i, err)
 			}
 			if value.TooDeep(v) != (i > value.MaxDepth) {

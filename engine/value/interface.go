@@ -91,19 +91,19 @@ func (in *Interface) accepts(g any) bool {
 	return in.ImplementedBy(t)
 }
 
-// storeInterface assigns v to dst, which is a variable of an interface type. If an interpreted program declares that
-// type, the "in" argument describes it. Otherwise, "in" is nil.
+// storeInterface assigns v to dst, which is a variable of an interface type. declared describes that type if it belongs
+// to an interpreted program, and is nil otherwise.
 //
 // If the interface has methods, a record is converted back to its Go type. Otherwise the record remains a *Record.
-func storeInterface(dst reflect.Value, v any, in *Interface) error {
+func storeInterface(dst reflect.Value, v any, declared *Interface) error {
 	if v == nil {
 		dst.SetZero()
 		return nil
 	}
 	t := dst.Type()
 	r, isRecord := v.(*Record)
-	if isRecord && (in != nil || t.NumMethod() > 0) {
-		if impl := implementation(TypeOf(r), t, in); impl != nil {
+	if isRecord && (declared != nil || t.NumMethod() > 0) {
+		if impl := findImplementation(TypeOf(r), t, declared); impl != nil {
 			g, err := ToType(r, impl)
 			if err == nil {
 				dst.Set(g)
@@ -112,13 +112,13 @@ func storeInterface(dst reflect.Value, v any, in *Interface) error {
 		}
 	}
 	g := ToGo(v)
-	if in == nil && reflect.TypeOf(g).AssignableTo(t) || in != nil && in.accepts(g) {
+	if declared == nil && reflect.TypeOf(g).AssignableTo(t) || declared != nil && declared.accepts(g) {
 		dst.Set(reflect.ValueOf(g))
 		return nil
 	}
 	name := t.String()
-	if in != nil {
-		name = in.Name
+	if declared != nil {
+		name = declared.Name
 	}
 	reason := fmt.Sprintf("cannot convert %s to Go type %s", Describe(v), name)
 	switch {
@@ -132,13 +132,13 @@ func storeInterface(dst reflect.Value, v any, in *Interface) error {
 	return &ConvertError{"", reason}
 }
 
-// implementation finds the Go type to use when a record of type rt is assigned to an interface. The Go type must have
-// rt's name and implement the interface. A type that also has rt's fields is preferred. The result is nil if no type
-// qualifies.
-func implementation(rt *RecordType, iface reflect.Type, in *Interface) reflect.Type {
+// findImplementation finds the Go type to use when a record of type rt is assigned to an interface. The Go type must
+// have rt's name and implement the interface. A type that also has rt's fields is preferred. The result is nil if no
+// type qualifies.
+func findImplementation(rt *RecordType, iface reflect.Type, declared *Interface) reflect.Type {
 	var found []reflect.Type
-	if in != nil {
-		for _, t := range in.Types {
+	if declared != nil {
+		for _, t := range declared.Types {
 			if derefType(t).String() == rt.Name {
 				found = append(found, t)
 			}

@@ -21,7 +21,7 @@ func CheckJSON(b []byte) error {
 		return err
 	}
 	if json.Valid(b) {
-		return duplicateKey(b)
+		return checkDuplicateKeys(b)
 	}
 	d := json.NewDecoder(bytes.NewReader(b))
 	err := d.Decode(new(json.RawMessage))
@@ -34,7 +34,7 @@ func CheckJSON(b []byte) error {
 	}
 	rest := bytes.TrimLeftFunc(b[d.InputOffset():], unicode.IsSpace)
 	if len(rest) == 0 {
-		return duplicateKey(b)
+		return checkDuplicateKeys(b)
 	}
 	return fmt.Errorf("unexpected data after the JSON value: %s at %s; only one value is allowed",
 		Brief(string(bytes.TrimSpace(rest[:min(len(rest), 4*Quoted)]))), position(b, len(b)-len(rest)))
@@ -42,9 +42,9 @@ func CheckJSON(b []byte) error {
 
 const jsonSpace = " \t\r\n"
 
-// duplicateKey returns an error if an object in the valid JSON b has a key twice. encoding/json would keep only the
-// last value.
-func duplicateKey(b []byte) error {
+// checkDuplicateKeys returns an error if an object in the valid JSON b has a key twice. encoding/json would keep only
+// the last value.
+func checkDuplicateKeys(b []byte) error {
 	type key struct {
 		text []byte
 		at   int
@@ -98,7 +98,7 @@ func position(b []byte, i int) string {
 
 // syntaxError turns encoding/json's message about b[i] into an error with a position and advice.
 func syntaxError(b []byte, i int, message string) error {
-	at := func(i int, what, advice string) error {
+	errorAt := func(i int, what, advice string) error {
 		return fmt.Errorf("%s at %s: %s", what, position(b, i), advice)
 	}
 	r, _ := utf8.DecodeRune(b[i:])
@@ -110,24 +110,24 @@ func syntaxError(b []byte, i int, message string) error {
 	case strings.HasSuffix(message, "exceeded max depth"):
 		return ErrTooDeep
 	case strings.HasSuffix(message, "in string literal"):
-		return at(i, message, "close the string, or write the character as an escape sequence")
+		return errorAt(i, message, "close the string, or write the character as an escape sequence")
 	case strings.Contains(message, " escape"):
-		return at(i, message, `write a backslash as \\`)
+		return errorAt(i, message, `write a backslash as \\`)
 	case r == '\'':
-		return at(i, "single quote", "JSON strings need double quotes")
+		return errorAt(i, "single quote", "JSON strings need double quotes")
 	case (r == ']' || r == '}') && bytes.HasSuffix(before, []byte(",")):
-		return at(len(before)-1, "trailing comma", "remove it")
+		return errorAt(len(before)-1, "trailing comma", "remove it")
 	case bytes.HasPrefix(b[i:], []byte("//")), bytes.HasPrefix(b[i:], []byte("/*")):
-		return at(i, "comment", "JSON does not allow comments")
+		return errorAt(i, "comment", "JSON does not allow comments")
 	case strings.HasSuffix(message, "object key string"):
-		return at(i, message, "keys need double quotes")
+		return errorAt(i, message, "keys need double quotes")
 	}
 	switch strings.ToLower(strings.TrimLeft(word, "+-")) {
 	case "nan", "inf", "infinity":
-		return at(start, "invalid number "+word, "JSON numbers must be finite")
+		return errorAt(start, "invalid number "+word, "JSON numbers must be finite")
 	case "true", "false", "null", "none", "nil", "undefined":
 		if !json.Valid([]byte(word)) {
-			return at(start, "invalid literal "+word, "JSON has only true, false and null")
+			return errorAt(start, "invalid literal "+word, "JSON has only true, false and null")
 		}
 	}
 	return fmt.Errorf("%s at %s", message, position(b, i))
@@ -150,11 +150,12 @@ func checkUnicode(b []byte) error {
 	for i := 0; i < len(b); {
 		switch c := b[i]; {
 		case c == '\\' && utf16.IsSurrogate(escapedRune(b[i:])):
-			const long = len(`\ud83d`)
-			if utf16.DecodeRune(escapedRune(b[i:]), escapedRune(b[min(i+long, len(b)):])) == unicode.ReplacementChar {
-				return fmt.Errorf("unpaired surrogate %s at byte %d, %s", b[i:i+long], i, position(b, i))
+			const escapeLen = len(`\ud83d`)
+			high, low := escapedRune(b[i:]), escapedRune(b[min(i+escapeLen, len(b)):])
+			if utf16.DecodeRune(high, low) == unicode.ReplacementChar {
+				return fmt.Errorf("unpaired surrogate %s at byte %d, %s", b[i:i+escapeLen], i, position(b, i))
 			}
-			i += 2 * long
+			i += 2 * escapeLen
 		case c == '\\':
 			i += 2 // skip the backslash and the character after it
 		case c < utf8.RuneSelf:

@@ -47,11 +47,11 @@ func fromMarshaler(r reflect.Value, p *structPlan, w walk) (any, error) {
 	if len(incomplete) == 0 {
 		return NewRecord(p.record, vals...), nil
 	}
-	only := -1
+	soleField := -1
 	if len(incomplete) == 1 {
-		only = incomplete[0]
+		soleField = incomplete[0]
 	}
-	data, ok, err := marshal(r, only)
+	data, ok, err := marshal(r, soleField)
 	switch {
 	case err != nil:
 		return nil, err
@@ -64,30 +64,29 @@ func fromMarshaler(r reflect.Value, p *structPlan, w walk) (any, error) {
 	return fromFields(r, p, w) // fromFields warns about the dropped data
 }
 
-// binaryInstead is the fallback for a Go value r that could not be converted in the ordinary way. It returns a record
-// that holds only the output of MarshalBinary. If r's type lacks MarshalBinary or UnmarshalBinary, it returns the
-// original failure.
-func binaryInstead(r reflect.Value, failure error) (any, error) {
+// binaryInstead handles a Go value r whose ordinary conversion failed with convertErr. It returns a record that holds
+// only the output of MarshalBinary. If r's type lacks MarshalBinary or UnmarshalBinary, it returns convertErr.
+func binaryInstead(r reflect.Value, convertErr error) (any, error) {
 	t := r.Type()
 	var e *ConvertError
-	if t.Name() == "" || !hasBinaryMethods(t) || errors.As(failure, &e) && e.Reason == tooDeepReason {
-		return nil, failure
+	if t.Name() == "" || !hasBinaryMethods(t) || errors.As(convertErr, &e) && e.Reason == tooDeepReason {
+		return nil, convertErr
 	}
-	only := -1
+	soleField := -1
 	if t.Kind() == reflect.Struct {
-		if planOf(t).refused != "" {
-			return nil, failure
+		if planOf(t).refusalReason != "" {
+			return nil, convertErr
 		}
 		if t.NumField() == 1 {
-			only = 0
+			soleField = 0
 		}
 	}
-	data, ok, err := marshal(r, only)
+	data, ok, err := marshal(r, soleField)
 	if err != nil {
 		return nil, err
 	}
 	if !ok {
-		return nil, failure
+		return nil, convertErr
 	}
 	if err := clashError(claimName(t)); err != nil {
 		return nil, err
@@ -96,15 +95,15 @@ func binaryInstead(r reflect.Value, failure error) (any, error) {
 	return NewRecord(RecordTypeOf(recordName(t), BinaryField), data), nil
 }
 
-// marshal calls MarshalBinary on a copy of r.
+// marshal calls MarshalBinary on a copy of r. If only one field of r needs encoding, soleField is its index. Otherwise
+// soleField is -1.
 //
-// A MarshalBinary that is promoted from an embedded field encodes just that field, so marshal normally rejects it and
-// returns ok == false. To accept the method of one embedded field, pass that field's index as the second argument. This
-// is correct if no other field needs encoding. Otherwise pass -1.
+// A MarshalBinary that is promoted from an embedded field encodes just that field. marshal rejects such a method (ok is
+// false), unless it comes from soleField.
 //
 // Reflection does not reveal whether a method is promoted, so marshal guesses. It assumes promotion if an embedded
 // field is nil, or has the same encoding as the whole struct.
-func marshal(r reflect.Value, only int) (data []byte, ok bool, err error) {
+func marshal(r reflect.Value, soleField int) (data []byte, ok bool, err error) {
 	t := r.Type()
 	p := reflect.New(t)
 	p.Elem().Set(r)
@@ -121,7 +120,7 @@ func marshal(r reflect.Value, only int) (data []byte, ok bool, err error) {
 			if part = part.Elem(); part.IsNil() && f.Type.Implements(marshalerType) {
 				return nil, false, nil
 			}
-		} else if i == only {
+		} else if i == soleField {
 			continue
 		}
 		if m, ok := part.Interface().(encoding.BinaryMarshaler); ok {

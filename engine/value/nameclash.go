@@ -15,9 +15,9 @@ import (
 // a record or passed to RecordTypeFor. A conversion from a record claims nothing.
 
 var (
-	nameOwners       sync.Map // record name → reflect.Type
-	firstClash       atomic.Pointer[error]
-	refusesNamesakes atomic.Bool
+	nameOwners    sync.Map // record name → reflect.Type
+	firstClash    atomic.Pointer[error]
+	refuseClashes atomic.Bool
 )
 
 // RefuseNamesakes makes conversions fail if two Go types have the same record name. For example, the types
@@ -25,7 +25,7 @@ var (
 //
 // By default a clash is only a warning, because the types may belong to different modules. Call RefuseNamesakes in a
 // process that runs only one module.
-func RefuseNamesakes() { refusesNamesakes.Store(true) }
+func RefuseNamesakes() { refuseClashes.Store(true) }
 
 // FirstNameClash returns an error for the first pair of Go types found to have the same record name, or nil. This
 // includes clashes found by RecordTypeFor, which cannot return an error itself.
@@ -63,7 +63,7 @@ func claimName(t reflect.Type) error {
 	// Warn only if both types come from compiled packages, whose paths contain a slash. An interpreted type may just be
 	// a copy of the compiled type, which is not a real clash.
 	compiled := strings.Contains(t.PkgPath(), "/") && strings.Contains(owner.(reflect.Type).PkgPath(), "/")
-	if compiled && !refusesNamesakes.Load() && firstWarning(t) {
+	if compiled && !refuseClashes.Load() && shouldWarn(t) {
 		Warn(err.Error())
 	}
 	return err
@@ -72,7 +72,7 @@ func claimName(t reflect.Type) error {
 // clashError decides whether a name clash (see claimName) fails a conversion. It returns a ConvertError if
 // RefuseNamesakes has been called, and nil otherwise.
 func clashError(clash error) error {
-	if clash == nil || !refusesNamesakes.Load() {
+	if clash == nil || !refuseClashes.Load() {
 		return nil
 	}
 	return &ConvertError{"", clash.Error()}

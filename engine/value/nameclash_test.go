@@ -14,17 +14,17 @@ func TestNamesakes(t *testing.T) {
 	var warnings []string
 	old := Warn
 	Warn = func(text string) { warnings = append(warnings, text) }
-	forget := func() {
+	reset := func() {
 		for _, typ := range []reflect.Type{reflect.TypeFor[texttemplate.Template](), reflect.TypeFor[htmltemplate.Template]()} {
 			structPlans.Delete(typ)
 			warned.Delete(typ)
 			nameOwners.Delete(typ.String())
 		}
 		firstClash.Store(nil)
-		refusesNamesakes.Store(false)
+		refuseClashes.Store(false)
 	}
-	forget()
-	t.Cleanup(func() { forget(); Warn = old })
+	reset()
+	t.Cleanup(func() { reset(); Warn = old })
 	const want = "text/template.Template and html/template.Template have the same record name"
 
 	RecordTypeFor(reflect.TypeFor[texttemplate.Template]())

@@ -28,7 +28,7 @@ func ReferenceIn(v any) Reference {
 }
 
 func firstReference(v any) (r Reference) {
-	absent := func(e any) bool {
+	visit := func(e any) bool {
 		r = ReferenceIn(e)
 		return r == nil
 	}
@@ -36,14 +36,14 @@ func firstReference(v any) (r Reference) {
 	case Reference:
 		return v
 	case *List:
-		v.All()(absent)
+		v.All()(visit)
 	case *Set:
-		v.All()(absent)
+		v.All()(visit)
 	case *Map:
-		v.All()(func(k, e any) bool { return absent(k) && absent(e) })
+		v.All()(func(k, e any) bool { return visit(k) && visit(e) })
 	case *Record:
 		for i := 0; i < len(v.vals) && r == nil; i++ {
-			absent(v.vals[i])
+			visit(v.vals[i])
 		}
 	}
 	return r
@@ -63,7 +63,7 @@ func ReplaceReferences(v any, f func(r Reference) any) any {
 	if levelsOf(v) < referenceLevels {
 		return v
 	}
-	replaced := func(es []any) []any {
+	replaceAll := func(es []any) []any {
 		out := make([]any, len(es))
 		for i, e := range es {
 			out[i] = ReplaceReferences(e, f)
@@ -75,19 +75,19 @@ func ReplaceReferences(v any, f func(r Reference) any) any {
 	case Reference:
 		return f(v)
 	case *List:
-		return NewList(replaced(ElemsOf(v))...)
+		return NewList(replaceAll(ElemsOf(v))...)
 	case *Set:
 		for e := range v.All() {
 			es = append(es, e)
 		}
-		return NewSet(replaced(es)...)
+		return NewSet(replaceAll(es)...)
 	case *Map:
 		for k, e := range v.All() {
 			es = append(es, k, e)
 		}
-		return MapOf(replaced(es)...)
+		return MapOf(replaceAll(es)...)
 	case *Record:
-		return NewRecord(TypeOf(v), replaced(v.vals)...)
+		return NewRecord(TypeOf(v), replaceAll(v.vals)...)
 	}
 	return v
 }

@@ -13,10 +13,10 @@ import (
 func fromStruct(r reflect.Value, w walk) (any, error) {
 	p := planOf(r.Type())
 	switch {
-	case p.refused != "":
-		return nil, &ConvertError{"", p.refused}
-	case p.hidden:
-		return nil, &ConvertError{"", p.hiddenReason}
+	case p.refusalReason != "":
+		return nil, &ConvertError{"", p.refusalReason}
+	case p.allUnexported:
+		return nil, &ConvertError{"", p.unexportedReason}
 	}
 	if err := clashError(p.claim()); err != nil {
 		return nil, err
@@ -57,12 +57,12 @@ type structPlan struct {
 	// withBinary is the struct's record type plus the field BinaryField. It is set only if the struct has the methods
 	// MarshalBinary and UnmarshalBinary.
 	withBinary *RecordType
-	// hidden is true if the struct has fields, but none is exported. hiddenReason is the error message for such a
-	// struct.
-	hidden       bool
-	hiddenReason string
-	// refused, if not empty, is the reason why the type cannot be used as a value.
-	refused string
+	// allUnexported is true if the struct has fields, but none is exported. unexportedReason is the error message for
+	// such a struct.
+	allUnexported    bool
+	unexportedReason string
+	// refusalReason, if not empty, is the reason why the type cannot be used as a value.
+	refusalReason string
 	// claim reserves this type's record name, and returns an error if the name is taken. Only its first call runs
 	// claimName.
 	claim func() error
@@ -76,9 +76,9 @@ func init() {
 }
 
 // Refuse makes every conversion of a struct of type t to a value fail with the given message.
-func Refuse(t reflect.Type, why string) {
+func Refuse(t reflect.Type, message string) {
 	p := *planOf(t)
-	p.refused = why
+	p.refusalReason = message
 	structPlans.Store(t, &p)
 }
 
@@ -87,12 +87,12 @@ func planOf(t reflect.Type) *structPlan {
 		return p.(*structPlan)
 	}
 	var fields []string
-	p := &structPlan{hidden: t.NumField() > 0, claim: sync.OnceValue(func() error { return claimName(t) })}
+	p := &structPlan{allUnexported: t.NumField() > 0, claim: sync.OnceValue(func() error { return claimName(t) })}
 	for i := range t.NumField() {
 		f := t.Field(i)
 		_, interpreted := f.Tag.Lookup(hiddenTag)
 		exported := f.IsExported() && !interpreted
-		p.hidden = p.hidden && !exported
+		p.allUnexported = p.allUnexported && !exported
 		switch key := f.Tag.Get("rama"); {
 		case key == "-" || f.Name == "_":
 		case !exported:
@@ -107,8 +107,8 @@ func planOf(t reflect.Type) *structPlan {
 	if hasBinaryMethods(t) {
 		p.withBinary = RecordTypeOf(p.record.Name, append(fields, BinaryField)...)
 	}
-	if p.hidden {
-		p.hiddenReason = fmt.Sprintf("type %s has no exported fields, so none of its data would be stored: %s",
+	if p.allUnexported {
+		p.unexportedReason = fmt.Sprintf("type %s has no exported fields, so none of its data would be stored: %s",
 			p.record.Name, suggestFix(p.record, "start the field names with a capital letter, or give the type "+
 				"MarshalBinary and UnmarshalBinary methods"))
 	}
@@ -123,13 +123,14 @@ func isImported(t *RecordType) bool {
 	return strings.Contains(t.Name, ".") && !strings.HasPrefix(t.Name, "main.")
 }
 
-// suggestFix returns advice for an error about the struct type t. The "change" argument is a sentence that says how to
-// edit the type. The user may be unable to edit an imported type, so in that case the advice starts with a workaround.
-func suggestFix(t *RecordType, change string) string {
+// suggestFix returns advice for an error about the struct type t. It normally returns editAdvice, which says how to
+// edit the type. For an imported type, which the user may be unable to edit, it puts a workaround first.
+func suggestFix(t *RecordType, editAdvice string) string {
 	if !isImported(t) {
-		return change
+		return editAdvice
 	}
-	return "convert the value to a string, a []byte or a struct of your own first. If you can change the type, " + change
+	return "convert the value to a string, a []byte or a struct of your own first. If you can change the type, " +
+		editAdvice
 }
 
 // recordName returns the record type name for the Go type t.
@@ -155,8 +156,7 @@ func RecordTypeFor(t reflect.Type) (rt *RecordType, ok bool) {
 	return p.record, true
 }
 
-// pointee dereferences t until it is not a pointer. It returns nil for a cyclic type such as type P
-// *P.
+// pointee dereferences t until it is not a pointer. For a cyclic type such as "type P *P", it returns nil.
 func pointee(t reflect.Type) reflect.Type {
 	for range MaxDepth {
 		if t == nil || t.Kind() != reflect.Pointer {

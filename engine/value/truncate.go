@@ -83,18 +83,18 @@ const (
 	minTruncatedSpace = 64
 )
 
-// Beginning truncates v to about *left bytes of printed text, and marks each truncated part with Shortened. It
-// subtracts the bytes used from *left. If anything was omitted, *left ends up at 0 or below.
-func Beginning(v any, left *int) any {
+// Beginning truncates v to about *budget bytes of printed text, and marks each truncated part with Shortened. It
+// subtracts the bytes used from *budget. If anything was omitted, *budget ends up at 0 or below.
+func Beginning(v any, budget *int) any {
 	if part, omitted, ok := AsShortened(v); ok {
-		return Shortened(Beginning(part, left), omitted)
+		return Shortened(Beginning(part, budget), omitted)
 	}
-	*left--
-	e := Excerpt{Left: left}
+	*budget--
+	e := Excerpt{Left: budget}
 	switch v := v.(type) {
 	case string:
-		if *left -= len(v); *left < 0 && len(v) > maxUntruncatedLen {
-			n := max(0, len(v)+*left)
+		if *budget -= len(v); *budget < 0 && len(v) > maxUntruncatedLen {
+			n := max(0, len(v)+*budget)
 			for n > 0 && !utf8.RuneStart(v[n]) {
 				n--
 			}
@@ -102,13 +102,13 @@ func Beginning(v any, left *int) any {
 			return Shortened(strings.Clone(v[:n]), len(v)-n)
 		}
 	case []byte:
-		if *left -= 2 * len(v); *left < -1 && 2*len(v) > maxUntruncatedLen {
-			n := max(0, len(v)+*left/2)
+		if *budget -= 2 * len(v); *budget < -1 && 2*len(v) > maxUntruncatedLen {
+			n := max(0, len(v)+*budget/2)
 			return Shortened(bytes.Clone(v[:n]), len(v)-n)
 		}
 	case *List:
 		for x := range v.All() {
-			if !e.Element(func() any { return Beginning(x, left) }) {
+			if !e.Element(func() any { return Beginning(x, budget) }) {
 				break
 			}
 		}
@@ -122,7 +122,7 @@ func Beginning(v any, left *int) any {
 		return Shortened(e.Set(), v.Len()-e.Len())
 	case *Map:
 		for k, x := range v.All() {
-			if !e.Entry(k, func() any { return Beginning(x, left) }) {
+			if !e.Entry(k, func() any { return Beginning(x, budget) }) {
 				break
 			}
 		}
@@ -130,7 +130,7 @@ func Beginning(v any, left *int) any {
 	case *Record:
 		vals := make([]any, len(TypeOf(v).Fields))
 		for i := range vals {
-			vals[i] = Beginning(v.At(i), left)
+			vals[i] = Beginning(v.At(i), budget)
 		}
 		return NewRecord(TypeOf(v), vals...)
 	}
@@ -193,17 +193,17 @@ func (e *Excerpt) Map() *Map {
 	return NewMap(es...)
 }
 
-// appendShortened prints a truncated value to b: the retained part, then the number of omitted bytes or entries. The
-// last argument limits the size of the output, as in appendUpTo.
-func appendShortened(b []byte, part any, omitted, most int) []byte {
+// appendShortened prints a truncated value to b: the retained part, then the number of omitted bytes or entries. It
+// stops once b is longer than limit.
+func appendShortened(b []byte, part any, omitted, limit int) []byte {
 	more := "more"
 	if omitted != Uncounted {
 		more = strconv.Itoa(omitted) + " more"
 	}
-	b = appendUpTo(b, part, most)
+	b = appendUpTo(b, part, limit)
 	c, isCollection := part.(interface{ Len() int })
 	switch {
-	case len(b) > most:
+	case len(b) > limit:
 		return b
 	case !isCollection && omitted == 1:
 		return append(b, "… (1 more byte)"...)

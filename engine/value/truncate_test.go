@@ -11,9 +11,9 @@ import (
 func TestBeginningIsMarked(t *testing.T) {
 	long := strings.Repeat("ä", 100)
 	for _, c := range []struct {
-		v    any
-		room int
-		want string
+		v      any
+		budget int
+		want   string
 	}{
 		{"short", 1, `"short"`},
 		{long, 10, `"ääää"… (192 more bytes)`},
@@ -25,7 +25,7 @@ func TestBeginningIsMarked(t *testing.T) {
 		{value.Shortened(value.NewList("one", "two"), 5), 6, `["one" … 6 more]`},
 		{value.Shortened(value.NewList("one", "two"), value.Uncounted), 6, `["one" … more]`},
 	} {
-		b := value.Beginning(c.v, &c.room)
+		b := value.Beginning(c.v, &c.budget)
 		if got := value.String(b); got != c.want {
 			t.Errorf("got %s, want %s", got, c.want)
 		}
@@ -44,18 +44,18 @@ func TestBeginningInventsNothing(t *testing.T) {
 		es = append(es, value.Entry{K: fmt.Sprint("r1a2ae70696d-10-", 100+i), V: value.NewMap(value.Entry{K: "times", V: int64(i)})})
 	}
 	m := value.NewMap(es...)
-	for room := 40; room < 700; room++ {
-		left := room
+	for budget := 40; budget < 700; budget++ {
+		left := budget
 		b := value.Beginning(m, &left)
 		part, omitted, ok := value.AsShortened(b)
 		if !ok {
 			part = b
 		}
 		if ok && left > 0 || part.(*value.Map).Len()+omitted != size {
-			t.Fatalf("in %d bytes, with %d left: %s", room, left, value.String(b))
+			t.Fatalf("in %d bytes, with %d left: %s", budget, left, value.String(b))
 		}
 		if want := value.NewMap(es[:size-omitted]...); !value.Equal(part, want) {
-			t.Fatalf("in %d bytes: %s", room, value.String(b))
+			t.Fatalf("in %d bytes: %s", budget, value.String(b))
 		}
 	}
 }

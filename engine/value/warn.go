@@ -15,17 +15,17 @@ var warned sync.Map // *structPlan or *RecordType → nil
 // ForgetWarnings allows every warning to be issued again.
 func ForgetWarnings() { warned.Clear() }
 
-// firstWarning reports whether a warning about a type should be issued. It returns true at most once per type.
-func firstWarning(about any) bool {
-	if _, ok := warned.Load(about); ok || Warn == nil {
+// shouldWarn reports whether a warning about a type should be issued. It returns true at most once per type.
+func shouldWarn(typeKey any) bool {
+	if _, ok := warned.Load(typeKey); ok || Warn == nil {
 		return false
 	}
-	_, ok := warned.LoadOrStore(about, nil)
+	_, ok := warned.LoadOrStore(typeKey, nil)
 	return !ok
 }
 
 func warnUnexported(t reflect.Type, p *structPlan) {
-	if !firstWarning(p) {
+	if !shouldWarn(p) {
 		return
 	}
 	names := make([]string, len(p.unexported))
@@ -46,7 +46,7 @@ func warnUnexported(t reflect.Type, p *structPlan) {
 }
 
 func warnUnkeyed(t *RecordType) {
-	if firstWarning(t) {
+	if shouldWarn(t) {
 		Warn(fmt.Sprintf("records of type %s are ordered and used as keys or set elements by their exported "+
 			"fields only: export every field that must distinguish two keys", t.Short()))
 	}

@@ -12,7 +12,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-func talk(t *testing.T, dir string, lines ...string) string {
+func runSession(t *testing.T, dir string, lines ...string) string {
 	t.Helper()
 	var out strings.Builder
 	if err := start(t.Context(), dir, strings.NewReader(strings.Join(lines, "\n")), &out); err != nil {
@@ -23,7 +23,8 @@ func talk(t *testing.T, dir string, lines ...string) string {
 
 func TestTerminal(t *testing.T) {
 	dir := t.TempDir()
-	got := talk(t, dir, "top", "game chess 3", "alice chess 2", "bob darts 5", "top", "of eve", "bob chess -1", "what", "quit")
+	got := runSession(t, dir,
+		"top", "game chess 3", "alice chess 2", "bob darts 5", "top", "of eve", "bob chess -1", "what", "quit")
 	for _, want := range []string{
 		"Nobody has played yet.", "  1  alice                6\n  2  bob                  5\n", "eve has not played",
 		`"-1" is not a number`, "invalid command",
@@ -32,7 +33,7 @@ func TestTerminal(t *testing.T) {
 			t.Errorf("it does not say %q:\n%s", want, got)
 		}
 	}
-	got = talk(t, dir, "bob chess 1", "top 1", "of alice")
+	got = runSession(t, dir, "bob chess 1", "top 1", "of alice")
 	if !strings.Contains(got, "  1  bob                  8\n> alice has 6") {
 		t.Errorf("after a restart:\n%s", got)
 	}
@@ -40,17 +41,17 @@ func TestTerminal(t *testing.T) {
 
 // TestSimBoard checks that the leaderboard equals the totals computed directly from the stored plays, even when faults
 // are injected.
-func TestSimBoard(t *testing.T) { simtest.Each(t, board) }
+func TestSimBoard(t *testing.T) { simtest.Each(t, checkBoard) }
 
 // TestLateBatch checks that a delayed event from an abandoned microbatch attempt does not run in the next attempt. With
 // this seed, such an event once ran a Batch twice.
-func TestLateBatch(t *testing.T) { simtest.One(t, 454, board) }
+func TestLateBatch(t *testing.T) { simtest.One(t, 454, checkBoard) }
 
 // TestRunnerStartsWhileApplying checks that no record is missed if the microbatch runner restarts during the applying
 // phase. With this seed, the runner restarts after a task has notified it of new records.
-func TestRunnerStartsWhileApplying(t *testing.T) { simtest.One(t, 19122189, board) }
+func TestRunnerStartsWhileApplying(t *testing.T) { simtest.One(t, 19122189, checkBoard) }
 
-func board(t *testing.T, seed int64, sim *sched.Sim) {
+func checkBoard(t *testing.T, seed int64, sim *sched.Sim) {
 	b, err := OpenBoard(t.Context(), "")
 	for simtest.Unsure(err) {
 		b, err = OpenBoard(t.Context(), "")
@@ -60,7 +61,7 @@ func board(t *testing.T, seed int64, sim *sched.Sim) {
 	}
 	defer b.Close()
 	rng := rand.New(rand.NewPCG(uint64(seed), 1))
-	sure := func(f func() error) {
+	mustRetry := func(f func() error) {
 		t.Helper()
 		err := f()
 		for simtest.Unsure(err) {
@@ -70,16 +71,16 @@ func board(t *testing.T, seed int64, sim *sched.Sim) {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 	}
-	sure(func() error { return b.Game(t.Context(), Game{"chess", 3}) })
+	mustRetry(func() error { return b.Game(t.Context(), Game{"chess", 3}) })
 	for range 60 {
 		p := Play{fmt.Sprint("p", rng.IntN(9)), []string{"chess", "darts"}[rng.IntN(2)], rng.IntN(5)}
-		sure(func() error { return b.Play(t.Context(), p) }) // a retry may store the play twice
+		mustRetry(func() error { return b.Play(t.Context(), p) }) // a retry may store the play twice
 		if rng.IntN(10) == 0 {
 			sim.Advance(rng.Int64N(400))
 		}
 	}
 	sim.Calm()
-	sure(func() error { return b.Counted(t.Context()) })
+	mustRetry(func() error { return b.Counted(t.Context()) })
 	totals := map[string]int64{}
 	for p := range 4 {
 		at, err := b.plays.PartitionInfo(t.Context(), p)

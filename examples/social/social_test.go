@@ -88,7 +88,7 @@ func (n network) expect(user string, want ...string) {
 	}
 }
 
-func simulated(t *testing.T, s settings, users ...string) (network, *SimTime) {
+func launchSimulated(t *testing.T, s settings, users ...string) (network, *SimTime) {
 	t.Helper()
 	clock := StartSimTime()
 	t.Cleanup(func() { clock.Close() })
@@ -96,7 +96,7 @@ func simulated(t *testing.T, s settings, users ...string) (network, *SimTime) {
 }
 
 func TestAccountsAndFollows(t *testing.T) {
-	n, _ := simulated(t, nil, "alice", "*bob")
+	n, _ := launchSimulated(t, nil, "alice", "*bob")
 	for key, want := range map[string]error{"first": nil, "second": ErrNameTaken} {
 		if err := n.SignUp(t.Context(), SignUp{Name: "alice", Key: key}); !errors.Is(err, want) {
 			t.Errorf("signing up with the key %s: got %v, want %v", key, err, want)
@@ -111,7 +111,7 @@ func TestAccountsAndFollows(t *testing.T) {
 }
 
 func TestTimelines(t *testing.T) {
-	n, clock := simulated(t, settings{"timeline.length": "3"}, "alice", "bob", "carol")
+	n, clock := launchSimulated(t, settings{"timeline.length": "3"}, "alice", "bob", "carol")
 	n.follow("bob", "alice")
 	n.follow("carol", "alice")
 	n.follow("carol", "bob")
@@ -133,7 +133,7 @@ func TestTimelines(t *testing.T) {
 }
 
 func TestScheduledPosts(t *testing.T) {
-	n, clock := simulated(t, nil, "alice", "bob")
+	n, clock := launchSimulated(t, nil, "alice", "bob")
 	n.post("alice", "later", 10_000)
 	n.post("alice", "never", 10_000)
 	n.must(func() error { return n.Cancel(t.Context(), CancelPost{"alice", "never"}) })
@@ -146,7 +146,7 @@ func TestScheduledPosts(t *testing.T) {
 }
 
 func TestFanOutInChunks(t *testing.T) {
-	n, clock := simulated(t, settings{"fanout.chunk": "2"}, "alice")
+	n, clock := launchSimulated(t, settings{"fanout.chunk": "2"}, "alice")
 	fans := []string{"f1", "f2", "f3", "f4", "f5"}
 	for _, fan := range fans {
 		n.follow(fan, "alice")

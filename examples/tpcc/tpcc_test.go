@@ -13,7 +13,7 @@ import (
 
 var small = Scale{Warehouses: 2, Items: 20, Customers: 4}
 
-func loaded(t *testing.T) *rama.Cluster {
+func loadedCluster(t *testing.T) *rama.Cluster {
 	c := rama.NewCluster()
 	t.Cleanup(func() { c.Close() })
 	if err := c.Launch(t.Context(), Wholesale, rama.Launch{Tasks: 2, Threads: 2}); err != nil {
@@ -25,8 +25,8 @@ func loaded(t *testing.T) *rama.Cluster {
 	return c
 }
 
-// trade runs the standard mix of transactions, and resends each transaction whose outcome is unknown.
-func trade(t *testing.T, c *rama.Cluster, seed int64) (results []int64) {
+// runTransactions runs the standard mix of transactions, and resends each transaction whose outcome is unknown.
+func runTransactions(t *testing.T, c *rama.Cluster, seed int64) (results []int64) {
 	terminals := []*Terminal{small.Terminal(seed), small.Terminal(seed + 1)}
 	for i := range 150 {
 		tx := terminals[i%2].Next()
@@ -67,14 +67,14 @@ func contents(t *testing.T, c *rama.Cluster) (all []any) {
 func TestSimTransactionsRunOnce(t *testing.T) {
 	first, last := simtest.Seeds(3)
 	for seed := first; seed <= min(last, first+30) && !t.Failed(); seed++ {
-		c := loaded(t)
-		results, rows := trade(t, c, seed), contents(t, c)
+		c := loadedCluster(t)
+		results, rows := runTransactions(t, c, seed), contents(t, c)
 		simtest.One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {
 			faults := sim.Faults
 			sim.Faults = sched.Faults{}
-			c := loaded(t)
+			c := loadedCluster(t)
 			sim.Faults = faults
-			if got := trade(t, c, seed); !rama.Equal(got, results) {
+			if got := runTransactions(t, c, seed); !rama.Equal(got, results) {
 				t.Errorf("the results are %v, want %v", got, results)
 			}
 			sim.Calm()
@@ -93,7 +93,7 @@ func TestAuditFindsEachViolation(t *testing.T) {
 		{"newOrders", 1, 101, map[any]any{1: true}},
 		{"orderLines", 1, 101, map[any]any{0: Row{}}},
 	} {
-		c := loaded(t)
+		c := loadedCluster(t)
 		if _, err := c.Depot(module, "*rows").Append(t.Context(), damage); err != nil {
 			t.Fatal(err)
 		}

@@ -7,12 +7,12 @@ import (
 
 // InProportion checks that the decoder f allocates memory in proportion to the size of its input, given in bytes. This
 // catches a decoder that trusts a corrupt length field and allocates a huge buffer.
-func InProportion(t *testing.T, bytes int, f func()) {
+func InProportion(t *testing.T, inputBytes int, f func()) {
 	t.Helper()
 	before := allocated() // the metric is coarse, so allow a few megabytes of noise
 	f()
-	if took, may := allocated()-before, uint64(8<<20+2000*bytes); took > may {
-		t.Errorf("decoding %d bytes took %d bytes of memory", bytes, took)
+	if used, limit := allocated()-before, uint64(8<<20+2000*inputBytes); used > limit {
+		t.Errorf("decoding %d bytes took %d bytes of memory", inputBytes, used)
 	}
 }
 

@@ -55,15 +55,14 @@ func awaitBatches(t *grade.T) {
 // change is an event in which a connection opens or closes.
 type change struct{ depot, server string }
 
-// run is the state of one test of the module. The maps least and most hold each server's lowest and highest acceptable
-// count. The bounds can differ because a retried record may be counted twice.
+// run is the state of one test of the module. A server's count must be between least[server] and most[server]. The
+// bounds can differ because a retried record may be counted twice.
 type run struct {
 	t     *grade.T
 	c     *Cluster
 	tasks int
 	what  string
-	// The stops field selects where the grader injects a crash. If its value is n > 0, the crash comes before the nth
-	// event of each record.
+	// If stops is n > 0, the grader injects a crash before the nth event of each record.
 	stops       int
 	slow        bool
 	written     int // the number of writes that earlier tests left in the journal
@@ -94,8 +93,8 @@ func (r *run) closedFirst() (ok bool) {
 	return ok
 }
 
-// happens() appends the record for an opened or closed connection. It reports whether the connection counts are then
-// correct.
+// The happens method appends the record for an opened or closed connection. It reports whether the connection counts
+// are then correct.
 func (r *run) happens(e change) bool {
 	var err error
 	deliver := func() { _, err = r.c.Depot("Connections", e.depot).Append(r.t.Context(), e.server) }
@@ -241,7 +240,7 @@ func (r *run) miscounted(what, server string, got any, e change) {
 	})
 }
 
-// strayed() searches the journal for a write that stored the server's count on the wrong task. It returns the write's
+// strayed searches the journal for a write that stored the server's count on the wrong task. It returns the write's
 // source position, event and task.
 func (r *run) strayed(server string) (at string, event int64, task int) {
 	for _, w := range r.t.Writes("$$open")[r.written:] {

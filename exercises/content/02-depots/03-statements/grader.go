@@ -27,7 +27,7 @@ func Grade(t *grade.T) {
 	t.Separately(manyAccounts)
 }
 
-// unusual() tests edge cases: a zero amount, names that differ only in case, an account with many transfers, and a late
+// unusual tests edge cases: a zero amount, names that differ only in case, an account with many transfers, and a late
 // duplicate.
 func (b *bank) unusual() {
 	send := func(r M) {
@@ -77,8 +77,8 @@ var accounts = []string{
 	"alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi", "ivan", "judy", "kim", "leo",
 }
 
-// transfers() appends many transfers for several accounts, and reports whether each account's bank statement is
-// correct.
+// The transfers method appends many transfers for several accounts, and reports whether each account's bank statement
+// is correct.
 func (b *bank) transfers() bool {
 	b.sent = map[string]L{}
 	depot := b.c.Depot("Bank", "*transfers")
@@ -188,9 +188,9 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	return "", ""
 }
 
-// alike detects a solution that deduplicates transfers by amount instead of by ID. The argument r is a transfer that is
-// missing from the bank statement. The result is the ID of a transfer in the statement that has r's amount. The result
-// is "" if there is no such transfer, or if any amount appears twice in the statement.
+// alike detects a solution that deduplicates transfers by amount instead of by ID. Given a transfer r that is missing
+// from the statement, it returns the ID of a listed transfer with the same amount. It returns "" if there is none, or
+// if any amount is listed twice.
 func alike(r any, statement []any) (id string) {
 	seen := map[string]bool{}
 	for _, s := range statement {
@@ -205,7 +205,7 @@ func alike(r any, statement []any) (id string) {
 	return id
 }
 
-// shown() formats an entry of a bank statement for a message. Strings are quoted.
+// The shown function formats an entry of a bank statement for a message. Strings are quoted.
 func shown(v any) string {
 	if s, ok := v.(string); ok {
 		return fmt.Sprintf("%q", s)

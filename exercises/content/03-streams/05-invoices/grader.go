@@ -124,16 +124,15 @@ type order struct{ shop, customer string }
 
 func (o order) record() M { return M{"shop": o.shop, "customer": o.customer} }
 
-// A market is the state of one test of the module. m.given holds each shop's invoice numbers. m.least and m.most are
-// bounds on each customer's order count, which is inexact because a retried order may be counted twice.
+// A market is the state of one test of the module. given[shop] lists a shop's invoice numbers. A customer's order count
+// must be between least[customer] and most[customer], because a retried order may be counted twice.
 type market struct {
 	t     *grade.T
 	c     *Cluster
 	tasks int
 	what  string
 	rush  bool
-	// If stops is positive, the grader injects a crash during an order: 1 crashes before the order's first event, 2
-	// before its second event, and so on.
+	// If stops is n > 0, the grader injects a crash before the nth event of an order.
 	stops       int
 	failed      bool
 	written     int // the number of writes that earlier tests left in the journal

@@ -116,17 +116,16 @@ type site struct {
 	t     *grade.T
 	c     *Cluster
 	tasks int
-	// The stops field says where to inject a crash: 1 means before a record's first event, 2 before its second, and so
-	// on. 0 means no crash.
+	// If stops is n > 0, the grader injects a crash before the nth event of a record.
 	stops  int
 	prices map[string]map[string]map[int]int
 
-	// The written and set fields count the PState writes and the depot records of earlier tests. The journal still
-	// contains those entries, so this test skips them.
+	// Earlier tests have left entries in the journal, which this test skips. These fields count them: PState writes in
+	// s.written, and depot records in s.set.
 	written, set int
 }
 
-// sets() records p as an expected price, and appends p to the *prices depot.
+// The sets method appends p to the *prices depot, and records p as an expected price.
 func (s *site) sets(p price) bool {
 	shops := s.prices[p.product]
 	if shops[p.shop] == nil {
@@ -144,7 +143,7 @@ func (s *site) sets(p price) bool {
 	return true
 }
 
-// corrections() checks that a retry does not overwrite a newer price. It crashes the processing of the old price, and
+// corrections checks that a retry does not overwrite a newer price. It crashes the processing of the old price, and
 // appends the new price before the old one is retried.
 func (s *site) corrections() bool {
 	for day := 1; day <= 6; day++ {
@@ -162,7 +161,7 @@ func (s *site) corrections() bool {
 	return true
 }
 
-// many() sets a shop's prices for 30 days, and checks the size of each write.
+// The many method sets a shop's prices for 30 days, and checks that no write stores the whole history.
 func (s *site) many() bool {
 	for day := 30; day < 60; day++ {
 		s.sets(price{"soap", "south", day, day})
@@ -219,7 +218,7 @@ func numbers(v any) int {
 	return n
 }
 
-// on() returns a product's expected prices on the given day, in ascending order.
+// The "on" method returns a product's expected prices on the given day, in ascending order.
 func (s *site) on(product string, day int) L {
 	var all []int
 	for _, days := range s.prices[product] {
@@ -235,8 +234,8 @@ func (s *site) on(product string, day int) L {
 	return out
 }
 
-// latest returns the most recent price that was set on or before the given day, and the day on which it was set. The
-// returned day is -1 if there is no such price.
+// latest returns the price that is in effect on the given day, and the day on which that price was set. The returned
+// day is -1 if there is no such price.
 func latest(days map[int]int, to int) (day, price int) {
 	day = -1
 	for d, p := range days {
@@ -291,8 +290,8 @@ func sameElements(got []any, want L) bool {
 	return len(left) == 0
 }
 
-// mistake() looks for the reason why a query returned the wrong prices. To do so, it checks which days show the most
-// recently appended price, p.
+// mistake diagnoses a query that returned the wrong prices. To do so, it checks which days show the most recently
+// appended price, p.
 func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	has := func(day int) bool {
 		vs, err := s.c.PState("Prices", "$$prices").Select(s.t.Context(), PricesOn(p.product, day)...)

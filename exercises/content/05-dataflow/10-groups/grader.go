@@ -188,7 +188,7 @@ type office struct {
 
 var people = []string{"alice", "bob", "carol", "dave", "erin"}
 
-// puts() adds a member to a group.
+// puts adds a member to a group.
 func (o *office) puts(group, member string) {
 	_, err := o.c.Depot("Mail", "*members").Append(o.t.Context(), M{"group": group, "member": member})
 	o.explain(err)
@@ -197,7 +197,7 @@ func (o *office) puts(group, member string) {
 	awaitBatches(o.t)
 }
 
-// nests() builds a deep chain of nested groups, and sends a message to the outermost group.
+// nests builds a deep chain of nested groups, and checks that a message to the outermost group is delivered.
 func (o *office) nests() bool {
 	const depth = 12
 	for i := 1; i < depth; i++ {
@@ -213,7 +213,7 @@ func (o *office) nests() bool {
 		"which contains erin)", depth), "mail to team 1")
 }
 
-// spreads() checks that the groups are spread across the tasks.
+// spreads checks that the groups are distributed across the tasks.
 func (o *office) spreads() bool {
 	tasks, all, names := map[int]bool{}, map[string]bool{}, []string{"$$inbox"}
 	var last grade.Write
@@ -253,7 +253,7 @@ func (o *office) ofGroup(w grade.Write) bool {
 	return false
 }
 
-// delivers() sends messages and checks the inboxes.
+// delivers reports whether messages to people and groups reach the right inboxes.
 func (o *office) delivers() bool {
 	var waiting []*Future
 	if o.rush {
@@ -286,7 +286,7 @@ func (o *office) delivers() bool {
 	return o.look("After 7 messages were sent concurrently", "")
 }
 
-// behind() returns the people who receive mail addressed to name. It expands groups recursively.
+// behind returns the people who receive mail addressed to name. It expands groups recursively.
 func (o *office) behind(name string) map[string]bool {
 	if len(o.members[name]) == 0 {
 		return map[string]bool{name: true}
@@ -353,7 +353,7 @@ func contains(all L, v any) bool {
 	return false
 }
 
-// mistake() explains why a person's inbox does not hold the expected mail.
+// mistake explains why a person's inbox does not hold the expected mail.
 func (o *office) mistake(what, text, person string, got []any, want L) {
 	d := func(w grade.Write, code, text string, args ...any) {
 		o.t.DiagnoseAt(w.At, w.Event, code, what+", "+text, args...)
@@ -439,7 +439,7 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	}
 }
 
-// landed() detects a missing partitioner. It looks for a *members record that was not processed on its group's task. It
+// landed detects a missing partitioner. It looks for a *members record that was not processed on its group's task. It
 // returns the task that stores the record, or -1 if there is no such record.
 func (o *office) landed(group string) int {
 	members, mail := o.t.Records("*members")[o.put:], o.t.Records("*mails")[o.sent]

@@ -132,7 +132,7 @@ func (d *desk) booksOf(reader string) (books []any) {
 	return books
 }
 
-// visits() appends v.command to the depot. It then checks the response, and the stored state of the book and of all
+// visits appends v.command to the depot. It then checks the response, and the stored state of the book and of all
 // readers.
 func (d *desk) visits(v visit) bool {
 	book, reader := fmt.Sprint(grade.Field(v.command, "book")), fmt.Sprint(grade.Field(v.command, "reader"))
@@ -237,8 +237,8 @@ func (d *desk) rightReaders(what string) (ok bool) {
 	return ok
 }
 
-// interrupted() sends a Borrow or Return command while T.Explore injects a fault, and checks the result. A Return needs
-// a borrowed book, so the book is first borrowed without faults.
+// The interrupted method sends a Borrow or Return command while T.Explore injects a fault, and checks the result. A
+// Return needs a borrowed book, so the book is first borrowed without faults.
 func (d *desk) interrupted(command any) {
 	_, borrows := command.(Borrow)
 	if !borrows {
@@ -309,7 +309,8 @@ func saysLent(acks Acks) (lent bool) {
 	return lent
 }
 
-// hurried() appends each Return while the matching Borrow is still being processed. It then checks the PStates.
+// The hurried method appends each Return while the matching Borrow is still being processed. It then checks that the
+// PStates agree.
 func (d *desk) hurried() (ok bool) {
 	type both struct{ book, reader string }
 	var all []both
@@ -394,7 +395,7 @@ func (d *desk) disagreement(books ...string) (wrong string) {
 	return wrong
 }
 
-// strayed() searches the journal for a write that stored key on the wrong task.
+// strayed searches the journal for a write that stored key on the wrong task.
 func (d *desk) strayed(pstate, key string) (at string, event int64, task int) {
 	for _, w := range d.t.Writes(pstate) {
 		if len(w.Path) > 0 && Equal(w.Path[0], key) && w.Task != grade.TaskOf(key, libraryTasks) {

@@ -93,7 +93,7 @@ func launch(t *grade.T) *radio {
 	return r
 }
 
-// batched() reports whether the topology "count" is a microbatch topology.
+// batched reports whether the topology "count" is a microbatch topology.
 func (r *radio) batched() bool {
 	_, err := r.c.MicrobatchInfo(r.t.Context(), "Plays", "count")
 	return err == nil
@@ -312,7 +312,7 @@ func (r *radio) strayed(pstate, key string, w grade.Write) {
 		key, w.Task)
 }
 
-// refused() explains to the learner why the module failed to launch.
+// refused explains to the learner why the module failed to launch.
 func (r *radio) refused(err error) {
 	text := err.Error()
 	switch {

@@ -48,8 +48,8 @@ func (o *office) leavesEmpty() bool {
 	return vans() > before
 }
 
-// ask checks the answer to the multiple-choice question. The choice NoVan is wrong if the learner's module records
-// empty vans, which the leavesEmpty argument indicates.
+// ask checks the answer to the multiple-choice question. If the learner's module records empty vans (leavesEmpty), the
+// choice NoVan is wrong.
 func ask(t *grade.T, leavesEmpty bool) {
 	noVan := grade.Choice{Name: "NoVan", Text: NoVan}
 	if leavesEmpty {
@@ -96,8 +96,8 @@ func launch(t *grade.T) *office {
 	return o
 }
 
-// send appends the parcels in load so that one microbatch processes them all. A positive "stop" argument injects a
-// crash before the event with that number.
+// send appends the parcels in load so that one microbatch processes them all. If stop is n > 0, it injects a crash
+// before the nth event.
 func (o *office) send(stop int, load []string) {
 	ctx := o.t.Context()
 	// Advance the clock, so that this van's departure time differs from the launch time and from the previous
@@ -216,8 +216,8 @@ func (o *office) laterTime(ws []grade.Write) grade.Write {
 	return grade.Write{}
 }
 
-// writes() returns the writes to a van's entry in $$vans. The "made" list holds the writes that leave the parcel count
-// at nil or 0. The "counted" list holds the rest.
+// writes returns the writes to a van's entry in $$vans, in two lists. The writes in the first list only create the
+// entry, with a parcel count of nil or 0. Those in the second list count parcels.
 func (o *office) writes(van int64) (made, counted []grade.Write) {
 	for _, w := range o.t.Writes("$$vans") {
 		switch {
@@ -311,7 +311,7 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 	}
 }
 
-// invoked() reports whether the write w happened after the Invoke statement of the current microbatch.
+// invoked reports whether the write w happened after the Invoke statement of the current microbatch.
 func (o *office) invoked(w grade.Write) bool {
 	for _, h := range o.t.Hops() {
 		if h.Event > o.begun && h.Event < w.Event && strings.HasPrefix(h.Why, "records of") {
@@ -321,7 +321,7 @@ func (o *office) invoked(w grade.Write) bool {
 	return false
 }
 
-// fails() diagnoses a microbatch that keeps failing.
+// The fails method diagnoses a microbatch that keeps failing.
 func (o *office) fails(err error) {
 	if !strings.Contains(err.Error(), "is global: its only partition") {
 		return

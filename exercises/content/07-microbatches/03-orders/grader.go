@@ -277,7 +277,7 @@ func (s *shop) ofCustomers() bool {
 	return s.check("customers", nil, nil, "")
 }
 
-// incomplete() diagnoses missing statistics in a customer's entry.
+// The incomplete method diagnoses missing statistics in a customer's entry.
 func (s *shop) incomplete(name string, got any, c *customer) {
 	for _, of := range []struct{ key, aggregator string }{
 		{"orders", "aggs.Count()"}, {"largest", "aggs.Max(\"*cents\")"}, {"countries", "aggs.SetAgg(\"*country\")"},
@@ -334,7 +334,7 @@ func (s *shop) returnsToTask0() bool {
 	return !s.again && hops >= 2*s.size
 }
 
-// fails() diagnoses a microbatch that keeps failing.
+// The fails method diagnoses a microbatch that keeps failing.
 func (s *shop) fails(text string) {
 	for _, m := range []struct{ has, code, why string }{
 		{"Nth expects a List", "one-too-deep",

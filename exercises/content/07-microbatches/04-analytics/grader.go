@@ -90,7 +90,7 @@ func ask(t *grade.T) {
 	})
 }
 
-// listens() reports whether "analytics" is a microbatch topology that consumes *listDepot.
+// listens reports whether "analytics" is a microbatch topology that consumes *listDepot.
 func (a *app) listens() bool {
 	info, err := a.c.MicrobatchInfo(a.t.Context(), module, "analytics")
 	listens := false
@@ -136,8 +136,8 @@ func (a *app) users(commands ...any) {
 	}
 }
 
-// lists() appends commands to *listDepot so that one microbatch processes them all. A positive stop argument injects a
-// crash before the event with that number.
+// The lists method appends commands to *listDepot so that one microbatch processes them all. If stop is n > 0, it
+// injects a crash before the nth event.
 func (a *app) lists(stop int, commands ...any) {
 	if a.failed {
 		return
@@ -358,7 +358,7 @@ func (a *app) strayed(w grade.Write, home int) {
 	}
 }
 
-// fails() diagnoses a microbatch that keeps failing.
+// The fails method diagnoses a microbatch that keeps failing.
 func (a *app) fails(text string) {
 	for _, m := range []struct{ has, code, why string }{
 		{"but got a Double", "no-whole-number",

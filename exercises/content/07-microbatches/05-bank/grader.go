@@ -97,7 +97,7 @@ func (b *bank) reads(pstate string, path ...Nav) (got any) {
 	return got
 }
 
-// right() reports whether all balances and the total are correct.
+// right reports whether all balances and the total are correct.
 func (b *bank) right(what string) (ok bool) {
 	got, sum := map[string]any{}, 0
 	for _, who := range []string{"alice", "bob", "carol", "dave"} {

@@ -63,7 +63,7 @@ type shop struct {
 	tasks int
 }
 
-// right() fills the carts and reports whether all totals are correct.
+// The right method fills the carts and reports whether all totals are correct.
 func (s *shop) right() bool {
 	s.c = s.t.Cluster()
 	err := s.c.Launch(s.t.Context(), Shop, Launch{Tasks: s.tasks, Threads: 1})
@@ -129,7 +129,7 @@ func (s *shop) right() bool {
 	return !everywhere
 }
 
-// begins() queries every customer's total. It returns the task on which each query started.
+// begins returns the task on which each customer's query starts. It runs the queries to find out.
 func (s *shop) begins() map[string]int {
 	out := map[string]int{}
 	for _, customer := range customers {
@@ -168,8 +168,7 @@ type mistake struct {
 
 func mistakes(customer string) []mistake {
 	count, cents, amounts, largest, all := 0, 0, 0, 0, 0
-	// The "once" variable is the total with equal item costs counted only once. A query that wrongly drops duplicates
-	// returns this total.
+	// Also compute the sum of the distinct item costs. A query that wrongly drops duplicates returns this sum.
 	once, seen := 0, map[int]bool{}
 	for _, i := range things {
 		all += i.Cents * i.Amount
@@ -204,7 +203,7 @@ func mistakes(customer string) []mistake {
 	}
 }
 
-// elsewhere() diagnoses a partitioning mistake: the total is correct with one task, but wrong with several.
+// elsewhere diagnoses a partitioning mistake: the total is correct with one task, but wrong with several.
 func (s *shop) elsewhere(customer string) {
 	begun := s.begins()
 	home := grade.TaskOf(customer, s.tasks)
@@ -230,7 +229,7 @@ func (s *shop) elsewhere(customer string) {
 	}
 }
 
-// refused() explains to the learner why the module did not launch. text is the error message.
+// refused explains to the learner why the module did not launch. text is the error message.
 func (s *shop) refused(text string) {
 	switch {
 	case strings.Contains(text, "*total is already bound"):

@@ -87,8 +87,7 @@ func edges(t *grade.T) (ok bool) {
 	return true
 }
 
-// ranked() reports whether two rankings, the actual and the expected one, are equivalent. They may break ties
-// differently.
+// ranked reports whether the rankings got and want are equivalent. They may break ties differently.
 func (r *radio) ranked(got any, want L) bool {
 	list, isList := got.([]any)
 	seen := map[string]bool{}
@@ -136,7 +135,7 @@ func (r *radio) ranking() L {
 	return out
 }
 
-// right() queries the top three songs and reports whether they are correct.
+// right reports whether the query returns the correct top three songs.
 func (r *radio) right() bool {
 	t := r.t
 	var got any

@@ -52,7 +52,7 @@ type app struct {
 	ids   map[string]UUIDValue
 }
 
-// right() creates to-do lists. It reports whether the myLists query returns the correct result for each owner.
+// right creates to-do lists, and reports whether the myLists query returns the correct result for each owner.
 func (a *app) right() bool {
 	a.c, a.ids = a.t.Cluster(), map[string]UUIDValue{}
 	err := a.c.Launch(a.t.Context(), TodoAppModule, Launch{Tasks: a.tasks, Threads: 1})
@@ -105,7 +105,7 @@ func (a *app) right() bool {
 	return a.page("bob", M{done: reopened}) && !a.everywhere()
 }
 
-// everywhere() reports whether the query was sent to all tasks. If so, it fails a check.
+// everywhere reports whether the query was sent to all tasks. If so, it fails a check.
 func (a *app) everywhere() bool {
 	all := false
 	for _, h := range a.t.Hops() {
@@ -168,7 +168,7 @@ func (a *app) page(user string, want any) bool {
 	return false
 }
 
-// incomplete() diagnoses a query result that is wrong even when the module has only one task.
+// incomplete explains a query result that is wrong even when the module has only one task.
 func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 	page, isMap := got.(map[any]any)
 	if !isMap && got != nil {
@@ -262,7 +262,7 @@ func (a *app) isList(id any) bool {
 	return Equal(id, a.id("home")) || Equal(id, a.id("work")) || Equal(id, a.id("done")) || Equal(id, a.id("trip"))
 }
 
-// elsewhere() diagnoses a partitioning mistake: the query result is correct with one task, but wrong with several.
+// elsewhere diagnoses a partitioning mistake: the query result is correct with one task, but wrong with several.
 func (a *app) elsewhere(user string, hops []grade.Hop) {
 	home := grade.TaskOf(user, a.tasks)
 	if hops[0].To != home {

@@ -112,7 +112,7 @@ func count(t *grade.T, rows ...Stmt) int {
 	return n
 }
 
-// right() launches the module with the given number of tasks. It returns true if the "report" query is correct.
+// right launches the module with the given number of tasks. It returns true if the "report" query is correct.
 func right(t *grade.T, tasks int) bool {
 	c := t.Cluster()
 	err := c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 1})
@@ -141,7 +141,7 @@ func right(t *grade.T, tasks int) bool {
 	})
 }
 
-// reports() runs the "report" query and returns true if the result equals the "now" argument.
+// The reports function checks that the "report" query returns the given map.
 func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 	// Repeat the query, because it starts on a random task.
 	for range 5 {
@@ -181,7 +181,7 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 	return true
 }
 
-// incomplete() diagnoses a report that is wrong even when the module has only one task.
+// incomplete explains a report that is wrong even when the module has only one task.
 func incomplete(t *grade.T, got any) {
 	soup, hats, lamp := grade.Field(got, "soup"), grade.Field(got, "hats"), grade.Field(got, "lamp")
 	ordered, inStock := grade.Field(soup, "ordered"), grade.Field(soup, "inStock")
@@ -248,7 +248,7 @@ func ofOneTask(t *grade.T, got any) {
 		"its own AllPartition().")
 }
 
-// refused() explains why the module failed to launch, given the error text.
+// refused explains why the module failed to launch, given the error text.
 func refused(t *grade.T, text string) {
 	switch {
 	case strings.Contains(text, "*report is already bound"):

@@ -102,7 +102,7 @@ func writtenOnce(t *grade.T) bool {
 	return once
 }
 
-// mispriced() explains to the learner why an item's price is wrong.
+// mispriced explains to the learner why an item's price is wrong.
 func mispriced(t *grade.T, id string, grams int, cents any) {
 	for _, w := range t.Writes("$$prices") {
 		if home := grade.TaskOf(id, tasks); cents == nil && Equal(w.Path[0], id) && w.Task != home {
@@ -131,7 +131,7 @@ func mispriced(t *grade.T, id string, grams int, cents any) {
 	}
 }
 
-// refused() explains to the learner why the launch failed, given the text of the error.
+// refused explains to the learner why the launch failed, given the text of the error.
 func refused(t *grade.T, text string) {
 	before, after, unbound := strings.Cut(text, " is not bound here")
 	if !unbound {

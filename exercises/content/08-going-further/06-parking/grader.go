@@ -120,7 +120,7 @@ func (p *parking) right(after time.Duration, when string, want ...int) bool {
 	return Equal(got, want) && p.t.Spread(tasks, "$$until", "$$fines") && p.left(want)
 }
 
-// later checks that a ticket expires on time if it is bought ten minutes after the module's launch.
+// The later method checks that a ticket expires on time if it is bought ten minutes after the module's launch.
 func (p *parking) later() (ok bool) {
 	p.t.Pass(10 * time.Minute)
 	p.park(5)
@@ -213,7 +213,7 @@ func many(fines int) string {
 	return fmt.Sprint(fines, " fines")
 }
 
-// left checks that $$until holds exactly the cars without a fine.
+// The left method checks which cars remain in $$until. They must be exactly the cars without a fine.
 func (p *parking) left(fines []int) bool {
 	ok := true
 	until := p.t.Partitions("Parking", "$$until")
@@ -308,7 +308,7 @@ func (p *parking) diagnose(got, want []int) {
 	}
 }
 
-// nobody diagnoses why the module has issued no fines by the expected time.
+// The nobody method diagnoses a module that has issued no fines by the expected time.
 func (p *parking) nobody() {
 	before := len(p.t.Hops())
 	if p.fines(2 * time.Hour)[0] > 0 {

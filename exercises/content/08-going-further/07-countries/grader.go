@@ -67,7 +67,7 @@ func Grade(t *grade.T) {
 	}
 }
 
-// unknown() appends an order from an unregistered customer, and checks that $$sales does not change.
+// unknown appends an order from an unregistered customer, and checks that $$sales does not change.
 func unknown(t *grade.T, c *Cluster, want map[string]int) (ok bool) {
 	_, err := t.Deliver(c.Depot("Shop", "*orders"), Order{"mallory", 9})
 	t.Pass(time.Second)
@@ -87,8 +87,8 @@ func unknown(t *grade.T, c *Cluster, want map[string]int) (ok bool) {
 	return ok
 }
 
-// sells() appends orders and reports whether they are counted for the right countries. It adds each order's cents to
-// the want map.
+// sells appends orders and reports whether they are counted for the right countries. It adds each order's cents to the
+// want map.
 func sells(t *grade.T, c *Cluster, want map[string]int) bool {
 	for _, o := range orders {
 		_, err := c.Depot("Shop", "*orders").Append(t.Context(), o)
@@ -180,7 +180,7 @@ func text(v any) string {
 	return s
 }
 
-// refused() explains to the learner why the Shop module failed to launch, given the text of the error.
+// refused explains to the learner why the Shop module failed to launch, given the text of the error.
 func refused(t *grade.T, why string) {
 	switch {
 	case strings.Contains(why, "start the path with Key"):
@@ -199,7 +199,7 @@ func refused(t *grade.T, why string) {
 	}
 }
 
-// concurrent() appends twelve orders for one country at the same time, and checks that all are counted.
+// The concurrent function appends twelve orders for one country at the same time, and checks that all are counted.
 func concurrent(t *grade.T, c *Cluster, before int) bool {
 	feed(t, c.Depot("Users", "*users"), User{"bob", "SE"}, User{"carol", "SE"})
 	t.Pass(2 * time.Second)

@@ -131,8 +131,8 @@ func receive(p *Proxy, told chan string) (got []string) {
 	return got
 }
 
-// diagnose explains why the notifications are wrong. The first bool argument is true if the learner's Follow function
-// returned a proxy. The second is true if that proxy watches the chat room.
+// diagnose explains why the notifications are wrong. proxy is true if the learner's Follow function returned a proxy,
+// and followed is true if that proxy received the room's changes.
 func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 	all := "," + strings.Join(got, ",") + ","
 	has := func(text string) bool { return strings.Contains(all, ","+text+",") }
